@@ -8,7 +8,7 @@
 import type { Drawn, Generator, SearchLimits } from '../generate/generate.ts';
 import { drawnOf, newGenerator, plainPlan, scenarioFrom } from '../generate/generate.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { drawnFor } from '../run/system.ts';
+import { drawnFor, isRealTime } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -289,7 +289,7 @@ async function findingsOf(
     judged,
     signal,
   };
-  if (host === 'live' && system.operations !== undefined) {
+  if (isRealTime(system, host)) {
     request.onProgress(progressOf(request, tally, 'shrinking'));
     const chance = { ...met, firstCase: index, scenarios: [scenario] as const, parting: null };
     const finding = await chanceFinding(chance);

@@ -4,7 +4,7 @@
 import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault } from '../faults/fault.ts';
-import type { Operations } from '../run/operations.ts';
+import type { Operation, Operations } from '../run/operations.ts';
 import type {
   ClientOperation,
   ClientPlan,
@@ -16,7 +16,9 @@ import { OF_ANY_SYSTEM } from '../scenario/scenario.ts';
 import type { Draft, Knobs, OperationDraft } from './draft.ts';
 import { faultOf, frameOf } from './draw-faults.ts';
 import { drawnNoise, orQuiet } from './draw-noise.ts';
-import { paceMs } from './pace.ts';
+import type { Next } from './opening.ts';
+import { OPENING_DRAFT, openingClients, openingFault, openingOf } from './opening.ts';
+import { hurried, paceMs } from './pace.ts';
 import { pick } from './pick.ts';
 import type { Reading } from './reading.ts';
 
@@ -27,6 +29,8 @@ export interface Asked {
   readonly noise: readonly (keyof Noise)[];
   /** After this somebody else leads where the leader is gone; a scene lasts longer. */
   readonly failoverMs?: number;
+  /** Its pauses cost time, and its host reads every node at the end. */
+  readonly isRealTime?: boolean;
 }
 
 /** One of the kinds, each as often as its weight says. */
@@ -57,6 +61,60 @@ function clientPlans({ operations: drafts, knobs }: Draft, operations: Operation
   return plans.filter((plan) => plan.length > 0).map((planned) => ({ operations: planned }));
 }
 
+/** The operations of a scene, one after the other. `hasOneKey`: those that have a key have that of the first. */
+function drawsOf(
+  operations: Operations,
+  draft: Draft,
+  hasOneKey = false,
+): Record<'write' | 'look' | 'any', Next> {
+  const looks = operations.kinds.filter((kind) =>
+    operations.isReadOnly(operations.draw(kind, 0, 0)),
+  );
+  const writes = operations.kinds.filter((kind) => !looks.includes(kind));
+  let nth = 0;
+  let key: unknown;
+  const among =
+    (kinds: readonly string[]): Next =>
+    (afterMs) => {
+      const drawn = draft.operations[nth % draft.operations.length];
+      const { kind = 0 } = drawn ?? {};
+      const from = kinds.length === 0 ? operations.kinds : kinds;
+      const seed = drawn === undefined ? 0 : seedOf(drawn);
+      const drawWith = (shift: number): Operation =>
+        operations.draw(from[kind % from.length] ?? '', seed + shift, nth);
+      let operation = drawWith(0);
+      key ??= operation['key'];
+      // It is drawn again, not given the key: each kind of operation may have keys of its own.
+      for (
+        let shift = 1;
+        hasOneKey && shift < DRAWS_MAX && (operation['key'] ?? key) !== key;
+        shift++
+      ) {
+        operation = drawWith(shift);
+      }
+      nth++;
+      return { afterMs: Math.round(afterMs), operation: operation as unknown as ClientOperation };
+    };
+  return { write: among(writes), look: among(looks), any: among(operations.kinds) };
+}
+
+const DRAWS_MAX = 50;
+
+/** Null for the cases after the opening ones. */
+function opening(
+  { operations, failoverMs = 0 }: Asked,
+  draft: Draft,
+  reading: Reading,
+): Scenario | null {
+  const aim = openingOf(reading);
+  if (aim === null) return null;
+  const { replicas } = reading;
+  const frame = { ...frameOf(draft, reading, replicas, COMMON_FAULTS), kinds: [aim.kind] };
+  const faults = [openingFault(faultOf(OPENING_DRAFT, frame), aim.target, failoverMs)];
+  const clients = openingClients(drawsOf(operations, draft, true), replicas, failoverMs);
+  return { ...EMPTY, replicas, clients, faults, seed: draft.seed };
+}
+
 /** Of a scene: before the fault, while it lasts, and after it. */
 const SCENE = { fromMs: 100, forMs: 300, healedMs: 600 } as const;
 
@@ -71,33 +129,21 @@ function scene(
   [fault]: readonly Fault[],
 ): Scenario | null {
   if (fault === undefined) return null;
-  const looks = operations.kinds.filter((kind) =>
-    operations.isReadOnly(operations.draw(kind, 0, 0)),
-  );
-  const writes = operations.kinds.filter((kind) => !looks.includes(kind));
-  let nth = 0;
-  const next = (kinds: readonly string[], afterMs: number): PlannedOperation => {
-    const drawn = draft.operations[nth % draft.operations.length];
-    const { kind = 0 } = drawn ?? {};
-    const from = kinds.length === 0 ? operations.kinds : kinds;
-    const seed = drawn === undefined ? 0 : seedOf(drawn);
-    const operation = operations.draw(from[kind % from.length] ?? '', seed, nth++);
-    return { afterMs, operation: operation as unknown as ClientOperation };
-  };
+  const { write, look, any } = drawsOf(operations, draft);
   const { fromMs, healedMs } = SCENE;
   const forMs = SCENE.forMs + 2 * failoverMs;
   // Somebody asks each node, whichever is hit.
   const count = Math.max(2 + (draft.knobs.clients % 2), replicas);
   const clients = Array.from({ length: count }, () => ({
     operations: [
-      next(writes, 0),
-      next(writes, fromMs - 20),
-      next(operations.kinds, 50),
-      next(looks, 50),
+      write(0),
+      write(fromMs - 20),
+      any(50),
+      look(50),
       // Under another leader, while the old one may know nothing of it.
-      ...(failoverMs > 0 ? [next(writes, 1.5 * failoverMs), next(looks, 0)] : []),
-      next(looks, healedMs - fromMs + failoverMs / 2),
-      next(looks, 0),
+      ...(failoverMs > 0 ? [write(1.5 * failoverMs), look(0)] : []),
+      look(healedMs - fromMs + failoverMs / 2),
+      look(0),
     ],
   }));
   const faults = [{ ...fault, atMs: fromMs, forMs }];
@@ -124,6 +170,11 @@ function noiseFor(knobs: Knobs, possible: Asked['noise']): Noise | null {
 
 /** The scenario that a draft stands for. */
 export function interpretFor(asked: Asked, draft: Draft, reading: Reading): Scenario {
+  if (asked.isRealTime !== true) return byChance(asked, draft, reading);
+  return opening(asked, draft, reading) ?? byChance(asked, hurried(draft), reading);
+}
+
+function byChance(asked: Asked, draft: Draft, reading: Reading): Scenario {
   const { replicas } = reading;
   const frame = frameOf(draft, reading, replicas, COMMON_FAULTS);
   const drawn = frame.kinds.length === 0 ? [] : draft.faults.map((one) => faultOf(one, frame));

@@ -87,6 +87,11 @@ export function faultsOn(system: SystemUnderTest, host: HostName): readonly Faul
   return system.faultsOn?.(host) ?? system.faults;
 }
 
+/** Whether its runs on a host are those of somebody's programs in real time, of which only clients tell. */
+export function isRealTime({ operations }: SystemUnderTest, host: HostName): boolean {
+  return host === 'live' && operations !== undefined;
+}
+
 /** Where its runs repeat exactly, if anywhere: what needs no other host happens there. */
 export function homeOf({ hosts }: SystemUnderTest): HostName {
   return hosts.includes('sim') ? 'sim' : (hosts[0] ?? 'live');
@@ -103,7 +108,8 @@ export async function drawnFor(
   faults: readonly FaultKind[] = faultsOn(system, host),
 ) {
   const { operations, noise = [], nodes = replicas, cases, failoverMs = 0 } = system;
-  const asked = operations === undefined ? {} : { asked: { operations, noise, failoverMs } };
+  const how = { noise, failoverMs, isRealTime: isRealTime(system, host) };
+  const asked = operations === undefined ? {} : { asked: { operations, ...how } };
   return { replicas: nodes, faults, ...asked, ...(await cases?.()) };
 }
 
