@@ -6,6 +6,7 @@ import { sessionsIn } from '../lab/run/guarantees.ts';
 import { judge } from '../lab/run/judge.ts';
 import { describeRate } from '../lab/run/rate.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
+import { isRealTime } from '../lab/run/system.ts';
 import type { Guarantee } from '../lab/scenario/guarantee.ts';
 import { formatScenario } from '../schemas/scenario.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
@@ -69,6 +70,7 @@ export async function shrinkByVotes(io: Io, request: VotesRequest): Promise<Shri
       ...(system.operations === undefined ? {} : { operations: system.operations }),
       ...(shrinking === undefined ? {} : { shrinking }),
       execute: (scenario, options) => running.execute(scenario, options),
+      isRealTime: isRealTime(system, host),
       runsMax: runsMax - runs,
       msMax,
       elapsedMs: () => performance.now() - startedAt,

@@ -1,5 +1,6 @@
 // Scenario files of systems that say themselves what their clients can ask.
 
+import * as z from 'zod';
 import { COMMON_FAULTS } from '../lab/faults/common.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { OF_ANY_SYSTEM } from '../lab/scenario/scenario.ts';
@@ -10,7 +11,13 @@ import {
   refuseIn,
   scenarioFields,
 } from '../lab/scenario/schema.ts';
+import { ms } from '../lab/scenario/schema-parts.ts';
+import { checkSpans } from '../lab/scenario/span.ts';
 import { STORE_FIELDS } from '../systems/kvpaxos/scenario-schema.ts';
+
+const span = z
+  .exactOptional(z.strictObject({ fromMs: ms('When it began.'), toMs: ms('When it ended.') }))
+  .describe('Of programs: it is asked at this time, and after all that has an earlier one.');
 
 export const systemScenarioSchema = scenarioFields(OF_ANY_SYSTEM, {
   operation: anyOperationSchema,
@@ -18,9 +25,11 @@ export const systemScenarioSchema = scenarioFields(OF_ANY_SYSTEM, {
   special: {},
   // Only the store heeds them. Files could always have them, so they are read.
   ...STORE_FIELDS,
+  asked: { ...STORE_FIELDS.asked, span },
 })
   .superRefine((scenario, context) => {
     checkScenario(scenario as unknown as Scenario, COMMON_FAULTS, refuseIn(context));
+    checkSpans(scenario as unknown as Scenario, refuseIn(context));
   })
   .transform(({ $schema: _forEditors, ...scenario }) => scenario)
   .meta({ title: 'linlab scenario of any system' });

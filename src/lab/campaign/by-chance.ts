@@ -11,7 +11,7 @@ import { isReproduced, measureRate, rateOf } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError, versionOf } from '../run/system.ts';
+import { HostError, isRealTime, versionOf } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FlakyShrunk } from '../shrink/flaky.ts';
 import { shrinkFlaky } from '../shrink/flaky.ts';
@@ -92,26 +92,29 @@ const FREE_VOTES = 6;
 const votesOn = (host: HostName): number => (host === 'live' ? FREE_VOTES : VOTES);
 
 /** All that shrinking by votes may cost. */
-const CHANCE_RUNS_MAX = 1000;
-const CHANCE_MS_MAX = 60_000;
+const BUDGET = { runsMax: 1000, msMax: 60_000 };
+const REAL_TIME_BUDGET = { runsMax: 60, msMax: 180_000 };
 
 /** Runs in which something that was seen to fail is to fail once more, so that it can be shown. */
 const SHOWN_WITHIN = 200;
 
 /** The first of its scenarios that reproduces, as small as votes make it; null where none does. */
 async function shrinkByVotes(chance: ByChance): Promise<FlakyShrunk | null> {
-  const { system, host, running, signature, guarantees, signal } = chance;
+  const { system, host, running, signature, guarantees, judged, signal } = chance;
   const times = votesOn(host);
   const shrinking = await system.shrinking?.();
   const startedAt = performance.now();
-  let runsMax = CHANCE_RUNS_MAX;
+  const budget = isRealTime(system, host) ? REAL_TIME_BUDGET : BUDGET;
+  let { runsMax } = budget;
   for (const scenario of chance.scenarios) {
     const shrunk = await shrinkFlaky({
       ...{ scenario, signature, guarantees, signal, times, runsMax },
       ...(system.operations === undefined ? {} : { operations: system.operations }),
       ...(shrinking === undefined ? {} : { shrinking }),
       execute: (candidate, options) => running.execute(candidate, options),
-      msMax: CHANCE_MS_MAX,
+      isRealTime: isRealTime(system, host),
+      ...(judged === null ? {} : { failed: judged }),
+      msMax: budget.msMax,
       elapsedMs: () => performance.now() - startedAt,
     });
     if (shrunk !== null) return shrunk;

@@ -7,6 +7,7 @@ import type { Judgement } from '../run/judge.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { FIRST_VISITOR, placeOf } from '../scenario/size.ts';
+import { spanOf } from '../scenario/span.ts';
 
 type Asked = ReturnType<typeof pairEvents<ClientOperation, unknown>>[number];
 
@@ -43,7 +44,7 @@ export function conflictIn(
     const calledMs = history[one.invokeIndex]?.time ?? 0;
     const afterMs = Math.max(0, Math.round(calledMs - before.freeSinceMs));
     const { after: _event, ...bare } = planned;
-    kept[client]?.push({ ...bare, afterMs });
+    kept[client]?.push(spanOf(planned) === null ? { ...bare, afterMs } : planned);
     before.freeSinceMs = history[one.completeIndex ?? -1]?.time ?? calledMs;
   }
   if (kept.every((operations) => operations.length === 0)) return null;

@@ -24,8 +24,9 @@ import {
 } from './passes.ts';
 import { sizeOf } from './parts.ts';
 import { makePlain } from './plain.ts';
+import { REAL_TIME_PASSES, takeBestWayBack } from './real-time.ts';
 import type { Shrinking } from './shrinking.ts';
-import type { Execute, Pinned, Trial } from './trial.ts';
+import type { Execute, FailedRun, Pinned, Trial } from './trial.ts';
 import { isSpent, newTrial, runOnce, takeFirst, tallyOf } from './trial.ts';
 import { byVotes } from './votes.ts';
 
@@ -57,6 +58,10 @@ export interface FlakyRequest extends Pinned {
   readonly operations?: Operations;
   /** What the system knows of its scenarios. */
   readonly shrinking?: Shrinking;
+  /** Its runs are those of programs in real time, whose host keeps the order that a scenario gives. */
+  readonly isRealTime?: boolean;
+  /** A run of the scenario that has failed. In real time it takes the place of the first measurement. */
+  readonly failed?: FailedRun;
   /** Runs of a measurement, and at most so many votes for a candidate. */
   readonly times: number;
   /** All runs that it may cost, and all the time. */
@@ -92,11 +97,11 @@ function conflictsIn({ conflicts }: Trial): Scenario[] {
   return conflicts.toSorted((a, b) => operationsIn(a) - operationsIn(b)).slice(0, CONFLICTS_MAX);
 }
 
-async function passUntilNothingGoes(trial: Trial): Promise<void> {
+async function passUntilNothingGoes(trial: Trial, passes: typeof PASSES): Promise<void> {
   let before: Scenario;
   do {
     before = trial.current;
-    for (const pass of PASSES) if (!isSpent(trial)) await pass(trial);
+    for (const pass of passes) if (!isSpent(trial)) await pass(trial);
   } while (trial.current !== before && !isSpent(trial));
 }
 
@@ -122,27 +127,45 @@ async function conclude(
   return null;
 }
 
+/** `share`: of the runs of its scenario so many failed. */
+async function reduce(
+  trial: Trial,
+  { isRealTime, times }: FlakyRequest,
+  share: number,
+): Promise<void> {
+  if (isRealTime !== true || trial.failed === null) {
+    trial.decide = byVotes(share, times);
+    await takeFirst(trial, conflictsIn(trial));
+    return passUntilNothingGoes(trial, PASSES);
+  }
+  const best = await takeBestWayBack(trial, trial.failed);
+  trial.decide = byVotes(best, times);
+  if (best > 0) await passUntilNothingGoes(trial, REAL_TIME_PASSES);
+}
+
 /** Shrinks with votes. Null where the given scenario does not reproduce. */
 export async function shrinkFlaky(request: FlakyRequest): Promise<FlakyShrunk | null> {
   const { scenario, signature, guarantees, execute, operations = null, shrinking } = request;
-  const { times, runsMax, msMax, elapsedMs, signal } = request;
+  const { times, runsMax, msMax, elapsedMs, signal, isRealTime = false } = request;
   const isOver = (): boolean => signal.aborted || elapsedMs() >= msMax;
   const pinned = { signature, guarantees };
   const trial: Trial = newTrial(scenario, pinned, execute, runsMax, operations, shrinking);
   trial.isSame = (met) => mayBeSame(met, signature);
   const first = Math.min(times, runsMax);
-  const rateBefore = await measureRate(() => runOnce(trial, trial.current), first, isOver);
+  const seen = isRealTime ? (request.failed ?? null) : null;
+  trial.failed = seen;
+  const once = (): Promise<boolean> => runOnce(trial, trial.current);
+  const rateBefore = seen === null ? await measureRate(once, first, isOver) : rateOf(1, 1);
   if (rateBefore.reproduced === 0) return null;
-  trial.decide = byVotes(rateBefore.reproduced / rateBefore.runs, times);
   trial.runsMax = Math.max(trial.runs, runsMax - times);
   trial.isOver = () => isShortOfTime(request, trial);
-  await takeFirst(trial, conflictsIn(trial));
-  await passUntilNothingGoes(trial);
+  await reduce(trial, request, rateBefore.reproduced / rateBefore.runs);
   const finished = !isSpent(trial);
   const smallest = await conclude(trial, request, isOver);
   const { provenance } = scenario;
   const kept = provenance === undefined ? {} : { provenance };
   const { runs } = trial;
+  if (smallest === null && seen !== null) return null;
   if (smallest === null) return { scenario, rate: rateBefore, rateBefore, runs, finished };
   return {
     ...{ scenario: { ...smallest.scenario, ...kept }, rate: smallest.rate },

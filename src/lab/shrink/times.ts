@@ -16,7 +16,7 @@ interface Span {
 }
 
 /** The spans of each client's operations, in the order of its plan. */
-function spansOf({ clients }: Scenario, { history }: RunOutcome): Span[][] {
+export function spansOf({ clients }: Scenario, { history }: Pick<RunOutcome, 'history'>): Span[][] {
   const spans: Span[][] = clients.map(() => []);
   const open = new Map<number, Span>();
   for (const { type, process, time } of history) {

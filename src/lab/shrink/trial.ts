@@ -3,6 +3,7 @@
 
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import { sessionsIn } from '../run/guarantees.ts';
+import type { Judgement } from '../run/judge.ts';
 import { judge } from '../run/judge.ts';
 import type { Operations } from '../run/operations.ts';
 import { HostError } from '../run/system.ts';
@@ -38,6 +39,11 @@ export interface Pinned {
   readonly guarantees: readonly Guarantee[];
 }
 
+export interface FailedRun {
+  readonly outcome: RunOutcome;
+  readonly judgement: Judgement;
+}
+
 export interface Trial extends Pinned {
   decide: Decide;
   /** Whether a signature is of the pinned failure. */
@@ -58,6 +64,8 @@ export interface Trial extends Pinned {
   readonly votes: Map<string, Votes>;
   /** The operations in conflict alone, of each run that failed for the pinned reason. */
   readonly conflicts: Scenario[];
+  /** The last of those runs. */
+  failed: FailedRun | null;
   /** One scenario for each other signature that was met: findings of their own. */
   readonly slipped: Map<string, Scenario>;
 }
@@ -84,6 +92,7 @@ export function newTrial(
     tried: new Map(),
     votes: new Map(),
     conflicts: [],
+    failed: null,
     slipped: new Map(),
   };
 }
@@ -100,6 +109,7 @@ async function signatureOf(trial: Trial, scenario: Scenario): Promise<string | n
     const outcome = await trial.execute(scenario, { hash: false });
     const judgement = judge(outcome, trial.guarantees, sessionsIn(scenario));
     if (trial.isSame(judgement.signature)) {
+      trial.failed = { outcome, judgement };
       const conflict = conflictIn(scenario, outcome, judgement);
       if (conflict !== null) trial.conflicts.push(conflict);
     }

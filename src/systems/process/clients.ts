@@ -4,11 +4,13 @@ import type { HistoryEvent } from 'linlab/porcupine';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { ClientPlan, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_VISITOR, processStride } from '../../lab/scenario/size.ts';
+import { spanOf } from '../../lab/scenario/span.ts';
 import { isRefusal } from '../definition.ts';
 import type { Cluster } from './cluster.ts';
 import { pause } from './cluster.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
+import type { Turns } from './turns.ts';
 
 export type Seen = HistoryEvent<Operation, unknown>;
 
@@ -59,9 +61,11 @@ export class Clients {
   readonly #cluster: Cluster;
   /** What the lab puts before every key, so that the system has never heard of it. */
   readonly #prefix: string;
+  readonly #turns: Turns;
   readonly #startedMs = performance.now();
 
-  constructor(definition: ProcessDefinition, cluster: Cluster, prefix: string) {
+  constructor(definition: ProcessDefinition, cluster: Cluster, prefix: string, turns: Turns) {
+    this.#turns = turns;
     this.#definition = definition;
     this.#cluster = cluster;
     this.#prefix = prefix;
@@ -101,9 +105,19 @@ export class Clients {
     let process = first;
     for (let next = left.shift(); next !== undefined; next = left.shift()) {
       if (next.afterMs > 0) await pause(next.afterMs);
-      const isKnown = await this.#ask(process, home, next.operation as Operation);
+      const isKnown = await this.#askInTurn(process, home, next);
       if (!isKnown) process += stride;
     }
+  }
+
+  async #askInTurn(process: number, home: number, planned: PlannedOperation): Promise<boolean> {
+    const [span, operation] = [spanOf(planned), planned.operation as Operation];
+    if (span === null) return this.#ask(process, home, operation);
+    if (span.fromMs > this.nowMs()) await pause(span.fromMs - this.nowMs());
+    await this.#turns.until(span.fromMs);
+    const asked = this.#ask(process, home, operation);
+    this.#turns.passed(span.fromMs);
+    return asked.finally(() => this.#turns.passed(span.toMs));
   }
 
   /** Somebody new asks each node each of these, once everything has healed. Resolves to who was not answered. */

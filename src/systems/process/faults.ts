@@ -11,6 +11,7 @@ import { HostError } from '../../lab/run/system.ts';
 import type { Cluster, RunningNode } from './cluster.ts';
 import type { ProcessFault } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
+import type { Turns } from './turns.ts';
 
 type Inflicted = Extract<Fault, { readonly kind: ProcessFault }>;
 
@@ -119,10 +120,12 @@ export class Faults {
   readonly #over = new AbortController();
   readonly #seed: number;
   readonly #nowMs: () => number;
+  readonly #turns: Turns;
   #leader: number | null = null;
   #oldLeader: number | null = null;
 
-  constructor(cluster: Cluster, seed: number, nowMs: () => number) {
+  constructor(cluster: Cluster, seed: number, nowMs: () => number, turns: Turns) {
+    this.#turns = turns;
     this.#seed = seed;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
@@ -146,22 +149,40 @@ export class Faults {
   }
 
   async #inflict(fault: Inflicted, index: number): Promise<void> {
-    await this.#wait(fault.atMs);
-    const isCrash = CRASHES.includes(fault.kind);
-    if (this.#over.signal.aborted && !isCrash) return;
+    const { kind, atMs, forMs } = fault;
+    await this.#wait(atMs);
+    const end = await this.#inTurn(atMs, async () => {
+      const isTooLate = this.#over.signal.aborted && !CRASHES.includes(kind);
+      return isTooLate ? null : this.#beginPeriod(fault, index);
+    });
+    if (end !== null) await this.#wait(forMs, LAST_MS);
+    await this.#inTurn(atMs + forMs, async () => end?.());
+  }
+
+  /** Null where it went wrong: its turn is over all the same. */
+  async #inTurn<T>(ms: number, act: () => Promise<T>): Promise<T | null> {
+    await this.#turns.until(ms);
     try {
-      const target = targetOf(fault);
-      const hit = await this.#resolve(target ?? 0);
-      const replica = target === null ? null : hit;
-      const end = await this.#begin(fault, index, hit);
-      const period = { fault: index, fromMs: this.#nowMs(), replica };
-      const nth = this.periods.push({ ...period, toMs: null }) - 1;
-      await this.#wait(fault.forMs, LAST_MS);
-      await end();
-      this.periods[nth] = { ...period, toMs: this.#nowMs() };
+      return await act();
     } catch (error) {
       this.trouble ??= error instanceof Error ? error.message : String(error);
+      return null;
+    } finally {
+      this.#turns.passed(ms);
     }
+  }
+
+  /** Resolves to what ends it. */
+  async #beginPeriod(fault: Inflicted, index: number): Promise<() => Promise<void>> {
+    const target = targetOf(fault);
+    const hit = await this.#resolve(target ?? 0);
+    const end = await this.#begin(fault, index, hit);
+    const period = { fault: index, fromMs: this.#nowMs(), replica: target === null ? null : hit };
+    const nth = this.periods.push({ ...period, toMs: null }) - 1;
+    return async () => {
+      await end();
+      this.periods[nth] = { ...period, toMs: this.#nowMs() };
+    };
   }
 
   /** Resolves after so many milliseconds; at most so many after the last question. */

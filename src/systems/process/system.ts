@@ -6,6 +6,7 @@ import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { Impossible, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { checkSpans } from '../../lab/scenario/span.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
@@ -13,6 +14,7 @@ import type { PreparedFault, ProcessDefinition, ProcessFault } from './definitio
 import { PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { Faults, inflictable } from './faults.ts';
 import { refusal } from './preparation.ts';
+import { Turns } from './turns.ts';
 
 /** After so many runs processes begin anew, so that none owes its verdict to a long past. */
 const RUNS_MAX = 50;
@@ -118,8 +120,9 @@ class RunningProcesses implements RunningSystem {
     const { operations, reset } = this.#definition;
     const prefix = reset === undefined && asked.every(hasKey) ? `run${String(this.#runs)}-` : '';
     cluster.forgetLog();
-    const clients = new Clients(this.#definition, cluster, prefix);
-    const faults = new Faults(cluster, scenario.seed, () => clients.nowMs());
+    const turns = new Turns(scenario);
+    const clients = new Clients(this.#definition, cluster, prefix, turns);
+    const faults = new Faults(cluster, scenario.seed, () => clients.nowMs(), turns);
     const inflicted = faults.inflict(inflictable(scenario.faults));
     await clients.perform(scenario);
     const lastResponseMs = clients.nowMs();
@@ -178,6 +181,9 @@ function refuse({ clients, overrides }: Scenario): void {
   if (clients.some(({ operations }) => operations.some(({ after }) => after !== undefined))) {
     throw new HostError('unsupported', 'processes have no operations that wait for an event');
   }
+  checkSpans({ clients }, (path, expected) => {
+    throw new HostError('unsupported', `${path.map(String).join('.')}: expected ${expected}`);
+  });
   if (overrides.length > 0) {
     throw new HostError(
       'unsupported',

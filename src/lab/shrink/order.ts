@@ -1,0 +1,48 @@
+// A scenario that keeps the order and the times of one of its runs (scenario/span.ts).
+
+import type { RunOutcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { FIRST_VISITOR } from '../scenario/size.ts';
+import type { Span } from '../scenario/span.ts';
+import { spansOf } from './times.ts';
+
+/** Files have whole milliseconds: what happened within one is moved apart, so that its order stays. */
+function wholeTimes(spans: readonly Span[]): (span: Span) => Span {
+  const times = new Set(spans.flatMap(({ fromMs, toMs }) => [fromMs, toMs]));
+  const whole = new Map<number, number>();
+  let last = -1;
+  for (const ms of [...times].sort((a, b) => a - b)) {
+    last = Math.max(last + 1, Math.round(ms));
+    whole.set(ms, last);
+  }
+  return ({ fromMs, toMs }) => ({ fromMs: whole.get(fromMs) ?? 0, toMs: whole.get(toMs) ?? 0 });
+}
+
+/** Faults that never began are left out. Null where a client has several operations under way. */
+export function inOrderOf(
+  scenario: Scenario,
+  outcome: Pick<RunOutcome, 'history' | 'faultPeriods'>,
+): Scenario | null {
+  if (scenario.clients.some(({ pipeline = 1 }) => pipeline > 1)) return null;
+  const history = outcome.history.filter(({ process }) => process < FIRST_VISITOR);
+  const spans = spansOf(scenario, { history });
+  const begun = outcome.faultPeriods.flatMap(({ fault: index, fromMs, toMs }) => {
+    const fault = scenario.faults[index];
+    if (fault === undefined) return [];
+    // Its period ends later, when the node is ready again.
+    return [{ fault, fromMs, toMs: Math.min(toMs ?? Infinity, fromMs + fault.forMs) }];
+  });
+  const whole = wholeTimes([...spans.flat(), ...begun]);
+  const clients = scenario.clients.map((plan, client) => ({
+    ...plan,
+    operations: plan.operations.flatMap((planned, place) => {
+      const span = spans[client]?.[place];
+      return span === undefined ? [] : [{ ...planned, afterMs: 0, span: whole(span) }];
+    }),
+  }));
+  const faults = begun.map((period) => {
+    const { fromMs, toMs } = whole(period);
+    return { ...period.fault, atMs: fromMs, forMs: toMs - fromMs };
+  });
+  return { ...scenario, clients, faults };
+}
