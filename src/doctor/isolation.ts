@@ -9,7 +9,7 @@ const ALLOW =
 
 const namespaces: Probe = {
   name: 'namespaces',
-  purpose: 'a network of its own for servers under test, without root',
+  purpose: "network: 'namespaces': an address of its own for each node, without root",
   isNeeded: false,
   advice: ALLOW,
   find: async () => {
@@ -44,13 +44,13 @@ const power: Probe = {
 
 const nftables: Probe = {
   name: 'nftables',
-  purpose: 'cuts connections in such a network',
+  purpose: 'drops packets in such a network',
   isNeeded: false,
-  advice: 'install nftables; it needs namespaces',
+  advice: 'install nftables and iproute2; they need namespaces',
   find: async () => {
-    await outputOf('nft', '--version');
-    const table = ['nft', 'add', 'table', 'inet', 'linlab'];
-    await outputOf('unshare', '--user', '--map-root-user', '--net', ...table);
+    // Debian leaves these folders out of the PATH of users.
+    const script = 'PATH=$PATH:/usr/sbin:/sbin; nft add table ip linlab && ip link add type veth';
+    await outputOf('unshare', '--user', '--map-root-user', '--net', '/bin/sh', '-c', script);
     return there('nft works in a namespace');
   },
 };

@@ -2,7 +2,6 @@
 // started here ends here, whatever happened.
 
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RunLog } from '../../lab/run/log.ts';
@@ -19,8 +18,10 @@ import { Clock } from './clock.ts';
 import type { Disks } from './disks.ts';
 import { Keeper } from './keeper.ts';
 import { Links } from './links.ts';
+import { Namespaces } from './namespaces/network.ts';
+import type { Network } from './network.ts';
 import type { ClaimedPorts } from './ports.ts';
-import { claimPorts, HOST } from './ports.ts';
+import { claimPorts } from './ports.ts';
 import type { Preparation } from './preparation.ts';
 import { prepare, refusal } from './preparation.ts';
 import { Program } from './program.ts';
@@ -49,34 +50,17 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resume) => setTimeout(resume, ms));
 }
 
-function addressOf(id: number, names: readonly string[], ports: readonly number[]): NodeAddress {
-  const port = ports[0] ?? 0;
-  const url = `http://${HOST}:${String(port)}`;
-  const named = Object.fromEntries(names.map((name, at) => [name, ports[at] ?? 0]));
-  return { id, host: HOST, port, ports: named, url };
-}
-
-function accepts(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ port, host: HOST });
-    const settle = (isThere: boolean): void => {
-      socket.destroy();
-      resolve(isThere);
-    };
-    socket.setTimeout(ANSWER_WITHIN_MS, () => settle(false));
-    socket.once('connect', () => settle(true)).once('error', () => settle(false));
-  });
-}
-
 export class Cluster {
   readonly nodes: readonly RunningNode[];
   readonly #definition: ProcessDefinition;
   readonly #claimed: ClaimedPorts;
   readonly #keeper: Keeper;
   /** Between nodes, where there are several. */
-  readonly links: Links;
+  readonly links: Network;
   /** Of all nodes; null where they were not prepared for faults of them. */
   readonly disks: Disks | null;
+  /** The node that scenarios call 0. */
+  #first = 0;
 
   private constructor(
     definition: ProcessDefinition,
@@ -90,20 +74,24 @@ export class Cluster {
     this.#keeper = keeper;
     this.disks = disks;
     const { nodes: size = 1, ports: names = ['port'] } = definition;
-    const addresses = (shift: number): NodeAddress[] =>
-      Array.from({ length: size }, (_, id) => {
-        const first = shift + id * names.length;
-        return addressOf(id, names, claimed.ports.slice(first, first + names.length));
-      });
-    const doors = size === 1 ? addresses(0) : addresses(size * names.length);
-    this.nodes = addresses(0).map((address) => {
+    const layout = {
+      size,
+      names,
+      ports: claimed.ports,
+      placeOf: (id: number) => this.#placeOf(id),
+    };
+    this.links =
+      definition.network === 'namespaces'
+        ? new Namespaces(layout, disks?.pid ?? null)
+        : new Links(layout, () => this.#callers());
+    const { addresses, doors } = this.links;
+    this.nodes = addresses.map((address) => {
       const dir = disks?.folderOf(address.id) ?? join(folder, `n${String(address.id)}`);
       const clock = faketime && new Clock(join(folder, `clock${String(address.id)}`));
       const environment = { ...faketime, ...clock?.environment };
       const program = this.#programOf({ ...address, dir, nodes: doors }, environment);
       return { address, dir, program, clock };
     });
-    this.links = new Links(size, () => this.#callers());
   }
 
   /**
@@ -126,10 +114,7 @@ export class Cluster {
     });
     const cluster = new Cluster(definition, claimed, folder, keeper, preparation);
     try {
-      for (const [at, port] of claimed.ports.slice(listening).entries()) {
-        const node = Math.floor(at / ports.length);
-        await cluster.links.open({ node, port, leadsTo: claimed.ports[at] ?? 0 });
-      }
+      await cluster.links.open();
       for (const node of cluster.nodes) cluster.launch(node);
       await Promise.all(cluster.nodes.map((node) => cluster.untilReady(node)));
       await Promise.all(cluster.nodes.map((node) => cluster.#untilClockAsked(node)));
@@ -149,7 +134,8 @@ export class Cluster {
           ? fill(command, { ...ports, url, host, port, id, dir })
           : command(node),
       ...{ cwd, environment },
-      onChange: () => this.#keep(),
+      entrance: this.links.entrance(id),
+      onChange: () => this.#onChange(id),
     });
   }
 
@@ -159,7 +145,8 @@ export class Cluster {
     );
   }
 
-  #keep(): void {
+  #onChange(id: number): void {
+    if (this.nodes[id]?.program.group === null) this.links.ended?.(id);
     this.#keeper.keep(this.#callers().map(({ group }) => group));
   }
 
@@ -232,7 +219,8 @@ export class Cluster {
 
   async #whyNotReady(address: NodeAddress, { output }: Program): Promise<string | null> {
     const { host, port, url } = address;
-    if (!(await accepts(port))) return `nothing accepts connections at ${host}:${String(port)}`;
+    if (!(await this.links.accepts(address.id)))
+      return `nothing accepts connections at ${host}:${String(port)}`;
     const { ready } = this.#definition;
     if (ready === undefined) return null;
     if (ready instanceof RegExp) {
@@ -261,17 +249,22 @@ export class Cluster {
    * scenario means the same whenever it is executed. Rejects with HostError where nobody does in time.
    */
   async beginWithLeader(withinMs = LEADER_WITHIN_MS): Promise<void> {
-    this.links.first = await this.#leaderId(withinMs);
+    this.#first = await this.#leaderId(withinMs);
   }
 
   /** The node that a scenario calls by this number. */
   nodeAt(place: number): RunningNode {
-    return this.nodes[(this.links.first + place) % this.nodes.length] as RunningNode;
+    return this.nodes[(this.#first + place) % this.nodes.length] as RunningNode;
+  }
+
+  /** What scenarios call a node. */
+  #placeOf(id: number): number {
+    return (id - this.#first + this.nodes.length) % this.nodes.length;
   }
 
   /** By its number in the scenario. */
   async leader(): Promise<number> {
-    return this.links.placeOf(await this.#leaderId());
+    return this.#placeOf(await this.#leaderId());
   }
 
   /** Who leads, as soon as somebody does; rejects with HostError where that takes too long. */
@@ -297,7 +290,7 @@ export class Cluster {
     const printed = this.nodes.map(({ program }) => program.printed);
     const log = printed.flatMap(({ lines }, id) =>
       lines.map(({ atMs, text }) => {
-        return { replica: this.links.placeOf(id), atMs: msAt(atMs), text };
+        return { replica: this.#placeOf(id), atMs: msAt(atMs), text };
       }),
     );
     if (log.length === 0) return {};

@@ -78,6 +78,11 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
    * is called at each start, and may write what the program reads into the folder.
    */
   readonly command: string | ((node: ProcessNode) => string | readonly string[]);
+  /**
+   * What lies between nodes. `proxies`, if nobody says: TCP connections are cut and delayed. `namespaces`: each node
+   * has an address of its own, and packets of any protocol are dropped; it needs nftables and `unshare -Urn`.
+   */
+  readonly network?: 'proxies' | 'namespaces';
   /** Where the command is run; where the lab is if nobody says. */
   readonly cwd?: string;
   /**

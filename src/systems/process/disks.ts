@@ -1,6 +1,8 @@
 // Disks of which a node has each one for itself, so that faults can hit them.
 
 export interface Disks {
+  /** Of the process that has mounted them. */
+  readonly pid: number;
   /** Where a node's folder is. */
   folderOf(id: number): string;
   /** Leaves no room. Files keep what is left of their last page. */

@@ -4,33 +4,26 @@
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { mixInt, saltedUnit } from '../../base/hash.ts';
-import type { LinkFault } from '../../lab/faults/fault.ts';
 import type { Caller } from './callers.ts';
 import { callOf, callsOf } from './callers.ts';
-import { HOST } from './ports.ts';
+import type { NodeAddress } from './definition.ts';
+import type { Cut, Hurting, Layout, Network } from './network.ts';
+import { addressesOf, isOn } from './network.ts';
+import { accepts, HOST } from './ports.ts';
 
 /** Where nodes reach a node, and where it listens. */
-export interface Door {
+interface Door {
   readonly node: number;
   readonly port: number;
   readonly leadsTo: number;
 }
 
-/** Which directed links between nodes are cut. */
-export type IsCut = (from: number, to: number) => boolean;
-
 /** From whom to whom; null for somebody who is no node. */
 type Ends = readonly [number | null, number | null];
 
-interface Cut {
-  readonly isCut: IsCut;
-  /** Ends connections and takes none; otherwise what is sent waits until the link is whole again. */
-  readonly breaksOff: boolean;
-}
-
 /** A fault on links, the node that it aims at, and how many pieces it may still hit. */
 interface Hurt {
-  readonly fault: Extract<LinkFault, { readonly kind: 'drop' | 'delay' }>;
+  readonly fault: Hurting;
   readonly hit: number;
   /** A number below 1 for the next piece from one node to another. */
   readonly draw: (from: number, to: number) => number;
@@ -43,13 +36,6 @@ const AGAIN_MAX = 3;
 
 /** Bytes of one direction that may wait; then its sender is not read any more. */
 const WAITING_BYTES_MAX = 8 << 20;
-
-function isOn({ fault, hit, left }: Hurt, from: number, to: number): boolean {
-  const { links, only } = fault;
-  if (left === 0) return false;
-  if (only !== undefined && hit !== (only.direction === 'in' ? to : from)) return false;
-  return links === undefined || links.some((link) => link.from === from && link.to === to);
-}
 
 /** The same numbers for each link in every run, whatever happens on the others. */
 function drawsFor(seed: number): Hurt['draw'] {
@@ -121,27 +107,40 @@ interface Passage {
   streams: readonly Stream[];
 }
 
-export class Links {
-  /** The node that scenarios call 0. */
-  first = 0;
-  readonly #size: number;
+export class Links implements Network {
+  readonly addresses: readonly NodeAddress[];
+  readonly doors: readonly NodeAddress[];
+  readonly #layout: Layout;
   readonly #callers: () => readonly Caller[];
   readonly #servers: Server[] = [];
   readonly #passages = new Set<Passage>();
   readonly #cuts = new Map<number, Cut>();
   readonly #hurts = new Map<number, Hurt>();
 
-  constructor(size: number, callers: () => readonly Caller[]) {
-    this.#size = size;
+  constructor(layout: Layout, callers: () => readonly Caller[]) {
+    const { size, names } = layout;
+    this.#layout = layout;
     this.#callers = callers;
+    this.addresses = addressesOf(layout, () => HOST);
+    this.doors = size === 1 ? this.addresses : addressesOf(layout, () => HOST, size * names.length);
   }
 
-  /** What scenarios call a node. */
-  placeOf(node: number): number {
-    return (node - this.first + this.#size) % this.#size;
+  async open(): Promise<void> {
+    const { size, names, ports } = this.#layout;
+    for (const [at, port] of ports.slice(size * names.length).entries()) {
+      await this.#openDoor({ node: Math.floor(at / names.length), port, leadsTo: ports[at] ?? 0 });
+    }
   }
 
-  async open(door: Door): Promise<void> {
+  entrance(): readonly string[] {
+    return [];
+  }
+
+  accepts(node: number): Promise<boolean> {
+    return accepts(this.addresses[node]?.port ?? 0);
+  }
+
+  async #openDoor(door: Door): Promise<void> {
     // What one end has finished sending says nothing of the other.
     const server = createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true });
     server.on('connection', (near) => this.#onConnection(door, near));
@@ -198,20 +197,20 @@ export class Links {
   /** Nobody is cut off who is no node. */
   #cutsOn([from, to]: Ends): Cut[] {
     if (from === null || to === null) return [];
-    const [near, far] = [this.placeOf(from), this.placeOf(to)];
+    const [near, far] = [this.#layout.placeOf(from), this.#layout.placeOf(to)];
     return [...this.#cuts.values()].filter(({ isCut }) => isCut(near, far));
   }
 
   /** How much longer a piece of a stream takes than it would. */
   #delayOn([caller, called]: Ends): number {
     if (caller === null || called === null) return 0;
-    const [from, to] = [this.placeOf(caller), this.placeOf(called)];
+    const [from, to] = [this.#layout.placeOf(caller), this.#layout.placeOf(called)];
     let delayMs = 0;
     for (const hurt of this.#hurts.values()) {
       const { fault } = hurt;
       const draw = (): number => hurt.draw(from, to);
       const isHit = (): boolean => draw() * 1000 < fault.perMille;
-      if (!isOn(hurt, from, to) || !isHit()) continue;
+      if (hurt.left === 0 || !isOn(fault, hurt.hit, from, to) || !isHit()) continue;
       hurt.left--;
       if (fault.kind === 'delay') delayMs += fault.maxMs * (fault.steady === true ? 1 : draw());
       else {
@@ -228,8 +227,7 @@ export class Links {
     this.#refresh();
   }
 
-  /** `hit`: the node that the fault aims at, if it aims at one. */
-  async hurt(index: number, fault: Hurt['fault'], hit: number, seed: number): Promise<void> {
+  async hurt(index: number, fault: Hurting, hit: number, seed: number): Promise<void> {
     const draw = drawsFor(mixInt(seed, index));
     this.#hurts.set(index, { fault, hit, draw, left: fault.most ?? Infinity });
     await this.#identify();

@@ -2,7 +2,7 @@
 // outgoing connections, and kept from other labs by listening on the first of each block.
 
 import type { Server } from 'node:net';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { HostError } from '../../lab/run/system.ts';
 
 /** Where every node listens. */
@@ -56,4 +56,17 @@ export async function claimPorts(count: number): Promise<ClaimedPorts> {
     await close(claim);
   }
   throw new HostError('port', `no ${String(count)} free ports in a row on ${HOST}`);
+}
+
+/** Whether somebody accepts connections on a port, within a second. */
+export function accepts(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ port, host: HOST });
+    const settle = (isThere: boolean): void => {
+      socket.destroy();
+      resolve(isThere);
+    };
+    socket.setTimeout(1000, () => settle(false));
+    socket.once('connect', () => settle(true)).once('error', () => settle(false));
+  });
 }

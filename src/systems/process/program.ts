@@ -15,6 +15,8 @@ const STRAGGLERS_MS = 1000;
 export interface ProgramOptions {
   /** A line for the shell, or a program and its arguments: asked for at each start. */
   readonly command: () => string | readonly string[];
+  /** A program with its arguments that starts it in turn; empty where the lab does. */
+  readonly entrance: readonly string[];
   readonly cwd: string | undefined;
   /** What it is told beside what the lab itself was. */
   readonly environment: NodeJS.ProcessEnv;
@@ -52,10 +54,11 @@ export class Program {
   }
 
   start(): void {
-    const { cwd, environment, onChange } = this.#options;
+    const { cwd, environment, entrance, onChange } = this.#options;
     const command = this.#options.command();
     this.#command = command;
-    const [file = '', ...args] = typeof command === 'string' ? ['/bin/sh', '-c', command] : command;
+    const words = typeof command === 'string' ? ['/bin/sh', '-c', command] : command;
+    const [file = '', ...args] = [...entrance, ...words];
     const child = spawn(file, args, {
       ...{ cwd, env: { ...process.env, ...environment } },
       stdio: ['ignore', 'pipe', 'pipe'],

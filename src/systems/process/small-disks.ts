@@ -76,6 +76,10 @@ export class SmallDisks implements Disks {
     throw new Error(disks.#complaint.trim().split('\n')[0]);
   }
 
+  get pid(): number {
+    return this.#helper.pid ?? 0;
+  }
+
   folderOf(id: number): string {
     return join(this.#folder, `disk${String(id)}`, 'node');
   }

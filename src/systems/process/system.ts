@@ -193,9 +193,11 @@ function refuse({ clients, overrides }: Scenario): void {
 }
 
 /** Links are between several nodes, and only Linux tells who calls whom on them. */
-function inflictableOn({ nodes = 1 }: ProcessDefinition): readonly ProcessFault[] {
+function inflictableOn({ nodes = 1, network }: ProcessDefinition): readonly ProcessFault[] {
   const isCuttable = nodes > 1 && process.platform === 'linux';
-  return isCuttable ? PROCESS_FAULTS : ['crash', 'wipe', 'pause', ...PREPARED_FAULTS];
+  if (!isCuttable) return ['crash', 'wipe', 'pause', ...PREPARED_FAULTS];
+  // Packets are delayed by netem, which many kernels lack.
+  return PROCESS_FAULTS.filter((kind) => kind !== 'delay' || network !== 'namespaces');
 }
 
 /** What every program should survive, wherever it runs. */
@@ -207,6 +209,9 @@ async function impossibleOf(
   kinds: readonly FaultKind[],
 ): Promise<readonly Impossible[]> {
   const impossible: Impossible[] = [];
+  if (definition.network === 'namespaces' && kinds.includes('delay')) {
+    impossible.push({ fault: 'delay', why: "the fault delay needs network: 'proxies'" });
+  }
   for (const fault of preparedIn(kinds)) {
     try {
       const cluster = await Cluster.start(definition, new Set([fault]));
@@ -229,6 +234,12 @@ async function impossibleOf(
 /** A program that opens sockets, as a system under test. */
 export function processSystem(definition: ProcessDefinition): SystemUnderTest {
   const { name, description = name, expected = 'linearizable', operations, model } = definition;
+  const { network = 'proxies' } = definition;
+  if (!['proxies', 'namespaces'].includes(network)) {
+    throw new TypeError(
+      `${name}: \`network\` is proxies or namespaces, not ${JSON.stringify(network)}`,
+    );
+  }
   const inflictable = inflictableOn(definition);
   let prepared: ReadonlySet<PreparedFault> = new Set();
   return {

@@ -1,7 +1,7 @@
 // Links between the processes of a cluster: who calls is known, and only those are cut that should be.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { IsCut } from '../../../src/systems/process/links.ts';
+import type { IsCut } from '../../../src/systems/process/network.ts';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
 import { STORE } from './store.ts';
 
@@ -34,7 +34,7 @@ it.each([true, false])(
     await cluster.links.cut(7, { isCut: isolated, breaksOff });
     const heard = await Promise.all([hears(0, 1), hears(1, 0), hears(1, 2), hears(2, 1)]);
     expect(heard).toStrictEqual(['silence', 'silence', 'here', 'here']);
-    cluster.links.heal(7);
+    await cluster.links.heal(7);
     expect(await hears(0, 1)).toBe('here');
   },
 );
@@ -45,5 +45,5 @@ it('take longer while they are slow', async () => {
   const begun = performance.now();
   expect(await hears(0, 1)).toBe('here');
   expect(performance.now() - begun).toBeGreaterThan(600);
-  cluster.links.heal(1);
+  await cluster.links.heal(1);
 });

@@ -75,6 +75,10 @@ export class PoweredDisks implements Disks {
     });
   }
 
+  get pid(): number {
+    return this.#process.pid ?? 0;
+  }
+
   folderOf(id: number): string {
     return join(this.#folder, `disk${String(id)}`, 'node');
   }

@@ -1,0 +1,111 @@
+// Nodes with an address and a network stack each, between which nftables drops packets. Unlike proxies it hits UDP
+// too, and a connection to a node that is cut off does not come about.
+
+import { once } from 'node:events';
+import type { Server } from 'node:net';
+import { createServer } from 'node:net';
+import { HostError } from '../../../lab/run/system.ts';
+import type { NodeAddress } from '../definition.ts';
+import type { Cut, Hurting, IsCut, Layout, Network } from '../network.ts';
+import { addressesOf, isOn } from '../network.ts';
+import { hostOf, Router } from './router.ts';
+
+const TABLE =
+  'add table ip linlab; add chain ip linlab links { type filter hook forward priority 0; }';
+
+export class Namespaces implements Network {
+  readonly addresses: readonly NodeAddress[];
+  readonly doors: readonly NodeAddress[];
+  readonly #layout: Layout;
+  readonly #router: Router;
+  /** Of each fault that is under way. */
+  readonly #rules = new Map<number, readonly string[]>();
+  /** Where clients connect to nodes that listen. One that is down has none: that refuses them, as it would itself. */
+  readonly #gates = new Map<number, readonly Server[]>();
+  /** Changes of the rules, one after the other. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** `disks`: the process that holds the disks of nodes, where they have their own. */
+  constructor(layout: Layout, disks: number | null) {
+    this.#layout = layout;
+    this.addresses = this.doors = addressesOf(layout, hostOf);
+    this.#router = new Router(layout.size, disks);
+  }
+
+  open(): Promise<void> {
+    return this.#apply();
+  }
+
+  entrance(node: number): readonly string[] {
+    return this.#router.entrance(node);
+  }
+
+  async accepts(node: number): Promise<boolean> {
+    const { host, port: first, ports } = this.addresses[node] as NodeAddress;
+    if ((await this.#router.order({ kind: 'knock', host, port: first })) !== null) return false;
+    if (this.#gates.has(node)) return true;
+    const gates = Object.values(ports).map((port) =>
+      createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+        this.#router.join(socket, { host, port });
+      }).listen(port, host),
+    );
+    this.#gates.set(node, gates);
+    await Promise.all(gates.map((gate) => once(gate, 'listening')));
+    return true;
+  }
+
+  ended(node: number): void {
+    for (const gate of this.#gates.get(node) ?? []) gate.close();
+    this.#gates.delete(node);
+  }
+
+  cut(fault: number, { isCut, breaksOff }: Cut): Promise<void> {
+    const reset = breaksOff ? ['meta l4proto tcp reject with tcp reset'] : [];
+    return this.#add(fault, isCut, [...reset, 'drop']);
+  }
+
+  async hurt(index: number, fault: Hurting, hit: number): Promise<void> {
+    if (fault.kind === 'delay' || fault.most !== undefined) {
+      const text =
+        "between namespaces packets are neither delayed nor counted (most); network: 'proxies' does both";
+      throw new HostError('unsupported', text);
+    }
+    const some = fault.perMille < 1000 ? `numgen random mod 1000 < ${String(fault.perMille)} ` : '';
+    await this.#add(index, (from, to) => isOn(fault, hit, from, to), [`${some}drop`]);
+  }
+
+  heal(fault: number): Promise<void> {
+    this.#rules.delete(fault);
+    return this.#apply();
+  }
+
+  #add(fault: number, isHit: IsCut, deeds: readonly string[]): Promise<void> {
+    const { placeOf } = this.#layout;
+    const links = this.addresses.flatMap((from) =>
+      this.addresses
+        .filter((to) => to !== from && isHit(placeOf(from.id), placeOf(to.id)))
+        .map((to) => `add rule ip linlab links ip saddr ${from.host} ip daddr ${to.host}`),
+    );
+    this.#rules.set(
+      fault,
+      links.flatMap((link) => deeds.map((deed) => `${link} ${deed}`)),
+    );
+    return this.#apply();
+  }
+
+  /** All rules are replaced by one command, so that no packet passes in between. */
+  async #apply(): Promise<void> {
+    const rules = [TABLE, 'flush table ip linlab', ...[...this.#rules.values()].flat()].join('; ');
+    const applied = this.#last.then(() => this.#router.order({ kind: 'rules', rules }));
+    this.#last = applied;
+    const [why] = (await applied)?.trim().split('\n') ?? [];
+    if (why === undefined) return;
+    const text = `network: 'namespaces' is not possible here: ${why}; linlab doctor says what to do`;
+    throw new HostError('unsupported', text);
+  }
+
+  async close(): Promise<void> {
+    await this.#router.stop();
+    for (const { id } of this.addresses) this.ended(id);
+  }
+}

@@ -1,0 +1,107 @@
+// A network namespace for each node, and one between them that routes their packets: a process that is root in a
+// user namespace of its own, and nobody outside (user_namespaces(7)).
+
+import type { ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+
+const PROGRAM = new URL('../../../../src/systems/process/namespaces/router.cjs', import.meta.url);
+
+/** Addresses of the loopback network, so that the same ones lead to a node from outside. */
+const NET = '127.77.0';
+export const hostOf = (node: number): string => `${NET}.${String(node + 1)}`;
+
+/**
+ * `$1` nodes; the other arguments are the router's program. Linux routes such addresses where `route_localnet` is
+ * set (Documentation/networking/ip-sysctl.rst) and `lo` does not claim them all. `ip netns` keeps names in /run.
+ */
+const SCRIPT = `
+set -e
+PATH=$PATH:/usr/sbin:/sbin
+mount -t tmpfs linlab /run
+own='echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+  ip link set lo up; ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1/32 dev lo'
+sh -ec "$own"
+echo 1 > /proc/sys/net/ipv4/ip_forward
+for nth in $(seq "$1"); do
+  ip -batch - <<END
+netns add ${NET}.$nth
+link add name node$nth up type veth peer name eth0 netns ${NET}.$nth
+address add ${NET}.254 peer ${NET}.$nth dev node$nth scope global
+END
+  nsenter --net=/run/netns/${NET}.$nth sh -ec "$own
+    ip link set eth0 up; ip address add ${NET}.$nth peer ${NET}.254 dev eth0 scope global
+    ip route add ${NET}.0/24 via ${NET}.254"
+done
+shift
+exec "$@"`;
+
+interface Place {
+  readonly host: string;
+  readonly port: number;
+}
+
+type Order =
+  ({ readonly kind: 'knock' } & Place) | { readonly kind: 'rules'; readonly rules: string };
+
+const asUserOf = (pid: number): string[] => [
+  ...['nsenter', '--preserve-credentials', `--user=/proc/${String(pid)}/ns/user`],
+];
+
+export class Router {
+  readonly #process: ChildProcess;
+  /** Resolves to why. */
+  readonly #ended: Promise<string>;
+  readonly #waiting = new Map<number, (problem: string | null) => void>();
+  #orders = 0;
+
+  /** `beside`: a process whose user namespace it shares, since nodes get at no disks of another one. */
+  constructor(nodes: number, beside: number | null) {
+    const user = beside === null ? ['unshare', '--user', '--map-root-user'] : asUserOf(beside);
+    const [file = '', ...args] = [
+      ...[...user, 'unshare', '--net', '--mount', '/bin/sh', '-c', SCRIPT, 'linlab-router'],
+      ...[String(nodes), process.execPath, fileURLToPath(PROGRAM)],
+    ];
+    // Ctrl-C reaches the lab's group alone; the router ends when nobody can ask it any more.
+    const child = spawn(file, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], detached: true });
+    this.#process = child;
+    this.#ended = new Promise((ended) => {
+      let said = '';
+      child.stderr?.on('data', (text: Buffer) => (said += text.toString()));
+      child.on('error', ({ message }) => ended(message));
+      child.once('close', () => ended(said || 'the router has ended'));
+    });
+    child.on('message', ({ id, problem }: { id: number; problem: string | null }) => {
+      this.#waiting.get(id)?.(problem);
+      this.#waiting.delete(id);
+    });
+  }
+
+  /** What starts a program in the namespace of a node. */
+  entrance(node: number): readonly string[] {
+    const { pid = 0 } = this.#process;
+    return [...asUserOf(pid), `--net=/proc/${String(pid)}/root/run/netns/${hostOf(node)}`, '--'];
+  }
+
+  /** Resolves to what went wrong, or to null. */
+  order(order: Order): Promise<string | null> {
+    const id = this.#orders++;
+    const answered = new Promise<string | null>((answer) => this.#waiting.set(id, answer));
+    // One that has ended says why.
+    if (this.#process.connected) this.#process.send({ id, ...order }, () => undefined);
+    return Promise.race([answered, this.#ended]);
+  }
+
+  /** Hands over a client's connection, of which nothing was read. */
+  join(socket: Socket, place: Place): void {
+    this.#process.send({ kind: 'join', ...place }, socket, (error) => {
+      if (error !== null) socket.destroy();
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#process.kill('SIGKILL');
+    await this.#ended;
+  }
+}

@@ -1,0 +1,78 @@
+// Nodes in network namespaces: packets of any protocol are dropped between them, and clients reach them all the same.
+
+import { existsSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Cluster } from '../../../src/systems/process/cluster.ts';
+import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
+import { without } from './able.ts';
+import { STORE } from './store.ts';
+
+const NODES: ProcessDefinition = {
+  ...{ ...STORE, nodes: 3, network: 'namespaces' },
+  command: ({ host, port, dir, nodes }) => [
+    ...['node', `${import.meta.dirname}/fixtures/datagrams.mjs`, host, String(port), dir],
+    ...nodes.map((node) => `${node.host}:${String(node.port)}`),
+  ],
+};
+
+const isMissing = without(
+  'unshare',
+  ['-Urn', '/usr/sbin/nft', 'list ruleset'],
+  'network namespaces',
+);
+
+describe.skipIf(isMissing)('nodes in namespaces', () => {
+  let cluster: Cluster;
+  beforeAll(async () => void (cluster = await Cluster.start(NODES)));
+  afterAll(() => cluster.stop());
+
+  async function calls(how: 'udp' | 'tcp', from: number, to: number): Promise<string> {
+    return (await fetch(`${cluster.nodeAt(from).address.url}/${how}/${String(to)}`)).text();
+  }
+
+  it.each([
+    [false, 'timeout'],
+    [true, 'error'],
+  ])('are cut off from who they should be (with resets: %s)', async (breaksOff, connecting) => {
+    await cluster.links.cut(0, { isCut: (from, to) => from === 0 && to === 1, breaksOff });
+    const heard = [calls('udp', 0, 1), calls('tcp', 0, 1), calls('udp', 0, 2), calls('tcp', 2, 1)];
+    expect(await Promise.all(heard)).toEqual(['0', connecting, '100', 'connect']);
+    await cluster.links.heal(0);
+    expect(await Promise.all([calls('udp', 0, 1), calls('tcp', 0, 1)])).toEqual(['100', 'connect']);
+  });
+
+  it('lose a share of their packets, also when another fault has ended', async () => {
+    const only = { target: 1, direction: 'in' } as const;
+    await cluster.links.hurt(0, { kind: 'drop', atMs: 0, forMs: 0, perMille: 500, only }, 1, 1);
+    await cluster.links.cut(1, { isCut: () => true, breaksOff: false });
+    await cluster.links.heal(1);
+    expect(Math.abs(Number(await calls('udp', 0, 1)) - 50)).toBeLessThan(30);
+    expect(await calls('udp', 0, 2)).toBe('100');
+    await cluster.links.heal(0);
+  });
+
+  it('refuse clients while they are down, and come back at their address', async () => {
+    const node = cluster.nodeAt(1);
+    await node.program.kill();
+    await expect(calls('tcp', 1, 0)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
+    cluster.launch(node);
+    await cluster.untilReady(node);
+    expect(await Promise.all([calls('udp', 0, 1), calls('tcp', 1, 0)])).toEqual(['100', 'connect']);
+  });
+
+  it('write to disks of their own, and leave no namespace behind', async () => {
+    const own = await Cluster.start(NODES, new Set(['disk-full']));
+    onTestFinished(() => own.stop());
+    expect(existsSync(`${own.nodeAt(2).dir}/started`)).toBe(true);
+    const namespace = /--net=(\S+)/.exec(own.links.entrance(0).join(' '))?.[1] ?? '';
+    expect(existsSync(namespace)).toBe(true);
+    await own.stop();
+    expect(existsSync(namespace)).toBe(false);
+  });
+});
+
+it('a machine without namespaces says so', async () => {
+  vi.stubEnv('PATH', `${import.meta.dirname}/fixtures/forbidding:${process.env['PATH'] ?? ''}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(Cluster.start(NODES)).rejects.toThrow(/not possible here: .*not permitted.*doctor/);
+});
