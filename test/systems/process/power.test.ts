@@ -123,13 +123,15 @@ describe.skipIf(isImpossible)('a disk that can lose its power', () => {
     fs.rmSync(scratch, { recursive: true });
   });
 
-  it('is full at its size, and has room again for what is deleted', () => {
+  it('is full at its size, and has room again for what is deleted', async () => {
     const file = join(disks.folderOf(0), 'much');
     const part = Buffer.alloc(2 ** 18, 1);
     const write = () => fs.appendFileSync(file, part);
     for (let nth = 0; nth < 16; nth++) write();
     expect(write).toThrow('ENOSPC');
     fs.unlinkSync(file);
+    // The kernel lets go of a file in the background, after `unlink` has returned.
+    await expect.poll(() => fs.statfsSync(disks.folderOf(0)).bfree).toBeGreaterThan(0);
     write();
     fs.unlinkSync(file);
   });
