@@ -95,7 +95,7 @@ export class Program {
       detached: true,
       env: {
         ...process.env,
-        NODE_OPTIONS: `${options} --v8-pool-size=0 --require ${JSON.stringify(CLOCK)}`.trim(),
+        NODE_OPTIONS: `${options} --v8-pool-size=1 --require ${JSON.stringify(CLOCK)}`.trim(),
         LINLAB_CLOCK: `${path}.clock`,
         PYTHONPATH: [PYTHON, process.env.PYTHONPATH ?? []].flat().join(delimiter),
         // Sets come in the same order each time.
