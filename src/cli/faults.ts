@@ -19,6 +19,7 @@ function named(
   host: HostName,
   names: readonly string[],
 ): readonly FaultKind[] {
+  if (names.length === 1 && names[0] === 'none') return [];
   const known = [...new Set([...faultsOn(system, host), ...(system.otherFaults ?? [])])];
   const unknown = names.find((name) => !known.some((kind) => kind === name));
   if (unknown === undefined) return known.filter((kind) => names.includes(kind));

@@ -188,7 +188,7 @@ export const strategyFlag = (): Option =>
 export const faultsFlag = (): Option =>
   new Option(
     '--faults <kinds>',
-    'inflict these alone, with commas between them: crash,clock (all that the system is meant to survive)',
+    'inflict these alone, with commas between them: crash,clock; or none (all that the system is meant to survive)',
   ).argParser(namesIn);
 
 /** What asks for some strategies again; nothing for those that nobody had to ask for. */

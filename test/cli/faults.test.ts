@@ -38,3 +38,20 @@ it('inflicts those alone that were asked for, also in the simulator', async () =
   ]);
   expect(stdout).toMatch(/\nagain: .* --faults pause,crash /);
 });
+
+it.each([[DEAF], [['--host', 'sim']]])(
+  'inflicts none where it is asked to, which proves little',
+  async (system) => {
+    const { code } = await desk.run(
+      'run',
+      ...system,
+      '--faults',
+      'none',
+      '--cases',
+      '20',
+      '--out',
+      'none',
+    );
+    expect([code, campaign('none').faults, campaign('none').mix?.planned]).toEqual([2, [], {}]);
+  },
+);

@@ -256,7 +256,7 @@ async function campaignOn({ io, endWith }: Context, order: CampaignOrder): Promi
     tell(io, `${system.name} over ${host}, seed ${String(seed)}${shared}${after}`);
   }
   if (!json && system.impossible !== undefined) {
-    tell(io, `faults: ${order.faults?.join(', ') ?? 'none'}`);
+    tell(io, `faults: ${order.faults?.join(', ') || 'none'}`);
   }
   for (const { why } of order.leftOut ?? []) tell(io, `left out: ${why}`);
   const finished = await performCampaign(io, order);
