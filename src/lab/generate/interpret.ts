@@ -123,7 +123,7 @@ const SCENE = { fromMs: 100, forMs: 300, healedMs: 600 } as const;
  * bring out need no more, and what is this small is soon made smaller.
  */
 function scene(
-  { operations, failoverMs = 0 }: Asked,
+  { operations, failoverMs = 0, isRealTime = false }: Asked,
   draft: Draft,
   replicas: number,
   [fault]: readonly Fault[],
@@ -132,6 +132,11 @@ function scene(
   const { write, look, any } = drawsOf(operations, draft);
   const { fromMs, healedMs } = SCENE;
   const forMs = SCENE.forMs + 2 * failoverMs;
+  const faults = [{ ...fault, atMs: fromMs, forMs }];
+  if (isRealTime && failoverMs > 0) {
+    const clients = openingClients({ write, look }, replicas, failoverMs);
+    return { ...EMPTY, replicas, clients, faults, seed: draft.seed };
+  }
   // Somebody asks each node, whichever is hit.
   const count = Math.max(2 + (draft.knobs.clients % 2), replicas);
   const clients = Array.from({ length: count }, () => ({
@@ -146,7 +151,6 @@ function scene(
       look(0),
     ],
   }));
-  const faults = [{ ...fault, atMs: fromMs, forMs }];
   return { ...EMPTY, replicas, clients, faults, seed: draft.seed };
 }
 

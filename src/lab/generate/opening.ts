@@ -6,8 +6,8 @@ import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 import type { FaultDraft } from './draft.ts';
 import type { Reading } from './reading.ts';
 
-/** The fault begins after this, and clients go on so much later. */
-const [BEGINS_MS, SETTLES_MS] = [100, 50];
+/** The fault begins after this, some write so long before it, and clients go on so much later. */
+const [BEGINS_MS, AHEAD_MS, SETTLES_MS] = [100, 20, 50];
 /** It lasts so long beyond what failovers take. */
 const LASTS_MS = 300;
 /** Late messages are later than clients read what they wrote. */
@@ -57,12 +57,21 @@ export function openingClients(
 ): ClientPlan[] {
   const hitMs = BEGINS_MS + SETTLES_MS;
   const parts = [
-    () => [write(0), write(hitMs)],
+    () => [write(0), look(0), write(0), look(0), write(0), look(0)],
+    // It is under way, or has just been answered, when the fault begins.
+    () => [write(BEGINS_MS - AHEAD_MS)],
+    // A write that waits for a node that is down would hide what that has lost.
+    () => (failoverMs > 0 ? [write(hitMs)] : [look(hitMs), write(0)]),
     () => [look(hitMs + SETTLES_MS)],
-    ...(failoverMs === 0
-      ? [() => [write(BEGINS_MS - SETTLES_MS), look(0)]]
-      : [() => [write(hitMs + 1.5 * failoverMs)], () => [look(hitMs + 2 * failoverMs)]]),
   ];
+  if (failoverMs > 0) {
+    parts.push(
+      // Before a write hides what the failover has lost.
+      () => [look(hitMs + 1.25 * failoverMs)],
+      () => [write(hitMs + 1.5 * failoverMs)],
+      () => [look(hitMs + 2 * failoverMs)],
+    );
+  }
   // Clients ask the nodes in turn.
   return parts.flatMap((part) => Array.from({ length: replicas }, () => ({ operations: part() })));
 }

@@ -24,7 +24,7 @@ import {
 } from './passes.ts';
 import { sizeOf } from './parts.ts';
 import { makePlain } from './plain.ts';
-import { REAL_TIME_PASSES, takeBestWayBack } from './real-time.ts';
+import { dropIdleClients, REAL_TIME_PASSES, takeBestWayBack } from './real-time.ts';
 import type { Shrinking } from './shrinking.ts';
 import type { Execute, FailedRun, Pinned, Trial } from './trial.ts';
 import { isSpent, newTrial, runOnce, takeFirst, tallyOf } from './trial.ts';
@@ -141,6 +141,7 @@ async function reduce(
   const best = await takeBestWayBack(trial, trial.failed);
   trial.decide = byVotes(best, times);
   if (best > 0) await passUntilNothingGoes(trial, REAL_TIME_PASSES);
+  dropIdleClients(trial);
 }
 
 /** Shrinks with votes. Null where the given scenario does not reproduce. */

@@ -18,14 +18,18 @@ function wholeTimes(spans: readonly Span[]): (span: Span) => Span {
   return ({ fromMs, toMs }) => ({ fromMs: whole.get(fromMs) ?? 0, toMs: whole.get(toMs) ?? 0 });
 }
 
+/** What the clients of the scenario saw of a run. Visitors only read. */
+export function withoutVisitors<Run extends Pick<RunOutcome, 'history'>>(run: Run): Run {
+  return { ...run, history: run.history.filter(({ process }) => process < FIRST_VISITOR) };
+}
+
 /** Faults that never began are left out. Null where a client has several operations under way. */
 export function inOrderOf(
   scenario: Scenario,
   outcome: Pick<RunOutcome, 'history' | 'faultPeriods'>,
 ): Scenario | null {
   if (scenario.clients.some(({ pipeline = 1 }) => pipeline > 1)) return null;
-  const history = outcome.history.filter(({ process }) => process < FIRST_VISITOR);
-  const spans = spansOf(scenario, { history });
+  const spans = spansOf(scenario, withoutVisitors(outcome));
   const begun = outcome.faultPeriods.flatMap(({ fault: index, fromMs, toMs }) => {
     const fault = scenario.faults[index];
     if (fault === undefined) return [];

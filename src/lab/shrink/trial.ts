@@ -50,7 +50,7 @@ export interface Trial extends Pinned {
   isSame: (signature: string | null) => boolean;
   /** Whether the time is up. */
   isOver: () => boolean;
-  readonly execute: Execute;
+  execute: Execute;
   /** Of a system that says itself what its clients can ask; null for the store. */
   readonly operations: Operations | null;
   readonly shrinking: Shrinking;

@@ -178,10 +178,16 @@ export class Links implements Network {
     this.#refresh();
   }
 
-  /** Finds out who opened the connections that there are. It takes a while, so only faults ask for it. */
+  expectFaults(): Promise<void> {
+    return this.#identify();
+  }
+
+  /** Finds out who opened the connections that are new. It takes a while, so only runs with faults ask for it. */
   async #identify(): Promise<void> {
+    const unknown = [...this.#passages].filter(({ caller }) => caller === null);
+    if (unknown.length === 0) return;
     const calls = await callsOf(this.#callers());
-    for (const passage of this.#passages) {
+    for (const passage of unknown) {
       const call = callOf(passage.near.remotePort ?? 0, passage.door.port);
       passage.caller ??= calls.get(call) ?? null;
     }

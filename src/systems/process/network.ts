@@ -28,6 +28,8 @@ export interface Network {
   accepts(node: number): Promise<boolean>;
   /** The program of a node has ended. */
   ended?(node: number): void;
+  /** Before a run with faults: does now what would make them late. */
+  expectFaults?(): Promise<void>;
   cut(fault: number, cut: Cut): Promise<void>;
   /** `hit`: the node that the fault aims at, if it aims at one. */
   hurt(index: number, fault: Hurting, hit: number, seed: number): Promise<void>;

@@ -1,0 +1,25 @@
+// The first cases of programs are not left to chance.
+
+import { expect, it } from 'vitest';
+import { system } from '../../../examples/etcd.ts';
+import { targetOf } from '../../../src/lab/faults/fault.ts';
+import { DEFAULT_LIMITS, newGenerator, scenarioOf } from '../../../src/lab/generate/generate.ts';
+import { drawnFor } from '../../../src/lab/run/system.ts';
+import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
+import { PROCESS_FAULTS } from '../../../src/systems/process/definition.ts';
+
+it.each([1, 2, 3])(
+  'each fault hits the leader and then a follower, on one key (seed %i)',
+  async (seed) => {
+    const drawn = await drawnFor(system, 'live', 3, PROCESS_FAULTS);
+    const generator = newGenerator({ ...DEFAULT_LIMITS, ...drawn });
+    const wanted = ['leader', 1].flatMap((target) => PROCESS_FAULTS.map((kind) => [kind, target]));
+    wanted.forEach((aim, index) => {
+      const scenario = scenarioOf(generator, seed, index);
+      expect(scenario.faults.map((fault) => [fault.kind, targetOf(fault)])).toEqual([aim]);
+      const asked = scenario.clients.flatMap(({ operations }) => operations);
+      expect(new Set(asked.map(({ operation }) => operation.key)).size).toBe(1);
+      expect(parseScenario(formatScenario(scenario), 'case.json')).toEqual(scenario);
+    });
+  },
+);

@@ -1,0 +1,87 @@
+// A failing run of programs is brought back by its order or by its pauses, whichever does it more often.
+
+import { expect, it } from 'vitest';
+import { judge } from '../../../src/lab/run/judge.ts';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { OF_ANY_SYSTEM } from '../../../src/lab/scenario/scenario.ts';
+import { FIRST_VISITOR } from '../../../src/lab/scenario/size.ts';
+import { spanOf } from '../../../src/lab/scenario/span.ts';
+import { shrinkFlaky } from '../../../src/lab/shrink/flaky.ts';
+import { inOrderOf } from '../../../src/lab/shrink/order.ts';
+import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
+import { get, put, scenario } from '../../systems/process/store.ts';
+
+const PAUSE = { kind: 'pause', target: 0, atMs: 1, forMs: 30 } as const;
+const GIVEN = {
+  ...scenario([[put('1')], [get()], [get('y')]], [PAUSE, { ...PAUSE, atMs: 900 }]),
+  format: OF_ANY_SYSTEM as Scenario['format'],
+};
+
+const asked = (
+  process: number,
+  { operation }: ReturnType<typeof get>,
+  from: number,
+  to: number,
+) => [
+  { process, type: 'invoke', time: from, input: operation },
+  { process, type: 'ok', time: to, output: null },
+];
+const run = (...events: object[][]) =>
+  ({
+    ...{ history: events.flat(), failures: [] },
+    faultPeriods: [{ fault: 0, fromMs: 4.2, toMs: 80 }],
+  }) as unknown as RunOutcome;
+
+const WRITE = asked(0, put('1'), 10, 10.1);
+const VISIT = asked(FIRST_VISITOR, get(), 90, 91);
+const STALE = run(WRITE, asked(1, get(), 10.2, 20), asked(2, get('y'), 40, 41), VISIT);
+
+const operationsOf = ({ clients }: Scenario) => clients.flatMap(({ operations }) => operations);
+
+it('keeps the order of what happened within a millisecond, and the faults that began', () => {
+  const ordered = inOrderOf(GIVEN, STALE) as Scenario;
+  expect(operationsOf(ordered).map(spanOf)).toEqual([
+    { fromMs: 10, toMs: 11 },
+    { fromMs: 12, toMs: 20 },
+    { fromMs: 40, toMs: 41 },
+  ]);
+  expect(ordered.faults).toEqual([{ ...PAUSE, atMs: 4 }]);
+  const text = formatScenario(ordered);
+  expect(parseScenario(text, 'kept.json')).toEqual(ordered);
+  expect(() => parseScenario(text.replace('"toMs": 20', '"toMs": 2'), 'kept.json')).toThrow(
+    /at least 12/,
+  );
+});
+
+it.each([true, false])(
+  'goes on with what reproduces better (the order does: %s)',
+  async (byOrder) => {
+    let runs = 0;
+    const execute = (candidate: Scenario): Promise<RunOutcome> => {
+      const onX = operationsOf(candidate).filter(({ operation }) => operation.key === 'x');
+      const isBetter = onX.some((planned) => spanOf(planned) !== null) === byOrder;
+      const isSeen = onX.length === 2 && (isBetter || ++runs % 2 === 0);
+      // Visitors see it whatever is left: they must not take the place of the scenario's own read.
+      return Promise.resolve(isSeen ? STALE : run(WRITE, VISIT));
+    };
+    const judgement = judge(STALE);
+    const shrunk = await shrinkFlaky({
+      ...{
+        scenario: GIVEN,
+        execute,
+        signature: judgement.signature ?? '',
+        guarantees: ['linearizable'],
+      },
+      ...{ isRealTime: true, failed: { outcome: STALE, judgement }, times: 6, runsMax: 60 },
+      ...{ msMax: 1, elapsedMs: () => 0, signal: new AbortController().signal },
+    });
+    expect(shrunk).toMatchObject({ finished: true, rate: { runs: 6, reproduced: 6 } });
+    const left = shrunk?.scenario as Scenario;
+    expect(operationsOf(left).map((planned) => spanOf(planned) !== null)).toEqual([
+      byOrder,
+      byOrder,
+    ]);
+    expect(left.clients).toHaveLength(2);
+  },
+);
