@@ -1,5 +1,6 @@
 // Three members of etcd (`etcd` must be on the PATH). With SERIALIZABLE=1 a read is answered by the member
-// that is asked, which may be behind: the lab finds stale reads within seconds.
+// that is asked, which may be behind: the lab finds stale reads within seconds. With NAMESPACES=1 nftables drops
+// the packets between members.
 
 import fc from 'fast-check';
 import type { AskedNode } from 'linlab';
@@ -29,6 +30,7 @@ export const system = defineSystem({
   operations: { get: { key }, put: { key, value: fresh() } },
   nodes: 3,
   ports: ['client', 'peer'],
+  network: process.env['NAMESPACES'] === '1' ? 'namespaces' : 'proxies',
   command: ({ id, dir, url, host, ports, nodes }) => {
     const peers = nodes.map((node) => `http://${node.host}:${String(node.ports['peer'])}`);
     return [
@@ -37,7 +39,7 @@ export const system = defineSystem({
       ...['--listen-peer-urls', `http://${host}:${String(ports['peer'])}`],
       ...['--initial-advertise-peer-urls', peers[id] ?? ''],
       ...['--initial-cluster', peers.map((peer, at) => `n${String(at)}=${peer}`).join(',')],
-      ...['--heartbeat-interval', '50', '--election-timeout', '500'],
+      ...['--heartbeat-interval', '30', '--election-timeout', '300'],
     ];
   },
   ready: (node) => ask(node, 'kv/range', { key: btoa('ready') }),

@@ -1,12 +1,12 @@
 // One PostgreSQL server (`npm install pg`) that keeps accounts, and a program that moves money as many do: it
 // reads a balance, and writes a new one. With READ_COMMITTED=1, which is PostgreSQL's own default, two transfers
 // at once read the same balance and money gets lost or appears: the lab finds it within seconds. Transactions
-// that are serializable keep the books right.
+// that are serializable keep the books right. With REGISTER=1 clients swap the value of one row in the same way.
 
 import fc from 'fast-check';
 import type { AskedNode } from 'linlab';
-import { defineSystem, Refused } from 'linlab';
-import { bank } from 'linlab/porcupine';
+import { defineSystem, fresh, Refused } from 'linlab';
+import { bank, swapRegister } from 'linlab/porcupine';
 import { Client } from 'pg';
 
 const level = process.env['READ_COMMITTED'] === '1' ? 'read committed' : 'serializable';
@@ -50,31 +50,43 @@ async function change(db: Client, name: string, by: number): Promise<boolean> {
   return true;
 }
 
+async function valueIn(db: Client): Promise<string | null> {
+  const { rows } = await db.query<{ value: string | null }>('select value from register');
+  return rows[0]?.value ?? null;
+}
+
+const RESET = 'update accounts set held = 100; update register set value = null';
+
 // It is run by anybody but root.
 const user = process.getuid?.() === 0 ? 'unshare --map-user=1000 --' : '';
 
-export const system = defineSystem({
-  name: `postgres-${level.replace(' ', '-')}`,
+const server = {
   expected: level === 'serializable' ? 'linearizable' : 'violation',
-  model: bank({ initial: { alice: 100, bob: 100 } }),
-  operations: {
-    read: {},
-    transfer: { from: account, to: account, amount: fc.integer({ min: 1, max: 60 }) },
-  },
   command: `
     PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)"  # where Debian has it
     test -f {dir}/data/PG_VERSION || ${user} initdb --no-sync -U lab -A trust {dir}/data || exit
     exec ${user} postgres -D {dir}/data -h {host} -p {port} -k "" -c deadlock_timeout=100ms \\
       -c dynamic_shared_memory_type=mmap  # what it shares lies in its folder, and goes with it`,
-  ready: (node) =>
+  ready: (node: AskedNode) =>
     ask(node, (db) =>
       db.query(
         `create table if not exists accounts (name text primary key, held int);
-         insert into accounts values ('alice', 100), ('bob', 100) on conflict do nothing`,
+         insert into accounts values ('alice', 100), ('bob', 100) on conflict do nothing;
+         create table if not exists register as select null::text as value`,
       ),
     ),
-  reset: (nodes) =>
-    Promise.all(nodes.map((node) => ask(node, (db) => db.query('update accounts set held = 100')))),
+  reset: (nodes: readonly AskedNode[]) =>
+    Promise.all(nodes.map((node) => ask(node, (db) => db.query(RESET)))),
+} as const;
+
+const accounts = defineSystem({
+  ...server,
+  name: `postgres-${level.replace(' ', '-')}`,
+  model: bank({ initial: { alice: 100, bob: 100 } }),
+  operations: {
+    read: {},
+    transfer: { from: account, to: account, amount: fc.integer({ min: 1, max: 60 }) },
+  },
   perform: (node, operation) =>
     ask(node, async (db) => {
       if (operation.kind === 'read') return balances(db);
@@ -85,3 +97,21 @@ export const system = defineSystem({
       return isCovered;
     }),
 });
+
+const register = defineSystem({
+  ...server,
+  name: `postgres-register-${level.replace(' ', '-')}`,
+  model: swapRegister({ initial: null }),
+  operations: { read: {}, swap: { value: fresh() } },
+  perform: (node, operation) =>
+    ask(node, async (db) => {
+      if (operation.kind === 'read') return valueIn(db);
+      await db.query(`begin isolation level ${level}`);
+      const old = await valueIn(db);
+      await db.query('update register set value = $1', [operation.value]);
+      await db.query('commit');
+      return old;
+    }),
+});
+
+export const system = process.env['REGISTER'] === '1' ? register : accounts;

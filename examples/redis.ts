@@ -84,6 +84,8 @@ export const system = defineSystem({
   nodes: isAlone ? 1 : 3,
   ports: ['redis', 'sentinel'],
   command: serve,
+  // Sentinels wait for a random time before they vote, and tell each other every two seconds.
+  failoverMs: isAlone ? 0 : 2000,
   ready: async (node) =>
     isAlone || /slaves=2,sentinels=3/.test(await info(node, node.ports['sentinel'], 'sentinel')),
   // A deposed primary calls itself one for a while, but nobody follows it.

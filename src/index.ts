@@ -44,7 +44,12 @@ export { fresh } from './systems/operations.ts';
 export { httpSystem } from './systems/http.ts';
 export type { HttpDefinition, HttpOperation } from './systems/http.ts';
 export { Refused } from './systems/process/definition.ts';
-export type { AskedNode, NodeAddress, ProcessNode } from './systems/process/definition.ts';
+export type {
+  AskedNode,
+  Failover,
+  NodeAddress,
+  ProcessNode,
+} from './systems/process/definition.ts';
 export type { Asked, OperationOf } from './systems/definition.ts';
 export type { ObjectDefinition, Tools } from './systems/object/definition.ts';
 export { HostError } from './lab/run/system.ts';

@@ -42,6 +42,7 @@ function addInit(program: Command, context: Context): void {
         'object',
         'http',
         'redis',
+        'redis-failover',
         'redis-lock',
         'redlock',
         'etcd',

@@ -42,6 +42,12 @@ export const STARTS = {
     what: 'three Redis servers and their Sentinels, which lose writes in a failover',
     flags: '--time 60',
   },
+  'redis-failover': {
+    file: 'redis-failover.ts',
+    others: [],
+    what: 'three Redis servers, which lose writes when an operator promotes a replica',
+    flags: '--findings 1',
+  },
   'redis-lock': {
     file: 'redis-lock.ts',
     others: [],

@@ -13,6 +13,7 @@ import type {
   ProcessDefinition,
   ProcessNode,
 } from './definition.ts';
+import { FAILOVER_MS } from './definition.ts';
 import type { Caller } from './callers.ts';
 import { Clock } from './clock.ts';
 import type { Disks } from './disks.ts';
@@ -59,6 +60,8 @@ export class Cluster {
   readonly links: Network;
   /** Of all nodes; null where they were not prepared for faults of them. */
   readonly disks: Disks | null;
+  /** Whether an operator has replaced its leader. */
+  hasFailedOver = false;
   /** The node that scenarios call 0. */
   #first = 0;
 
@@ -162,8 +165,11 @@ export class Cluster {
   }
 
   /** Resolves when a node can be asked; rejects with HostError. */
-  async untilReady({ address, program }: RunningNode): Promise<void> {
-    const { readyWithinMs = READY_WITHIN_MS, name } = this.#definition;
+  async untilReady(
+    { address, program }: RunningNode,
+    readyWithinMs = this.#definition.readyWithinMs ?? READY_WITHIN_MS,
+  ): Promise<void> {
+    const { name } = this.#definition;
     const deadline = performance.now() + readyWithinMs;
     let whyNot: string | null = null;
     do {
@@ -252,6 +258,13 @@ export class Cluster {
     this.#first = await this.#leaderId(withinMs);
   }
 
+  /** The same after an earlier run: a node that is still coming back from it may depose whoever leads now. */
+  async beginAgain(withinMs: number): Promise<void> {
+    const isAsked = this.nodes.length > 1 && !(this.#definition.ready instanceof RegExp);
+    if (isAsked) await Promise.all(this.nodes.map((node) => this.untilReady(node, withinMs)));
+    await this.beginWithLeader(withinMs);
+  }
+
   /** The node that a scenario calls by this number. */
   nodeAt(place: number): RunningNode {
     return this.nodes[(this.#first + place) % this.nodes.length] as RunningNode;
@@ -283,6 +296,29 @@ export class Cluster {
       await pause(LOOK_AGAIN_MS);
     }
     throw new HostError('timeout', `${name}: it is not known who leads: ${String(why)}`);
+  }
+
+  /** Has the operator replace the first leader, unless that is back in time. Returns what says that it is. */
+  alertOperator(): () => Promise<void> {
+    const { failover, failoverMs = FAILOVER_MS, name } = this.#definition;
+    const act = async (): Promise<void> => {
+      if (failover === undefined || this.hasFailedOver) return;
+      this.hasFailedOver = true;
+      const { printed } = this.nodeAt(0).program;
+      printed.hear(this, 'linlab: the operator makes another node the leader\n');
+      await failover({
+        lost: this.#first,
+        nodes: this.asked(LEADER_WITHIN_MS),
+        peers: this.links.doors,
+      });
+    };
+    let acted: Promise<string | void> = Promise.resolve();
+    const timer = setTimeout(() => void (acted = act().catch(String)), failoverMs);
+    return async () => {
+      clearTimeout(timer);
+      const problem = await acted;
+      if (problem !== undefined) throw new Error(`${name}: the failover went wrong: ${problem}`);
+    };
   }
 
   /** What nodes have printed since the last call of `forgetLog`. `msAt`: turns the machine's time into the run's. */

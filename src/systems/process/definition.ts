@@ -29,6 +29,15 @@ export interface AskedNode extends NodeAddress {
   readonly signal: AbortSignal;
 }
 
+/** What an operator knows who replaces the leader. */
+export interface Failover {
+  /** Number of the node that has led. */
+  readonly lost: number;
+  readonly nodes: readonly AskedNode[];
+  /** Where nodes reach each other. */
+  readonly peers: readonly NodeAddress[];
+}
+
 /**
  * Thrown by an adapter whose node refused an operation: it had no effect and never will. The client asks
  * the next node then. After any other error nobody knows.
@@ -60,6 +69,8 @@ export const PREPARED_FAULTS = [
 ] as const satisfies readonly ProcessFault[];
 
 export type PreparedFault = (typeof PREPARED_FAULTS)[number];
+
+export const FAILOVER_MS = 1000;
 
 export interface ProcessDefinition<I extends Operation = Operation, O = unknown> {
   readonly name: string;
@@ -103,6 +114,12 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
   readonly leader?: (nodes: readonly AskedNode[]) => number | null | Promise<number | null>;
   /** After this another node leads where the leader is gone: 1 second if nobody says. Faults last longer. */
   readonly failoverMs?: number;
+  /**
+   * Makes another node the leader, as an operator does where the system does not do it by itself. It is called when
+   * the leader has been down, stopped or cut off from most for `failoverMs`, once in a run; the next run has fresh
+   * processes.
+   */
+  readonly failover?: (failover: Failover) => unknown;
   /**
    * Makes the system forget all that earlier runs did. Without it each run has keys of its own where all
    * operations have a `key`, and fresh processes where not.

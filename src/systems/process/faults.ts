@@ -38,6 +38,14 @@ export function inflictable(faults: readonly Fault[]): readonly Inflicted[] {
 /** A node's program is killed by them. */
 const CRASHES: readonly ProcessFault[] = ['crash', 'wipe', 'tear'];
 
+/** Whether a fault keeps the node that led at first from most of its cluster. */
+function takesLeader(fault: Inflicted, hit: number, size: number): boolean {
+  if (fault.kind !== 'partition') return hit === 0 && [...CRASHES, 'pause'].includes(fault.kind);
+  const isCut = separates(fault.shape, hit, size);
+  const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
+  return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
+}
+
 /** After the last question a fault lasts no longer than this. */
 const LAST_MS = 3000;
 
@@ -179,8 +187,13 @@ export class Faults {
     const end = await this.#begin(fault, index, hit);
     const period = { fault: index, fromMs: this.#nowMs(), replica: target === null ? null : hit };
     const nth = this.periods.push({ ...period, toMs: null }) - 1;
+    const isLost = takesLeader(fault, hit, this.#cluster.nodes.length);
+    const endAlert = isLost ? this.#cluster.alertOperator() : null;
     return async () => {
-      await end();
+      const ended = [endAlert?.(), end()];
+      // A node that is being started is waited for, whatever became of the failover.
+      await Promise.allSettled(ended);
+      await Promise.all(ended);
       this.periods[nth] = { ...period, toMs: this.#nowMs() };
     };
   }

@@ -11,7 +11,7 @@ import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
-import { PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
+import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { Faults, inflictable } from './faults.ts';
 import { refusal } from './preparation.ts';
 import { Turns } from './turns.ts';
@@ -80,7 +80,8 @@ class RunningProcesses implements RunningSystem {
       // What is still under way would outlive a reset.
       const isOpen = outcome.history.some(({ type }) => type === 'info');
       const { reset } = this.#definition;
-      if (outcome.undecided !== undefined || (reset !== undefined && isOpen)) await this.#discard();
+      const isSpent = outcome.undecided !== undefined || cluster.hasFailedOver;
+      if (isSpent || (reset !== undefined && isOpen)) await this.#discard();
       return { ...outcome, model: this.#definition.model };
     } catch (error) {
       await this.#discard();
@@ -96,7 +97,7 @@ class RunningProcesses implements RunningSystem {
       await this.#discard();
     }
     // Fresh processes are there sooner than some find a leader again.
-    await this.#cluster?.beginWithLeader(LEADER_AGAIN_MS).catch(() => this.#discard());
+    await this.#cluster?.beginAgain(LEADER_AGAIN_MS).catch(() => this.#discard());
     if (this.#cluster === null) {
       this.#cluster = await Cluster.start(this.#definition, this.#prepared);
       await this.#cluster.beginWithLeader();
@@ -119,6 +120,7 @@ class RunningProcesses implements RunningSystem {
   ): Promise<RunOutcome> {
     const { operations, reset } = this.#definition;
     const prefix = reset === undefined && asked.every(hasKey) ? `run${String(this.#runs)}-` : '';
+    if (scenario.faults.length > 0) await cluster.links.expectFaults?.();
     cluster.forgetLog();
     const turns = new Turns(scenario);
     const clients = new Clients(this.#definition, cluster, prefix, turns);
@@ -241,12 +243,13 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     );
   }
   const inflictable = inflictableOn(definition);
+  const hasLeader = definition.leader !== undefined || definition.failover !== undefined;
   let prepared: ReadonlySet<PreparedFault> = new Set();
   return {
     ...{ name, description, expected, operations, model },
     hosts: ['live'],
     nodes: definition.nodes ?? 1,
-    failoverMs: definition.leader === undefined ? 0 : (definition.failoverMs ?? 1000),
+    failoverMs: hasLeader ? (definition.failoverMs ?? FAILOVER_MS) : 0,
     faults: definition.faults ?? inflictable.filter(isUsual),
     otherFaults: inflictable,
     async impossible(kinds) {

@@ -22,6 +22,7 @@ const BROKEN = [
   ['kafka.cjs', 'kafka', [], 'races', 'reused-offset'],
   ['raft.cjs', 'lin-kv', ['partition'], 'miscounts', 'violation'],
   ['raft.cjs', 'lin-kv', ['partition'], 'truncates', 'violation'],
+  ['primary.py', 'lin-kv', ['duplicate'], 'repeats', 'violation'],
 ] as const;
 
 it.each(some(BROKEN))(

@@ -20,6 +20,7 @@ const SOUND = [
   ['txn.cjs', 'txn-list-append', []],
   ['txn.cjs', 'txn-rw-register', []],
   ['kafka.cjs', 'kafka', ['pause']],
+  ['primary.py', 'lin-kv', ['partition', 'duplicate']],
 ] as const;
 
 it.each(some(SOUND))(

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
+import { without } from './able.ts';
 import { judged, planned, scenario } from './store.ts';
 
 let running: RunningSystem | null = null;
@@ -30,6 +31,10 @@ const redisLock = () => import('../../../examples/redis-lock.ts');
 const redlock = () => import('../../../examples/redlock.ts');
 const etcd = () => import('../../../examples/etcd.ts');
 const postgres = () => import('../../../examples/postgres.ts');
+
+const withRedis = it.skipIf(without('redis-server', ['--version'], 'Redis under test'));
+const withEtcd = it.skipIf(without('etcd', ['--version'], 'etcd under test'));
+const withPostgres = it.skipIf(without('psql', ['--version'], 'PostgreSQL under test'));
 
 const isolate: Fault = {
   ...{ kind: 'partition', shape: { kind: 'isolate', target: 'leader' } },
@@ -61,12 +66,12 @@ async function verdicts(scenario: Scenario, count = 5): Promise<string[]> {
   return all;
 }
 
-it('Redis loses in a failover what it has acknowledged', async () => {
+withRedis('Redis loses in a failover what it has acknowledged', async () => {
   await start(redis);
   expect(await verdicts(TWO_WRITES)).toContain('violation');
 });
 
-it('Redis alone, which syncs every write, keeps it', async () => {
+withRedis('Redis alone, which syncs every write, keeps it', async () => {
   await start(redis, 'ALONE');
   const crash: Fault = { kind: 'crash', target: 0, atMs: 50, forMs: 50 };
   const writes = scenario([[put(0, '1'), put(60, '2'), get(100)]], [crash]);
@@ -82,13 +87,16 @@ const LATE_HOLDER = scenario(
   [{ kind: 'pause', target: 0, atMs: 15, forMs: 500 }],
 );
 
-it('a counter under a lock of Redis loses what is added by whoever comes late, unless locks have numbers', async () => {
-  await start(redisLock);
-  expect(await verdicts(LATE_HOLDER)).toContain('violation');
-  await running?.stop();
-  await start(redisLock, 'FENCED');
-  expect(new Set(await verdicts(LATE_HOLDER))).toEqual(new Set(['linearizable']));
-});
+withRedis(
+  'a counter under a lock of Redis loses what is added by whoever comes late, unless locks have numbers',
+  async () => {
+    await start(redisLock);
+    expect(await verdicts(LATE_HOLDER)).toContain('violation');
+    await running?.stop();
+    await start(redisLock, 'FENCED');
+    expect(new Set(await verdicts(LATE_HOLDER))).toEqual(new Set(['linearizable']));
+  },
+);
 
 /** Ann has the lock of the first two servers when the second one is started again; Bob then asks that and the third. */
 const LOST_LOCK = scenario(
@@ -99,15 +107,18 @@ const LOST_LOCK = scenario(
   [{ kind: 'crash', target: 1, atMs: 300, forMs: 50 }],
 );
 
-it('Redlock has two holders after a server has forgotten the first one, unless locks are synced', async () => {
-  await start(redlock);
-  expect(await verdicts(LOST_LOCK)).toContain('violation');
-  await running?.stop();
-  await start(redlock, 'SYNCED');
-  expect(await verdicts(LOST_LOCK)).not.toContain('violation');
-});
+withRedis(
+  'Redlock has two holders after a server has forgotten the first one, unless locks are synced',
+  async () => {
+    await start(redlock);
+    expect(await verdicts(LOST_LOCK)).toContain('violation');
+    await running?.stop();
+    await start(redlock, 'SYNCED');
+    expect(await verdicts(LOST_LOCK)).not.toContain('violation');
+  },
+);
 
-it('etcd answers old values only where it is asked to', async () => {
+withEtcd('etcd answers old values only where it is asked to', async () => {
   await start(etcd);
   expect(await verdicts(LATE_READ)).not.toContain('violation');
   await running?.stop();
@@ -124,7 +135,7 @@ const TRANSFERS = scenario(
   ),
 );
 
-it('PostgreSQL loses money only where transactions are not serializable', async () => {
+withPostgres('PostgreSQL loses money only where transactions are not serializable', async () => {
   await start(postgres);
   expect(new Set(await verdicts(TRANSFERS))).toEqual(new Set(['linearizable']));
   await running?.stop();

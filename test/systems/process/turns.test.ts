@@ -1,0 +1,60 @@
+// Programs are asked in the order that a scenario has kept, and their operator acts when the leader is gone.
+
+import { setTimeout as wait } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import type { Fault } from '../../../src/lab/faults/fault.ts';
+import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
+import { processSystem } from '../../../src/systems/process/system.ts';
+import { get, judged, put, scenario, STORE } from './store.ts';
+
+async function start(changes: Partial<ProcessDefinition>) {
+  const running = await processSystem({ ...STORE, timeoutMs: 20_000, ...changes }).start('live');
+  onTestFinished(() => running.stop());
+  return running;
+}
+
+const during = (fromMs: number, toMs: number, planned: ReturnType<typeof get>) => ({
+  ...planned,
+  span: { fromMs, toMs },
+});
+
+it('a write that is slower than it was still comes before the crash, and the read after the restart', async () => {
+  const running = await start({
+    perform: (node, operation) =>
+      wait(operation.kind === 'put' ? 200 : 0).then(() => STORE.perform(node, operation)),
+  });
+  const clients = [[during(0, 1, put('1'))], [during(4, 5, get())]];
+  const crash: Fault = { kind: 'crash', target: 0, atMs: 2, forMs: 1 };
+  const { history, faultPeriods } = await running.execute(scenario(clients, [crash]));
+  const [, written, read, told] = history;
+  expect(told).toMatchObject({ process: 1, output: '1' });
+  expect(faultPeriods[0]?.fromMs).toBeGreaterThan(written?.time ?? NaN);
+  expect(read?.time).toBeGreaterThanOrEqual(faultPeriods[0]?.toMs ?? NaN);
+  const backwards = scenario([[during(4, 5, get()), during(0, 1, get())]]);
+  await expect(running.execute(backwards)).rejects.toThrow('at least 5');
+});
+
+it('an operator replaces a leader that stays away, and no other node', async () => {
+  const lost: number[] = [];
+  const running = await start({
+    ...{ nodes: 3, leader: () => 2, failoverMs: 100 },
+    failover: (asked) => {
+      if (lost.push(asked.lost) > 1) throw new Error('nobody to promote');
+    },
+  });
+  const cutOff = (target: 'leader' | 1, forMs: number) => {
+    const fault: Fault = { kind: 'partition', shape: { kind: 'isolate', target }, atMs: 0, forMs };
+    return judged(running, scenario([[during(1, 2, get())]], [fault]));
+  };
+  await cutOff(1, 300);
+  await cutOff('leader', 0);
+  expect(lost).toEqual([]);
+  const { outcome } = await cutOff('leader', 300);
+  expect(lost).toEqual([2]);
+  expect(outcome.log).toMatchObject([{ replica: 0, text: expect.stringContaining('operator') }]);
+  const { judgement } = await cutOff('leader', 300);
+  expect(judgement).toMatchObject({
+    verdict: 'unknown',
+    explanation: expect.stringContaining('nobody to promote'),
+  });
+});
