@@ -1,0 +1,144 @@
+// What the lab does for real systems, by its command line: how soon it finds what each is known to get wrong, how
+// small that gets and how often it comes again; and that it finds nothing in sound ones. It needs etcd and Redis.
+// Run: npm run bench:systems -- [broken | healthy | sound | part of a name] [--seed 1] [--cases 2000]
+
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { Rate } from '../../src/lab/run/rate.ts';
+import type { CampaignOutput } from '../../src/schemas/output.ts';
+import { ownProgram } from '../setup/own-program.ts';
+import { setup } from '../setup/programs.ts';
+
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { seed: { type: 'string', default: '1' }, cases: { type: 'string', default: '2000' } },
+});
+
+interface Tested {
+  readonly name: string;
+  /** As `--system` takes it. */
+  readonly system: string;
+  readonly env?: NodeJS.ProcessEnv;
+  /** Programs wait for most of a case. */
+  readonly workers?: number;
+}
+
+function node(file: string, nemesis: string, bug?: string): Tested {
+  const planted = bug === undefined ? '' : ` -- --bug ${bug}`;
+  const bin = `./test/systems/maelstrom/nodes/${file}`;
+  const system = `maelstrom -w lin-kv --bin ${bin} --node-count 3 --nemesis ${nemesis}${planted}`;
+  return { name: `Maelstrom ${file} ${bug ?? ''}`.trim(), system };
+}
+
+const BROKEN: readonly Tested[] = [
+  { name: 'etcd, serializable', system: './examples/etcd.ts', env: { SERIALIZABLE: '1' } },
+  { name: 'Redis, failover by hand', system: './examples/redis-failover.ts' },
+  { name: 'Redis, failover by Sentinel', system: './examples/redis.ts' },
+  { name: 'HTTP server', system: './examples/hasty-store.ts' },
+  ...['local-reads', 'forgets', 'miscounts', 'truncates', 'half'].map((bug) =>
+    node('raft.cjs', 'partition', bug),
+  ),
+  node('primary.py', 'duplicate', 'repeats'),
+];
+
+const SOUND: readonly Tested[] = [
+  { name: 'etcd', system: './examples/etcd.ts', workers: 6 },
+  { name: 'HTTP server', system: './examples/http-store.ts', workers: 6 },
+  {
+    name: 'Maelstrom maelstrom-node.mjs',
+    system:
+      'maelstrom -w lin-kv --bin ./examples/maelstrom-node.mjs --node-count 3 --nemesis partition',
+  },
+  node('raft.cjs', 'partition,pause'),
+  node('primary.py', 'partition,duplicate'),
+];
+
+const removePrograms = await setup();
+const out = mkdtempSync(join(tmpdir(), 'bench-systems-'));
+
+function linlab<Output>(
+  { system, env }: Tested,
+  ...words: readonly (string | number)[]
+): Promise<Output> {
+  const { flags: node, file } = ownProgram('linlab');
+  const argv = [...node, file, ...words.map(String), '--system', system, '--json'];
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, argv, { env: { ...process.env, ...env } }, (error, stdout) => {
+      // Exit codes up to 2 are verdicts.
+      if (error === null || error.code === 1 || error.code === 2)
+        resolve(JSON.parse(stdout) as Output);
+      else reject(new Error(stdout, { cause: error }));
+    });
+  });
+}
+
+const campaign = (
+  tested: Tested,
+  ...words: readonly (string | number)[]
+): Promise<CampaignOutput> =>
+  linlab(
+    tested,
+    'run',
+    '--seed',
+    flags.seed,
+    '--workers',
+    tested.workers ?? 1,
+    '--out',
+    out,
+    ...words,
+  );
+
+async function broken(tested: Tested): Promise<string> {
+  const { findings, cases, casesPerSecond, host } = await campaign(
+    tested,
+    '--until',
+    '1findings,10m',
+  );
+  const [finding] = findings;
+  if (finding === undefined) return `nothing found in ${String(cases)} cases`;
+  const { scenario, shrunk, shrinkRuns, shrinkMs } = finding;
+  const { rate } = await linlab<{ rate: Rate }>(
+    tested,
+    'replay',
+    scenario,
+    '--times',
+    host === 'live' ? 20 : 50,
+  );
+  return [
+    `found after ${(cases / casesPerSecond).toFixed(1)} s`,
+    `${String(shrunk.operations)} operations, ${String(shrunk.faults)} faults, ${String(shrunk.overrides)} messages`,
+    `shrunk in ${String(shrinkRuns)} runs, ${(shrinkMs / 1000).toFixed(0)} s`,
+    `replays ${String(rate.reproduced)} of ${String(rate.runs)}`,
+  ].join('; ');
+}
+
+async function sound(tested: Tested): Promise<string> {
+  const { verdicts, casesPerSecond } = await campaign(tested, '--cases', flags.cases);
+  return `${JSON.stringify(verdicts)}; ${casesPerSecond.toFixed(1)} cases a second`;
+}
+
+async function healthy(tested: Tested): Promise<string> {
+  const asked = ['--cases', 50, '--faults', 'none'];
+  const { operations, cases, casesPerSecond } = await campaign({ ...tested, workers: 1 }, ...asked);
+  return `${((operations / cases) * casesPerSecond).toFixed(0)} operations a second`;
+}
+
+try {
+  for (const [measure, systems] of [
+    [broken, BROKEN],
+    [healthy, SOUND.slice(0, 1)],
+    [sound, SOUND],
+  ] as const) {
+    for (const tested of systems) {
+      const title = `${measure.name} ${tested.name}`;
+      if (positionals.every((part) => title.includes(part)))
+        console.log(`${title}: ${await measure(tested)}`);
+    }
+  }
+} finally {
+  rmSync(out, { recursive: true });
+  removePrograms();
+}
