@@ -57,7 +57,7 @@ export function openingClients(
 ): ClientPlan[] {
   const hitMs = BEGINS_MS + SETTLES_MS;
   const parts = [
-    () => [write(0), look(0), write(0), look(0), write(0), look(0)],
+    () => [write(0)],
     // It is under way, or has just been answered, when the fault begins.
     () => [write(BEGINS_MS - AHEAD_MS)],
     // A write that waits for a node that is down would hide what that has lost.

@@ -140,7 +140,13 @@ async function reduce(
   }
   const best = await takeBestWayBack(trial, trial.failed);
   trial.decide = byVotes(best, times);
-  if (best > 0) await passUntilNothingGoes(trial, REAL_TIME_PASSES);
+  if (best === 0) return;
+  const { operations } = sizeOf(trial.current);
+  await takeFirst(
+    trial,
+    conflictsIn(trial).filter((one) => sizeOf(one).operations < operations),
+  );
+  await passUntilNothingGoes(trial, REAL_TIME_PASSES);
   dropIdleClients(trial);
 }
 

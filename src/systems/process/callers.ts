@@ -39,6 +39,9 @@ function socketsOf(pid: string): readonly string[] {
   );
 }
 
+/** Both ends and the inode, in lines of /proc/net/tcp. Most are of connections that are over (state 06). */
+const OWNED = /^ *\d+: (\S+) (\S+) (?!06)(?:\S+ +){6}(\d+)/gm;
+
 const portOf = (address: string): number =>
   parseInt(address.slice(address.lastIndexOf(':') + 1), 16);
 
@@ -56,8 +59,7 @@ export async function callsOf(callers: readonly Caller[]): Promise<ReadonlyMap<s
     ),
   );
   const calls = new Map<string, number>();
-  for (const line of tables.join('\n').split('\n')) {
-    const [, local = '', remote = '', , , , , , , inode = ''] = line.trim().split(/\s+/);
+  for (const [, local = '', remote = '', inode = ''] of tables.join('\n').matchAll(OWNED)) {
     const node = owners.get(inode);
     if (node !== undefined) calls.set(callOf(portOf(local), portOf(remote)), node);
   }

@@ -104,6 +104,7 @@ interface Passage {
   readonly far: Socket;
   /** The node that opened it; null while nobody has asked, and for who is none. */
   caller: number | null;
+  isLookedUp: boolean;
   streams: readonly Stream[];
 }
 
@@ -116,6 +117,7 @@ export class Links implements Network {
   readonly #passages = new Set<Passage>();
   readonly #cuts = new Map<number, Cut>();
   readonly #hurts = new Map<number, Hurt>();
+  #looked: Promise<void> = Promise.resolve();
 
   constructor(layout: Layout, callers: () => readonly Caller[]) {
     const { size, names } = layout;
@@ -152,7 +154,7 @@ export class Links implements Network {
 
   #onConnection(door: Door, near: Socket): void {
     const far = connect({ port: door.leadsTo, host: HOST, noDelay: true, allowHalfOpen: true });
-    const passage: Passage = { door, near, far, caller: null, streams: [] };
+    const passage: Passage = { door, near, far, caller: null, isLookedUp: false, streams: [] };
     this.#passages.add(passage);
     for (const socket of [near, far]) {
       socket.on('error', () => this.#close(passage)).on('close', () => this.#close(passage));
@@ -179,17 +181,26 @@ export class Links implements Network {
   }
 
   expectFaults(): Promise<void> {
+    // Linux may leave a connection out of its table while others come and go.
+    for (const passage of this.#passages) passage.isLookedUp = passage.caller !== null;
     return this.#identify();
   }
 
   /** Finds out who opened the connections that are new. It takes a while, so only runs with faults ask for it. */
-  async #identify(): Promise<void> {
-    const unknown = [...this.#passages].filter(({ caller }) => caller === null);
+  #identify(): Promise<void> {
+    // One look serves all who came during the last one: nodes that are cut off connect again and again.
+    this.#looked = this.#looked.then(() => this.#lookUpCallers());
+    return this.#looked;
+  }
+
+  async #lookUpCallers(): Promise<void> {
+    const unknown = [...this.#passages].filter(({ isLookedUp }) => !isLookedUp);
     if (unknown.length === 0) return;
     const calls = await callsOf(this.#callers());
     for (const passage of unknown) {
       const call = callOf(passage.near.remotePort ?? 0, passage.door.port);
-      passage.caller ??= calls.get(call) ?? null;
+      passage.caller = calls.get(call) ?? null;
+      passage.isLookedUp = true;
     }
   }
 
@@ -250,8 +261,13 @@ export class Links implements Network {
       const { caller, door } = passage;
       const cuts = [...this.#cutsOn([caller, door.node]), ...this.#cutsOn([door.node, caller])];
       const isBroken = cuts.some(({ breaksOff }) => breaksOff);
-      if (isBroken) this.#close(passage);
-      else for (const stream of passage.streams) stream.flow();
+      if (!isBroken) for (const stream of passage.streams) stream.flow();
+      else {
+        // One that is reset leaves nothing in the table of connections, which would take ever longer to read.
+        for (const socket of [passage.near, passage.far])
+          if (socket.readyState === 'open') socket.resetAndDestroy();
+        this.#close(passage);
+      }
     }
   }
 
