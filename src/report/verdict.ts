@@ -108,6 +108,10 @@ const BREACHES: Readonly<Record<string, string>> = {
   'result-kept': 'forgot the result of a request whose client asked again',
   'change-as-asked': 'made another change of the cluster than was asked for',
   'snapshot-whole': 'saved a snapshot that is not the state of that moment',
+  'ends-as-asked': 'let a key end at another time than was asked for',
+  'changes-told': 'told watchers something else than it did',
+  'books-right': 'held other things than it had counted, or more than it may',
+  'limits-kept': 'had other limits than its settings say',
   'ended-is-gone': 'kept a key whose time was over',
 };
 

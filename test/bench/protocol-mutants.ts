@@ -30,9 +30,9 @@ const TELLING = /\/(describe|digest|invariants|marks|model|commit-words|operatio
 
 /**
  * A step that never ends, or takes all memory, is found as well. In seconds of a processor, of which the machine may
- * give few: all cases of the sound store take a tenth of that.
+ * give few: all cases of the sound store take a quarter of that.
  */
-const CPU_SECONDS_MAX = 300;
+const CPU_SECONDS_MAX = 60;
 const BY_FORCE = ['SIGXCPU', 'SIGKILL', 'SIGABRT'];
 
 interface Mutant extends Edit {
@@ -104,7 +104,7 @@ async function search(mutant: Mutant): Promise<Searched> {
   const outfile = join(folder, 'search.mjs');
   await bundle(mutant, outfile);
   try {
-    const limited = `ulimit -t ${String(CPU_SECONDS_MAX)}; exec node "$0" "$1"`;
+    const limited = `ulimit -t ${String(CPU_SECONDS_MAX)}; exec node --max-semi-space-size=64 "$0" "$1"`;
     const { stdout } = await promisify(execFile)('sh', ['-c', limited, outfile, cases]);
     const { found, as } = JSON.parse(stdout) as Pick<Searched, 'found' | 'as'>;
     return { mutant: mutant.name, casesMax, found, as };

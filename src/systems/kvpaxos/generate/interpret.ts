@@ -63,7 +63,10 @@ function scenarioFor(drawn: Draft, reading: Reading, recent: Recent | null): Sce
   const usual = knobsUnder(strategy, drawn, recent === 'faults');
   const knobs = recent === 'ends' ? withSlowLeader(usual) : usual;
   const draft = { ...drawn, operations, knobs };
-  const cluster = clusterOf(draft.knobs.cluster, replicas, suffered.includes('reconfigure'));
+  const plan = clusterOf(draft.knobs.cluster, replicas, suffered.includes('reconfigure'));
+  // All keys are as long as the longest may be.
+  const cluster =
+    recent === 'commits' ? { ...plan, settings: { ...plan?.settings, keyUnitsMax: 1 } } : plan;
   const all = replicas + (cluster?.spares ?? 0);
   const faults = faultsIn(draft, reading, all, recent === 'faults');
   if (cluster?.software !== undefined && suffered.includes('upgrade')) {

@@ -44,8 +44,14 @@ const OWED_UNITS_MAX = 1 << 26;
 /** An empty store. */
 export function newKvStore(): KvStore {
   return {
-    ...{ values: new Map(), changes: null, units: 0 },
-    ...{ sum: 0, owed: new Map(), owedUnits: 0, longDigests: new Map(), ends: newEnds() },
+    values: new Map(),
+    changes: null,
+    units: 0,
+    sum: 0,
+    owed: new Map(),
+    owedUnits: 0,
+    longDigests: new Map(),
+    ends: newEnds(),
     written: null,
   };
 }

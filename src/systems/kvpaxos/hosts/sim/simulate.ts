@@ -9,6 +9,7 @@ import type { Settings } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { clientId, replicaId } from '../../protocol/ids.ts';
 import type { Replica } from '../../replica/replica.ts';
+import { Audit } from '../../replica/audit/audit.ts';
 import { replicaDigest } from '../../replica/digest.ts';
 import { newReplica } from '../../replica/replica.ts';
 import { step } from '../../replica/step.ts';
@@ -18,7 +19,7 @@ import type { Grant, GrantResult } from '../world/grant.ts';
 import { nextGrant } from '../world/next.ts';
 import { settle } from '../world/settle.ts';
 import { clusterSize } from '../world/size.ts';
-import { newWorld, outcomeOf } from '../world/world.ts';
+import { fail, newWorld, outcomeOf } from '../world/world.ts';
 
 /** Replicas and client sessions that live in this process. */
 export interface Actors {
@@ -118,8 +119,18 @@ export function simulate(scenario: Scenario, code: Code, options: RunOptions = {
   const world = newWorld(scenario, options, code.hasForerunners);
   const actors = newActors();
   const plan = actorPlan(scenario, code);
+  const audits: Audit[] = [];
   for (let grant = nextGrant(world); grant !== null; grant = nextGrant(world)) {
-    settle(world, grant, perform(actors, plan, grant));
+    const result = perform(actors, plan, grant);
+    settle(world, grant, result);
+    if (code.hasForerunners !== true || grant.kind !== 'replica' || result.kind !== 'replica')
+      continue;
+    const { replica, input } = grant;
+    if (input.kind === 'start')
+      audits[replica] = new Audit(replicaOf(actors, grant), world.invariants.chosen);
+    const found = audits[replica]?.after(input, result.effects) ?? null;
+    if (found !== null)
+      fail(world, { kind: 'invariant', ...found, replica, atMs: world.nowMs, step: grant.step });
   }
   return outcomeOf(world);
 }

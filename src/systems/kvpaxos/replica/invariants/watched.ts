@@ -35,7 +35,16 @@ export type InvariantId =
   /** A snapshot is the state that replicas had at its slot, and can be restored (Ongaro, 2014, 5). */
   | 'snapshot-whole'
   /** A key that was written for a while is gone after it, by the time in the log. */
-  | 'ended-is-gone';
+  | 'ended-is-gone'
+  // Forerunners inside one replica (../audit).
+  /** A key ends when it was asked to, and no other one does. */
+  | 'ends-as-asked'
+  /** Who follows the changes has what the store holds, and hears of none twice. */
+  | 'changes-told'
+  /** What a replica has counted is what it holds, within its settings. */
+  | 'books-right'
+  /** A request is refused if it is beyond the limits, and only then. */
+  | 'limits-kept';
 
 const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'chosen-before-decided',
@@ -44,6 +53,10 @@ const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'change-as-asked',
   'snapshot-whole',
   'ended-is-gone',
+  'ends-as-asked',
+  'changes-told',
+  'books-right',
+  'limits-kept',
 ]);
 
 export const isForerunner = (id: InvariantId): boolean => FORERUNNERS.has(id);

@@ -1,0 +1,36 @@
+// Invariants of what is inside one replica. All replicas may be wrong alike there, and no client of a short run sees
+// it: a key that never ends, a change that watchers miss, a table that grows. Only the simulator can look.
+
+import type { Command } from '../../protocol/command.ts';
+import type { Found } from '../invariants/watched.ts';
+import type { Effect, Input } from '../io.ts';
+import type { Replica } from '../replica.ts';
+import { wrongAnswer } from './answers.ts';
+import { wrongBooks } from './books.ts';
+import { Watcher } from './watcher.ts';
+
+/** What is wrong in the books stays wrong, so they are gone through once in so many steps. */
+const BOOKS_EVERY = 32;
+
+/** It looks at one replica, from its start to its crash. */
+export class Audit {
+  readonly #replica: Replica;
+  readonly #watcher: Watcher;
+  #steps = 0;
+
+  /** `chosen`: by slot, as whoever hears every message knows it. */
+  constructor(replica: Replica, chosen: readonly Command[]) {
+    this.#replica = replica;
+    this.#watcher = new Watcher(replica, chosen);
+  }
+
+  /** The replica has taken a step. */
+  after(input: Input, effects: readonly Effect[]): Found {
+    const replica = this.#replica;
+    return (
+      this.#watcher.follow() ??
+      (input.kind === 'client' ? wrongAnswer(replica, input.message, effects) : null) ??
+      (++this.#steps % BOOKS_EVERY === 0 ? wrongBooks(replica) : null)
+    );
+  }
+}

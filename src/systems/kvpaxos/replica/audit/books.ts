@@ -1,0 +1,65 @@
+// What a replica has counted is what it holds, and that is no more than its settings allow. Flow control and
+// compaction go by these counts: one that drifts stops a real replica after hours, and a simulated one never.
+
+import { valueOf } from '../../kv/apply.ts';
+import { unitsOf } from '../../protocol/limits.ts';
+import type { Found } from '../invariants/watched.ts';
+import type { Replica } from '../replica.ts';
+import { keysOf } from './watcher.ts';
+
+type Count = readonly [what: string, is: number, should: number];
+
+function counts({ acceptor, store, log }: Replica): readonly Count[] {
+  let [lost, openUnits, units] = [0, 0, 0];
+  for (const { slot, command } of acceptor.accepted.values()) {
+    if (command === null) lost++;
+    if (slot >= log.firstUndecided) openUnits += unitsOf(command);
+  }
+  for (const key of keysOf(store)) {
+    const value = valueOf(store, key);
+    if (value !== undefined) units += key.length + value.length;
+  }
+  return [
+    ['damaged acceptances', acceptor.lost, lost],
+    ['units of undecided commands', acceptor.openUnits, openUnits],
+    ['units of keys and values', store.units, units],
+  ];
+}
+
+function bounds(replica: Replica): readonly Count[] {
+  const { settings, role, log, taking, snapshot } = replica;
+  const { sessions } = replica.sessions;
+  const { pendingMax, sessionsMax, snapshotEverySlots } = settings;
+  // A store may keep what it cannot end safely.
+  const mayEvict = replica.rules.sessionToEvict(replica.sessions, replica.id) !== null;
+  const ofLeader = role.kind === 'leader' ? pendingMax : 0;
+  const unsaved = taking === null && snapshot !== null ? log.nextToApply - snapshot.header.slot : 0;
+  return [
+    ['sessions', sessions.size, mayEvict ? sessionsMax : Infinity],
+    ['requests that wait for their slots', replica.pending.size, pendingMax],
+    ['requests that wait for their turns', replica.early.size, ofLeader],
+    ['reads that wait for its heartbeats', replica.reads.length, ofLeader],
+    ['reads that wait for the leader', replica.readsHere.size, pendingMax],
+    [
+      'decisions below its log',
+      [...log.decided.keys()].filter((slot) => slot < log.base).length,
+      0,
+    ],
+    ['slots since its last snapshot', unsaved, 2 * snapshotEverySlots],
+  ];
+}
+
+export function wrongBooks(replica: Replica): Found {
+  for (const [what, is, should] of counts(replica)) {
+    if (is === should) continue;
+    return {
+      id: 'books-right',
+      detail: `counts ${String(is)} ${what}, and holds ${String(should)}`,
+    };
+  }
+  for (const [what, is, most] of bounds(replica)) {
+    if (is <= most) continue;
+    return { id: 'books-right', detail: `keeps ${String(is)} ${what}, more than ${String(most)}` };
+  }
+  return null;
+}

@@ -1,0 +1,99 @@
+// Somebody who follows the changes of a replica, as `watch` does, and holds them against its store and its log.
+
+import type { KvStore } from '../../kv/apply.ts';
+import { valueOf } from '../../kv/apply.ts';
+import type { Changed, Changes } from '../../kv/changes.ts';
+import { changesFrom, newChanges } from '../../kv/changes.ts';
+import { commitIn, keysWritten } from '../../kv/commit.ts';
+import type { Command } from '../../protocol/command.ts';
+import type { Found } from '../invariants/watched.ts';
+import type { Replica } from '../replica.ts';
+
+/** Some may be absent by now. */
+export const keysOf = ({ values, changes }: KvStore): Iterable<string> =>
+  changes === null ? values.keys() : new Set([...values.keys(), ...changes.keys()]);
+
+const untold = (detail: string): Found => ({ id: 'changes-told', detail });
+const misended = (detail: string): Found => ({ id: 'ends-as-asked', detail });
+
+export class Watcher {
+  readonly #replica: Replica;
+  readonly #chosen: readonly Command[];
+  readonly #changes: Changes;
+  /** A snapshot brings another one. */
+  #store: KvStore | null = null;
+  #next = 0;
+  #values = new Map<string, string | null>();
+  /** The earliest and the latest that keys may end: the log's time is somewhere between when they are written. */
+  #ends = new Map<string, readonly [number, number]>();
+
+  constructor(replica: Replica, chosen: readonly Command[]) {
+    this.#replica = replica;
+    this.#chosen = chosen;
+    this.#changes = replica.changes ??= newChanges();
+  }
+
+  follow(): Found {
+    const { store, log } = this.#replica;
+    const from = this.#next;
+    this.#next = log.nextToApply;
+    if (store !== this.#store) return this.#beginAgain(store, from);
+    if (from === this.#next) return null;
+    const told = changesFrom(this.#changes, from);
+    if (told === null || this.#changes.next !== this.#next) {
+      return untold(`does not know what has changed since slot ${String(from)}`);
+    }
+    for (const { slot, changed } of told) {
+      const found =
+        slot < from ? untold(`tells of slot ${String(slot)} twice`) : this.#take(slot, changed);
+      if (found !== null) return found;
+    }
+    for (const key of keysOf(store)) if (!this.#values.has(key)) this.#values.set(key, null);
+    return this.#difference(store);
+  }
+
+  #beginAgain(store: KvStore, from: number): Found {
+    this.#store = store;
+    this.#values = new Map([...keysOf(store)].map((key) => [key, valueOf(store, key) ?? null]));
+    this.#ends = new Map([...store.ends.at].map(([key, atMs]) => [key, [atMs, atMs]]));
+    const isClaimed = this.#changes.next > from && changesFrom(this.#changes, from) !== null;
+    const isSkipped = from < (this.#replica.snapshot?.header.slot ?? 0);
+    return isClaimed && isSkipped
+      ? untold('hides that a snapshot has taken the place of changes')
+      : null;
+  }
+
+  #take(slot: number, changed: Changed): Found {
+    const command = this.#chosen[slot];
+    const request = command?.kind === 'request' ? command : null;
+    const named = request === null ? [] : keysWritten(request.operation);
+    const ttlMs = request === null ? undefined : commitIn(request.operation)?.ttlMs;
+    const { timeMs } = this.#replica;
+    if (changed.length === 0) return untold(`tells of slot ${String(slot)}, which changed nothing`);
+    for (const [key, value] of changed) {
+      const [endMs = Infinity] = this.#ends.get(key) ?? [];
+      if (!named.includes(key) && (value !== null || timeMs < endMs)) {
+        const detail = `${key} at slot ${String(slot)}, where nobody wrote it and its time was not over`;
+        return value === null ? misended(`ends ${detail}`) : untold(`changes ${detail}`);
+      }
+      this.#values.set(key, value);
+      if (value === null || ttlMs === undefined) this.#ends.delete(key);
+      else this.#ends.set(key, [(request?.timeMs ?? 0) + ttlMs, timeMs + ttlMs]);
+    }
+    return null;
+  }
+
+  #difference(store: KvStore): Found {
+    for (const [key, value] of this.#values) {
+      if ((valueOf(store, key) ?? null) !== value) {
+        return untold(`holds another value of ${key} than it has told who watches`);
+      }
+      const [asked, atMs] = [this.#ends.get(key), store.ends.at.get(key)];
+      if (asked === undefined && atMs === undefined) continue;
+      if (asked === undefined) return misended(`is going to end ${key}, which was to stay`);
+      if (atMs !== undefined && atMs >= asked[0] && atMs <= asked[1]) continue;
+      return misended(`is not going to end ${key} at ${String(asked[0])} ms, as it was asked to`);
+    }
+    return null;
+  }
+}
