@@ -92,7 +92,7 @@ function writeVarint(writer: Writer, value: number): void {
   const { bytes } = writer;
   let at = writer.length;
   let rest = value;
-  for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) | 0x80;
+  for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 128)) bytes[at++] = rest | 0x80;
   for (; rest > 0x7f; rest >>>= 7) bytes[at++] = rest | 0x80;
   bytes[at++] = rest;
   writer.length = at;

@@ -34,7 +34,8 @@ export function mixWide(hash: Hash, value: number): void {
 /** Goes on with a string, from a place on. */
 function mixUnits(hash: Hash, text: string, from: number): void {
   // As `mix` does, with both lanes at hand: values may have a million units.
-  let { lo, hi } = hash;
+  let lo = hash.lo | 0;
+  let hi = hash.hi | 0;
   for (let index = from; index < text.length; index++) {
     const value = text.charCodeAt(index);
     lo = Math.imul(lo ^ value, 0xcc9e2d51);
@@ -66,7 +67,8 @@ const LONG_BYTES = 1024;
 /** Folds whole words, as `mixBytes` does. */
 function mixWords(hash: Hash, words: DataView): void {
   const { byteLength } = words;
-  let { lo, hi } = hash;
+  let lo = hash.lo | 0;
+  let hi = hash.hi | 0;
   for (let at = 0; at + 4 <= byteLength; at += 4) {
     const value = words.getInt32(at, true);
     lo = Math.imul(lo ^ value, 0xcc9e2d51);
@@ -87,7 +89,8 @@ export function mixBytes(hash: Hash, bytes: Uint8Array, length = bytes.length): 
     mixWords(hash, new DataView(bytes.buffer, bytes.byteOffset, length));
     index = length - (length % 4);
   }
-  let { lo, hi } = hash;
+  let lo = hash.lo | 0;
+  let hi = hash.hi | 0;
   for (; index + 4 <= length; index += 4) {
     const value =
       (bytes[index] ?? 0) |

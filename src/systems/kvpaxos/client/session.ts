@@ -289,10 +289,11 @@ function onRegistered(session: Session, one: InFlight, name: SessionId): Session
 
 /** Sends the writes that were held back, as many as may be by now. */
 function sendHeld(session: Session): SessionEffect[] {
-  const held = [...session.inFlight.values()].filter(
-    (one) => isWrite(one) && one.sequence === null,
-  );
-  return held.flatMap((one) => attempt(session, one));
+  const effects: SessionEffect[] = [];
+  for (const one of session.inFlight.values()) {
+    if (one.sequence === null && isWrite(one)) effects.push(...attempt(session, one));
+  }
+  return effects;
 }
 
 /** A request that can never be executed leaves its place to the next one, or blocks those behind. */

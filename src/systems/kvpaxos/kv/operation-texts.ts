@@ -43,8 +43,12 @@ export function operationWith(
   key: string,
   textFor: (field: Field, name: string) => string | null,
 ): KvOperation {
-  const texts = FIELDS[kind].map(([name, field]) => [name, textFor(field, name)]);
-  return { kind, key, ...Object.fromEntries(texts) } as KvOperation;
+  // An object that begins empty has room for its fields in itself, and logs keep many.
+  const operation: Record<string, string | null> = {};
+  operation['kind'] = kind;
+  operation['key'] = key;
+  for (const [name, field] of FIELDS[kind]) operation[name] = textFor(field, name);
+  return operation as unknown as KvOperation;
 }
 
 export function sameOperation(left: KvOperation, right: KvOperation): boolean {

@@ -84,8 +84,9 @@ export function afterRequest(
   acknowledged: number,
   timeMs: number,
 ): SessionState {
-  const kept = state.results.filter(([place]) => place > acknowledged && place !== sequence);
-  return { last: sequence, activeMs: timeMs, results: [...kept, [sequence, result]] };
+  const results = state.results.filter((kept) => kept[0] > acknowledged && kept[0] !== sequence);
+  results.push([sequence, result]);
+  return { last: sequence, activeMs: timeMs, results };
 }
 
 /** The session that was silent longest. */

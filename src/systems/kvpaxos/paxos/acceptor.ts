@@ -196,10 +196,12 @@ export function repair(acceptor: Acceptor, slot: Slot, command: Command): Accept
 
 function forgetWhere(acceptor: Acceptor, isForgotten: (report: Report) => boolean): void {
   acceptor.row = null;
-  for (const [slot, report] of acceptor.accepted) {
-    if (!isForgotten(report)) continue;
-    count(acceptor, report, -1);
-    acceptor.accepted.delete(slot);
+  // Most go: to put the others back takes less than to delete them one by one.
+  const all = [...acceptor.accepted.values()];
+  acceptor.accepted.clear();
+  for (const report of all) {
+    if (isForgotten(report)) count(acceptor, report, -1);
+    else acceptor.accepted.set(report.slot, report);
   }
 }
 

@@ -46,9 +46,10 @@ function passTime(step: Step, timeMs: number): void {
 /** Answers whoever waits here for this request, once. */
 function answerWaiting(step: Step, slot: Slot, message: ClientReply): void {
   const asker = takeAsker(step, slot, message.client, message.request);
-  if (asker !== undefined) {
-    reply(step, { ...message, client: asker.client, request: asker.request });
-  }
+  if (asker === undefined) return;
+  const { client, request } = asker;
+  const isOwn = client === message.client && request === message.request;
+  reply(step, isOwn ? message : { ...message, client, request });
 }
 
 /** Ends the waiting for a request, and tells whose it was. */

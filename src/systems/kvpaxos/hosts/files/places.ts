@@ -12,7 +12,7 @@ interface Place {
 
 export class Places {
   /** Of the last acceptance at each slot. */
-  readonly #places = new Map<Slot, Place>();
+  #places = new Map<Slot, Place>();
 
   /** These records stand in a segment now. */
   note(records: readonly RecoveredRecord[], segment: number): void {
@@ -36,17 +36,18 @@ export class Places {
     const [identity] = records;
     if (identity?.kind !== 'identity') return null;
     let first = last;
-    let count = 0;
+    const kept = new Map<Slot, Place>();
     for (const record of records) {
       if (record.kind === 'identity' || record.kind === 'promise') continue;
       const place = this.#placeOf(record);
       if (place === null) return null;
       first = Math.min(first, place.segment);
-      count++;
+      kept.set(place.record.slot, place);
     }
-    const forgotten = [...this.#places.keys()].filter((slot) => slot < identity.base);
-    if (forgotten.length + count !== this.#places.size) return null;
-    for (const slot of forgotten) this.#places.delete(slot);
+    let count = 0;
+    for (const slot of this.#places.keys()) if (slot >= identity.base) count++;
+    if (count !== kept.size) return null;
+    this.#places = kept;
     return first;
   }
 }

@@ -48,7 +48,7 @@ export class Admission {
 
   /** Takes what there is room for by now; all of it where this replica leads no more, and says so. */
   admit(): void {
-    if (this.#isAdmitting) return;
+    if (this.#isAdmitting || this.#waiting.size === 0) return;
     this.#isAdmitting = true;
     for (const [name, message] of this.#waiting) {
       if (this.#isFull()) break;

@@ -38,13 +38,16 @@ const SEND_FRAMES_MAX = 1000;
 
 /** Where a frame goes: a client's connection, as the socket names it, and what it is to hold. */
 interface Route {
+  readonly name: string;
   readonly connection: Buffer;
   readonly kind: 'reply' | 'answer';
   /** Whether the client does. */
   readonly readsCrc: boolean;
 }
 
-const nameOf = ({ connection, kind }: Route): string => kind + connection.toString('latin1');
+function routeOf(connection: Buffer, kind: Route['kind'], readsCrc: boolean): Route {
+  return { name: kind + connection.toString('latin1'), connection, kind, readsCrc };
+}
 
 export class ClientSocket {
   readonly #options: ClientSocketOptions;
@@ -119,7 +122,7 @@ export class ClientSocket {
 
   #onMessages(connection: Buffer, { parts, readsCrc }: Frame): void {
     const { counters, onMessage } = this.#options;
-    const route = { connection, kind: 'reply', readsCrc } as const;
+    const route = routeOf(connection, 'reply', readsCrc);
     const take = (message: ClientMessage): void => {
       counters.messagesIn++;
       this.#remember(message.client, route);
@@ -129,17 +132,18 @@ export class ClientSocket {
   }
 
   #onAsk(connection: Buffer, { parts, readsCrc }: Frame): void {
-    const route = { connection, kind: 'answer', readsCrc } as const;
+    const route = routeOf(connection, 'answer', readsCrc);
     for (const part of parts) {
       const answered = Promise.resolve(this.#options.onAsk(Buffer.from(part).toString()));
       void answered.then((answer) => {
-        this.#queue.push(nameOf(route), route, Buffer.from(answer));
+        this.#queue.push(route.name, route, Buffer.from(answer));
         this.#queue.flush();
       });
     }
   }
 
   #remember(client: ClientId, route: Route): void {
+    if (this.#routes.get(client) === route) return;
     this.#routes.delete(client);
     this.#routes.set(client, route);
     if (this.#routes.size <= CLIENTS_MAX) return;
@@ -153,7 +157,7 @@ export class ClientSocket {
   reply(message: ClientReply, format: Format): void {
     const route = this.#routes.get(message.client);
     if (route === undefined) return;
-    this.#queue.push(nameOf(route), route, encodePart(message, clientFormat(format)));
+    this.#queue.push(route.name, route, encodePart(message, clientFormat(format)));
   }
 
   /** Everything that waits leaves, as one frame for each connection. */

@@ -122,7 +122,8 @@ const withRoom = new WeakSet<Uint8Array>();
 
 /** A copy, to be sent. */
 export function copiedPart(bytes: Uint8Array): Uint8Array {
-  if (bytes.length < LONG_BYTES) return bytes.slice();
+  // Out of Node's pool: an array of its own asks the system for memory.
+  if (bytes.length < LONG_BYTES) return Buffer.from(bytes);
   const part = Buffer.allocUnsafeSlow(ROOM_BYTES + bytes.length).subarray(ROOM_BYTES);
   part.set(bytes);
   withRoom.add(part);
@@ -189,13 +190,14 @@ function readHeader(frame: Buffer): FrameHeader {
 
 /** Takes a frame apart; the parts are not looked into. Throws DecodeError. */
 export function decodeFrame(bytes: Uint8Array): Frame {
-  const frame = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const { buffer, byteOffset } = bytes;
+  const frame = Buffer.from(buffer, byteOffset, bytes.byteLength);
   const header = readHeader(frame);
   const parts: Uint8Array[] = [];
   for (let at = HEADER_BYTES; at < frame.length;) {
     const end = at + 4 <= frame.length ? at + 4 + frame.readUInt32LE(at) : Infinity;
     if (end > frame.length) throw new DecodeError('part ends early', at);
-    parts.push(frame.subarray(at + 4, end));
+    parts.push(new Uint8Array(buffer, byteOffset + at + 4, end - at - 4));
     at = end;
   }
   return { header, readsCrc: has(frame, FORM.readsCrc), parts };

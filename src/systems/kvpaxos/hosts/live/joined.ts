@@ -22,18 +22,28 @@ function continues(first: PeerMessage, second: PeerMessage): boolean {
   return first.life === second.life && sameBallot(first.ballot, second.ballot);
 }
 
+/** As `flatMap`, which took a fortieth of a leader's time. */
+function gathered<From, Item>(
+  all: readonly From[],
+  itemsOf: (one: From) => readonly Item[],
+): Item[] {
+  const items: Item[] = [];
+  for (const one of all) for (const item of itemsOf(one)) items.push(item);
+  return items;
+}
+
 /** Messages of which each continues the one before it. */
 function joinedRun(run: readonly [PeerMessage, ...PeerMessage[]]): readonly PeerMessage[] {
   const [first] = run;
   if (run.length === 1) return run;
   if (first.kind === 'accepted') {
-    const slots = (run as readonly Of<'accepted'>[]).flatMap((one) => one.slots);
+    const slots = gathered(run as readonly Of<'accepted'>[], (one) => one.slots);
     return [{ ...first, slots }];
   }
   if (first.kind !== 'accept') return run.slice(-1);
   const proposals = run as readonly Of<'accept'>[];
   const decidedUpTo = proposals.at(-1)?.decidedUpTo ?? first.decidedUpTo;
-  const batches = batchesOf(proposals.flatMap((one) => one.entries));
+  const batches = batchesOf(gathered(proposals, (one) => one.entries));
   return batches.map((entries) => ({ ...first, entries, decidedUpTo }));
 }
 
@@ -45,5 +55,5 @@ export function joined(messages: readonly PeerMessage[]): readonly PeerMessage[]
     if (run !== undefined && before !== undefined && continues(before, message)) run.push(message);
     else runs.push([message]);
   }
-  return runs.flatMap(joinedRun);
+  return gathered(runs, joinedRun);
 }

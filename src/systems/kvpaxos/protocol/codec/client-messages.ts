@@ -63,7 +63,8 @@ const QUESTION_BODIES: Bodies<ClientMessage> = {
     },
     read: (reader) => ({
       kind: 'request',
-      ...readAddress(reader),
+      client: readClient(reader),
+      request: readWide(reader),
       session: readSession(reader),
       sequence: readWide(reader),
       acknowledged: readWide(reader),
@@ -79,7 +80,8 @@ const QUESTION_BODIES: Bodies<ClientMessage> = {
     },
     read: (reader) => ({
       kind: 'read',
-      ...readAddress(reader),
+      client: readClient(reader),
+      request: readWide(reader),
       key: readString(reader),
       mode: READ_MODES[readFlag(reader, READ_MODES.length, 'read mode')] ?? 'leader',
     }),
@@ -113,7 +115,12 @@ const ANSWER_BODIES: Bodies<ClientReply> = {
       writeAddress(writer, message);
       writeAnswer(writer, message.result);
     },
-    read: (reader) => ({ kind: 'reply', ...readAddress(reader), result: readAnswer(reader) }),
+    read: (reader) => ({
+      kind: 'reply',
+      client: readClient(reader),
+      request: readWide(reader),
+      result: readAnswer(reader),
+    }),
   },
   redirect: {
     code: 10,

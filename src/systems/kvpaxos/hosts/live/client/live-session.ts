@@ -16,7 +16,7 @@ import type { ReplicaId } from '../../../protocol/ids.ts';
 import { IN_FLIGHT_UNITS, operationUnits } from '../../../protocol/limits.ts';
 import { clientId, replicaId } from '../../../protocol/ids.ts';
 import type { ClientMessage, ClientReply, ReadMode } from '../../../protocol/message.ts';
-import { Timers } from '../timers.ts';
+import { TimeOuts } from './time-outs.ts';
 
 export interface LiveSessionOptions {
   /** Size of the cluster. */
@@ -56,9 +56,9 @@ const ABORTED_UNSENT: OperationOutcome = { kind: 'fail', reason: 'aborted before
 
 export class LiveSession {
   readonly #options: LiveSessionOptions;
-  readonly #retries: Timers<string>;
+  readonly #retries: TimeOuts;
   /** Of all operations, also those that wait for their turn. */
-  readonly #deadlines: Timers<string>;
+  readonly #deadlines: TimeOuts;
   readonly #inFlight = new Map<number, Waiting>();
   /** By request, in their order. */
   readonly #waiting = new Map<number, Waiting>();
@@ -73,14 +73,14 @@ export class LiveSession {
   constructor(options: LiveSessionOptions) {
     this.#options = options;
     this.#session = this.#begin(replicaId(options.firstReplica));
-    const onTimer = (timer: SessionTimer) => (request: string) => {
-      this.#take({ kind: 'timer', timer, request: Number(request) });
+    const onTimer = (timer: SessionTimer) => (request: number) => {
+      this.#take({ kind: 'timer', timer, request });
     };
-    this.#retries = new Timers(onTimer('retry'));
-    this.#deadlines = new Timers((name) => {
-      const waiting = this.#waiting.get(Number(name));
+    this.#retries = new TimeOuts(onTimer('retry'));
+    this.#deadlines = new TimeOuts((request) => {
+      const waiting = this.#waiting.get(request);
       if (waiting === undefined) {
-        onTimer('deadline')(name);
+        onTimer('deadline')(request);
         return;
       }
       this.#waiting.delete(waiting.request);
@@ -112,7 +112,7 @@ export class LiveSession {
       };
       signal?.addEventListener('abort', onAbort);
       this.#waiting.set(request, { request, operation, read, resolve });
-      this.#deadlines.set(String(request), this.#options.timing.deadlineMs);
+      this.#deadlines.set(request, this.#options.timing.deadlineMs);
       this.#admit();
     });
   }
@@ -122,7 +122,7 @@ export class LiveSession {
     const waiting = this.#waiting.get(request);
     if (waiting !== undefined) {
       this.#waiting.delete(request);
-      this.#deadlines.cancel(String(request));
+      this.#deadlines.cancel(request);
       waiting.resolve(ABORTED_UNSENT);
       return;
     }
@@ -170,7 +170,7 @@ export class LiveSession {
           // Whoever was told to come again soon is not waiting for an answer.
           const isAnswerDue = effect.afterMs >= this.#options.timing.retryMs;
           const patienceMs = isAnswerDue ? this.#units * PATIENCE_MS_PER_UNIT : 0;
-          this.#retries.set(String(effect.request), effect.afterMs + patienceMs);
+          this.#retries.set(effect.request, effect.afterMs + patienceMs);
         }
         return;
       case 'complete':
@@ -189,11 +189,11 @@ export class LiveSession {
     assert(done !== undefined, 'an operation ends once');
     this.#inFlight.delete(request);
     this.#units -= operationUnits(done.operation);
-    this.#retries.cancel(String(request));
-    this.#deadlines.cancel(String(request));
+    this.#retries.cancel(request);
+    this.#deadlines.cancel(request);
     done.resolve(outcome);
     // The session may be in the middle of its last step.
-    queueMicrotask(() => this.#admit());
+    if (this.#waiting.size > 0) queueMicrotask(() => this.#admit());
   }
 
   /** Gives everything up; what was sent and not answered is not known. */
