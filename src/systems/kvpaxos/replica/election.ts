@@ -10,6 +10,7 @@ import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { HELD_UNITS } from '../protocol/limits.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import { awaitLeader, campaign, isBound, refuse, stepDown, yieldTo } from './campaign.ts';
+import type { Effect } from './io.ts';
 import type { Mark } from './marks.ts';
 import { followAlong, sendDecided, sendNews } from './offer.ts';
 import type { Step } from './outbox.ts';
@@ -86,6 +87,22 @@ export function onElectionTimeout(step: Step): void {
     canvass(step);
   }
   awaitLeader(step);
+}
+
+/**
+ * A host that has connections says that the one to a replica has ended. Where that one led, its process is most likely
+ * gone, and nobody waits for the time-out: voters ask around soon, one after the other. A leader that lives stays,
+ * since whoever still hears it supports nobody. It is no other than a time-out that comes early.
+ */
+export function missPeer(replica: Replica, peer: ReplicaId): readonly Effect[] {
+  const { role, leader, configuration, settings, id } = replica;
+  if (role.kind !== 'follower' || leader !== peer || configuration === null) return [];
+  replica.heardAtMs = Number.NEGATIVE_INFINITY;
+  const ahead = configuration.voters.filter(
+    (voter) => voter.replica !== peer && voter.replica < id,
+  );
+  const afterMs = (ahead.length + 0.5) * settings.heartbeatMs;
+  return [{ kind: 'timer', timer: 'election', afterMs, jitterMs: 0 }];
 }
 
 /**

@@ -4,7 +4,7 @@
 
 import { Pull, Push } from 'zeromq';
 import { DecodeError } from '../../../../base/bytes.ts';
-import type { Format } from '../../protocol/configuration.ts';
+import type { Configuration, Format } from '../../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../../protocol/ids.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import { unitsOf } from '../../protocol/limits.ts';
@@ -21,6 +21,7 @@ import type { Gate } from './gate.ts';
 import { clientCurve, keysFor } from './keys.ts';
 import { joined } from './joined.ts';
 import { decodeParts, encodePart, isPeerMessage } from './parts.ts';
+import { Quickest } from './quickest.ts';
 import { connectAlways } from './reconnecting.ts';
 import {
   ALIVE,
@@ -40,6 +41,7 @@ interface Link {
   waiting: PeerMessage[];
   /** One of them takes long to arrive. */
   isLong: boolean;
+  sentAtMs: number;
   /** From where on what is missing here was last asked for, and when. */
   asked: { readonly fromSlot: Slot; readonly atMs: number } | null;
 }
@@ -53,6 +55,8 @@ export interface PeerSocketsOptions {
   readonly counters: Counters;
   readonly tell: Tell;
   readonly onMessage: (from: ReplicaId, message: PeerMessage) => void;
+  /** The connection to a replica has ended. */
+  readonly onGone?: (replica: ReplicaId) => void;
 }
 
 /**
@@ -72,6 +76,11 @@ const LONG_UNITS = 1 << 14;
 const isLong = (message: PeerMessage): boolean =>
   message.kind === 'accept' && message.entries.some((one) => unitsOf(one.command) >= LONG_UNITS);
 
+const isProposal = ({ kind }: PeerMessage): boolean => kind === 'accept';
+
+/** A follower that is not among the quickest gets a frame of proposals once in so many milliseconds. */
+const SPARE_MS = 10;
+
 const isSame = (left: readonly PeerMessage[], right: readonly PeerMessage[]): boolean =>
   left.length === right.length && left.every((message, place) => message === right[place]);
 
@@ -82,6 +91,9 @@ export class PeerSockets {
   readonly #options: PeerSocketsOptions;
   readonly #pull: Pull;
   readonly #links = new Map<number, Link>();
+  readonly #quickest = new Quickest();
+  #format: Format = 1;
+  #late: NodeJS.Timeout | undefined;
   /** How often the folder of each replica had changed when it was last heard. */
   readonly heard = new Map<number, number>();
 
@@ -110,13 +122,22 @@ export class PeerSockets {
       immediate: true,
       sendHighWaterMark: SEND_FRAMES_MAX,
     });
+    socket.events.on('disconnect', () => this.#options.onGone?.(replicaId(id)));
     connectAlways(socket, endpoint);
     const header = { kind: 'peer', cluster, from: replica, to: id } as const;
     const queue = new FrameQueue<null>(async (_, parts) => {
       await socket.send(encodeFrame({ ...header, change: change() }, parts, link.readsCrc));
       counters.framesOut++;
     });
-    const link: Link = { socket, queue, readsCrc: false, waiting: [], isLong: false, asked: null };
+    const link: Link = {
+      socket,
+      queue,
+      readsCrc: false,
+      waiting: [],
+      isLong: false,
+      sentAtMs: 0,
+      asked: null,
+    };
     this.#links.set(id, link);
   }
 
@@ -166,6 +187,7 @@ export class PeerSockets {
       isPeerMessage,
       (message) => {
         counters.messagesIn++;
+        this.#quickest.hear(from, message);
         onMessage(from, message);
       },
       (what) => this.#refuse(`${what}; from replica ${String(from)}`),
@@ -198,20 +220,40 @@ export class PeerSockets {
     link.isLong ||= isLong(message);
   }
 
+  /** Who votes, and what all of them read. */
+  configure({ phase2, format }: Configuration): void {
+    this.#quickest.needed = phase2 - 1;
+    this.#format = format;
+  }
+
+  /** Whether short proposals alone wait for a follower that no quorum needs, and have not waited long. */
+  #mayWait(id: number, link: Link): boolean {
+    const isEarly = nowMs() - link.sentAtMs < SPARE_MS;
+    if (!isEarly || link.isLong || !this.#quickest.mayWait(id) || !link.waiting.every(isProposal))
+      return false;
+    // Nothing more may come: the quickest may be gone.
+    this.#late ??= setTimeout(() => {
+      this.#late = undefined;
+      this.flush();
+    }, SPARE_MS);
+    return true;
+  }
+
   /**
    * Everything that waits leaves, as one frame for each replica that takes it; short proposals only unless
    * `holdsProposals`: more of them leave together then.
    */
-  flush(format: Format, holdsProposals = false): void {
+  flush(holdsProposals = false): void {
+    const format = this.#format;
     let last: Encoded = { messages: [], parts: [] };
-    for (const link of this.#links.values()) {
-      const { waiting, queue } = link;
-      const isHeld = (one: PeerMessage): boolean =>
-        holdsProposals && !link.isLong && one.kind === 'accept';
-      const messages = waiting.filter((one) => !isHeld(one));
-      if (messages.length === 0) continue;
-      link.waiting = waiting.filter(isHeld);
+    for (const [id, link] of this.#links) {
+      const { waiting: messages, queue } = link;
+      // A heartbeat that overtook proposals would have their receiver ask for what it is about to get.
+      const isHeld = holdsProposals && !link.isLong && messages.every(isProposal);
+      if (messages.length === 0 || isHeld || this.#mayWait(id, link)) continue;
+      link.waiting = [];
       link.isLong = false;
+      link.sentAtMs = nowMs();
       // The same goes to most.
       if (!isSame(messages, last.messages)) {
         last = { messages, parts: joined(messages).map((one) => encodePart(one, format)) };
@@ -227,6 +269,7 @@ export class PeerSockets {
   }
 
   close(): void {
+    clearTimeout(this.#late);
     this.#pull.close();
     for (const { socket, queue } of this.#links.values()) {
       queue.close();

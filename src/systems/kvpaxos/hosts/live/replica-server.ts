@@ -16,6 +16,7 @@ import type { Chosen } from '../../protocol/record.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { Effect, Input, TimerName } from '../../replica/io.ts';
 import type { Mark } from '../../replica/marks.ts';
+import { missPeer } from '../../replica/election.ts';
 import { beginGathered } from '../../replica/reads.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { newReplica } from '../../replica/replica.ts';
@@ -34,6 +35,7 @@ import type { Counters } from './counters.ts';
 import { newCounters } from './counters.ts';
 import { Decisions } from './decisions.ts';
 import { freshLife, freshNames } from './fresh-names.ts';
+import type { Ending } from './ending.ts';
 import { Followers, isChangesQuestion } from './followers.ts';
 import { Gate } from './gate.ts';
 import { EXPOSED, isExposed } from './keys.ts';
@@ -46,18 +48,6 @@ import type { Tell } from './tell.ts';
 import { Timers } from './timers.ts';
 import { isViewQuestion, Views } from './views.ts';
 import { Witnesses } from './witnesses.ts';
-
-/** How a replica's life in this process ended. */
-export type Ending =
-  | { readonly kind: 'stopped' }
-  /** Its disk cannot be trusted any more. Starting it again is safe. */
-  | { readonly kind: 'halted'; readonly reason: string }
-  /** Others have heard promises that its folder does not know. Started again it begins anew. */
-  | { readonly kind: 'outdated' }
-  /** Its folder was to begin the cluster by itself, in which this replica votes already. */
-  | { readonly kind: 'second-beginning'; readonly voter: number }
-  /** Its own code, or a socket, failed. */
-  | { readonly kind: 'crashed'; readonly error: unknown };
 
 export interface ServerOptions {
   readonly rules: Rules;
@@ -140,6 +130,10 @@ export class ReplicaServer {
       ...shared,
       change: () => this.#files?.change() ?? 0,
       onMessage: (from, message) => this.#offers.onMessage(from, message),
+      onGone: (peer) => {
+        if (!this.#hasEnded)
+          for (const effect of missPeer(this.#replica, peer)) this.#perform(effect);
+      },
     });
     this.#clients = new ClientSocket({
       ...shared,
@@ -256,7 +250,7 @@ export class ReplicaServer {
 
   #onDurable(): void {
     // Proposals leave with the write in which this replica accepts them.
-    this.#peers.flush(this.#format);
+    this.#peers.flush();
     this.#decisions.certain();
     if (this.#unitsWritten >= NOTE_EVERY_UNITS && !this.#hasEnded) void this.#note();
   }
@@ -331,6 +325,7 @@ export class ReplicaServer {
       case 'configure':
         this.#format = effect.configuration.format;
         this.#files?.disk.useFormat(this.#format);
+        this.#peers.configure(effect.configuration);
         this.#news.ofVoters(effect.configuration);
         return;
       case 'mark':
@@ -360,7 +355,7 @@ export class ReplicaServer {
     setImmediate(() => {
       for (const effect of beginGathered(this.#replica, nowMs())) this.#perform(effect);
       this.#willFlush = false;
-      this.#peers.flush(this.#format, this.#files?.isWriting() === true);
+      this.#peers.flush(this.#files?.isWriting() === true);
       this.#clients.flush();
     });
   }

@@ -4,7 +4,8 @@
 import { unreachable } from '../../../../base/assert.ts';
 import type { ReplicaConfig } from './config.ts';
 import { ClockError } from './fresh-names.ts';
-import type { Ending, Listening, ServerOptions } from './replica-server.ts';
+import type { Ending } from './ending.ts';
+import type { Listening, ServerOptions } from './replica-server.ts';
 import { ReplicaServer } from './replica-server.ts';
 import type { ReplicaStatus } from './status.ts';
 

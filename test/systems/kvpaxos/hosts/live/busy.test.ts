@@ -62,7 +62,7 @@ it('stands for no election while the leader is heard', async () => {
     const ballot = { round: 1000, replica: replicaId(0) };
     const heartbeat = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) } as const;
     leader.send(replicaId(1), heartbeat);
-    leader.flush(NEWEST_FORMAT);
+    leader.flush();
   };
   const beating = setInterval(beat, 10);
   endings.push(() => clearInterval(beating));

@@ -83,7 +83,7 @@ describe('a connection that fell silent is made anew', () => {
     void receiver.receive();
     const isHeard = (slot: number) => (): boolean => {
       sender.send(replicaId(1), { kind: 'catch-up', fromSlot: slotAt(slot) });
-      sender.flush(NEWEST_FORMAT);
+      sender.flush();
       return heard.includes(slot);
     };
     await until('the first message arrives', isHeard(1));

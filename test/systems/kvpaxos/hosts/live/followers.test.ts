@@ -1,0 +1,86 @@
+// A leader waits for its quickest followers alone, and followers do not wait for a leader whose connection has ended.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect } from 'linlab/client';
+import { startReplica } from 'linlab/replica';
+import { expect, it, onTestFinished } from 'vitest';
+import { Quickest } from '../../../../../src/systems/kvpaxos/hosts/live/quickest.ts';
+import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
+import { claimPorts } from '../../../../../src/systems/process/ports.ts';
+import { until } from './lab.ts';
+
+/** No time-out of it ends while a test runs. */
+const NEVER_MS = 600_000;
+
+async function cluster(heartbeatMs: number) {
+  const [folder, claimed] = [mkdtempSync(join(tmpdir(), 'linlab-test-')), await claimPorts(6)];
+  const at = (nth: number): string => `tcp://127.0.0.1:${String(claimed.ports[nth])}`;
+  const voters = [0, 1, 2];
+  const replicas = voters.map((id) => ({ id, peer: at(id), client: at(3 + id) }));
+  const start = (replica: number) => {
+    // The first one asks around at once, and is the only one.
+    const settings = {
+      electionMs: NEVER_MS,
+      electionJitterMs: replica === 0 ? 0 : 1e9,
+      heartbeatMs,
+    };
+    const config = { cluster: '00000000000000ab', replica, voters, replicas, settings };
+    return startReplica({ ...config, dir: join(folder, String(replica)) }, { bootstrap: true });
+  };
+  const followers = await Promise.all([start(1), start(2)]);
+  await until('followers have begun', () =>
+    followers.every((one) => one.status().role === 'follower'),
+  );
+  const all = [await start(0), ...followers] as const;
+  const store = await connect({ endpoints: replicas.map(({ client }) => client) });
+  onTestFinished(async () => {
+    await store.close();
+    for (const one of all) await one.stop();
+    await claimed.release();
+    rmSync(folder, { recursive: true });
+  });
+  await store.put('x', '');
+  await until('all know who leads', () => all.every((one) => one.status().leader === 0));
+  return { all, store };
+}
+
+it('followers elect another leader as soon as the connections to the old one end', async () => {
+  const { all, store } = await cluster(600);
+  await all[0].stop();
+  await store.append('x', 'after');
+  expect(await store.get('x')).toBe('after');
+});
+
+it.each([1, 2] as const)(
+  'writes go on without a heartbeat when follower %i is gone',
+  async (gone) => {
+    const { all, store } = await cluster(NEVER_MS);
+    const stopping = all[gone].stop();
+    let count = 0;
+    const write = () => store.append('x', 'a').then(() => count++);
+    let isGone = false;
+    void stopping.then(() => (isGone = true));
+    while (!isGone) await write();
+    await write();
+    expect(await store.get('x')).toHaveLength(count);
+  },
+);
+
+it('the follower that answers first is waited for', () => {
+  const quickest = new Quickest();
+  quickest.needed = 1;
+  const after = (from: number, slot: number): number[] => {
+    quickest.hear(from, { kind: 'accepted', slots: [slot] } as unknown as PeerMessage);
+    return [1, 2].filter((id) => quickest.mayWait(id));
+  };
+  expect([1, 2].filter((id) => quickest.mayWait(id))).toEqual([]);
+  expect([after(2, 5), after(1, 5), after(1, 6), after(2, 6), after(1, 3)]).toEqual([
+    [1],
+    [1],
+    [2],
+    [2],
+    [2],
+  ]);
+});

@@ -1,0 +1,28 @@
+// One timer stands for the time-outs of all requests of a client.
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { TimeOuts } from '../../../../src/systems/kvpaxos/hosts/live/client/time-outs.ts';
+
+it('each comes once and in its time, unless it was cancelled or set anew', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const due: [request: number, tenths: number][] = [];
+  const begunMs = performance.now();
+  const timeOuts = new TimeOuts((request) => {
+    due.push([request, Math.floor((performance.now() - begunMs) / 100)]);
+    if (due.length === 1) timeOuts.set(request, 100);
+  });
+  for (const [request, afterMs] of [900, 100, 200, 400].entries()) timeOuts.set(request, afterMs);
+  timeOuts.cancel(1);
+  timeOuts.set(3, 600);
+  timeOuts.set(4, 2 ** 32);
+  vi.advanceTimersByTime(2 ** 31 + 1000);
+  expect(due).toEqual([
+    [2, 2],
+    [2, 3],
+    [3, 6],
+    [0, 9],
+  ]);
+  timeOuts.cancelAll();
+  expect(vi.getTimerCount()).toBe(0);
+});
