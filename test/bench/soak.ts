@@ -1,12 +1,14 @@
 // A soak of the live store: real processes on machines of their own, in a network of its own, with clients that ask
-// at a steady rate, and one fault after the other: kills, pauses, outages of which nobody is told, full disks. At
+// at a steady rate, and one fault after the other: kills, pauses, cuts, silent outages, full disks. At
 // the end all replicas are killed at once, and every acknowledged write is read back. Ends with 1 if one is lost,
 // a history is not linearizable or memory grows, with 2 if that is not known of a history.
-// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 100]
+// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 100] [--dead]
+// --dead: in place of all faults one replica is gone for the whole time.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { findCluster } from '../../src/systems/kvpaxos/hosts/live/client/cluster.ts';
 import type { KvClient } from '../../src/systems/kvpaxos/hosts/live/client/connect.ts';
@@ -31,6 +33,7 @@ const { values: flags } = parseArgs({
   options: {
     minutes: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
+    dead: { type: 'boolean', default: false },
     rate: { type: 'string', default: '100' },
   },
 });
@@ -45,8 +48,13 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   const totalMs = Number(flags.minutes) * 60_000;
   const faults = Math.max(FAULTS.length, Math.round(totalMs / FAULT_MS));
   const ordeal = { machines, load, connection, seed: Number(flags.seed), forMs: totalMs / faults };
-  say(HEADINGS);
-  for (let nth = 0; nth < faults; nth++) say(await endure(nth, ordeal));
+  if (flags.dead) {
+    await machines[1]?.stop();
+    await wait(totalMs);
+  } else {
+    say(HEADINGS);
+    for (let nth = 0; nth < faults; nth++) say(await endure(nth, ordeal));
+  }
   await load.finish();
   await running;
   memory.stop();
@@ -63,13 +71,13 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   );
   let isFlat = true;
   for (const [id, samples] of memory.samples.entries()) {
-    const peak = Math.max(...samples.map(({ mib }) => mib));
+    const peak = Math.max(0, ...samples.map(({ mib }) => mib));
     const growth = growthOf(samples);
     say(`r${String(id)}: ${peak.toFixed(0)} MiB at most`);
-    if (growth === null || id < REPLICAS - 1) continue;
-    isFlat = growth.isFlat;
+    if (growth === null || (id < REPLICAS - 1 && !flags.dead)) continue;
+    isFlat &&= growth.isFlat;
     say(
-      `${growth.firstMib.toFixed(0)} MiB at first, ${growth.lastMib.toFixed(0)} MiB at last: ${isFlat ? 'flat' : 'it grows'}`,
+      `${growth.firstMib.toFixed(0)} MiB at first, ${growth.lastMib.toFixed(0)} MiB at last: ${growth.isFlat ? 'flat' : 'it grows'}`,
     );
   }
   if (tally.lost + violations > 0 || !isFlat) return 1;

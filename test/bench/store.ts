@@ -20,6 +20,9 @@ const { values: flags } = parseArgs({
 const seconds = Number(flags.seconds);
 const rounds = Number(flags.rounds);
 
+/** Node compiles for so long beside four busy processes on two processors; each store is given as much. */
+const WARM_SECONDS = 8;
+
 const LOADS = [
   { kind: 'put', clients: 64 },
   { kind: 'put', clients: 256 },
@@ -155,7 +158,7 @@ for (let round = 0; round < rounds; round++) {
   names = rivals.map(({ name }) => name);
   try {
     // Not counted: what is not compiled yet takes longer.
-    for (const rival of rivals) await rival.measure('put', 64, seconds);
+    for (const rival of rivals) await rival.measure('put', 64, WARM_SECONDS);
     await measureRound(rivals, measured);
     await measureStopped(rivals, measured);
     for (const { name, outage } of rivals) {

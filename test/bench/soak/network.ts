@@ -43,6 +43,14 @@ export function makeNetwork(hosts: number): void {
   }
 }
 
+/** From now on a host's connections to the others are reset, or come about again. Clients reach it all the same. */
+export function cut(host: number, isCut: boolean): void {
+  const rules = `table ip cut { chain input { type filter hook input priority 0;
+    ip saddr ${addressOf(0)}-${addressOf(99)} meta l4proto tcp reject with tcp reset; }; }`;
+  const [file = '', ...before] = onHost(host);
+  execFileSync(file, [...before, 'nft', isCut ? rules : 'delete table ip cut']);
+}
+
 /** From now on packets from and to a host vanish, or arrive again. */
 export function silence(host: number, isSilent: boolean): void {
   const state = isSilent ? PORT.disabled : PORT.forwarding;

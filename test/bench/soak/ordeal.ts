@@ -5,6 +5,7 @@ import { hashNumber, mix, newHash } from '../../../src/base/hash.ts';
 import type { ClusterConnection } from '../../../src/systems/kvpaxos/hosts/live/client/cluster.ts';
 import type { Load } from './load.ts';
 import type { Machine } from './machine.ts';
+import { cut } from './network.ts';
 
 interface Fault {
   readonly name: string;
@@ -16,6 +17,7 @@ interface Fault {
 export const FAULTS: readonly Fault[] = [
   { name: 'kill', hits: [0, 1], turn: (machine, isOn) => isOn && machine.kill() },
   { name: 'pause', hits: [0, 1, 2], turn: (machine, isOn) => machine.pause(isOn) },
+  { name: 'cut', hits: [0, 1, 2], turn: ({ id }, isOn) => cut(id, isOn) },
   { name: 'silent outage', hits: [0, 1, 2], turn: (machine, isOn) => machine.silence(isOn) },
   { name: 'full disk', hits: [0], turn: (machine, isOn) => machine.fill(isOn) },
 ];
