@@ -111,6 +111,8 @@ const BREACHES: Readonly<Record<string, string>> = {
   'ends-as-asked': 'let a key end at another time than was asked for',
   'changes-told': 'told watchers something else than it did',
   'books-right': 'held other things than it had counted, or more than it may',
+  'answer-owed': 'left a client waiting that it could have answered',
+  'range-is-state': 'listed other keys or values than it held',
   'limits-kept': 'had other limits than its settings say',
   'ended-is-gone': 'kept a key whose time was over',
 };

@@ -7,10 +7,11 @@ import type { Effect, Input } from '../io.ts';
 import type { Replica } from '../replica.ts';
 import { wrongAnswer } from './answers.ts';
 import { wrongBooks } from './books.ts';
+import { wrongRange } from './ranges.ts';
 import { Watcher } from './watcher.ts';
 
-/** What is wrong in the books stays wrong, so they are gone through once in so many steps. */
-const BOOKS_EVERY = 32;
+/** What is wrong in the books or in a view stays wrong, so they are gone through once in so many steps. */
+const BOOKS_EVERY = 64;
 
 /** It looks at one replica, from its start to its crash. */
 export class Audit {
@@ -27,10 +28,8 @@ export class Audit {
   /** The replica has taken a step. */
   after(input: Input, effects: readonly Effect[]): Found {
     const replica = this.#replica;
-    return (
-      this.#watcher.follow() ??
-      (input.kind === 'client' ? wrongAnswer(replica, input.message, effects) : null) ??
-      (++this.#steps % BOOKS_EVERY === 0 ? wrongBooks(replica) : null)
-    );
+    const found = this.#watcher.follow() ?? wrongAnswer(replica, input, effects);
+    if (found !== null || ++this.#steps % BOOKS_EVERY !== 0) return found;
+    return wrongBooks(replica) ?? wrongRange(replica, this.#steps / BOOKS_EVERY);
   }
 }

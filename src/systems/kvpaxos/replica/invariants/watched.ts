@@ -44,7 +44,11 @@ export type InvariantId =
   /** What a replica has counted is what it holds, within its settings. */
   | 'books-right'
   /** A request is refused if it is beyond the limits, and only then. */
-  | 'limits-kept';
+  | 'limits-kept'
+  /** Who does not lead says so, and answers a read once the leader has named its slot. */
+  | 'answer-owed'
+  /** A range has what the store holds there. */
+  | 'range-is-state';
 
 const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'chosen-before-decided',
@@ -57,6 +61,8 @@ const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'changes-told',
   'books-right',
   'limits-kept',
+  'answer-owed',
+  'range-is-state',
 ]);
 
 export const isForerunner = (id: InvariantId): boolean => FORERUNNERS.has(id);

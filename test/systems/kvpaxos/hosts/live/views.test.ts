@@ -12,7 +12,7 @@ import type { StateView } from '../../../../../src/systems/kvpaxos/hosts/live/cl
 import { openView } from '../../../../../src/systems/kvpaxos/hosts/live/client/view.ts';
 import type { RunningReplica } from '../../../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
 import { startReplica } from '../../../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
-import type { KeyRange } from '../../../../../src/systems/kvpaxos/hosts/live/views.ts';
+import type { KeyRange } from '../../../../../src/systems/kvpaxos/replica/view.ts';
 import { freePort } from '../../../../cli/queue/redis.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));

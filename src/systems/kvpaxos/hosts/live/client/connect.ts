@@ -7,7 +7,7 @@ import type { Values } from '../../../kv/commit.ts';
 import { asOperation, valuesIn } from '../../../kv/commit.ts';
 import type { KvOperation, KvResult } from '../../../kv/operation.ts';
 import type { ReadMode } from '../../../protocol/message.ts';
-import type { Entry, KeyRange } from '../views.ts';
+import type { Entry, KeyRange } from '../../../replica/view.ts';
 import type { ClusterConnection } from './cluster.ts';
 import { findCluster } from './cluster.ts';
 import { abortable } from './abortable.ts';
@@ -20,7 +20,7 @@ import { watch } from './watch.ts';
 
 export { KvError } from './kv-error.ts';
 export type { ReadMode } from '../../../protocol/message.ts';
-export type { Entry, KeyRange } from '../views.ts';
+export type { Entry, KeyRange } from '../../../replica/view.ts';
 export type { WatchEvent, WatchOptions } from './watch.ts';
 
 /** Of every call. */

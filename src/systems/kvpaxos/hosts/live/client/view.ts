@@ -3,15 +3,8 @@
 
 import type { Configuration } from '../../../protocol/configuration.ts';
 import type { Slot } from '../../../protocol/ids.ts';
-import type {
-  Entry,
-  KeyRange,
-  NoView,
-  OpenedView,
-  ViewMode,
-  ViewPage,
-  ViewQuestion,
-} from '../views.ts';
+import type { Entry, KeyRange, ViewPage } from '../../../replica/view.ts';
+import type { NoView, OpenedView, ViewMode, ViewQuestion } from '../views.ts';
 import { viewQuestion } from '../views.ts';
 import type { ClusterConnection } from './cluster.ts';
 import { KvError } from './kv-error.ts';

@@ -1,0 +1,41 @@
+// A range that is read from a view has what the store holds there, each key once and with its end.
+
+import { valueOf } from '../../kv/apply.ts';
+import type { Found } from '../invariants/watched.ts';
+import type { Replica } from '../replica.ts';
+import type { KeyRange } from '../view.ts';
+import { pageOf, viewOf } from '../view.ts';
+import { keysOf } from './watcher.ts';
+
+/** Each with what it means. Drawn keys are p, x, y and z, so some lie on either side and on the bounds. */
+const RANGES: readonly (readonly [KeyRange, (key: string) => boolean])[] = [
+  [{}, () => true],
+  [{ prefix: 'x' }, (key) => key[0] === 'x'],
+  [{ from: 'y' }, (key) => key >= 'y'],
+  [{ to: 'y' }, (key) => key < 'y'],
+];
+
+const wrong = (detail: string): Found => ({ id: 'range-is-state', detail });
+
+/** `nth` picks the range. */
+export function wrongRange(replica: Replica, nth: number): Found {
+  const { store, snapshot } = replica;
+  const [range, isMeant] = RANGES[nth % RANGES.length] as (typeof RANGES)[number];
+  const view = viewOf(replica);
+  if (view === null) return snapshot === null ? null : wrong('has a state and cannot list it');
+  const left = new Set(
+    [...keysOf(store)].filter((key) => isMeant(key) && valueOf(store, key) !== undefined),
+  );
+  for (let part: number | null = 0; part !== null;) {
+    const { entries, ends, next } = pageOf(view, part, range, true);
+    const endOf = new Map(ends);
+    for (const [key, value] of entries) {
+      const isRight = value === valueOf(store, key) && endOf.get(key) === store.ends.at.get(key);
+      if (!left.delete(key) || !isRight)
+        return wrong(`lists ${key} in a range otherwise than it holds it`);
+    }
+    part = next;
+  }
+  const [missing] = left;
+  return missing === undefined ? null : wrong(`leaves ${missing} out of a range`);
+}
