@@ -30,6 +30,13 @@ interface Size extends GenerateOptions {
 const both = ['linearizable', 'violation'] as const;
 const thousand = 1000;
 
+/** Of the classes whose values repeat: operations and clients, each also with unknown outcomes. */
+const REPEATING = [
+  [thousand, 4] as const,
+  [thousand, 8] as const,
+  [10 * thousand, 4] as const,
+].flatMap(([operations, clients]) => [size(operations, clients), unknown(operations, clients, 2)]);
+
 /** The classes and sizes of the goals, each with both verdicts where a violation can be planted. */
 const SIZES: readonly (readonly [ClassName, readonly Size[]])[] = [
   [
@@ -52,10 +59,10 @@ const SIZES: readonly (readonly [ClassName, readonly Size[]])[] = [
   ],
   ['stack', [size(10 * thousand, 16), size(100 * thousand, 16), size(1000 * thousand, 16)]],
   ['pqueue', [size(20 * thousand, 16)]],
-  ['queue-few', [size(thousand, 4), size(thousand, 8), size(10 * thousand, 4)]],
-  ['stack-few', [size(thousand, 4), size(thousand, 8), size(10 * thousand, 4)]],
-  ['pqueue-few', [size(thousand, 4), size(thousand, 8), size(10 * thousand, 4)]],
-  ['kv-few', [size(thousand, 4), size(thousand, 8), size(10 * thousand, 4)]],
+  ['queue-few', REPEATING],
+  ['stack-few', REPEATING],
+  ['pqueue-few', REPEATING],
+  ['kv-few', REPEATING],
   ['set', [size(10 * thousand, 10), size(1000 * thousand, 16)]],
   ['set-once', [size(10 * thousand, 16), size(100 * thousand, 16), size(1000 * thousand, 16)]],
   ['setall', [size(300, 20)]],
@@ -66,9 +73,9 @@ function size(operations: number, clients: number): Size {
   return { operations, clients, label: `${short(operations)} c=${clients}` };
 }
 
-function unknown(operations: number, clients: number): Size {
+function unknown(operations: number, clients: number, unknownPercent = 10): Size {
   const of = size(operations, clients);
-  return { ...of, unknownPercent: 10, label: `${of.label} 10 % unknown` };
+  return { ...of, unknownPercent, label: `${of.label} ${unknownPercent} % unknown` };
 }
 
 function short(operations: number): string {
