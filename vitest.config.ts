@@ -36,7 +36,7 @@ const TESTS = ['test', 'checker/test'].flatMap((folder) =>
     .filter((file) => !file.startsWith(RELEASED)),
 );
 
-/** Tests of clusters in real time: one file at a time, since elections are late on a busy machine. */
+/** Tests of clusters in real time: they mostly wait, and elections are late beside tests that compute. */
 const IN_REAL_TIME = [
   'test/systems/process/',
   ...['test/systems/kvpaxos/hosts/live/', 'test/cli/store/', 'test/cli/chance.'],
@@ -72,7 +72,7 @@ const LONG_PATIENCE = { ...PATIENCE, testTimeout: 1_800_000 };
 const TURNS = [
   { name: '', has: (file: string) => !isOfProcesses(file) && !isInRealTime(file), isolate: false },
   { name: '-processes', has: isOfProcesses },
-  { name: '-real-time', has: isInRealTime, maxWorkers: 1 },
+  { name: '-real-time', has: isInRealTime, maxWorkers: 2 },
 ];
 
 /** Tests of which each goes through all its cases, or through a tenth of them. */
@@ -85,6 +85,8 @@ function projectsOf(
     ...source,
     test: {
       ...{ maxWorkers: '100%', ...settings, ...turn, name: `${kind}${name}` },
+      // Little of a case outlives it: in a larger nursery less of it is copied before it is gone.
+      execArgv: ['--max-semi-space-size=64'],
       sequence: { groupOrder: (kind === 'unit' ? 0 : TURNS.length) + nth },
       include: TESTS.filter((file) => has(file) && isNext(file)),
     },

@@ -28,6 +28,9 @@ function commandsOf(page) {
   return blocks.flatMap(([, block]) => block.split('\n')).filter((line) => /^\w/.test(line));
 }
 
+// Each process would read these for longer than it takes to start, and none speaks to another machine.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
 let count = 0;
 let failures = 0;
 /** What lines that end in `&` started: ended after all others, the last one first. */
@@ -106,7 +109,15 @@ async function runApart(pages) {
 
 if (process.argv.length === 2) {
   const serves = ({ page }) => commandsOf(page).some((line) => / &(\s|$)/.test(line));
-  const rows = [PAGES.filter(serves), PAGES.filter((page) => !serves(page))];
+  // Campaigns on programs wait most of the time; those on Redis take as long as all others together.
+  const rowOf = (one) => {
+    if (one.page === 'docs/redis.md') return 'redis';
+    if (/\b(etcd|http|postgres)\.md$/.test(one.page)) return 'programs';
+    return serves(one) ? 'servers' : 'others';
+  };
+  const rows = [...new Set(PAGES.map(rowOf))].map((row) =>
+    PAGES.filter((one) => rowOf(one) === row),
+  );
   const isAsShown = await Promise.all(rows.map(runApart));
   process.exit(isAsShown.includes(false) ? 1 : 0);
 }

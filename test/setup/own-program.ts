@@ -18,7 +18,8 @@ function programs(): string {
 
 export function ownProgram(name: string): OwnProgram {
   return {
-    flags: ['--enable-source-maps', '-C', '@linlab/source'],
+    // Source maps take a fifth of a start: NODE_OPTIONS=--enable-source-maps has them read.
+    flags: ['-C', '@linlab/source'],
     file: join(programs(), `${name}.js`),
   };
 }
