@@ -256,3 +256,18 @@ export function judge(
   const { gaveUp: _, ...known } = judgement;
   return { ...known, ...violation(anomalyOf(failure), describeFailure(failure), []) };
 }
+
+/** Whether `judge` finds a run linearizable. It explains no violation, which may take a thousand times as long. */
+export function isLinearizable(outcome: Judged & { readonly model: AnyModel }): boolean {
+  try {
+    const { verdict } = checkOperations(outcome.model, operationsOf(outcome.history), {
+      maxStates: STATES_MAX,
+    });
+    return (
+      verdict === 'linearizable' && judge({ ...outcome, history: [] }).verdict === 'linearizable'
+    );
+  } catch {
+    // The model cannot read these answers.
+    return false;
+  }
+}

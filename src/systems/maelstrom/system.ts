@@ -3,7 +3,7 @@
 
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Operation } from '../../lab/run/operations.ts';
-import { judge } from '../../lab/run/judge.ts';
+import { isLinearizable } from '../../lab/run/judge.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
@@ -54,13 +54,13 @@ class RunningNodes implements RunningSystem {
 
   async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
     refuse(this.#definition, scenario);
-    const { nodes } = this.#definition;
+    const { nodes, workload } = this.#definition;
     const places = this.#failed.has(scenario)
       ? this.#stock.takeNew(nodes)
       : this.#stock.take(nodes);
     const isUsed = places.some((place) => place.isUsed);
     const outcome = await this.#play(places, scenario, options);
-    if (judge(outcome).verdict === 'linearizable') return outcome;
+    if (isLinearizable({ ...outcome, model: workload.model })) return outcome;
     this.#failed.add(scenario);
     if (!isUsed) return outcome;
     // Something may be left of an earlier run: only what fails in new processes has failed.

@@ -32,7 +32,7 @@ it.each(some(BROKEN))(
     const system = nodes(file, { workload, nemesis, args });
     const running = await system.start('sim');
     try {
-      const found = await firstFailure(running, await casesOf(system), ALL_CASES ? 300 : 20);
+      const found = await firstFailure(running, await casesOf(system), ALL_CASES ? 300 : 50);
       const { verdict, anomaly } = found?.judgement ?? {};
       expect([verdict, anomaly]).toContain(shown);
       // What no model judges is not told as a matter of linearizability.
