@@ -60,7 +60,7 @@ it('a long part goes to several receivers, each with a header of its own', () =>
   const heads = [1, 2, 3].map((to) => ({ kind: 'peer', cluster, from: 0, to, change: 4 }) as const);
   const frames = heads.map((head) => encodeFrame(head, [part], true));
   expect(frames.map((frame) => decodeFrame(frame).header)).toStrictEqual(heads);
-  for (const frame of frames) expect(decodeFrame(frame).parts).toStrictEqual([Buffer.from(long)]);
+  for (const frame of frames) expect(decodeFrame(frame).parts).toStrictEqual([long]);
   // The first is made around the part, without a copy.
   expect(frames.map(({ buffer }) => buffer === part.buffer)).toStrictEqual([true, false, false]);
 });

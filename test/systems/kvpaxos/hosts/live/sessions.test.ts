@@ -45,14 +45,14 @@ const silent = (deadlineMs: number): LiveSession =>
   });
 
 it('an operation has its time from when it is asked for, also while it waits for others', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   const session = silent(300);
   const operations = Array.from({ length: 300 }, (_, key) =>
     session.invoke({ kind: 'get', key: String(key) }),
   );
   await vi.advanceTimersByTimeAsync(300);
-  vi.useRealTimers();
   const kinds = (await Promise.all(operations)).map(({ kind }) => kind);
+  vi.useRealTimers();
   expect(kinds).not.toContain('ok');
   session.close();
 });
