@@ -15,7 +15,6 @@ const LONGEST = [
   'test/systems/kvpaxos/contract/generated.test.ts',
   'test/systems/maelstrom/nodes.test.ts',
   'test/systems/maelstrom/broken-nodes.test.ts',
-  'test/cli/parts.test.ts',
 ];
 
 const placeOf = ({ moduleId }: TestSpecification): number =>

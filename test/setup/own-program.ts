@@ -16,10 +16,15 @@ function programs(): string {
   return folder;
 }
 
+/** Campaigns of tests last for seconds, beside others: compiling for speed takes a quarter of their processor time. */
+const SHORT_LIVED = ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'];
+
 export function ownProgram(name: string): OwnProgram {
+  // Benchmarks and the store run as they do for users.
+  const isShort = process.env['VITEST'] !== undefined && name !== 'kvpaxos';
   return {
     // Source maps take a fifth of a start: NODE_OPTIONS=--enable-source-maps has them read.
-    flags: ['-C', '@linlab/source'],
+    flags: [...(isShort ? SHORT_LIVED : []), '-C', '@linlab/source'],
     file: join(programs(), `${name}.js`),
   };
 }
