@@ -87,6 +87,8 @@ function projectsOf(
       ...{ maxWorkers: '100%', ...settings, ...turn, name: `${kind}${name}` },
       // Little of a case outlives it: in a larger nursery less of it is copied before it is gone.
       execArgv: ['--max-semi-space-size=64'],
+      // The long ones keep both processors busy, each by itself.
+      ...(kind === 'long' && isNext === isInRealTime ? { maxWorkers: 1 } : {}),
       sequence: { groupOrder: (kind === 'unit' ? 0 : TURNS.length) + nth },
       include: TESTS.filter((file) => has(file) && isNext(file)),
     },
