@@ -5,7 +5,7 @@
 import { Pull, Push } from 'zeromq';
 import { DecodeError } from '../../../../base/bytes.ts';
 import type { Configuration, Format } from '../../protocol/configuration.ts';
-import type { ReplicaId, Slot } from '../../protocol/ids.ts';
+import type { ReplicaId } from '../../protocol/ids.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import { unitsOf } from '../../protocol/limits.ts';
 import type { PeerMessage } from '../../protocol/message.ts';
@@ -42,8 +42,8 @@ interface Link {
   /** One of them takes long to arrive. */
   isLong: boolean;
   sentAtMs: number;
-  /** From where on what is missing here was last asked for, and when. */
-  asked: { readonly fromSlot: Slot; readonly atMs: number } | null;
+  /** What was last asked for that is missing here, and until when the answer may be on its way. */
+  asked: { readonly question: string; readonly untilMs: number } | null;
 }
 
 export interface PeerSocketsOptions {
@@ -63,7 +63,7 @@ export interface PeerSocketsOptions {
  * Who is behind asks for the same with every message that shows it. So long one question is enough: the answers
  * to all would keep it from ever catching up.
  */
-const ANSWER_MS = 100;
+const ANSWER_MS = { 'catch-up': 100, 'snapshot-next': 500 } as const;
 
 interface Encoded {
   readonly messages: readonly PeerMessage[];
@@ -210,11 +210,10 @@ export class PeerSockets {
   send(to: ReplicaId, message: PeerMessage): void {
     const link = this.#links.get(to);
     if (link === undefined) return;
-    if (message.kind === 'catch-up') {
-      const { asked } = link;
-      const isAnswerDue = asked !== null && nowMs() - asked.atMs < ANSWER_MS;
-      if (isAnswerDue && asked.fromSlot === message.fromSlot) return;
-      link.asked = { fromSlot: message.fromSlot, atMs: nowMs() };
+    if (message.kind === 'catch-up' || message.kind === 'snapshot-next') {
+      const question = JSON.stringify(message);
+      if (link.asked?.question === question && nowMs() < link.asked.untilMs) return;
+      link.asked = { question, untilMs: nowMs() + ANSWER_MS[message.kind] };
     }
     link.waiting.push(message);
     link.isLong ||= isLong(message);

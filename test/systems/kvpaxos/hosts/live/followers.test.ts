@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { connect } from 'linlab/client';
 import { startReplica } from 'linlab/replica';
 import { expect, it, onTestFinished } from 'vitest';
+import { newCounters } from '../../../../../src/systems/kvpaxos/hosts/live/counters.ts';
+import { PeerSockets } from '../../../../../src/systems/kvpaxos/hosts/live/peer-sockets.ts';
 import { Quickest } from '../../../../../src/systems/kvpaxos/hosts/live/quickest.ts';
+import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
 import { claimPorts } from '../../../../../src/systems/process/ports.ts';
 import { until } from './lab.ts';
@@ -83,4 +86,28 @@ it('the follower that answers first is waited for', () => {
     [2],
     [2],
   ]);
+});
+
+it('a follower asks once for a part of a snapshot, however many messages show that it is missing', async () => {
+  const heard: PeerMessage[] = [];
+  const socketsOf = (replica: number, peer: string): PeerSockets => {
+    const replicas = [0, 1].map((id) => ({ id, peer, client: peer }));
+    const listen = { peer: 'tcp://127.0.0.1:*', client: peer };
+    const sockets = new PeerSockets({
+      config: { cluster: '00000000000000ab', replica, dir: '', voters: [0, 1], replicas, listen },
+      ...{ counters: newCounters(), tell: () => undefined, change: () => 1 },
+      onMessage: (_, message) => void heard.push(message),
+    });
+    onTestFinished(() => sockets.close());
+    return sockets;
+  };
+  const leader = socketsOf(0, 'inproc://nobody');
+  const follower = socketsOf(1, await leader.listen());
+  void leader.receive();
+  const part = (index: number) =>
+    ({ kind: 'snapshot-next', slot: slotAt(8), digest: 1, index }) as const;
+  for (const index of [3, 3, 3, 4]) follower.send(replicaId(0), part(index));
+  follower.flush();
+  await until('it is heard', () => heard.length > 0);
+  expect(heard).toEqual([part(3), part(4)]);
 });

@@ -1,8 +1,10 @@
 // Values as long as they may be, over real sockets: more of them than a queue or a single message
 // would hold. Who missed them catches up, by what was decided or by a snapshot, and leads.
 
-import { afterAll, afterEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { LabCluster } from '../../../../../src/systems/kvpaxos/hosts/live/lab/lab-cluster.ts';
+import { Connection } from '../../../../../src/systems/kvpaxos/hosts/live/client/connection.ts';
+import type { ReplicaStatus } from '../../../../../src/systems/kvpaxos/hosts/live/status.ts';
 import { ask, until, Workshop } from './lab.ts';
 
 /** Real time passes: a busy machine takes many times as long as an idle one. */
@@ -31,13 +33,14 @@ async function writeWithout(cluster: LabCluster): Promise<void> {
   await cluster.replicas[LATE]?.start();
 }
 
-/** Waits until a replica has the last value, whoever leads. */
-async function caughtUp(cluster: LabCluster): Promise<void> {
-  const client = workshop.client(cluster, LATE, RETRY_MS);
-  const last = { kind: 'get', key: `k${String(WRITES - 1)}` } as const;
+/** Waits until the late replica has every key. It is asked itself: a client would go on to another one. */
+async function caughtUp({ links, cluster }: LabCluster): Promise<void> {
+  const endpoint = links.endpoint(null, LATE);
+  const late = new Connection({ endpoint, cluster, format: 2, onReply: () => undefined });
+  onTestFinished(() => late.close());
   await until('the late replica has everything', async () => {
-    const outcome = await client.session.invoke(last, 'stale');
-    return outcome.kind === 'ok' && outcome.output === LONGEST;
+    const status = (await late.ask('status', RETRY_MS)) as ReplicaStatus | null;
+    return status?.keys === WRITES;
   });
 }
 
