@@ -18,13 +18,17 @@ export interface Message {
 export const isClient = (name: string): boolean => name.startsWith('c');
 
 /** Numbers of messages change when others go: whatever names a message leaves them out. */
-const NUMBERS: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
+const NUMBERS: ReadonlySet<string> = new Set(['msg_id', 'in_reply_to']);
+
+/** A node that passes on a client's message has its number inside. */
+const unnumbered = (name: string, value: unknown): unknown =>
+  NUMBERS.has(name) ? undefined : value;
 
 /** What a message says beside its type: `key 0, value 3`. */
 export function contentOf(body: Body): string {
   return Object.entries(body)
-    .filter(([name]) => !NUMBERS.has(name))
-    .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
+    .filter(([name]) => name !== 'type' && !NUMBERS.has(name))
+    .map(([name, value]) => `${name} ${JSON.stringify(value, unnumbered)}`)
     .join(', ');
 }
 

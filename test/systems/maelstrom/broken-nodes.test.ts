@@ -6,6 +6,7 @@ import { ALL_CASES, runs } from '../../../checker/test/trust/runs.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 import { claimOf } from '../../../src/report/report.ts';
+import { contentOf } from '../../../src/systems/maelstrom/message.ts';
 import { casesOf, firstFailure, nodes, some } from './nodes.ts';
 
 /** Each with its workload, its nemesis and the bug that is planted in it. */
@@ -46,6 +47,11 @@ it.each(some(BROKEN))(
     }
   },
 );
+
+it('names a message without the numbers of those inside it, which change as a failure is shrunk', () => {
+  const body = { type: 'asked', msg_id: 1, text: { type: 'read', key: 0, msg_id: 7 } };
+  expect(contentOf(body)).toBe('text {"type":"read","key":0}');
+});
 
 /** Processes that this one has started and that have not ended. */
 const children = (): number =>
