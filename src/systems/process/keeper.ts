@@ -9,11 +9,17 @@ import type { Socket } from 'node:net';
  * killed libfaketime leaves its shared memory behind.
  */
 const SCRIPT = `
-while read -r line; do groups=$line; all="$all $line"; done
+tidy() {
+  for group in $groups; do
+    case " $1 " in *" $group "*) continue ;; esac
+    for file in "/dev/shm/faketime_shm_$group" "/dev/shm/sem.faketime_sem_$group"; do
+      if [ -e "$file" ]; then rm -f "$file"; fi
+    done
+  done
+}
+while read -r line; do tidy "$line"; groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group"; done
-for group in $all; do
-  rm -f "/dev/shm/faketime_shm_$group" "/dev/shm/sem.faketime_sem_$group"
-done
+tidy ''
 rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }`;
 
 function spawnShell(folder: string) {
