@@ -2,7 +2,7 @@
 // at a steady rate, and one fault after the other: kills, pauses, cuts, silent outages, full disks. At
 // the end all replicas are killed at once, and every acknowledged write is read back. Ends with 1 if one is lost,
 // a history is not linearizable or memory grows, with 2 if that is not known of a history.
-// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 100] [--dead]
+// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 300] [--dead]
 // --dead: in place of all faults one replica is gone for the whole time.
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -34,7 +34,8 @@ const { values: flags } = parseArgs({
     minutes: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
     dead: { type: 'boolean', default: false },
-    rate: { type: 'string', default: '100' },
+    // The log is in memory up to a snapshot: at this rate the first one is taken before memory is compared.
+    rate: { type: 'string', default: '300' },
   },
 });
 const say = (line: string): void => console.log(line);
