@@ -97,6 +97,8 @@ export function onElectionTimeout(step: Step): void {
 export function missPeer(replica: Replica, peer: ReplicaId): readonly Effect[] {
   const { role, leader, configuration, settings, id } = replica;
   if (role.kind !== 'follower' || leader !== peer || configuration === null) return [];
+  // A proxy before a dead leader ends every new connection: each would put the election off again.
+  if (replica.heardAtMs === Number.NEGATIVE_INFINITY) return [];
   replica.heardAtMs = Number.NEGATIVE_INFINITY;
   const ahead = configuration.voters.filter(
     (voter) => voter.replica !== peer && voter.replica < id,
