@@ -192,17 +192,8 @@ describe("linlab run on GitHub's machines", () => {
   });
 
   it('prints none elsewhere', async () => {
-    const ended = await desk.run(
-      'run',
-      '--host',
-      'sim',
-      '--system',
-      PLANTED,
-      '--cases',
-      '1',
-      '--out',
-      'plain',
-    );
+    const planted = ['--host', 'sim', '--system', PLANTED, '--seed', '1'];
+    const ended = await desk.run('run', ...planted, '--cases', '1', '--out', 'plain');
     expect(ended.code).toBe(1);
     expect(ended.stdout).not.toMatch(/^::/m);
   });
