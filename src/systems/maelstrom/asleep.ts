@@ -114,6 +114,8 @@ function unlessGone(threads: () => Thread[]): Thread[] {
 export class Sleeper {
   readonly #pid: number;
   readonly #threads = new Map<string, Thread>();
+  /** The threads beside the first when all slept last, if none had a time to wake at, and how often they had run. */
+  #idle: { readonly others: readonly Thread[]; readonly turns: number } | null = null;
 
   constructor(pid: number) {
     this.#pid = pid;
@@ -131,18 +133,48 @@ export class Sleeper {
     const waits = WAITS[process.arch];
     const first = this.#thread(this.#pid, String(this.#pid));
     // It is the one that works, most of the time.
-    if (waits === undefined || this.#sleepOf(first, waits) === null) return null;
+    const facts = factsOf(first.state);
+    if (waits === undefined || facts[STATE] !== 'S') return null;
+    const ms = this.#sleepOf(first, waits);
+    if (ms === null) return null;
+    const ownMs = this.#pid === timed ? Infinity : ms;
+    const isAlone = this.#hasWorkedAlone(first, Number(facts[THREADS]));
+    const wakesMs = isAlone ? ownMs : this.#lookAtAll(first, waits, timed);
+    return wakesMs !== null && wakesMs > HOUSEKEEPING_MS ? Infinity : wakesMs;
+  }
+
+  /** Whether the first thread, which sleeps, has woken none and started none. It takes a third of a look at all. */
+  #hasWorkedAlone(first: Thread, count: number): boolean {
+    if (this.#idle === null || first.children?.read() !== '') return false;
+    const { others, turns } = this.#idle;
+    try {
+      return count === others.length + 1 && others.every(isAsleep) && turnsOf(others) === turns;
+    } catch {
+      // One has ended, and another one begun.
+      return false;
+    }
+  }
+
+  #lookAtAll(first: Thread, waits: Waits, timed: number): number | null {
+    this.#idle = null;
     const threads = this.#threadsOf(this.#pid);
     if (this.#threads.size > threads.length) this.#forgetAllBut(new Set(threads));
-    const before = turnsOf(threads);
+    const others = threads.filter((thread) => thread !== first);
+    const [turns, ownTurns] = [turnsOf(others), turnsOf([first])];
     let wakesMs = Infinity;
+    let areIdle = true;
     for (const thread of threads) {
       const ms = this.#sleepOf(thread, waits);
       if (ms === null) return null;
       if (thread.pid !== timed) wakesMs = Math.min(wakesMs, ms);
+      if (thread === first) continue;
+      areIdle &&= thread.pid === this.#pid && (thread.pid === timed || ms === Infinity);
     }
-    if (!threads.every(isAsleep) || turnsOf(threads) !== before) return null;
-    return wakesMs > HOUSEKEEPING_MS ? Infinity : wakesMs;
+    // One may have started another between the list and the look at it.
+    if (this.#threadsOf(this.#pid).some((thread) => !threads.includes(thread))) return null;
+    if (!threads.every(isAsleep) || turnsOf(threads) !== turns + ownTurns) return null;
+    if (areIdle) this.#idle = { others, turns };
+    return wakesMs;
   }
 
   #threadsOf(pid: number): Thread[] {
@@ -201,6 +233,15 @@ export class Sleeper {
 
 /** Only this tells a thread that is being woken, and has no processor yet, from one that sleeps. */
 const isAsleep = ({ state }: Thread): boolean => stateOf(state) === 'S';
+
+/** Places among the fields of `stat` that follow the program's name (proc_pid_stat(5), fields 3 and 20). */
+const STATE = 0;
+const THREADS = 17;
+
+function factsOf(state: Told): readonly string[] {
+  const told = state.read();
+  return told.slice(told.lastIndexOf(')') + 2).split(' ', THREADS + 1);
+}
 
 function stateOf(state: Told): string | undefined {
   const told = state.read();

@@ -3,6 +3,10 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { Sleeper, tellsSleep } from '../../../src/systems/maelstrom/asleep.ts';
@@ -48,3 +52,71 @@ it.runIf(tellsSleep)('does not take threads that wake each other for asleep', as
     busy.kill('SIGKILL');
   }
 });
+
+/** For each line it leaves work to a thread or a process, sleeps, and says so when that is done. */
+const LEAVES_WORK = `
+  const done = () => require('node:fs').appendFileSync(process.argv[1], '.');
+  const deeds = {
+    alone: done,
+    thread: () => require('node:crypto').pbkdf2('a', 'b', 20_000, 8, 'sha256', done),
+    process: () => require('node:child_process').spawn('dd', ['if=/dev/zero', 'of=/dev/null', 'count=20000'], { stdio: 'ignore' }).on('exit', done),
+  };
+  require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => deeds[line]());
+`;
+
+it.runIf(tellsSleep)(
+  'sees what a thread that has worked alone so far leaves to others',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+    const said = join(folder, 'said');
+    const child = spawn(process.execPath, ['-e', LEAVES_WORK, said], { stdio: 'pipe' });
+    const pid = child.pid as number;
+    const sleeper = new Sleeper(pid);
+    const sleeps = (): boolean => {
+      try {
+        return sleeper.look(pid) !== null;
+      } catch (error) {
+        // What it has started may end during a look.
+        if (child.exitCode !== null) throw error;
+        return false;
+      }
+    };
+    try {
+      // The first work for a thread starts some, the second wakes one.
+      const deeds = ['alone', 'alone', 'thread', 'alone', 'thread', 'alone', 'process', 'alone'];
+      for (const [nth, deed] of deeds.entries()) {
+        await new Promise((written) => child.stdin.write(`${deed}\n`, written));
+        while (!sleeps()) await setImmediate();
+        expect(readFileSync(said, 'utf8').length, deed).toBe(nth + 1);
+      }
+    } finally {
+      sleeper.close();
+      child.kill('SIGKILL');
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
+
+it.runIf(tellsSleep)(
+  'does not take a program for asleep that is starting its threads',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+    const busy = spawn(process.execPath, ['-e', 'for (;;);']);
+    try {
+      for (let nth = 0; nth < runs(100); nth++) {
+        const said = join(folder, String(nth));
+        const child = spawn(process.execPath, ['-e', LEAVES_WORK, said]);
+        const sleeper = new Sleeper(child.pid as number);
+        await new Promise((written) => child.stdin.write('alone\n', written));
+        while (sleeper.look(0) === null) await setImmediate();
+        const hasAnswered = existsSync(said);
+        sleeper.close();
+        child.kill('SIGKILL');
+        expect(hasAnswered).toBe(true);
+      }
+    } finally {
+      busy.kill('SIGKILL');
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
