@@ -36,8 +36,8 @@ function refuse({ workload, name }: Definition, { clients }: Scenario): void {
 class RunningNodes implements RunningSystem {
   readonly #definition: Definition;
   readonly #stock: Stock;
-  /** What is shown again needs new processes, and no run in others before. */
-  readonly #failed = new WeakSet<Scenario>();
+  /** The trace hashes of what has failed in new processes. */
+  readonly #failed = new WeakMap<Scenario, string | null>();
   /** Executions, one after the other. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -55,17 +55,20 @@ class RunningNodes implements RunningSystem {
   async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
     refuse(this.#definition, scenario);
     const { nodes, workload } = this.#definition;
-    const places = this.#failed.has(scenario)
-      ? this.#stock.takeNew(nodes)
-      : this.#stock.take(nodes);
+    const places = this.#stock.take(nodes);
     const isUsed = places.some((place) => place.isUsed);
     const outcome = await this.#play(places, scenario, options);
-    if (isLinearizable({ ...outcome, model: workload.model })) return outcome;
-    this.#failed.add(scenario);
-    if (!isUsed) return outcome;
+    const known = this.#failed.get(scenario);
+    // It is the very run that new processes had.
+    if (known === outcome.traceHash && known !== null) return outcome;
+    if (known === undefined && isLinearizable({ ...outcome, model: workload.model }))
+      return outcome;
     // Something may be left of an earlier run: only what fails in new processes has failed.
-    const certain = await this.#play(this.#stock.takeNew(nodes), scenario, options);
+    const certain = isUsed
+      ? await this.#play(this.#stock.takeNew(nodes), scenario, options)
+      : outcome;
     if (certain.traceHash !== outcome.traceHash) this.#stock.useOnce();
+    this.#failed.set(scenario, certain.traceHash);
     return certain;
   }
 
