@@ -3,10 +3,11 @@
 // reasons that the shrinker met are findings of their own, while there is room for more.
 
 import { assert } from '../../base/assert.ts';
+import { mayBeSame } from '../run/judge.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError, versionOf } from '../run/system.ts';
+import { areRunsDear, HostError, versionOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { isDefault } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
@@ -116,12 +117,16 @@ interface Met {
   readonly drawn: Drawn | null;
 }
 
+/** Whether a failure may become one of another signature while it is shrunk. */
+type WillDo = (signature: string) => boolean;
+
 async function shrinkExactly(
   { system, sim, guarantees }: Examination,
   { scenario, signature, drawn }: Met,
+  willDo: WillDo,
 ): Promise<Shrunk> {
   return shrink({
-    ...{ scenario, signature, guarantees },
+    ...{ scenario, signature, guarantees, willDo },
     execute: (candidate, options) => sim.execute(candidate, options),
     ...(await stockOf(system)),
     ...(drawn === null ? {} : { drawn }),
@@ -132,6 +137,7 @@ async function shrinkExactly(
 async function examineOne(
   examination: Examination,
   met: Met,
+  willDo: WillDo,
 ): Promise<{ readonly finding: Finding | null; readonly slipped: Shrunk['slipped'] }> {
   const { sim, guarantees, firstCase } = examination;
   const { signature, scenario } = met;
@@ -151,11 +157,11 @@ async function examineOne(
     return { finding: await byChance(before, [scenario]), slipped: new Map() };
   }
   const startedAt = performance.now();
-  const shrunk = await shrinkExactly(examination, met);
+  const shrunk = await shrinkExactly(examination, met, willDo);
   const shrinkMs = performance.now() - startedAt;
   const { slipped } = shrunk;
   // What is not deterministic may be so in the runs of a smaller scenario alone.
-  const after = await checkExact(sim, shrunk.scenario, guarantees, signature);
+  const after = await checkExact(sim, shrunk.scenario, guarantees, signature, willDo);
   const finding = after.isExact
     ? await conclude(examination, scenario, after, shrunk, shrinkMs)
     : await byChance(after, [shrunk.scenario, scenario]);
@@ -169,18 +175,23 @@ export async function examine(examination: Examination): Promise<Examined> {
   const others = new Map<string, OtherFailure>();
   const queue: Met[] = [{ signature, scenario, drawn }];
   const provenance = { seed: examination.seed, case: firstCase };
+  const isFound = (one: string): boolean => findings.has(one) || known.has(one);
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     const { signature: pinned, scenario: met } = next;
-    if (findings.has(pinned) || known.has(pinned) || others.has(pinned)) continue;
+    if (isFound(pinned) || others.has(pinned)) continue;
     const other = { signature: pinned, case: firstCase, scenario: { ...met, provenance } };
     if (findings.size >= findingsMax) {
       others.set(pinned, other);
       continue;
     }
     examination.onPhase('shrinking');
-    const { finding, slipped } = await examineOne(examination, next);
+    // To keep the name of a wrong history takes five times the runs: where they are dear, any new one comes first.
+    const willDo: WillDo = (signature) =>
+      areRunsDear(examination.system) && mayBeSame(signature, pinned) && !isFound(signature);
+    const { finding, slipped } = await examineOne(examination, next, willDo);
     if (finding === null) others.set(pinned, other);
-    else findings.set(pinned, finding);
+    else findings.set(finding.signature, finding);
+    if (finding !== null && finding.signature !== pinned) queue.push(next);
     for (const [signature, scenario] of slipped) queue.push({ signature, scenario, drawn: null });
   }
   return { findings: [...findings.values()], others: [...others.values()] };

@@ -54,12 +54,16 @@ function partingOf(one: RunOutcome, other: RunOutcome): string {
 /** Runs that are compared: who tosses one coin in a run gives ten alike in one of 500 tries. */
 const RUNS = 10;
 
-/** Whether some runs of a scenario are all the same, and, if `signature` is given, fail with it. */
+/**
+ * Whether some runs of a scenario are all the same, and, if `signature` is given, fail with it or with one that
+ * will do.
+ */
 export async function checkExact(
   running: RunningSystem,
   scenario: Scenario,
   guarantees: readonly Guarantee[],
   signature?: string,
+  willDo: (signature: string) => boolean = () => false,
 ): Promise<Exact | Inexact> {
   try {
     const outcome = await running.execute(scenario, { trace: true });
@@ -69,7 +73,8 @@ export async function checkExact(
       return { isExact: false, parting: partingOf(outcome, other), areAlike: false };
     }
     const judgement = judge(outcome, guarantees, sessionsIn(scenario));
-    const isWanted = signature === undefined || judgement.signature === signature;
+    const met = judgement.signature;
+    const isWanted = signature === undefined || met === signature || (met !== null && willDo(met));
     if (isWanted) return { isExact: true, outcome, judgement };
     const parting = `it failed once, and not in ${String(RUNS)} runs that were all the same`;
     return { isExact: false, parting, areAlike: true };

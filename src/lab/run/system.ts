@@ -82,6 +82,11 @@ export function versionOf({ version = 1 }: SystemUnderTest): number {
   return version;
 }
 
+/** Whether its runs, which repeat exactly, take so long that few can be afforded. */
+export function areRunsDear({ shrinkRunsMax }: SystemUnderTest): boolean {
+  return shrinkRunsMax !== undefined;
+}
+
 /** The faults to draw for a system on a host. */
 export function faultsOn(system: SystemUnderTest, host: HostName): readonly FaultKind[] {
   return system.faultsOn?.(host) ?? system.faults;

@@ -117,11 +117,11 @@ function variationOf(scenario: Scenario, attempt: number, shrinking: Shrinking):
 const weightOf = (scenario: Scenario): number => partsOf(scenario).length;
 
 /** Goes from scenario to scenario that fails alike, none larger; stays where it was if none is smaller. */
-export async function searchNearby(trial: Trial): Promise<void> {
+export async function searchNearby(trial: Trial, few = FEW): Promise<void> {
   if (trial.current.replicas < REPLICAS_MIN) return;
   let smallest = trial.current;
   let since = 0;
-  while (weightOf(smallest) > FEW && !isSpent(trial)) {
+  while (weightOf(smallest) > few && !isSpent(trial)) {
     if (since++ >= Math.min(ATTEMPTS_MAX, ATTEMPTS_FOR_EACH * weightOf(smallest))) break;
     await take(trial, variationOf(trial.current, since, trial.shrinking));
     if (weightOf(trial.current) >= weightOf(smallest)) continue;

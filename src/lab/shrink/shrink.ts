@@ -35,6 +35,7 @@ import { partsOf } from './parts.ts';
 import { makePlain } from './plain.ts';
 import { absorbDelays, quietSchedule } from './schedule.ts';
 import type { Shrinking, Standard } from './shrinking.ts';
+import { shrinkThriftily } from './thrifty.ts';
 import { removeInPlace } from './times.ts';
 import type { Execute, Trial } from './trial.ts';
 import { firstToFail, isSpent, newTrial, take } from './trial.ts';
@@ -54,6 +55,8 @@ const LAST_SHARE = 0.05;
 export interface ShrinkRequest {
   readonly scenario: Scenario;
   readonly signature: string;
+  /** Whether a failure with another signature will do as well. Default: none does. */
+  readonly willDo?: (signature: string) => boolean;
   /** What runs are judged by. Default: linearizability. */
   readonly guarantees?: readonly Guarantee[];
   readonly execute: Execute;
@@ -66,6 +69,8 @@ export interface ShrinkRequest {
   /** Scenarios that failed before, perhaps for other reasons; with `faults`, they are tried first. */
   readonly known?: readonly Scenario[];
   readonly runsMax?: number;
+  /** Runs are dear: a scenario that is small enough is not made another one. */
+  readonly isThrifty?: boolean;
   /** Of a system that says itself what its clients can ask. */
   readonly operations?: Operations;
   /** What the system knows of its scenarios. */
@@ -147,12 +152,12 @@ async function passUntilNothingGoes(trial: Trial): Promise<void> {
 const weightOf = (scenario: Scenario): number => partsOf(scenario).length;
 
 /** Until neither the passes nor a look around find anything smaller. */
-async function shrinkToTheEnd(trial: Trial): Promise<void> {
+async function shrinkToTheEnd(trial: Trial, few?: number): Promise<void> {
   let before: number;
   do {
     await passUntilNothingGoes(trial);
     before = weightOf(trial.current);
-    await searchNearby(trial);
+    await searchNearby(trial, few);
   } while (weightOf(trial.current) < before && !isSpent(trial));
 }
 
@@ -234,23 +239,33 @@ async function shrinkAgainAndAgain(trial: Trial, others: Others): Promise<void> 
   } while (weightOf(trial.current) < before && weightOf(trial.current) > SHORT && !isSpent(trial));
 }
 
+/** A look around takes hundreds of runs: where they are dear, it is for what has more parts. */
+const THRIFTY_FEW = 6;
+
+async function shrinkThoroughly(trial: Trial, request: ShrinkRequest): Promise<void> {
+  const { faults, known = [] } = request;
+  for (const pass of COARSE) await pass(trial);
+  const hasParts = weightOf(trial.current) > 0;
+  if (faults !== undefined && hasParts) await shrinkAgainAndAgain(trial, { known, faults });
+  else await shrinkToTheEnd(trial, request.isThrifty === true ? THRIFTY_FEW : undefined);
+}
+
 /** Shrinks a failing scenario. Deterministic, bounded by `runsMax` executions. */
 export async function shrink(request: ShrinkRequest): Promise<Shrunk> {
-  const { scenario, signature, execute, drawn, faults, known = [] } = request;
+  const { scenario, signature, execute, drawn, willDo } = request;
   const {
     guarantees = LINEARIZABLE,
     runsMax = SHRINK_RUNS_MAX,
     operations = null,
     shrinking,
+    isThrifty = false,
   } = request;
   const lastRuns = Math.floor(runsMax * LAST_SHARE);
   const pinned = { signature, guarantees };
   const trial = newTrial(scenario, pinned, execute, runsMax - lastRuns, operations, shrinking);
-  if (drawn !== undefined) await shrinkDraft(trial, drawn);
-  for (const pass of COARSE) await pass(trial);
-  const hasParts = weightOf(trial.current) > 0;
-  if (faults !== undefined && hasParts) await shrinkAgainAndAgain(trial, { known, faults });
-  else await shrinkToTheEnd(trial);
+  trial.isSame = (met) => met === signature || (met !== null && willDo?.(met) === true);
+  if (drawn !== undefined && !isThrifty) await shrinkDraft(trial, drawn);
+  if (!(isThrifty && (await shrinkThriftily(trial)))) await shrinkThoroughly(trial, request);
   const finished = !isSpent(trial);
   trial.runsMax = runsMax;
   if (!finished) await removeParts(trial);

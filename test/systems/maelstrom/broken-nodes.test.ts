@@ -5,9 +5,11 @@ import { expect, it } from 'vitest';
 import { ALL_CASES, runs } from '../../../checker/test/trust/runs.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
+import type { Finding } from '../../../src/lab/campaign/found.ts';
+import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import { claimOf } from '../../../src/report/report.ts';
 import { contentOf } from '../../../src/systems/maelstrom/message.ts';
-import { casesOf, firstFailure, nodes, some } from './nodes.ts';
+import { campaignOn, casesOf, firstFailure, nodes, some } from './nodes.ts';
 
 /** Each with its workload, its nemesis and the bug that is planted in it. */
 const BROKEN = [
@@ -39,7 +41,9 @@ it.each(some(BROKEN))(
       // What no model judges is not told as a matter of linearizability.
       if (anomaly === shown) expect(claimOf(anomaly)).not.toContain('linearizable');
       for (let nth = 0; nth < runs(50); nth++) {
-        const again = await running.execute(found?.scenario as Scenario);
+        // What is read from a file anew is shown by new processes.
+        const scenario = found?.scenario as Scenario;
+        const again = await running.execute(nth % 10 === 0 ? { ...scenario } : scenario);
         expect(again.traceHash).toBe(found?.traceHash);
       }
     } finally {
@@ -47,6 +51,33 @@ it.each(some(BROKEN))(
     }
   },
 );
+
+it.each(ALL_CASES ? [1, 2, 3] : [])(
+  'local reads of Raft are shrunk to three parts within sixty runs (seed %i)',
+  async (seed) => {
+    const system = nodes('raft.cjs', { nemesis: ['partition'], args: ['--bug', 'local-reads'] });
+    const { findings, others } = await campaignOn(system, seed, 1);
+    expect(findings).toHaveLength(1);
+    const { scenario, shrinkRuns, shrunkToTheEnd, signature, record } = findings[0] as Finding;
+    expect(partsOf(scenario).length).toBeLessThanOrEqual(3);
+    expect(shrinkRuns).toBeLessThanOrEqual(60);
+    expect([shrunkToTheEnd, scenario.noise]).toEqual([true, null]);
+    expect([scenario.expected?.signature, record.judgement.signature]).toEqual([
+      signature,
+      signature,
+    ]);
+    // Its first case is called otherwise than what is left of it, and is kept as it was met.
+    if (seed === 1) expect(others.map((one) => one.signature)).toEqual(['non-monotonic-reads']);
+  },
+);
+
+if (ALL_CASES)
+  it('a failure that lost its name while it was shrunk is a finding too, where there is room', async () => {
+    const { findings } = await campaignOn(nodes('stale-read.cjs'), 2, 3);
+    const names = findings.map(({ signature }) => signature);
+    expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
+    expect(new Set(names).size).toBe(names.length);
+  });
 
 it('names a message without the numbers of those inside it, which change as a failure is shrunk', () => {
   const body = { type: 'asked', msg_id: 1, text: { type: 'read', key: 0, msg_id: 7 } };

@@ -1,6 +1,8 @@
 // Nodes under test, by the files in nodes/, and what cases of theirs come to.
 
 import { ALL_CASES } from '../../../checker/test/trust/runs.ts';
+import type { CampaignResult } from '../../../src/lab/campaign/campaign.ts';
+import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS, newGenerator, scenarioOf } from '../../../src/lab/generate/generate.ts';
 import type { Judgement } from '../../../src/lab/run/judge.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
@@ -49,4 +51,20 @@ export async function firstFailure(
     return { scenario, judgement, traceHash: outcome.traceHash };
   }
   return null;
+}
+
+/** A campaign of a few cases, until it has so many findings. */
+export function campaignOn(
+  system: SystemUnderTest,
+  seed: number,
+  findingsMax: number,
+): Promise<CampaignResult> {
+  const ignore = (): void => undefined;
+  return runCampaign({
+    ...{ system, host: 'sim', seed, findingsMax, casesMax: 10, secondsMax: null, statesMax: null },
+    ...{ plateauCases: null, plateauChance: null, replicas: 3, guarantees: ['linearizable'] },
+    ...{ limits: DEFAULT_LIMITS, shard: { index: 1, of: 1 }, backend: null, before: null },
+    ...{ onProgress: ignore, onUnknown: ignore, onFinding: ignore, onState: ignore },
+    signal: new AbortController().signal,
+  });
 }
