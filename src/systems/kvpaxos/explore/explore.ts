@@ -6,11 +6,12 @@ import { siteText } from './site.ts';
 import { siteAt } from './book.ts';
 import type { Broken } from './deeds.ts';
 import { historyText } from './history.ts';
+import { Numbering } from './numbering.ts';
 import { assertTable, persistent, withoutLate } from './reduce.ts';
 import type { Code, Configuration, PrologueStep } from './terms.ts';
 import { textOf } from './text.ts';
 import type { Event, Outcome, Setting, World } from './world.ts';
-import { after, enabled, firstWorld, historyAt, newSetting, worldText } from './world.ts';
+import { after, enabled, firstWorld, historyAt, nameOfWorld, newSetting } from './world.ts';
 
 export interface Options {
   /** Ends after so many worlds. */
@@ -59,7 +60,7 @@ export interface Explored {
 interface Search {
   readonly setting: Setting;
   readonly options: Options;
-  readonly numbers: Map<string, number>;
+  readonly numbers: Numbering;
   /** By number of the world: which one it was first reached from, and how. */
   readonly parents: number[];
   readonly events: (Event | null)[];
@@ -135,11 +136,9 @@ function blame(search: Search, broken: readonly Broken[], path: () => Event[]): 
 
 /** The number of a world, and whether it is new. */
 function enter(search: Search, world: World, parent: number, event: Event | null) {
-  const text = worldText(world);
-  const known = search.numbers.get(text);
-  if (known !== undefined) return { number: known, isNew: false };
-  const number = search.numbers.size;
-  search.numbers.set(text, number);
+  const { size } = search.numbers;
+  const number = search.numbers.numberOf(nameOfWorld(world));
+  if (number < size) return { number, isNew: false };
   search.parents.push(parent);
   search.events.push(event);
   return { number, isNew: true };
@@ -213,7 +212,7 @@ export function explore(
   const search: Search = {
     setting,
     options: { ...DEFAULT_OPTIONS, ...options },
-    numbers: new Map(),
+    numbers: new Numbering(),
     parents: [],
     events: [],
     prologue: prologue.events,

@@ -348,8 +348,12 @@ export function enabled(setting: Setting, world: World): Event[] {
 }
 
 /** Names a world, exactly: two of one name have the same future. */
-export function worldText({ sites, flying, history, left }: World): string {
+export function nameOfWorld({ sites, flying, history, left }: World): number[] {
   const { elections, heartbeats, crashes: plain, wipes, damages, doubles, ticks, silences } = left;
-  const budget = [...elections, heartbeats, plain, wipes, damages, doubles, ticks, silences];
-  return `${sites.join()};${flying.join()};${String(history)};${budget.join('')}`;
+  const name = [history, heartbeats, plain, wipes, damages, doubles, ticks, silences];
+  // As many in all worlds of a configuration, but for the last.
+  for (const one of elections) name.push(one);
+  for (const one of sites) name.push(one);
+  for (const one of flying) name.push(one);
+  return name;
 }
