@@ -113,6 +113,9 @@ const BREACHES: Readonly<Record<string, string>> = {
   'books-right': 'held other things than it had counted, or more than it may',
   'answer-owed': 'left a client waiting that it could have answered',
   'range-is-state': 'listed other keys or values than it held',
+  'gets-on': 'let a replica wait that could have gone on',
+  'reign-ends': 'let a replica act as the leader after its reign was over',
+  'leader-stays': 'began an election while its leader was heard',
   'limits-kept': 'had other limits than its settings say',
   'ended-is-gone': 'kept a key whose time was over',
 };

@@ -19,7 +19,9 @@ import type { Grant, GrantResult } from '../world/grant.ts';
 import { nextGrant } from '../world/next.ts';
 import { settle } from '../world/settle.ts';
 import { clusterSize } from '../world/size.ts';
+import type { World } from '../world/world.ts';
 import { fail, newWorld, outcomeOf } from '../world/world.ts';
+import { leftUndone } from './client-audit.ts';
 
 /** Replicas and client sessions that live in this process. */
 export interface Actors {
@@ -108,6 +110,32 @@ export function perform(actors: Actors, plan: ActorPlan, grant: Grant): GrantRes
   }
 }
 
+/** Looks inside the actor that has taken a step. `audits`: by replica. */
+function audit(
+  world: World,
+  actors: Actors,
+  audits: Audit[],
+  grant: Grant,
+  result: GrantResult,
+): void {
+  const { nowMs: atMs } = world;
+  if (grant.kind === 'replica' && result.kind === 'replica') {
+    const { replica, input } = grant;
+    if (input.kind === 'start') {
+      audits[replica] = new Audit(replicaOf(actors, grant), world.invariants.chosen);
+    }
+    const found = audits[replica]?.after(input, result.effects, grant.clockMs) ?? null;
+    if (found !== null)
+      fail(world, { kind: 'invariant', ...found, replica, atMs, step: grant.step });
+  } else if (grant.kind === 'client' && result.kind === 'client') {
+    const session = actors.sessions.get(grant.session);
+    const undone = session === undefined ? null : leftUndone(session, grant.input, result.effects);
+    if (undone === null) return;
+    const detail = `c${String(world.clients[grant.client]?.name)} ${undone}`;
+    fail(world, { kind: 'liveness', atMs, detail });
+  }
+}
+
 /** Executes a scenario on replicas and clients with these rules. */
 export function simulate(
   scenario: Scenario,
@@ -123,14 +151,7 @@ export function simulate(scenario: Scenario, code: Code, options: RunOptions = {
   for (let grant = nextGrant(world); grant !== null; grant = nextGrant(world)) {
     const result = perform(actors, plan, grant);
     settle(world, grant, result);
-    if (code.hasForerunners !== true || grant.kind !== 'replica' || result.kind !== 'replica')
-      continue;
-    const { replica, input } = grant;
-    if (input.kind === 'start')
-      audits[replica] = new Audit(replicaOf(actors, grant), world.invariants.chosen);
-    const found = audits[replica]?.after(input, result.effects) ?? null;
-    if (found !== null)
-      fail(world, { kind: 'invariant', ...found, replica, atMs: world.nowMs, step: grant.step });
+    if (code.hasForerunners === true) audit(world, actors, audits, grant, result);
   }
   return outcomeOf(world);
 }

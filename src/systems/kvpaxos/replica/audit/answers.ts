@@ -3,15 +3,26 @@
 
 import { commitIn } from '../../kv/commit.ts';
 import type { KvOperation } from '../../kv/operation.ts';
+import type { Member } from '../../protocol/configuration.ts';
+import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { Found } from '../invariants/watched.ts';
 import type { Effect, Input } from '../io.ts';
 import type { Replica, RequestMessage } from '../replica.ts';
+import { isServing, whoLeads } from '../replica.ts';
+
+type Of<Kind extends ClientMessage['kind']> = ClientMessage & { readonly kind: Kind };
+
+const replies = (effects: readonly Effect[], kind: ClientReply['kind']): boolean =>
+  effects.some((one) => one.kind === 'reply' && one.message.kind === kind);
 
 const lengthOf = (text: unknown): number => (typeof text === 'string' ? text.length : 0);
 
 /** It is worked out once more here, so that a mistake in the replica's own check shows. */
-function isTooLong(operation: KvOperation, { keyUnitsMax, valueUnitsMax }: Settings): boolean {
+export function isTooLong(
+  operation: KvOperation,
+  { keyUnitsMax, valueUnitsMax }: Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>,
+): boolean {
   const commit = commitIn(operation);
   if (commit === null) {
     return Object.entries(operation).some(
@@ -34,7 +45,7 @@ function onRequest(
   asked: RequestMessage,
   effects: readonly Effect[],
 ): Found {
-  const isRefused = effects.some((one) => one.kind === 'reply' && one.message.kind === 'refused');
+  const isRefused = replies(effects, 'refused');
   if (isRefused !== isTooLong(asked.operation, settings)) {
     const detail = isRefused
       ? `refuses ${nameOf(asked)}, which is within its limits`
@@ -45,10 +56,53 @@ function onRequest(
   return { id: 'answer-owed', detail: `does not lead, and ignores ${nameOf(asked)}` };
 }
 
-export function wrongAnswer(replica: Replica, input: Input, effects: readonly Effect[]): Found {
+/** A voter that knows the leader takes a read that is to be answered here. */
+function onRead(replica: Replica, read: Of<'read'>, effects: readonly Effect[]): Found {
+  if (read.mode !== 'here' || replica.settings.reads === 'log') return null;
+  if (!replies(effects, 'redirect') || !isServing(replica, true) || whoLeads(replica) === null)
+    return null;
+  return { id: 'answer-owed', detail: `is asked for ${nameOf(read)} itself, and sends it on` };
+}
+
+/** Whether it leads, has no change under way, and hears all other voters, of which there are some. */
+function isAtEase({ role, settings, id }: Replica, clockMs: number): boolean {
+  if (role.kind !== 'leader' || role.barrier !== null || role.transferUntilMs !== null)
+    return false;
+  const others = role.configuration.voters.filter(({ replica }) => replica !== id);
+  const isHeard = ({ replica }: Member): boolean =>
+    clockMs - (role.voices.get(replica)?.heardAtMs ?? -Infinity) < settings.electionMs;
+  return others.length > 0 && others.every(isHeard);
+}
+
+function onChange(
+  replica: Replica,
+  { change }: Of<'change'>,
+  effects: readonly Effect[],
+  clockMs: number,
+): Found {
+  if (change.kind === 'remove' && replies(effects, 'unchanged') && isAtEase(replica, clockMs)) {
+    return {
+      id: 'change-as-asked',
+      detail: `hears all voters, and does not remove r${String(change.replica)}`,
+    };
+  }
+  // That would do nothing, and whoever asks for it means to have a disk taken for a new one.
+  if (change.kind !== 'replace' || change.add !== change.remove || !replies(effects, 'changed'))
+    return null;
+  return { id: 'change-as-asked', detail: `says that r${String(change.add)} has replaced itself` };
+}
+
+export function wrongAnswer(
+  replica: Replica,
+  input: Input,
+  effects: readonly Effect[],
+  clockMs: number,
+): Found {
   if (input.kind !== 'client' && input.kind !== 'message') return null;
   const { message } = input;
   if (message.kind === 'request') return onRequest(replica, message, effects);
+  if (message.kind === 'read') return onRead(replica, message, effects);
+  if (message.kind === 'change') return onChange(replica, message, effects, clockMs);
   if (message.kind !== 'read-at') return null;
   for (const read of replica.readsHere.values()) {
     if (read.id !== message.id || (read.slot ?? 0) > replica.log.nextToApply) continue;

@@ -6,8 +6,12 @@ import type { Found } from '../invariants/watched.ts';
 import type { Effect, Input } from '../io.ts';
 import type { Replica } from '../replica.ts';
 import { wrongAnswer } from './answers.ts';
+import { wrongBackup } from './backup.ts';
 import { wrongBooks } from './books.ts';
+import { needlessElection } from './elections.ts';
+import { noProgress } from './progress.ts';
 import { wrongRange } from './ranges.ts';
+import { wrongReign } from './reign.ts';
 import { Watcher } from './watcher.ts';
 
 /** What is wrong in the books or in a view stays wrong, so they are gone through once in so many steps. */
@@ -25,10 +29,17 @@ export class Audit {
     this.#watcher = new Watcher(replica, chosen);
   }
 
-  /** The replica has taken a step. */
-  after(input: Input, effects: readonly Effect[]): Found {
+  /** The replica has taken a step, at this time of its own clock. */
+  after(input: Input, effects: readonly Effect[], clockMs: number): Found {
     const replica = this.#replica;
-    const found = this.#watcher.follow() ?? wrongAnswer(replica, input, effects);
+    if (input.kind === 'start')
+      return this.#watcher.follow() ?? wrongBackup(replica.id, input.disk);
+    const found =
+      this.#watcher.follow() ??
+      wrongAnswer(replica, input, effects, clockMs) ??
+      noProgress(replica, input, effects) ??
+      needlessElection(replica, input, effects, clockMs) ??
+      wrongReign(replica);
     if (found !== null || ++this.#steps % BOOKS_EVERY !== 0) return found;
     return wrongBooks(replica) ?? wrongRange(replica, this.#steps / BOOKS_EVERY);
   }

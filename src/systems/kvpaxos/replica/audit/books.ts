@@ -27,7 +27,7 @@ function counts({ acceptor, store, log }: Replica): readonly Count[] {
 }
 
 function bounds(replica: Replica): readonly Count[] {
-  const { settings, role, log, taking, snapshot } = replica;
+  const { settings, role, log, acceptor, taking, snapshot } = replica;
   const { sessions } = replica.sessions;
   const { pendingMax, sessionsMax, snapshotEverySlots } = settings;
   // A store may keep what it cannot end safely.
@@ -43,6 +43,12 @@ function bounds(replica: Replica): readonly Count[] {
     [
       'decisions below its log',
       [...log.decided.keys()].filter((slot) => slot < log.base).length,
+      0,
+    ],
+    [
+      'damaged acceptances that it could repair',
+      [...log.decided.keys()].filter((slot) => acceptor.accepted.get(slot)?.command === null)
+        .length,
       0,
     ],
     ['slots since its last snapshot', unsaved, 2 * snapshotEverySlots],

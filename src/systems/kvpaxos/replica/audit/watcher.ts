@@ -43,6 +43,11 @@ export class Watcher {
     if (told === null || this.#changes.next !== this.#next) {
       return untold(`does not know what has changed since slot ${String(from)}`);
     }
+    if (changesFrom(this.#changes, this.#next)?.length !== 0) {
+      return untold(
+        `cannot tell who knows all up to slot ${String(this.#next)} that nothing is new`,
+      );
+    }
     for (const { slot, changed } of told) {
       const found =
         slot < from ? untold(`tells of slot ${String(slot)} twice`) : this.#take(slot, changed);

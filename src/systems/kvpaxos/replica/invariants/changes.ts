@@ -76,6 +76,9 @@ const showVotes = ({ voters, phase1, phase2 }: Votes): string =>
 export function onNextProposed({ asked, configurations }: Invariants, next: Configuration): Found {
   const before = configurations[next.number - 1];
   if (asked === null || before === undefined) return null;
+  if (sameConfiguration({ ...before, number: next.number }, next)) {
+    return { id: 'change-as-asked', detail: 'proposes a configuration that changes nothing' };
+  }
   const votes = votesOf(next);
   const isAsked = [...asked.changes.values()].some((change) =>
     isSame(votesAfter(votesOf(before), change), votes),

@@ -48,7 +48,13 @@ export type InvariantId =
   /** Who does not lead says so, and answers a read once the leader has named its slot. */
   | 'answer-owed'
   /** A range has what the store holds there. */
-  | 'range-is-state';
+  | 'range-is-state'
+  /** Who is behind learns what it can and asks for the rest; a candidate waits only for what may have been chosen. */
+  | 'gets-on'
+  /** A reign ends at a configuration and at another one's decision, and then its replica does not name itself. */
+  | 'reign-ends'
+  /** Who hears a leader neither asks for support nor gives it (Ongaro, 2014, 9.6). */
+  | 'leader-stays';
 
 const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'chosen-before-decided',
@@ -63,6 +69,9 @@ const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'limits-kept',
   'answer-owed',
   'range-is-state',
+  'gets-on',
+  'reign-ends',
+  'leader-stays',
 ]);
 
 export const isForerunner = (id: InvariantId): boolean => FORERUNNERS.has(id);

@@ -1,0 +1,49 @@
+// A replica does what brings it on. Clients of a short run are served without that, by others or after the next
+// snapshot: those of an idle or damaged cluster are not.
+
+import { reportsBySlot } from '../../paxos/proposer.ts';
+import type { PeerMessage } from '../../protocol/message.ts';
+import type { Found } from '../invariants/watched.ts';
+import type { Effect, Input } from '../io.ts';
+import type { Replica } from '../replica.ts';
+
+const idle = (detail: string): Found => ({ id: 'gets-on', detail });
+
+const sends = (effects: readonly Effect[], kind: PeerMessage['kind']): boolean =>
+  effects.some((effect) => effect.kind === 'send' && effect.message.kind === kind);
+
+/** It knows what it holds of the leader's proposals for decided, and asks for the rest. */
+function onHeartbeat(
+  { log, acceptor, rules, configuration, incoming }: Replica,
+  { ballot, decidedUpTo }: PeerMessage & { readonly kind: 'heartbeat' },
+  effects: readonly Effect[],
+): Found {
+  if (log.firstUndecided >= decidedUpTo || sends(effects, 'nack')) return null;
+  const slot = `slot ${String(log.firstUndecided)}`;
+  const held = acceptor.accepted.get(log.firstUndecided);
+  if (held !== undefined && held.command !== null && rules.isDecidedAs(held.ballot, ballot)) {
+    return idle(`hears that what it accepted at ${slot} is decided, and does not learn it`);
+  }
+  const question = configuration === null || incoming !== null ? 'snapshot-next' : 'catch-up';
+  return sends(effects, question) ? null : idle(`misses ${slot}, and does not ask for it`);
+}
+
+/** A candidate with a quorum waits only while what was lost may have been chosen. */
+function onPromise({ role, rules }: Replica): Found {
+  if (role.kind !== 'candidate') return null;
+  const { promises, configuration } = role;
+  if (!rules.isPhase1Quorum(promises.size, configuration)) return null;
+  const unheard = configuration.voters.length - promises.size;
+  for (const reports of reportsBySlot(role).values()) {
+    const lost = reports.filter(({ command }) => command === null).length;
+    if (lost > 0 && rules.mayHaveChosen(lost + unheard, configuration)) return null;
+  }
+  return idle('has a quorum of promises and nothing to wait for, and does not lead');
+}
+
+export function noProgress(replica: Replica, input: Input, effects: readonly Effect[]): Found {
+  if (input.kind !== 'message') return null;
+  const { message } = input;
+  if (message.kind === 'heartbeat') return onHeartbeat(replica, message, effects);
+  return message.kind === 'promise' ? onPromise(replica) : null;
+}
