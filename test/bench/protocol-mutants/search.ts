@@ -1,6 +1,8 @@
-// Searches for what is wrong with the store that this process has, as a campaign does on the sound one: prints the
-// first finding as JSON. Bundled with a changed source file by ../protocol-mutants.ts.
+// The thread that searches for what is wrong with changed stores, as a campaign does on the sound one. mutant.ts
+// bundles it with sources that have their changes behind switches.
 
+import { parentPort, workerData } from 'node:worker_threads';
+import { reached, turnOn } from './switchboard.ts';
 import { DEFAULT_LIMITS, scenarioOf } from '../../../src/lab/generate/generate.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
@@ -8,13 +10,23 @@ import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
 import { newGenerator, SEARCHED_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
 import { SOUND_CODE } from '../../../src/systems/kvpaxos/hosts/code.ts';
 import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import type { Answer, Given, Question } from './questions.ts';
 
 const SEED = 700_000;
 const code = { ...SOUND_CODE, hasForerunners: true };
 const limits = { ...DEFAULT_LIMITS, ...SEARCHED_CASES, replicas: 3, faults: FAULT_KINDS };
 
+const { begun } = workerData as Given;
+const whileLoading = [...reached];
+const generator = newGenerator(limits);
+const scenarios: Scenario[] = [];
+
 /** A case that the checker gives up on is no finding. */
-function findingIn(scenario: Scenario): string | null {
+function findingIn(index: number, change: number | null): string | null {
+  Atomics.add(begun, 0, 1);
+  turnOn(null);
+  const scenario = (scenarios[index] ??= scenarioOf(generator, SEED, index));
+  turnOn(change);
   try {
     const outcome = simulate(scenario, code, { hash: false });
     return judge(outcome).signature ?? (outcome.isCutShort === true ? 'never ends' : null);
@@ -24,14 +36,16 @@ function findingIn(scenario: Scenario): string | null {
   }
 }
 
-function firstFinding(casesMax: number): { found: number | null; as: string | null } {
-  const generator = newGenerator(limits);
-  for (let index = 0; index < casesMax; index++) {
-    const scenario = scenarioOf(generator, SEED, index);
-    const as = findingIn(scenario);
-    if (as !== null) return { found: index + 1, as };
+function search({ change, cases }: Question): Answer {
+  const reachedIn = new Map<number, number[]>();
+  for (const index of cases) {
+    const as = findingIn(index, change);
+    if (as !== null) return { finding: { index, as }, reachedIn, whileLoading };
+    for (const one of change === null ? reached : []) {
+      if (reachedIn.get(one)?.push(index) === undefined) reachedIn.set(one, [index]);
+    }
   }
-  return { found: null, as: null };
+  return { finding: null, reachedIn, whileLoading };
 }
 
-console.log(JSON.stringify(firstFinding(Number(process.argv[2]))));
+parentPort?.on('message', (question: Question) => parentPort?.postMessage(search(question)));

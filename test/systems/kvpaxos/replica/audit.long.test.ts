@@ -1,10 +1,11 @@
 // Each invariant of a replica's inside finds a changed line of the store's source that no client notices.
 
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import type { Mutant } from '../../../bench/protocol-mutants/mutant.ts';
-import { mutantsOf, search } from '../../../bench/protocol-mutants/mutant.ts';
+import { mutantsOf } from '../../../bench/protocol-mutants/mutant.ts';
+import { searched } from '../../../bench/protocol-mutants/searcher.ts';
 
-it.each([
+const CHANGES = [
   ['ends-as-asked', 'replica/execute.ts', 'if (value !== null) ;'],
   ['ends-as-asked', 'replica/execute.ts', 'replica.timeMs - commit.ttlMs'],
   ['changes-told', 'kv/changes.ts', '?? slot) <= slot'],
@@ -15,7 +16,34 @@ it.each([
   ['limits-kept', 'kv/commit.ts', 'key.length >= keyUnitsMax'],
   ['answer-owed', 'replica/reads.ts', 'if (read.id === id) ;'],
   ['answer-owed', 'replica/requests.ts', "if (role.kind !== 'leader') return true;"],
-])('%s finds %s with `%s`', async (id, path, line) => {
-  const mutant = mutantsOf(path).find(({ name }) => name.includes(line)) as Mutant;
-  expect(await search(mutant, 500)).toMatchObject({ as: `invariant:${id}` });
+  ['answer-owed', 'replica/requests.ts', "mode !== 'here' &&"],
+  ['changes-told', 'kv/changes.ts', 'slot < from || slot >= next'],
+  ['books-right', 'replica/learn.ts', 'acceptor.lost !== 0 ?'],
+  ['gets-on', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],
+  ['gets-on', 'replica/learn.ts', 'if (rules.isDecidedAs(accepted.ballot, ballot)) ;'],
+  ['gets-on', 'paxos/proposer.ts', 'voters.length + candidate.promises.size'],
+  ['reign-ends', 'replica/campaign.ts', 'if (replica.leader === replica.id) ;'],
+  ['leader-stays', 'replica/election.ts', "=== 'leader' && nowMs"],
+  ['snapshot-whole', 'replica/salvage.ts', 'while (replica.taking === null)'],
+  ['change-as-asked', 'replica/membership.ts', 'if (!(voter !== undefined)) return voter;'],
+  ['change-as-asked', 'replica/membership.ts', '?.life !== voter.life'],
+  ['change-as-asked', 'replica/membership.ts', "change.kind === 'replace' || change.remove"],
+  // Clients have no invariants: what they leave undone is no progress.
+  ['liveness', 'kv/commit.ts', 'if (!(commitUnits(commit) <= unitsMax))'],
+  ['liveness', 'client/session.ts', 'if (sequence !== null) return;'],
+  ['liveness', 'client/session.ts', 'return from !== one.sentTo ? onRedirect'],
+] as const;
+
+const mutantOf = (path: string, line: string): Mutant =>
+  mutantsOf(path).find(({ name }) => name.includes(line)) as Mutant;
+
+const foundAs = new Map<string, string | null>();
+
+beforeAll(async () => {
+  const mutants = CHANGES.map(([, path, line]) => mutantOf(path, line));
+  for await (const { mutant, as } of searched(mutants, 500)) foundAs.set(mutant, as);
+});
+
+it.each(CHANGES)('%s finds %s with `%s`', (id, path, line) => {
+  expect(foundAs.get(mutantOf(path, line).name)).toBe(id === 'liveness' ? id : `invariant:${id}`);
 });

@@ -1,0 +1,52 @@
+// What came of the sample: who was found, and why the others were not (survivors.yaml).
+
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { lineless } from './mutant.ts';
+import type { Searched } from './searcher.ts';
+
+export const KEPT = new URL('../protocol-mutants.jsonl', import.meta.url).pathname;
+
+/** By kind of survivors and by their names, why. */
+type Readings = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+export interface Survivor {
+  readonly mutant: string;
+  /** As in survivors.yaml, or `unread`. */
+  readonly kind: string;
+  readonly why: string;
+}
+
+export interface Score {
+  readonly found: number;
+  readonly survivors: readonly Survivor[];
+  /** Of those that break a promise. Whoever was not read is taken to. */
+  readonly share: number;
+}
+
+export function readSearched(file: string): Searched[] {
+  const lines = readFileSync(file, 'utf8').split('\n');
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Searched);
+}
+
+export function readings(): Readings {
+  return parse(readFileSync(new URL('survivors.yaml', import.meta.url), 'utf8')) as Readings;
+}
+
+export function scoreOf(results: readonly Searched[]): Score {
+  const kinds = Object.entries(readings());
+  const survivors = results
+    .filter(({ found }) => found === null)
+    .map(({ mutant }): Survivor => {
+      const [kind = 'unread', whys] = kinds.find(([, some]) => lineless(mutant) in some) ?? [];
+      return {
+        mutant,
+        kind,
+        why: whys?.[lineless(mutant)] ?? 'Say in survivors.yaml what it does.',
+      };
+    })
+    .sort((left, right) => left.kind.localeCompare(right.kind));
+  const found = results.length - survivors.length;
+  const missed = survivors.filter(({ kind }) => kind === 'missed' || kind === 'unread').length;
+  return { found, survivors, share: found / (found + missed) };
+}

@@ -1,0 +1,81 @@
+# Why each change of the sample that was not found survives: model-labelled, from reading the source. A promise is what
+# docs/protocol.md and docs/kvpaxos.md say of answers, durability, progress and limits.
+
+# They break a promise, and the lab does not see it in 4,000 cases.
+missed:
+  'paxos/rules.ts: proposed === undefined ? slot > nextSlot : !sameCommand(proposed, decided),': 'A leader goes on that is told of a decision at exactly its next slot, and its proposal there would be taken for the decision. `reign-ends` would see it; no case tells a leader just that.'
+  'replica/step.ts: if (log.firstUndecided <= message.decidedUpTo) return [];': 'An acceptor that holds 8 Mi takes no proposal although it misses nothing. No case has long values.'
+  'replica/step.ts: if (!(acceptor.openUnits >= HELD_UNITS)) {': 'An acceptor that misses decisions holds more than 8 Mi, and its promises grow. No case has long values.'
+  'kv/apply.ts: if (!(known !== undefined)) store.longDigests.delete(key);': 'The digests of long values that were deleted stay in memory. No case has long values.'
+  "replica/reads.ts: if (!(role.kind === 'leader' && first !== undefined && first.round > role.round)) {": 'A live replica begins rounds for reads while it does not lead, and throws. The simulator does not gather reads.'
+  "replica/reads.ts: if (role.kind === 'leader' && first === undefined && first.round > role.round) {": 'A live leader throws where no read waits. The simulator does not gather reads.'
+  'replica/execute.ts: if (configuration === null && !succeeds(command, configuration)) return;': 'A configuration whose number is taken comes into force. `one-configuration` would see it; no case executes one.'
+  'replica/membership.ts: if (now.format === NEWEST_FORMAT && isBusy(leader, replica)) return;': 'A leader raises the format beyond a configuration that it has proposed. `reign-ends` would see it; no case has a heartbeat then.'
+  "replica/membership.ts: if (!mayCampaign(replica) && replica.leader !== from || replica.role.kind === 'leader') return;": 'A replica that may not campaign does so when its leader hands over. No case hands over to one.'
+  'replica/membership.ts: if (asker !== null && asker.client === client) return false;': 'An operator who asks again is told that another change is under way, though it is the very one. Nothing holds that answer to what is proposed.'
+  "replica/election.ts: if (obstacle === 'refused-during-lease') sendDecided(step, from, message.fromSlot);": 'A candidate that asks for what is gone is refused and sent nothing. Somebody else leads in every case, which need not be so.'
+  'replica/snapshots.ts: if (state === null) return true;': 'A snapshot that is not what its header says counts as restored. Checksums keep every such one from coming so far.'
+  'kv/commit.ts: if (commitUnits(commit) < unitsMax) return null;': 'A commit of exactly the greatest size is refused. No case has one.'
+  'client/oversized.ts: textsOf(operation).some((text) => text !== null && text.length >= VALUE_UNITS_MAX);': 'A value of exactly 1 Mi is refused. No case has one.'
+  'kv/commit.ts: if (!(Number.isSafeInteger(ttlMs) && ttlMs >= 0 && ttlMs <= TTL_MS_MAX)) {': 'A time to live of 0 is taken. No case has one.'
+
+# Every answer is right and comes; it takes longer, or more messages.
+slower:
+  'replica/reads.ts: if (!(isNext && !replica.gathersReads)) beginRound(step, role);': 'Reads that came during a round wait for the next heartbeat, and rounds begin that nobody needs.'
+  'replica/reads.ts: const isNext = replica.reads.some(({ round }) => round >= role.round);': 'A round begins that nobody needs.'
+  'replica/reads.ts: if (!(ownVoice(replica, leader) === 1)) sentAtMs.push(nowMs);': 'The leader does not count itself for its lease, and so has it less often; it then asks a quorum.'
+  'replica/reads.ts: return countsFrom - rules.leaseLastsMs(settings.leaseMs, settings.clockDriftPerMille);': 'The leader never has its lease, and asks a quorum for every read.'
+  "replica/election.ts: if (replica.role.kind === 'follower') replica.lostElections++;": 'Time-outs widen after other elections than the lost ones.'
+  'replica/election.ts: return compareBallots(message.promised, role.ballot) >= 0;': 'A candidate gives up at a refusal of its doubled prepare, and begins again.'
+  "replica/election.ts: if (role.kind !== 'follower' && leader !== peer || configuration === null) return [];": 'A follower asks around when any connection ends; whoever hears the leader refuses.'
+  'replica/election.ts: const afterMs = (ahead.length - 0.5) * settings.heartbeatMs;': 'Followers ask around a heartbeat sooner when the connection to the leader ends.'
+  'replica/catch-up.ts: let overtaken = true;': 'Who is sent decisions stops leading or campaigning, which is always safe.'
+  'replica/snapshots.ts: } else if (index >= 0) return;': 'The rest of a snapshot is asked for at the next sign of the leader, not at once.'
+  'replica/snapshots.ts: } else if (!(index > 0)) return;': 'A part of a snapshot that comes twice asks for the next one twice.'
+  'paxos/rules.ts: mayInstall: (slot, nextToApply) => slot >= nextToApply,': 'A snapshot of the very state that a replica has is installed.'
+  'paxos/rules.ts: isOverdue: (age) => age >= 0,': 'Proposals are sent again a heartbeat sooner.'
+  'replica/replica.ts: if (leader !== null || voterOf(configuration, leader) !== undefined) return leader;': 'Clients are sent to a leader that was removed, which sends them on.'
+  'client/session.ts: leader === from &&': 'A client asks all in turn instead of whom it is sent to.'
+  "client/session.ts: if (kind === 'redirect' || kind !== 'busy') return true;": 'A registration that meets a busy leader is sent again after the retry time, not the shorter one.'
+  'client/session.ts: if (!isWrite(one) && one.sentTo === null) return completed;': 'A read that times out ends its session, which calls nothing certain that is not.'
+  'client/session.ts: if (session.target !== replica) session.target = nextReplica(session);': 'A client leaves its replica when the connection to another one ends, and learns by a time-out of its own.'
+  'paxos/acceptor.ts: if (!(slot - openFrom <= accepted.size)) {': 'The same sum is worked out in the longer way.'
+
+# They do what the sound store does.
+same:
+  'replica/replica.ts: export function isServing(replica: Replica, asksLeader = true): boolean {': 'The sound rule does not look at this argument.'
+  'replica/reads.ts: const isHidden = atMs === undefined && rules.hidesBeforeEnd?.(atMs, timeMs, step.nowMs) === true;': 'The sound rule hides no key.'
+  "replica/reads.ts: if (settings.reads === 'lease' || !leader.isLeaseGivenUp) {": 'A lease is noted where none is looked at, or one that its successor names as given up.'
+  "replica/reads.ts: if (settings.reads !== 'lease' && !leader.isLeaseGivenUp) {": 'A leader does not bind itself; but it supports nobody while it leads, and leads no more once it promises.'
+  'paxos/proposer.ts: for (const slot of log.decided.keys()) if (slot >= end) ;': 'What is decided was accepted by a member of every quorum, whose report ends no sooner.'
+  'kv/commit.ts: ours.length === theirs.length ||': 'Commands of one client, request and place have the same commit.'
+  'replica/replica.ts: return client * 0x10_0000 - (request & 0xf_ffff);': 'Requests have other keys, each still its own.'
+  'replica/reign.ts: if (message.decidedUpTo >= voice.decidedUpTo) voice.decidedUpTo = message.decidedUpTo;': 'A number is replaced by itself.'
+  'replica/reign.ts: if (voice !== undefined) ;': 'A voter that accepts also answers the next heartbeat, which says that it is there.'
+  'paxos/acceptor.ts: if (slot - openFrom < accepted.size) {': 'Both ways give the same sum.'
+  'paxos/acceptor.ts: row.end >= decidedUpTo &&': 'A row that ends at the decided slots ends where a new one begins.'
+  'replica/snapshots.ts: if (replica.store.owedUnits >= 0) takeSnapshot(step);': 'A snapshot begins only where one is due.'
+  'replica/snapshots.ts: if (store.owedUnits >= SLICE_UNITS) payOff(store, store.owedUnits - SLICE_UNITS);': 'Nothing is worked out where nothing is too much.'
+
+# A bound that nobody was promised moves by one.
+bound:
+  'paxos/rules.ts: nowMs <= lease.untilMs &&': 'A lease binds for one more moment.'
+  'replica/reads.ts: return nowMs <= leaseUntilMs(replica, leader, nowMs, replica.rules);': 'A lease is relied on at the very moment that it ends; those who granted it began to count later.'
+  'paxos/rules.ts: hasCaughtUp: (member, leader) => member + CAUGHT_UP_SLOTS > leader,': 'A member must be within 63 slots, not 64.'
+  'replica/turns.ts: if (nowMs - sinceMs <= afterMs) return;': 'A request waits for one more moment before its client is told to ask again, or until the retry of its client.'
+  'replica/reign.ts: for (const { heardAtMs } of leader.voices.values()) if (nowMs - heardAtMs <= silentMs) count++;': 'A silent voter counts for one more moment.'
+  'replica/snapshots.ts: while (taken.length < count && units <= BATCH_UNITS) {': 'A part that has exactly 1 Mi takes one more entry, as one that has a little less does.'
+  'kv/ends.ts: if (ends.queue.length > Math.max(QUEUE_MIN, 2 * ends.at.size)) tidy(ends);': 'The queue is tidied one entry later.'
+  'kv/changes.ts: if (changes.slots.length >= SLOTS_MAX || changes.units > UNITS_MAX) forgetHalf(changes);': 'Old changes are forgotten one slot sooner.'
+  'paxos/acceptor.ts: for (let at = fromSlot; at <= acceptor.openFrom && sum <= units; at = nextSlot(at)) {': 'One slot counts twice, so that decisions are sent a little sooner in place of a promise.'
+
+# They change what people are told about a run, and nothing in it.
+telling:
+  "replica/reign.ts: if (barrier === null) mark(step, 'configuration-inherited');": 'A mark.'
+  "replica/election.ts: if (accepted.some(({ command }) => command !== null)) mark(step, 'reported-lost-acceptance');": 'A mark.'
+  "replica/catch-up.ts: if (firstUndecided >= before) mark(step, 'caught-up');": 'A mark; and decisions that bring nothing new may ask for more once again.'
+  "replica/step.ts: if (replica.acceptor.accepted.size >= 0) mark(step, 'restarted-with-acceptances');": 'A mark.'
+  'kv/operations.ts: if (output !== true) return `changed ${change}`;': 'Words of a story.'
+  'kv/operations.ts: if (!(output === true)) return `changed ${change}`;': 'Words of a story.'
+  "replica/reads.ts: if (role.kind !== 'leader' || settings.reads !== 'lease' && role.isLeaseGivenUp) return null;": 'What pages say of a lease.'
+  'replica/salvage.ts: return [...accepted.keys()].filter((later) => later >= slot).length;': 'The count of commands that are left out, where the first of them is damaged.'

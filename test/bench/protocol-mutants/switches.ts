@@ -1,0 +1,57 @@
+// A source file with many one-line changes in it at once, each behind a switch (Untch, Offutt and Harrold, Mutation
+// Analysis Using Mutant Schemata, 1993): the store is compiled once for all of them, which is most of a short search.
+
+import ts from 'typescript';
+import type { Edit } from './edits.ts';
+import { edited } from './edits.ts';
+
+/** The global function that says whether a change is on; it is asked wherever one would make a difference. */
+export const IS_CHANGED = 'isChanged';
+
+export interface Switched extends Edit {
+  readonly number: number;
+}
+
+interface Site {
+  readonly start: number;
+  readonly end: number;
+  readonly change: Switched;
+  readonly isStatement: boolean;
+}
+
+const isOperation = (node: ts.Node): node is ts.BinaryExpression =>
+  ts.isBinaryExpression(node) && node.operatorToken.kind < ts.SyntaxKind.FirstAssignment;
+
+/** What a change stands in. Another operator may bind otherwise, so its site has all operators around it. */
+function siteOf(source: ts.SourceFile, change: Switched): Site {
+  let { start, end } = change;
+  const visit = (node: ts.Node, chain: ts.Node | null): void => {
+    const outermost = isOperation(node) ? (chain ?? node) : null;
+    if (isOperation(node) && node.operatorToken.getStart(source) === change.start) {
+      [start, end] = [(outermost ?? node).getStart(source), (outermost ?? node).getEnd()];
+    }
+    ts.forEachChild(node, (child) => visit(child, outermost));
+  };
+  visit(source, null);
+  return { start, end, change, isStatement: change.text === ';' };
+}
+
+export function withSwitches(text: string, changes: readonly Switched[]): string {
+  const source = ts.createSourceFile('x.ts', text, ts.ScriptTarget.Latest, true);
+  const sites = changes.map((change) => siteOf(source, change));
+  sites.sort((left, right) => left.start - right.start || right.end - left.end);
+  /** Takes the sites that lie between these, the outer ones first. */
+  const between = (from: number, to: number): string => {
+    const [site] = sites;
+    if (site === undefined || site.start >= to) return text.slice(from, to);
+    sites.shift();
+    const { start, end, change, isStatement } = site;
+    const isOn = `${IS_CHANGED}(${String(change.number)})`;
+    const own = between(start, end);
+    const within = { ...change, start: change.start - start, end: change.end - start };
+    const other = edited(text.slice(start, end), within);
+    const both = isStatement ? `{ if (!${isOn}) ${own} }` : `(${isOn} ? (${other}) : (${own}))`;
+    return text.slice(from, start) + both + between(end, to);
+  };
+  return between(0, text.length);
+}
