@@ -2,6 +2,8 @@
 // and compares its exit code with the one stated in a trailing comment (`# exit 1`; 0 where none is).
 // Pages are independent of each other: what one has started behind ends with it. Those that start servers come one
 // after the other, since these have the same ports; all others at the same time. `node test/readme.mjs PAGE` runs one.
+// The README's commands run from the sources, as typed. Loading these takes longer than most commands, so in a run of
+// all pages the others have the programs as they are built, which is what a user of the package has.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,6 +15,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+const BUILT = 'LINLAB_PAGES_BUILT';
 // Here the package is not installed but worked on: its command runs from sources.
 const FROM_SOURCES = `${root}node_modules/.bin/tsx -C @linlab/source ${root}checker/src/cli/porcupine-ts.ts`;
 
@@ -76,11 +79,16 @@ async function endBehind(child) {
   clearTimeout(timer);
 }
 
-async function run(cwd, line) {
+const asBuilt = (command) =>
+  command
+    .replaceAll(/npm run -s (linlab|kvpaxos) --/g, `node ${root}dist/cli/$1.js`)
+    .replace(/^npx porcupine-ts /, `node ${root}checker/dist/cli/porcupine-ts.js `);
+
+async function run({ page, cwd }, line) {
   const [command = '', comment = ''] = line.split(/\s+# /);
   const wanted = Number(/exit (\d+)/.exec(comment)?.[1] ?? 0);
   // Installing again and running the tests again would show nothing new.
-  const shown = command
+  const shown = (BUILT in process.env && page !== 'README.md' ? asBuilt(command) : command)
     .replace(/^npm ci && /, '')
     .replace(/^npx porcupine-ts /, `${FROM_SOURCES} `);
   if (/^npm (test|run (test:long|bench))/.test(shown)) return;
@@ -108,11 +116,14 @@ async function runApart(pages) {
 }
 
 if (process.argv.length === 2) {
+  if (spawnSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' }).status !== 0)
+    process.exit(1);
+  process.env[BUILT] = '1';
   const serves = ({ page }) => commandsOf(page).some((line) => / &(\s|$)/.test(line));
-  // Campaigns on programs wait most of the time; those on Redis take as long as all others together.
+  // Campaigns on programs wait most of the time; those on Redis and on etcd take as long as two others.
   const rowOf = (one) => {
-    if (one.page === 'docs/redis.md') return 'redis';
-    if (/\b(etcd|http|postgres)\.md$/.test(one.page)) return 'programs';
+    if (/\b(redis|etcd)\.md$/.test(one.page)) return one.page;
+    if (/\b(http|postgres)\.md$/.test(one.page)) return 'programs';
     return serves(one) ? 'servers' : 'others';
   };
   const rows = [...new Set(PAGES.map(rowOf))].map((row) =>
@@ -125,9 +136,13 @@ if (process.argv.length === 2) {
 for (const { page, cwd } of PAGES) {
   const commands = commandsOf(page);
   if (commands.length > 0) console.log(`== ${page}`);
-  for (const line of commands) await run(cwd, line);
+  const begunMs = performance.now();
+  for (const line of commands) await run({ page, cwd }, line);
   for (const child of background.reverse()) await endBehind(child);
   background = [];
+  // As vitest tells of a file, so that CI lists the slowest.
+  const ms = Math.round(performance.now() - begunMs);
+  console.log(` ✓ |page| ${page} (${String(commands.length)} commands) ${String(ms)}ms`);
 }
 console.log(`${String(count)} commands, ${String(failures)} not as shown`);
 process.exitCode = failures === 0 && count > 0 ? 0 : 1;
