@@ -20,7 +20,7 @@ it('a campaign on Redis ends where a batch costs one worker after the other', as
   const argv = ['run', '--host', 'sim', '--cases', '32', '--system', LETHAL, '--out', 'lethal'];
   const running = spawnLinlab(desk.folder, ...argv, '--backend', redis.url);
   let holder: string | null = null;
-  while (running.isRunning()) {
+  for (let lost = 0; lost < 5; lost++) {
     const victim = workerOf(desk, redis);
     // The batch stays with a dead worker for a while.
     await until(async () => {
@@ -32,6 +32,8 @@ it('a campaign on Redis ends where a batch costs one worker after the other', as
     victim.kill('SIGKILL');
     await victim.ended;
   }
+  // BullMQ has the next worker take the batch in order to fail it: killed as well, it would leave that to the next.
+  workerOf(desk, redis);
   expect(await running.ended).toBe(255);
   expect(running.stderr()).toContain('cases 0 to 31 ended 5 workers');
 });
