@@ -1,9 +1,10 @@
 // Runs every command that the READMEs and the pages of docs/ show in a `sh` block, in order, in one shell each,
 // and compares its exit code with the one stated in a trailing comment (`# exit 1`; 0 where none is).
 // Pages are independent of each other: what one has started behind ends with it. Those that start servers come one
-// after the other, since these have the same ports; all others at the same time. `node test/readme.mjs PAGE` runs one.
+// after the other, since these have the same ports; all others at the same time. `node test/readme.mjs PAGE` runs one,
+// `systems` those of real systems, `others` the rest.
 // The README's commands run from the sources, as typed. Loading these takes longer than most commands, so in a run of
-// all pages the others have the programs as they are built, which is what a user of the package has.
+// many pages the others have the programs as they are built, which is what a user of the package has.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,12 +20,19 @@ const BUILT = 'LINLAB_PAGES_BUILT';
 // Here the package is not installed but worked on: its command runs from sources.
 const FROM_SOURCES = `${root}node_modules/.bin/tsx -C @linlab/source ${root}checker/src/cli/porcupine-ts.ts`;
 
+const asked = process.argv.slice(2);
+const isOfSystem = (page) => /\b(redis|etcd|http|postgres|maelstrom)\.md$/.test(page);
+const GROUPS = { systems: isOfSystem, others: (page) => !isOfSystem(page) };
+const isMany = asked.every((name) => name in GROUPS);
+
 /** From which folder the commands of a page are typed. */
 const PAGES = ['README.md', ...readdirSync(`${root}docs`).map((name) => `docs/${name}`)]
   .filter((page) => page.endsWith('.md'))
   .map((page) => ({ page, cwd: root }))
   .concat({ page: 'checker/README.md', cwd: `${root}checker` })
-  .filter(({ page }) => process.argv.length === 2 || process.argv.includes(page));
+  .filter(
+    ({ page }) => asked.length === 0 || asked.some((name) => name === page || GROUPS[name]?.(page)),
+  );
 
 function commandsOf(page) {
   const blocks = [...readFileSync(root + page, 'utf8').matchAll(/```sh\n(.*?)```/gs)];
@@ -115,7 +123,7 @@ async function runApart(pages) {
   return code === 0;
 }
 
-if (process.argv.length === 2) {
+if (isMany) {
   if (spawnSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' }).status !== 0)
     process.exit(1);
   process.env[BUILT] = '1';
