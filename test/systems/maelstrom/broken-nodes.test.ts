@@ -42,8 +42,7 @@ it.each(some(BROKEN))(
       if (anomaly === shown) expect(claimOf(anomaly)).not.toContain('linearizable');
       for (let nth = 0; nth < runs(50); nth++) {
         // What is read from a file anew is shown by new processes.
-        const scenario = found?.scenario as Scenario;
-        const again = await running.execute(nth % 10 === 0 ? { ...scenario } : scenario);
+        const again = await running.execute({ ...(found?.scenario as Scenario) });
         expect(again.traceHash).toBe(found?.traceHash);
       }
     } finally {

@@ -59,7 +59,7 @@ it('kvpaxos maelstrom remembers what it acknowledged', async () => {
     const outcome = await running.execute(KILLED);
     expect(judge(outcome).verdict).toBe('linearizable');
     expect(outcome.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(4);
-    if (ALL_CASES) expect(await firstFailure(running, await casesOf(system), 30)).toBeNull();
+    if (ALL_CASES) expect(await firstFailure(running, await casesOf(system), 100)).toBeNull();
   } finally {
     await running.stop();
   }
