@@ -1,4 +1,5 @@
-// A client sends what is within the limits, goes where it is sent, and acknowledges what it is told. An operation that fails is always linearizable.
+// A client sends what is within the limits, goes where it is sent, and acknowledges what it is told.
+// The checker sees none of that: an operation that fails is always linearizable.
 
 import type { Session, SessionEffect, SessionInput } from '../../client/session.ts';
 import { commitIn } from '../../kv/commit.ts';
