@@ -13,7 +13,7 @@ export { InputError } from './base/input-error.ts';
 export type { InputProblem } from './base/input-error.ts';
 
 export type { KvOperation, KvResult } from './systems/kvpaxos/kv/operation.ts';
-export { FAULT_KINDS } from './systems/kvpaxos/faults.ts';
+export { FIRST_FAULT_KINDS as FAULT_KINDS, FOLDER_FAULTS } from './systems/kvpaxos/faults.ts';
 export type { Fault, FaultKind, Link, PartitionShape, Target } from './lab/faults/fault.ts';
 export type { Membership } from './systems/kvpaxos/faults.ts';
 export type {

@@ -15,7 +15,7 @@ import type { RunRecord } from '../lab/run/record.ts';
 import type { GaveUp, Verdict } from '../lab/run/judge.ts';
 import { isDefault } from '../lab/scenario/guarantee.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
-import { sizeOf } from '../lab/shrink/parts.ts';
+import { askedIn } from '../lab/scenario/size.ts';
 import type { FindingOutput } from '../schemas/output.ts';
 import type { Colors } from './io.ts';
 import { counted, decimal, percent } from './numbers.ts';
@@ -24,7 +24,8 @@ export { counted, decimal, percent };
 
 export function shrunkSize(scenario: Scenario): FindingOutput['shrunk'] {
   return {
-    ...sizeOf(scenario),
+    operations: askedIn(scenario),
+    faults: scenario.faults.length,
     overrides: scenario.overrides.length,
     replicas: scenario.replicas,
     clients: scenario.clients.length,

@@ -3,6 +3,7 @@
 
 import type { BrokenRule } from '../systems/kvpaxos/hosts/watched.ts';
 import type { RunRecord } from '../lab/run/record.ts';
+import { askedIn } from '../lab/scenario/size.ts';
 import { clusterWords } from '../systems/kvpaxos/story/cluster-words.ts';
 import { gistOf } from '../systems/kvpaxos/story/gist.ts';
 import { storyOf, whyOf } from '../systems/kvpaxos/story/story.ts';
@@ -82,7 +83,7 @@ function runFacts(
   const { provenance, cluster } = scenario;
   const spares = cluster?.spares ?? 0;
   const special = clusterWords(cluster ?? {}).join('; ');
-  const operations = scenario.clients.reduce((sum, client) => sum + client.operations.length, 0);
+  const operations = askedIn(scenario);
   const size = [
     count(scenario.replicas, 'replica'),
     ...(spares > 0 ? [count(spares, 'spare')] : []),

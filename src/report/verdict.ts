@@ -117,6 +117,7 @@ const BREACHES: Readonly<Record<string, string>> = {
   'reign-ends': 'let a replica act as the leader after its reign was over',
   'leader-stays': 'began an election while its leader was heard',
   'limits-kept': 'had other limits than its settings say',
+  'own-folder': 'did not have its folder to itself',
   'ended-is-gone': 'kept a key whose time was over',
 };
 

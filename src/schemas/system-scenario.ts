@@ -26,6 +26,7 @@ export const systemScenarioSchema = scenarioFields(OF_ANY_SYSTEM, {
   // Only the store heeds them. Files could always have them, so they are read.
   ...STORE_FIELDS,
   asked: { ...STORE_FIELDS.asked, span },
+  asking: {},
 })
   .superRefine((scenario, context) => {
     checkScenario(scenario as unknown as Scenario, COMMON_FAULTS, refuseIn(context));

@@ -7,8 +7,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
 import type { Drawn } from '../../src/lab/generate/generate.ts';
-import { DEFAULT_LIMITS, drawnOf } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/generate/generator.ts';
+import { drawnOf } from '../../src/lab/generate/generate.ts';
 import { judge } from '../../src/lab/run/judge.ts';
 import { formatScenario, parseScenario } from '../../src/schemas/scenario.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
@@ -18,13 +17,13 @@ import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts'
 import { MUTANTS } from '../../src/systems/kvpaxos/mutants/mutants.ts';
 import type { KvpaxosSystem } from '../../src/systems/kvpaxos/system.ts';
 import { systemNamed } from '../../src/systems/kvpaxos/registry.ts';
+import { generatorFor, PORTFOLIO_WAY } from '../bench/searches.ts';
 
 const [first = '30', second = '600', ...others] = process.argv.slice(2);
 const isFromFiles = first === 'from';
 const files = isFromFiles ? others : [];
 const wanted = isFromFiles ? [second] : others;
 const [campaigns, cases] = [Number(first), Number(second)];
-const REPLICAS = 3;
 
 /** These are shrunk once and read often. */
 const RUNS_MAX = 5000;
@@ -75,9 +74,7 @@ async function shrunkTo(
 }
 
 async function firstFinding(system: KvpaxosSystem, seed: number): Promise<Candidate | null> {
-  const { faults } = system;
-  const replicas = Math.max(REPLICAS, system.replicas ?? 0);
-  const generator = newGenerator({ ...DEFAULT_LIMITS, replicas, faults });
+  const generator = generatorFor(system, PORTFOLIO_WAY);
   for (let index = 0; index < cases; index++) {
     const drawn = drawnOf(generator, seed, index);
     const scenario = drawn.interpret(drawn.draft);

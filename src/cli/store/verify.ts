@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
-import type { Owner } from '../../systems/kvpaxos/storage/manifest.ts';
+import type { Owner } from '../../systems/kvpaxos/protocol/folder-rules.ts';
 import { isDamage, isDoubt, showFinding } from '../../systems/kvpaxos/storage/finding.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { EXIT } from '../exit-codes.ts';

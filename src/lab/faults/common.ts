@@ -8,7 +8,7 @@ import { drawTarget, onReplica } from './on-replica.ts';
 import { partition } from './partition.ts';
 import { hitMessages } from './words.ts';
 
-const recent = z
+export const RECENT = z
   .exactOptional(z.literal(true))
   .describe('One of the last sectors of the log, which may hold what is not decided yet.');
 
@@ -102,7 +102,7 @@ export const COMMON_FAULTS = {
     3,
     'As a crash, and synced sectors are damaged, where the cluster can bear it.',
     {
-      fields: { recent },
+      fields: { recent: RECENT },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, who) =>

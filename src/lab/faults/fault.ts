@@ -90,9 +90,10 @@ export interface Faults {
   readonly tear: OnReplica;
   /**
    * As a crash, and some synced sectors are damaged meanwhile, where the cluster can bear it;
-   * `recent`: one of the last of the log, which may hold what is not decided yet.
+   * `recent`: one of the last of the log, which may hold what is not decided yet; `unreadable`: one of the log, and
+   * a read ends early there. Only the store can suffer that.
    */
-  readonly damage: { readonly recent?: true } & OnReplica;
+  readonly damage: { readonly recent?: true; readonly unreadable?: true } & OnReplica;
   /**
    * As a crash, and the disk is replaced by an empty one, where the cluster can bear it; `old`: by a copy that
    * was made of it when the replica last started. Only the store can suffer that.
@@ -136,5 +137,5 @@ export function targetOf(fault: Fault): Target | null {
   return fault.kind === 'partition' && 'target' in fault.shape ? fault.shape.target : null;
 }
 
-/** Bits of drafts that stand for kinds of faults (descriptor.ts): a new kind takes the next. */
+/** Bits of drafts that stand for kinds of faults (descriptor.ts): kinds beyond them share one with an earlier kind. */
 export const FAULT_BITS = 14;

@@ -2,6 +2,7 @@
 
 import type { FaultDescriptors, FaultFrame } from '../faults/descriptor.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
+import { FAULT_BITS } from '../faults/fault.ts';
 import type { Draft, FaultDraft } from './draft.ts';
 import { paceMs } from './pace.ts';
 import { pick } from './pick.ts';
@@ -15,7 +16,8 @@ function enabledKinds(
 ): readonly FaultKind[] {
   const kinds = Object.keys(described) as FaultKind[];
   const known = kinds.filter((kind) => suffered.includes(kind));
-  const enabled = known.filter((kind) => ((mask >> (described[kind]?.bit ?? 0)) & 1) === 1);
+  const bitOf = (kind: FaultKind): number => (described[kind]?.bit ?? 0) % FAULT_BITS;
+  const enabled = known.filter((kind) => ((mask >> bitOf(kind)) & 1) === 1);
   return enabled.length > 0 ? enabled : suffered.filter((kind) => known.includes(kind));
 }
 

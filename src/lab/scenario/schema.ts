@@ -85,9 +85,14 @@ const expectationSchema = z
   })
   .describe('What replaying the scenario must give.');
 
-const clientSchema = <O extends z.ZodType, Asked extends z.ZodRawShape>(
+const clientSchema = <
+  O extends z.ZodType,
+  Asked extends z.ZodRawShape,
+  Asking extends z.ZodRawShape,
+>(
   operation: O,
   asked: Asked,
+  asking: Asking,
 ) =>
   z.strictObject({
     firstReplica: z
@@ -96,6 +101,7 @@ const clientSchema = <O extends z.ZodType, Asked extends z.ZodRawShape>(
     pipeline: z
       .exactOptional(whole(1, PIPELINE_MAX, 'Operations that may be under way at once.'))
       .describe('1 by default; each is a process of its own.'),
+    ...asking,
     operations: z.array(
       z.strictObject({
         after: z
@@ -129,6 +135,7 @@ interface Own<
   Special extends z.ZodRawShape,
   Asked extends z.ZodRawShape,
   Ending extends z.ZodRawShape,
+  Asking extends z.ZodRawShape,
 > {
   readonly operation: O;
   readonly fault: AnyFault;
@@ -136,6 +143,8 @@ interface Own<
   readonly special: Special;
   /** Of how an operation is asked for. */
   readonly asked: Asked;
+  /** Of how a client asks. */
+  readonly asking: Asking;
   /** Of how a run ends. */
   readonly ending: Ending;
 }
@@ -148,9 +157,18 @@ export const scenarioFields = <
   Special extends z.ZodRawShape,
   Asked extends z.ZodRawShape,
   Ending extends z.ZodRawShape,
+  Asking extends z.ZodRawShape,
 >(
   format: F,
-  { operation, fault, override, special, asked, ending }: Own<O, Deviation, Special, Asked, Ending>,
+  {
+    operation,
+    fault,
+    override,
+    special,
+    asked,
+    asking,
+    ending,
+  }: Own<O, Deviation, Special, Asked, Ending, Asking>,
 ) =>
   z.strictObject({
     $schema: z.exactOptional(z.string()).describe('Where an editor finds the schema; not kept.'),
@@ -160,7 +178,7 @@ export const scenarioFields = <
     replicas: whole(1, REPLICAS_MAX, 'Voters at first.'),
     ...special,
     clients: z
-      .array(clientSchema(operation, asked), { error: CLIENTS })
+      .array(clientSchema(operation, asked, asking), { error: CLIENTS })
       .max(CLIENTS_MAX, { error: CLIENTS })
       .describe('Single-threaded clients c0, c1, … and what each asks, in order.'),
     faults: z.array(fault).default([]).describe('Faults, each with its time and duration.'),

@@ -46,3 +46,8 @@ export function processAt(clients: readonly ClientPlan[], place: ProcessPlace): 
   const first = processStride(clients.slice(0, client)) + Math.min(lane, last);
   return first + life * processStride(clients);
 }
+
+/** How many operations the clients of a scenario ask, in all their rounds. */
+export function askedIn({ clients }: Pick<Scenario, 'clients'>): number {
+  return clients.reduce((sum, { operations, rounds = 1 }) => sum + operations.length * rounds, 0);
+}

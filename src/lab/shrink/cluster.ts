@@ -90,6 +90,26 @@ export async function withoutPipelines(trial: Trial): Promise<void> {
   }
 }
 
+/** No more rounds of a client than it takes, by halving. */
+export async function fewerRounds(trial: Trial): Promise<void> {
+  for (const [one, { rounds = 1 }] of trial.current.clients.entries()) {
+    const takes = (count: number): Promise<boolean> => {
+      const clients = trial.current.clients.map((plan, index) => {
+        const { rounds: _before, ...once } = plan;
+        if (index !== one) return plan;
+        return count === 1 ? once : { ...plan, rounds: count };
+      });
+      return take(trial, { ...trial.current, clients });
+    };
+    if (rounds === 1 || (await takes(1))) continue;
+    for (let [few, enough] = [1, rounds]; enough - few > 1;) {
+      const count = (few + enough) >> 1;
+      if (await takes(count)) enough = count;
+      else few = count;
+    }
+  }
+}
+
 /** Operations asked for as usual, in the place of what is special about how they are asked for. */
 export async function askedAsUsual(trial: Trial): Promise<void> {
   const { usual } = trial.shrinking;

@@ -10,6 +10,7 @@ import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import {
   fewerReplicas,
+  fewerRounds,
   plainCluster,
   plainCrashes,
   askedAsUsual,
@@ -119,6 +120,7 @@ const FINE: readonly Pass[] = [
   silence,
   plainCluster,
   withoutPipelines,
+  fewerRounds,
   askedAsUsual,
   plainCrashes,
   fewerReplicas,

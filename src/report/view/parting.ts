@@ -85,6 +85,7 @@ export function partingOf(
     mine: without(effects, others),
     sound: without(others, effects),
     rows: rowsThatDiffer(mine, sound),
-    rules: own?.rules ?? [],
+    // What a second process has done to a folder shows only at the next start.
+    rules: mine.steps.findLast(({ rules }) => rules.length > 0)?.rules ?? [],
   };
 }

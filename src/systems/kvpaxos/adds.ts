@@ -40,6 +40,10 @@ declare module '../../lab/scenario/scenario.ts' {
     /** The newest format that the replicas read at first. */
     readonly software?: Format;
   }
+  interface ClientPlan {
+    /** It goes through its operations so many times; once by default. */
+    readonly rounds?: number;
+  }
   interface PlannedOperation {
     /** The replica that is asked first answers itself, after asking the leader. Only for a get. */
     readonly read?: 'here';

@@ -1,7 +1,7 @@
 // The faults of kvpaxos, each described in one place: those of many systems, and its own.
 
 import * as z from 'zod';
-import { COMMON_FAULTS } from '../../lab/faults/common.ts';
+import { COMMON_FAULTS, RECENT } from '../../lab/faults/common.ts';
 import type {
   FaultDescriptor,
   FaultDescriptors,
@@ -9,9 +9,9 @@ import type {
   Naming,
 } from '../../lab/faults/descriptor.ts';
 import type { Fault, FaultKind } from '../../lab/faults/fault.ts';
-import { onReplica } from '../../lab/faults/on-replica.ts';
+import { drawTarget, onReplica, renamedTarget } from '../../lab/faults/on-replica.ts';
 import type { Named } from '../../lab/faults/schema-parts.ts';
-import { timed } from '../../lab/faults/schema-parts.ts';
+import { targetSchema, timed } from '../../lab/faults/schema-parts.ts';
 import { replicaName } from '../../lab/faults/words.ts';
 import type { FaultDraft } from '../../lab/generate/draft.ts';
 import { drawnForMs } from '../../lab/generate/draw-faults.ts';
@@ -19,6 +19,7 @@ import { pick } from '../../lab/generate/pick.ts';
 import { MEMBERS_MAX } from '../../lab/scenario/cluster-size.ts';
 import { replica, whole } from '../../lab/scenario/schema-parts.ts';
 import type { Membership } from './faults.ts';
+import { folderWords } from './faults.ts';
 import { majority } from './protocol/configuration.ts';
 import { describeChange, labelChange } from './story/cluster-words.ts';
 
@@ -160,8 +161,72 @@ const wipeOrCopy = onReplica(
   },
 );
 
+const unreadable = z
+  .exactOptional(z.literal(true))
+  .describe('One sector of the log cannot be read: a read that meets it ends early.');
+
+const damageOrBadSector: FaultDescriptor<'damage'> = {
+  ...damage,
+  schema: z
+    .strictObject({
+      kind: z.literal('damage'),
+      target: targetSchema,
+      recent: RECENT,
+      unreadable,
+      ...timed,
+    })
+    .describe(damage.schema.description ?? ''),
+  tell: (fault, who, size) =>
+    fault.unreadable === true
+      ? `${who} crashes, and reads of its log end early at a bad sector, where the cluster can bear it`
+      : damage.tell(fault, who, size),
+};
+
+const WHOSE = 'a replica, from 0, or another-cluster';
+
+const of = z
+  .union([replica('A copy of the folder of this replica.'), z.literal('another-cluster')], {
+    error: WHOSE,
+  })
+  .describe('Whose folder it is.');
+
+const wrongFolder: FaultDescriptor<'wrong-folder'> = {
+  ...onReplica(
+    'wrong-folder',
+    14,
+    'As a crash, and it is started on a folder that is not its own. One that refuses gets its own back.',
+    {
+      fields: { of },
+      isWorseCrash: true,
+      state: 'down',
+      tell: (fault, who) => `${who} crashes, and is offered ${folderWords(fault.of)}`,
+      more: 'if it refuses, it gets its own back',
+    },
+  ),
+  check(fault, named) {
+    named.replica(fault.target, 'target');
+    if (fault.of !== 'another-cluster') named.replica(fault.of, 'of');
+  },
+  draw: (draft, frame) => ({
+    target: drawTarget(draft, frame),
+    of: draft.shape % 2 === 0 ? 'another-cluster' : draft.level % frame.replicas,
+  }),
+  renamed: (fault, naming) => ({
+    ...fault,
+    target: renamedTarget(fault.target, naming),
+    of: fault.of === 'another-cluster' ? fault.of : naming.name(fault.of),
+  }),
+};
+
+const secondStart = onReplica(
+  'second-start',
+  15,
+  'A second process is started on the folder of a replica that runs.',
+  { tell: (_, who) => `a second process tries to open the folder of ${who}` },
+);
+
 export const STORE_FAULTS = {
-  ...{ partition, crash, tear, damage, wipe: wipeOrCopy, 'disk-full': fullDisk },
+  ...{ partition, crash, tear, damage: damageOrBadSector, wipe: wipeOrCopy, 'disk-full': fullDisk },
   upgrade: onReplica(
     'upgrade',
     6,
@@ -175,6 +240,8 @@ export const STORE_FAULTS = {
   reconfigure,
   transfer,
   ...others,
+  'wrong-folder': wrongFolder,
+  'second-start': secondStart,
 } as const satisfies FaultDescriptors;
 
 /** What is known of the kind of a fault, of whichever system. */

@@ -16,6 +16,7 @@ import { count, ms, replica, someMs, whole } from '../../lab/scenario/schema-par
 import { clusterSize } from '../../lab/scenario/size.ts';
 import { STORE_FAULTS } from './fault-descriptors.ts';
 import { kvOperationSchema } from './operation-schema.ts';
+import { BATCH_UNITS, COMMAND_UNITS } from './protocol/limits.ts';
 
 const positive = (description: string): z.ZodNumber =>
   whole(1, Number.MAX_SAFE_INTEGER, description);
@@ -48,6 +49,9 @@ const settingsSchema = z.strictObject({
   pendingMax: z.exactOptional(positive('Requests that may wait for their slots.')),
   keyUnitsMax: z.exactOptional(positive('Longest key, in UTF-16 code units.')),
   valueUnitsMax: z.exactOptional(positive('Longest value, in UTF-16 code units.')),
+  batchUnits: z
+    .exactOptional(whole(COMMAND_UNITS, BATCH_UNITS, 'What ends a message, in UTF-16 code units.'))
+    .describe('All bounds on weight shrink with it: under a small one short values are large.'),
 });
 
 const CLOCKS = 'a list of thousandths';
@@ -94,6 +98,9 @@ const overrideSchema = z
 
 sameType<z.output<typeof overrideSchema>, Override>(true);
 
+/** Operations that rounds make, of all clients together. */
+const REPEATED_MAX = 100_000;
+
 /** What only runs of the store heed. */
 export const STORE_FIELDS = {
   override: overrideSchema,
@@ -101,6 +108,11 @@ export const STORE_FIELDS = {
     read: z
       .exactOptional(z.literal('here'))
       .describe('Of a get: who is asked answers itself, after asking the leader.'),
+  },
+  asking: {
+    rounds: z
+      .exactOptional(whole(1, REPEATED_MAX, 'It goes through its operations so many times.'))
+      .describe('With a pipeline, a steady client that does not wait for its answers.'),
   },
   ending: {
     progressBy: z
@@ -148,6 +160,16 @@ function checkReads({ clients }: Pick<Scenario, 'clients'>, refuse: Refuse): voi
   });
 }
 
+function checkRounds({ clients }: Pick<Scenario, 'clients'>, refuse: Refuse): void {
+  let repeated = 0;
+  for (const [client, { rounds, operations }] of clients.entries()) {
+    repeated += (rounds ?? 0) * operations.length;
+    if (repeated <= REPEATED_MAX) continue;
+    const expected = `fewer: the rounds of all clients may make ${String(REPEATED_MAX)} operations`;
+    return refuse(['clients', client, 'rounds'], expected);
+  }
+}
+
 const cluster = z
   .exactOptional(clusterSchema)
   .describe('What is special about the cluster; the rest is as the store has it.');
@@ -162,6 +184,7 @@ export const storeScenarioSchema = scenarioFields('linlab/scenario@1', {
     const refuse = refuseIn(context);
     checkCluster(scenario, refuse);
     checkReads(scenario, refuse);
+    checkRounds(scenario, refuse);
     checkScenario(scenario, STORE_FAULTS, refuse);
   })
   .transform(({ $schema: _forEditors, ...scenario }) => scenario)

@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
+import {
+  FAULT_KINDS,
+  FIRST_FAULT_KINDS,
+  FOLDER_FAULTS,
+} from '../../../src/systems/kvpaxos/faults.ts';
 import { draftArbitrary as draftsWithin } from '../../../src/lab/generate/draft-arbitrary.ts';
 import {
   DEFAULT_LIMITS,
@@ -8,9 +12,14 @@ import {
   drawnOf,
   scenarioOf,
 } from '../../../src/lab/generate/generate.ts';
-import { draftArbitrary, newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import {
+  draftArbitrary,
+  newGenerator,
+  SEARCHED_CASES,
+} from '../../../src/systems/kvpaxos/generate/generator.ts';
 import { CLUSTER_MAX } from '../../../src/systems/kvpaxos/generate/knobs.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
+import type { GeneratorSettings } from '../../../src/lab/generate/generate.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 
 const strategies: readonly Strategy[] = ['random-walk'];
@@ -67,11 +76,32 @@ describe('generated scenarios', () => {
     }
   });
 
-  test.each(FAULT_KINDS)('a fair share has the fault %s, and a fair share has not', (kind) => {
-    const has = share(({ faults }) => faults.some((fault) => fault.kind === kind));
-    expect(has).toBeGreaterThan(0.15);
-    expect(has).toBeLessThan(0.85);
-  });
+  test.each(FIRST_FAULT_KINDS)(
+    'a fair share has the fault %s, and a fair share has not',
+    (kind) => {
+      const has = share(({ faults }) => faults.some((fault) => fault.kind === kind));
+      expect(has).toBeGreaterThan(0.15);
+      expect(has).toBeLessThan(0.85);
+    },
+  );
+
+  test.each(FOLDER_FAULTS)(
+    '%s has cases of its own, and a fair share where it is picked',
+    (kind) => {
+      const shareOf = (more: Partial<GeneratorSettings>, length = CASES): number => {
+        const drawing = newGenerator({ ...settings, ...more });
+        const drawn = Array.from({ length }, (_, index) => scenarioOf(drawing, 1, index));
+        return (
+          drawn.filter(({ faults }) => faults.some((one) => one.kind === kind)).length / length
+        );
+      };
+      expect(shareOf({})).toBe(0);
+      expect(shareOf(SEARCHED_CASES, 2000)).toBeGreaterThan(0);
+      expect(shareOf({ faults: ['crash', 'pause', kind] })).toSatisfy(
+        (has: number) => has > 0.15 && has < 0.85,
+      );
+    },
+  );
 
   test.each(['groups', 'isolate', 'ring', 'bridge', 'one-way'])(
     'partitions include %s',

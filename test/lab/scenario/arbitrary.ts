@@ -81,6 +81,7 @@ const settings = optional<NonNullable<ClusterPlan['settings']>>({
   pendingMax: positive,
   keyUnitsMax: positive,
   valueUnitsMax: positive,
+  batchUnits: fc.integer({ min: 32, max: 1 << 20 }),
 });
 
 function cluster(replicas: number, spares: number): fc.Arbitrary<ClusterPlan> {
@@ -143,6 +144,19 @@ function faultAtATime(replicas: number): fc.Arbitrary<Fault> {
       io: fc.constant(true as const),
       ...timed,
     }),
+    plain({
+      kind: fc.constant('damage' as const),
+      target: replica,
+      unreadable: fc.constant(true as const),
+      ...timed,
+    }),
+    plain({
+      kind: fc.constant('wrong-folder' as const),
+      target: replica,
+      of: fc.oneof(replica, fc.constant('another-cluster' as const)),
+      ...timed,
+    }),
+    plain({ kind: fc.constant('second-start' as const), target: replica, ...timed }),
     plain({ kind: fc.constant('reconfigure' as const), change: change(replicas), ...timed }),
     plain({ kind: fc.constant('transfer' as const), to: replica, ...timed }),
     fc.record(

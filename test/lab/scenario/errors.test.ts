@@ -36,7 +36,7 @@ const JSON_TEXT = `{
 describe('a damaged YAML scenario', () => {
   it('with a mistyped kind', () => {
     expect(says(`${YAML}  - kind: prtition\n`, 'scenario.yaml')).toStrictEqual([
-      'scenario.yaml:8:11: faults.1.kind: expected one of partition, crash, tear, damage, wipe, disk-full, upgrade, reconfigure, transfer, pause, drop, delay, duplicate, reorder; got "prtition"; did you mean "partition"?',
+      'scenario.yaml:8:11: faults.1.kind: expected one of partition, crash, tear, damage, wipe, disk-full, upgrade, reconfigure, transfer, pause, drop, delay, duplicate, reorder, wrong-folder, second-start; got "prtition"; did you mean "partition"?',
     ]);
   });
 

@@ -36,6 +36,7 @@ const FOUND: Readonly<Record<string, string>> = {
   'promise-over-forgotten': 'promise-what-is-gone',
   'questions-unanswered': 'reads-wait-for-ever',
   'redirects-in-circles': 'asks-the-same',
+  'steady-writer': 'early-in-vain',
   'transfer-of-an-old-reign': 'late-transfer',
   'void-configuration': 'void-configuration-awaited',
 };
@@ -50,8 +51,6 @@ const NO_RULE: Readonly<Record<string, string>> = {
     'the simulated world was wrong: it left a replica alone that had halted in the millisecond of the repair',
   'lease-before-durable':
     'lease-unpromised has the same hole and waits for no disk at all: here it promises later, and nothing goes wrong',
-  'steady-writer':
-    'takes a hundred operations in a row to tell what lasts from what passes: more than campaigns draw',
   'nobody-feeds-the-first-slot':
     'takes two bugs by now: who has nothing does not ask, and nobody campaigns who could tell it (leads-only-once)',
 };

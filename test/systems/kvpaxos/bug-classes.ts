@@ -105,6 +105,9 @@ export const BUG_CLASSES: readonly BugClass[] = [
   // Disks.
   planted('a voter that lost its disk votes on', 'amnesiac-voter', 'old-life-counts'),
   planted('damage is taken for the end of the log', 'damage-is-the-end', 'lost-is-nothing'),
+  planted('a read that ends early is taken for whole', 'short-read-is-whole'),
+  planted('a folder is believed that is somebody else’s', 'any-folder'),
+  planted('two processes hold one folder', 'lock-trusts-pid'),
   planted('a hole in the log is passed over', 'skip-gaps', 'ignore-accepted'),
   planted('compaction takes what somebody still needs', 'promise-what-is-gone'),
 
@@ -117,6 +120,10 @@ export const BUG_CLASSES: readonly BugClass[] = [
     'an operation on several keys takes effect in part',
     'Every operation is on one key; a slot is executed in one step, and a snapshot is of a frozen store.',
   ),
+
+  // Load.
+  planted('what does not fit into one message is left out', 'promise-cut-short'),
+  planted('under steady load a disturbance feeds itself', 'early-in-vain'),
 
   // Progress.
   planted(

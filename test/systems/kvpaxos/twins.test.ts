@@ -34,6 +34,8 @@ const SAME_ANSWERS = new Set([
   'snapshot-copies-sessions',
   'goes-on-after-last',
   'commit-compares-backwards',
+  'folder-by-name',
+  'lock-asks-twice',
 ]);
 
 const GENERATED = runs(300);

@@ -5,7 +5,7 @@
 import type { Code } from '../hosts/code.ts';
 import { SOUND_CODE } from '../hosts/code.ts';
 import { watch } from '../hosts/sim/watch.ts';
-import type { RunOutcome, TraceEntry } from '../../../lab/run/outcome.ts';
+import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { Breach, RuleDiffers } from '../hosts/watched.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { CommitRule } from '../kv/commit.ts';
@@ -14,8 +14,10 @@ import type { Ballot } from '../protocol/ballot.ts';
 import { showBallot } from '../protocol/ballot.ts';
 import type { Command } from '../protocol/command.ts';
 import type { Configuration } from '../protocol/configuration.ts';
+import type { Report } from '../protocol/message.ts';
 import type { DurableRecord } from '../protocol/record.ts';
 import { showCommand } from '../replica/invariants.ts';
+import { slotNames } from '../story/names.ts';
 import { inputWords } from './rule-inputs.ts';
 import { quorumWords } from './quorum-words.ts';
 import { RULE_QUESTIONS } from './rule-questions.ts';
@@ -81,6 +83,11 @@ function commitInWords(answer: unknown): string {
   return `that it is ${isDone ? '' : 'not '}done, and writes ${keys === '' ? 'nothing' : keys}`;
 }
 
+const slotsInWords = (reports: readonly Report[]): string =>
+  reports.length === 0
+    ? 'none'
+    : `what it accepted at ${slotNames(reports.map(({ slot }) => slot))}`;
+
 /** Tenths are enough for milliseconds. */
 const msInWords = (ms: unknown): string =>
   typeof ms === 'number' ? String(Math.round(ms * 10) / 10) : String(ms);
@@ -97,6 +104,7 @@ function voterInWords(voter: unknown): string {
 /** Rules whose answers mean something of their own. */
 const OWN_WORDS: Readonly<Record<string, (answer: unknown) => string>> = {
   commits: commitInWords,
+  reports: (reports) => slotsInWords(reports as readonly Report[]),
   resultAgain: resultInWords,
   voterFor: voterInWords,
   whenSilent: outcomeInWords,
@@ -150,18 +158,24 @@ export interface Harm {
 interface Difference {
   /** The how-manieth watched step, from 1; steps of the trace count replicas and clients alone. */
   readonly nth: number;
-  readonly entry: TraceEntry & { readonly kind: 'replica' | 'client' };
+  /** Of the trace; for a fault the one that follows it. */
+  readonly step: number;
+  readonly atMs: number;
+  /** Null for a client. */
+  readonly replica: number | null;
   readonly differs: RuleDiffers;
 }
 
 /** Every rule that answers otherwise, in each step in which it does. */
 function differencesOf(code: Code, scenario: Scenario): Difference[] {
   const found: Difference[] = [];
-  let nth = 0;
+  let [nth, next] = [0, 0];
   for (const { entry, rules } of watch(scenario, code, SOUND_CODE)) {
     nth++;
-    if (entry.kind !== 'replica' && entry.kind !== 'client') continue;
-    for (const differs of rules) found.push({ nth, entry, differs });
+    const step = 'step' in entry ? entry.step : next;
+    if ('step' in entry) next = step + 1;
+    const replica = 'replica' in entry ? entry.replica : null;
+    for (const differs of rules) found.push({ nth, step, atMs: entry.atMs, replica, differs });
   }
   return found;
 }
@@ -185,13 +199,13 @@ function decidingAmong(
   scenario: Scenario,
   { untilStep, isStuck, gone }: Harm,
 ): Decided | null {
-  const before = differences.filter(({ entry }) => untilStep === null || entry.step <= untilStep);
+  const before = differences.filter(({ step }) => untilStep === null || step <= untilStep);
   const asked = isStuck ? before.slice(0, UNDONE_MAX) : before.slice(-UNDONE_MAX).reverse();
   let best: Decided | null = null;
   for (const difference of asked) {
-    const { entry, differs } = difference;
-    if (best?.gone === 'all' && (isStuck || entry.atMs < best.difference.entry.atMs)) break;
-    const undone = simulateUndone(scenario, code, { step: entry.step, rule: differs.rule });
+    const { step, atMs, differs } = difference;
+    if (best?.gone === 'all' && (isStuck || atMs < best.difference.atMs)) break;
+    const undone = simulateUndone(scenario, code, { step, rule: differs.rule });
     const found = { ...undone, difference, gone: gone(undone.outcome) };
     if (found.gone === 'all' || (found.gone === 'this' && best === null)) best = found;
   }
@@ -214,13 +228,13 @@ export function whereItBroke(code: Code, scenario: Scenario, harm: Harm | null):
   const [first] = differences;
   if (first === undefined) return null;
   const decided = harm === null ? null : decidingAmong(differences, code, scenario, harm);
-  const { nth, entry, differs } = decided?.difference ?? first;
+  const { nth, atMs, replica, differs } = decided?.difference ?? first;
   const { rule, answer, other } = differs;
   const asked = decided?.asked ?? null;
   return {
     step: nth,
-    atMs: entry.atMs,
-    who: entry.kind === 'replica' ? `r${String(entry.replica)}` : 'a client',
+    atMs,
+    who: replica === null ? 'a client' : `r${String(replica)}`,
     rule,
     question: RULE_QUESTIONS[rule] ?? rule,
     about: asked === null ? null : inputWords(rule, asked),

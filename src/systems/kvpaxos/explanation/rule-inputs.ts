@@ -25,6 +25,11 @@ function reported({ slot, ballot, command }: Report): string {
 }
 
 const RULE_INPUTS: InWords = {
+  bytesRead: (count, asked) => `it was asked for ${String(asked)}, and has given ${String(count)}`,
+  isOwnFolder: (found, own) =>
+    `it says that it is of r${String(found.replica)}${found.cluster === own.cluster ? '' : ' of another cluster'}`,
+  isHolderGone: (answers, isSeen) =>
+    `its holder ${answers ? 'answers' : 'does not answer'}, and ${isSeen ? 'a' : 'no'} process of its number is seen`,
   mayPromise: promised,
   mayAccept: promised,
   truncatesBeyond: ({ slot }) => `the last slot accepted now is ${String(slot)}`,
@@ -63,6 +68,8 @@ const RULE_INPUTS: InWords = {
     `place ${String(sequence)} in its session, of which ${String(last)} are executed`,
   isNext: (last, sequence) =>
     `place ${String(sequence)} in its session, of which ${String(last)} are executed`,
+  holdsEarly: (last, sequence) =>
+    `place ${String(sequence)} in its session, of which ${String(last)} are proposed`,
   isExpired: (activeMs, logMs, ttlMs, localMs) =>
     `active at ${String(activeMs)} ms, lasts ${String(ttlMs)} ms; the log says ${String(logMs)} ms, its clock ${String(localMs)} ms`,
 };

@@ -5,6 +5,9 @@ import type { SessionRules } from '../client/outcome.ts';
 import type { Rules } from '../paxos/rules.ts';
 
 const REPLICA: Readonly<Record<keyof Rules, string>> = {
+  bytesRead: 'How many bytes are taken from this read of the disk, which has ended early?',
+  isOwnFolder: 'Is this folder opened?',
+  isHolderGone: 'May a second process take the lock of this folder?',
   mayPromise: 'May an acceptor promise this ballot, given what it has promised?',
   mayAccept: 'May an acceptor accept a proposal of this ballot, given what it has promised?',
   mayAcceptBeyondGap: 'May a proposal be accepted while one before it is missing?',
@@ -12,6 +15,7 @@ const REPLICA: Readonly<Record<keyof Rules, string>> = {
   acceptanceRecords: 'What must be on disk before an acceptance is told?',
   promiseRecords: 'What must be on disk before a promise is told?',
   reportsLost: 'Is an acceptance told whose command was lost with a damaged sector?',
+  reports: 'Which acceptances does this promise tell?',
   beginsNewLife: 'Must a replica that lost or doubts its disk come back as another acceptor?',
   isForgotten:
     'Has it forgotten what it accepted from this slot on, so that it must refuse to promise?',
@@ -64,6 +68,7 @@ const REPLICA: Readonly<Record<keyof Rules, string>> = {
   isDuplicate: 'Was this request executed before?',
   skipsExecuted: 'Is a request skipped that was executed before?',
   isNext: 'Is it this request’s turn in its session?',
+  holdsEarly: 'Does the leader keep this request until it is its turn?',
   isExpired: 'Is this session over?',
   executesUnknown: 'Is a request executed whose session nobody knows?',
 };

@@ -5,6 +5,7 @@ import type { Code } from '../hosts/code.ts';
 import { SOUND_CODE } from '../hosts/code.ts';
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import { actorPlan, newActors, perform } from '../hosts/sim/simulate.ts';
+import type { Grant } from '../hosts/world/grant.ts';
 import { nextGrant } from '../hosts/world/next.ts';
 import { settle } from '../hosts/world/settle.ts';
 import { newWorld, outcomeOf } from '../hosts/world/world.ts';
@@ -60,10 +61,15 @@ export function simulateUndone(scenario: Scenario, code: Code, undone: Moment): 
     rules: unless(code.rules, SOUND_CODE.rules, isSound, differs),
     sessionRules: unless(code.sessionRules, SOUND_CODE.sessionRules, isSound, differs),
   };
-  const world = newWorld(scenario, { hash: false }, code.hasForerunners);
+  const world = newWorld(scenario, { hash: false }, { ...code, ...mixed });
   const actors = newActors();
   const plan = actorPlan(scenario, mixed);
-  for (let grant = nextGrant(world); grant !== null; grant = nextGrant(world)) {
+  const next = (): Grant | null => {
+    // What the world asks of a folder belongs to the step that it grants next.
+    step = world.steps;
+    return nextGrant(world);
+  };
+  for (let grant = next(); grant !== null; grant = next()) {
     step = 'step' in grant ? grant.step : null;
     const result = perform(actors, plan, grant);
     step = null;

@@ -5,7 +5,9 @@ import type { Noise } from '../../../lab/scenario/scenario.ts';
 import type { Draft, FaultDraft, Knobs } from '../../../lab/generate/draft.ts';
 import type { FaultFrame } from '../../../lab/faults/descriptor.ts';
 import { faultOf } from '../../../lab/generate/draw-faults.ts';
+import { FOLDER_FAULTS } from '../faults.ts';
 import { everyLink, faultsOf } from './draw-faults.ts';
+import { forgetting } from './forgetting.ts';
 import { triggerOf } from './moments.ts';
 import { sceneOf } from './scenes.ts';
 import type { Strategy } from '../../../lab/generate/strategies.ts';
@@ -138,6 +140,17 @@ export function faultsUnder(
   const drawn = drawFaults(strategy, draft, frame, isRecent);
   const faults = isRecent ? drawn.map(withOldFolder) : drawn;
   return faults.filter(({ kind }) => frame.suffered.includes(kind));
+}
+
+/** Of cases about folders: the scene of forgetting, or their mishaps among other faults at any time. */
+export function folderFaults({ faults, seed }: Draft, frame: FaultFrame): Fault[] {
+  const [first] = faults;
+  const ofFolders = { ...frame, kinds: FOLDER_FAULTS };
+  const drawn =
+    first !== undefined && seed % 4 > 0
+      ? forgetting(first, frame)
+      : faults.flatMap((draft, nth) => faultsOf(draft, nth % 2 === 0 ? ofFolders : frame));
+  return drawn.filter(({ kind }) => frame.suffered.includes(kind));
 }
 
 /** Whether messages suffer from noise under a strategy; disks may. */

@@ -13,6 +13,8 @@ export function features({ cluster = {}, clients, progressBy }: Scenario): strin
     'reads at the asked replica': clients.some(({ operations }) =>
       operations.some(({ read }) => read === 'here'),
     ),
+    'large values': settings.batchUnits !== undefined,
+    'a steady client': clients.some(({ rounds }) => rounds !== undefined),
     'only a quorum is healed': progressBy === 'quorum',
   };
   return Object.keys(found).filter((name) => found[name] === true);

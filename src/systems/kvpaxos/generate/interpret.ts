@@ -11,9 +11,11 @@ import type { Interpret, Reading } from '../../../lab/generate/reading.ts';
 import type { Strategy } from '../../../lab/generate/strategies.ts';
 import { hasTriggers } from '../../../lab/generate/strategies.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
+import { FOLDER_FAULTS, LIVE_FAULTS } from '../faults.ts';
 import { clientPlans } from './draw-clients.ts';
 import { clusterOf, SLOW_LEADER } from './draw-cluster.ts';
-import { faultsUnder, noiseUnder } from './faults-under.ts';
+import { faultsUnder, folderFaults, noiseUnder } from './faults-under.ts';
+import { withLargeValues, withSteadyClient } from './loads.ts';
 import type { Recent } from './recent.ts';
 import { recentIn } from './recent.ts';
 import { stage } from './scenes.ts';
@@ -24,6 +26,8 @@ const PROGRESS_WITHIN_MS = 10_000;
 
 const COMMITS_MAX = 16;
 
+const BESIDE_STEADY_MAX = 8;
+
 const UPGRADE_EVERY_MS = 250;
 
 /** A rolling upgrade: one replica after the other restarts with the newest software. */
@@ -33,10 +37,25 @@ function rollingUpgrade(replicas: number, fromMs: number): Fault[] {
   });
 }
 
-function faultsIn(draft: Draft, reading: Reading, replicas: number, isRecent: boolean): Fault[] {
+/** Mishaps with folders have cases of their own, unless somebody has picked the kinds: then each is wanted. */
+function usualKinds({ faults }: Reading): Reading['faults'] {
+  const isPicked = LIVE_FAULTS.some((kind) => !faults.includes(kind));
+  return isPicked ? faults : faults.filter((kind) => !FOLDER_FAULTS.some((one) => one === kind));
+}
+
+function faultsIn(
+  draft: Draft,
+  reading: Reading,
+  replicas: number,
+  recent: Recent | null,
+): Fault[] {
   if (reading.faults.length === 0) return [];
-  const frame = frameOf(draft, reading, replicas, STORE_FAULTS);
-  return faultsUnder(reading.strategy, draft, frame, isRecent);
+  if (recent === 'folders') {
+    return folderFaults(draft, frameOf(draft, reading, replicas, STORE_FAULTS));
+  }
+  const usual = { ...reading, faults: usualKinds(reading) };
+  const frame = frameOf(draft, usual, replicas, STORE_FAULTS);
+  return faultsUnder(reading.strategy, draft, frame, recent === 'faults');
 }
 
 /** Clocks differ about when keys end, the more the later it is. */
@@ -68,7 +87,7 @@ function scenarioFor(drawn: Draft, reading: Reading, recent: Recent | null): Sce
   const cluster =
     recent === 'commits' ? { ...plan, settings: { ...plan?.settings, keyUnitsMax: 1 } } : plan;
   const all = replicas + (cluster?.spares ?? 0);
-  const faults = faultsIn(draft, reading, all, recent === 'faults');
+  const faults = faultsIn(draft, reading, all, recent);
   if (cluster?.software !== undefined && suffered.includes('upgrade')) {
     faults.push(...rollingUpgrade(all, UPGRADE_EVERY_MS));
   }
@@ -89,11 +108,40 @@ function scenarioFor(drawn: Draft, reading: Reading, recent: Recent | null): Sce
 /** The scenario that a draft stands for. */
 export const interpret: Interpret = (drawn, reading) => scenarioFor(drawn, reading, null);
 
+/** Few others ask beside a steady client, and of a cluster with usual settings: it must come to rest in time. */
+function steadyCase(drawn: Draft, reading: Reading): Scenario {
+  const cluster = { ...drawn.knobs.cluster, elections: 0, sessions: 0, limits: 0 };
+  const draft = {
+    ...drawn,
+    ...{
+      operations: drawn.operations.slice(0, BESIDE_STEADY_MAX),
+      faults: drawn.faults.slice(0, 2),
+    },
+    knobs: { ...drawn.knobs, cluster },
+  };
+  return withSteadyClient(interpret(draft, { ...reading, strategy: 'random-walk' }), draft);
+}
+
 /** The same, but for cases that have what came to be drawn last. */
 export const interpretRecent: Interpret = (drawn, reading) => {
   const recent = recentIn(reading.index);
-  // Hosts in real time cut no power.
-  const hasScenes = recent === 'faults' && reading.faults.includes('tear');
-  if (recent === 'faults' && !hasScenes) return interpret(drawn, reading);
-  return scenarioFor(drawn, hasScenes ? { ...reading, strategy: 'scenes' } : reading, recent);
+  // Hosts in real time cut no power, and have no time for a steady client.
+  const isSimulated = reading.faults.includes('tear');
+  switch (recent) {
+    case 'faults':
+      if (!isSimulated) return interpret(drawn, reading);
+      return scenarioFor(drawn, { ...reading, strategy: 'scenes' }, recent);
+    case 'steady':
+      return isSimulated ? steadyCase(drawn, reading) : interpret(drawn, reading);
+    case 'large':
+      return withLargeValues(interpret(drawn, reading));
+    case 'folders':
+      if (!FOLDER_FAULTS.every((kind) => reading.faults.includes(kind)))
+        return interpret(drawn, reading);
+      return scenarioFor(drawn, reading, recent);
+    case 'commits':
+    case 'ends':
+    case null:
+      return scenarioFor(drawn, reading, recent);
+  }
 };

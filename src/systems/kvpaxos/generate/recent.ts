@@ -8,8 +8,23 @@ import { hashNumber, mix, newHash } from '../../../base/hash.ts';
  * - `commits`: several keys in one step, in place of operations on one.
  * - `ends`: the same, and some of what they write ends after a while.
  * - `faults`: the last scenes, and old copies of disks.
+ * - `folders`: wrong folders, second processes on one, and reads that end early.
+ * - `large`: many large values at once.
+ * - `steady`: a client that asks at a fixed rate, answered or not, until long after the faults. These take long.
  */
-export type Recent = 'commits' | 'ends' | 'faults';
+export type Recent = 'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady';
+
+/** These share one case in sixteen. */
+const LATEST: readonly Recent[] = [
+  'folders',
+  'large',
+  'folders',
+  'large',
+  'folders',
+  'large',
+  'folders',
+  'steady',
+];
 
 const CASES = 16;
 
@@ -20,6 +35,7 @@ export function recentIn(index: number | undefined): Recent | null {
   mix(hash, index);
   const drawn = hashNumber(hash) >>> 0;
   if (drawn % CASES === 1) return 'faults';
+  if (drawn % CASES === 2) return LATEST[Math.floor(drawn / CASES) % LATEST.length] ?? null;
   if (drawn % CASES !== 0) return null;
   return Math.floor(drawn / CASES) % 2 === 0 ? 'commits' : 'ends';
 }

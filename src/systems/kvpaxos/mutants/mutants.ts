@@ -1,6 +1,7 @@
 // Planted bugs: the sound store with one rule replaced each. The core knows none of them.
 
 import type { Mutant } from './mutant.ts';
+import { OPERATION_MUTANTS } from './operation.ts';
 import { PAXOS_MUTANTS } from './paxos.ts';
 import { PROGRESS_MUTANTS } from './progress.ts';
 import { READ_MUTANTS } from './reads.ts';
@@ -11,4 +12,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...PROGRESS_MUTANTS,
   ...READ_MUTANTS,
   ...STATE_MUTANTS,
+  ...OPERATION_MUTANTS,
 ];

@@ -1,6 +1,7 @@
 // Near-miss twins: each replaces the rule that a planted bug replaces, looks like it, and is sound.
 // A lab that fails one of them has raised a false alarm. The core knows none of them.
 
+import { OPERATION_TWINS } from './twins/operation.ts';
 import { PAXOS_TWINS } from './twins/paxos.ts';
 import { PROGRESS_TWINS } from './twins/progress.ts';
 import { READ_TWINS } from './twins/reads.ts';
@@ -12,4 +13,5 @@ export const TWINS: readonly Twin[] = [
   ...PROGRESS_TWINS,
   ...READ_TWINS,
   ...STATE_TWINS,
+  ...OPERATION_TWINS,
 ];

@@ -7,7 +7,7 @@ import type { Command } from '../protocol/command.ts';
 import { sameCommand } from '../protocol/command.ts';
 import type { Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
-import { BATCH_UNITS, unitsOf } from '../protocol/limits.ts';
+import { unitsOf } from '../protocol/limits.ts';
 
 export interface Log {
   readonly decided: Map<Slot, Command>;
@@ -39,10 +39,10 @@ export function contradicts(log: Log, slot: Slot, command: Command): boolean {
 }
 
 /** Up to `limit` decided commands from `fromSlot` on, without a gap, as many as make a message. */
-export function decidedFrom(log: Log, fromSlot: Slot, limit: number): Command[] {
+export function decidedFrom(log: Log, fromSlot: Slot, limit: number, unitsMax: number): Command[] {
   const commands: Command[] = [];
   let units = 0;
-  for (let slot = fromSlot; commands.length < limit && units < BATCH_UNITS; slot = nextSlot(slot)) {
+  for (let slot = fromSlot; commands.length < limit && units < unitsMax; slot = nextSlot(slot)) {
     const command = log.decided.get(slot);
     if (command === undefined) break;
     commands.push(command);

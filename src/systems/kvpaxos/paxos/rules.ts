@@ -14,6 +14,8 @@ import type { Command } from '../protocol/command.ts';
 import { sameCommand, succeeds } from '../protocol/command.ts';
 import type { Change, Configuration } from '../protocol/configuration.ts';
 import { isVoter, problemOf, readQuorum } from '../protocol/configuration.ts';
+import type { FolderRules } from '../protocol/folder-rules.ts';
+import { SOUND_FOLDER_RULES } from '../protocol/folder-rules.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import type { Accepted, Entry, Report } from '../protocol/message.ts';
 import type { DurableRecord } from '../protocol/record.ts';
@@ -34,7 +36,7 @@ export interface EarlyAnswer {
   readonly isProposed: boolean;
 }
 
-export interface Rules {
+export interface Rules extends Partial<FolderRules> {
   // Acceptors.
   /** May an acceptor that promised `promised` promise `ballot`? */
   mayPromise(promised: Ballot, ballot: Ballot): boolean;
@@ -59,6 +61,8 @@ export interface Rules {
    * not below the slots that the candidate asks about.
    */
   reportsLost(isAsked: boolean): boolean;
+  /** Which of the acceptances that it was asked for a promise tells, where `unitsMax` end other messages. All if nobody says. */
+  reports?(accepted: readonly Report[], unitsMax: number): readonly Report[];
   /**
    * Must a replica that lost or doubts its disk come back as another acceptor? `hasState`: a snapshot
    * is left that covers what its log has forgotten.
@@ -260,6 +264,8 @@ export interface Rules {
    * alone keeps a request that was overtaken from being taken for a duplicate, and lost unanswered.
    */
   isNext(last: number, sequence: number): boolean;
+  /** Does a leader keep a request that comes before its turn, after the place `last`? It does if nobody says. */
+  holdsEarly?(last: number, sequence: number): boolean;
   /** Is a session over that was last active then? `localMs` is this replica's own clock. */
   isExpired(activeMs: number, logMs: number, ttlMs: number, localMs: number): boolean;
   /** Is a request executed that names a session which nobody knows, where `current` is the value? */
@@ -281,6 +287,7 @@ function highestAccepted(accepted: readonly Accepted[]): Command | null {
 const CAUGHT_UP_SLOTS = 64;
 
 export const SOUND_RULES: Rules = {
+  ...SOUND_FOLDER_RULES,
   // "with number n greater than that of any prepare request to which it has already responded" (2.2)
   mayPromise: (promised, ballot) => compareBallots(ballot, promised) > 0,
   // "unless it has already responded to a prepare request having a number greater than n" (2.2)
@@ -295,6 +302,8 @@ export const SOUND_RULES: Rules = {
   promiseRecords: (ballot) => [{ kind: 'promise', ballot }],
   // Damage is not the end of the log (Protocol-Aware Recovery, FAST 2018, section 3).
   reportsLost: (isAsked) => isAsked,
+  // What it leaves out is taken for free, however long it becomes.
+  reports: (accepted) => accepted,
   // A promise sent before the loss may still be counted by somebody: Michael et al., Recovering
   // Shared Objects Without Stable Storage (DISC 2017).
   beginsNewLife: (isDoubtful, hasIdentity) => isDoubtful || !hasIdentity,
@@ -381,6 +390,7 @@ export const SOUND_RULES: Rules = {
   // Ongaro (2014), 6.3. A leader that has just taken over proposes again what it has not executed yet.
   skipsExecuted: () => true,
   isNext: (last, sequence) => sequence === last + 1,
+  holdsEarly: () => true,
   isExpired: (activeMs, logMs, ttlMs) => activeMs + ttlMs < logMs,
   executesUnknown: () => false,
 };

@@ -8,6 +8,7 @@ import { unitsIn } from '../kv/operation-texts.ts';
 import type { Command } from './command.ts';
 import type { ClientMessage } from './message.ts';
 import type { RecoveredRecord } from './record.ts';
+import type { Settings } from './settings.ts';
 
 /** Commands in one message, or entries in one part of a snapshot, end when they have reached this. */
 export const BATCH_UNITS = 1 << 20;
@@ -28,8 +29,13 @@ export const LOG_UNITS = 1 << 28;
 /** What is kept of the log below a snapshot, for who is a little behind, weighs no more than this. */
 export const KEPT_UNITS = 1 << 23;
 
+/** One of these bounds under settings that make all of them smaller, so that short runs meet them. */
+export function scaled(units: number, { batchUnits }: Settings): number {
+  return batchUnits === undefined ? units : (units / BATCH_UNITS) * batchUnits;
+}
+
 /** For what every command and its report take besides: 96 bytes and less. */
-const COMMAND_UNITS = 32;
+export const COMMAND_UNITS = 32;
 
 /** How long the keys and texts of an operation are. */
 export function operationUnits(operation: KvOperation): number {
@@ -53,14 +59,15 @@ export function weightOf(records: readonly RecoveredRecord[]): number {
   return records.reduce((sum, one) => sum + ('command' in one ? unitsOf(one.command) : 0), 0);
 }
 
-/** Items in order, in batches that end when they have reached `BATCH_UNITS`: each has one or more. */
-export function batchesOf<Item extends { readonly command: Command }>(
+/** Items in order, in batches that end when they have reached `unitsMax`: each has one or more. */
+export function batchesOf<Item extends { readonly command: Command | null }>(
   items: readonly Item[],
+  unitsMax = BATCH_UNITS,
 ): Item[][] {
   const batches: Item[][] = [];
-  let units = BATCH_UNITS;
+  let units = unitsMax;
   for (const item of items) {
-    if (units >= BATCH_UNITS) {
+    if (units >= unitsMax) {
       batches.push([]);
       units = 0;
     }

@@ -30,6 +30,8 @@ export interface Settings {
   /** Longest key and value, in UTF-16 code units. */
   readonly keyUnitsMax: number;
   readonly valueUnitsMax: number;
+  /** For tests: in the place of `BATCH_UNITS`. The other bounds of limits.ts shrink with it. */
+  readonly batchUnits?: number;
 }
 
 /** Of the simulator; real replicas have LIVE_SETTINGS. */

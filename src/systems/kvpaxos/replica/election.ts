@@ -7,7 +7,7 @@ import type { Candidate } from '../paxos/proposer.ts';
 import { ballotAbove, newCanvasser, openingOf } from '../paxos/proposer.ts';
 import { compareBallots, sameBallot } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
-import { HELD_UNITS } from '../protocol/limits.ts';
+import { BATCH_UNITS, HELD_UNITS, scaled } from '../protocol/limits.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import { awaitLeader, campaign, isBound, refuse, stepDown, yieldTo } from './campaign.ts';
 import type { Effect } from './io.ts';
@@ -111,8 +111,9 @@ export function missPeer(replica: Replica, peer: ReplicaId): readonly Effect[] {
  * Whether a promise would be longer than a message should be, and need not be: what is decided here is
  * better told as such. What is left after that is within what acceptors hold.
  */
-function isTooMuch({ acceptor, log }: Replica, fromSlot: Slot): boolean {
-  return fromSlot < log.firstUndecided && holdsMoreThan(acceptor, fromSlot, HELD_UNITS);
+function isTooMuch({ acceptor, log, settings }: Replica, fromSlot: Slot): boolean {
+  const unitsMax = scaled(HELD_UNITS, settings);
+  return fromSlot < log.firstUndecided && holdsMoreThan(acceptor, fromSlot, unitsMax);
 }
 
 /** Why a promise is refused, whatever the ballot. */
@@ -126,8 +127,9 @@ function obstacleTo(step: Step, message: Of<'prepare'>): Mark | null {
 }
 
 function promise(step: Step, from: ReplicaId, { ballot, fromSlot }: Of<'prepare'>): void {
-  const { acceptor, rules, life } = step.replica;
-  const accepted = acceptedFrom(acceptor, rules, fromSlot);
+  const { acceptor, rules, life, settings } = step.replica;
+  const all = acceptedFrom(acceptor, rules, fromSlot);
+  const accepted = rules.reports?.(all, scaled(BATCH_UNITS, settings)) ?? all;
   if (accepted.some(({ command }) => command === null)) mark(step, 'reported-lost-acceptance');
   sendWhenDurable(step, from, { kind: 'promise', ballot, life, fromSlot, accepted });
 }

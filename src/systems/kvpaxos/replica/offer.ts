@@ -4,6 +4,7 @@
 import { decidedFrom } from '../paxos/log.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
+import { BATCH_UNITS, scaled } from '../protocol/limits.ts';
 import type { Step } from './outbox.ts';
 import { send, sendWhenDurable } from './outbox.ts';
 import { askForSnapshot, offerSnapshot, resumeSnapshot } from './snapshots.ts';
@@ -21,12 +22,12 @@ export function askToCatchUp(step: Step, from: ReplicaId): void {
 
 /** Sends what is decided from `fromSlot` on, or a snapshot if that is gone. */
 export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
-  const { log, highestRound } = step.replica;
+  const { log, highestRound, settings } = step.replica;
   if (fromSlot < log.base) {
     offerSnapshot(step, to, fromSlot);
     return;
   }
-  const commands = decidedFrom(log, fromSlot, CATCH_UP_BATCH);
+  const commands = decidedFrom(log, fromSlot, CATCH_UP_BATCH, scaled(BATCH_UNITS, settings));
   if (commands.length === 0) return;
   const decidedUpTo = log.firstUndecided;
   send(step, to, { kind: 'decided', fromSlot, commands, decidedUpTo, round: highestRound });

@@ -18,7 +18,7 @@ export function propose(step: Step, entries: readonly Entry[]): void {
   for (const entry of entries) addProposal(role, entry);
   const { ballot, configuration } = role;
   const decidedUpTo = replica.log.firstUndecided;
-  for (const batch of batchesOf(entries)) {
+  for (const batch of batchesOf(entries, replica.settings.batchUnits)) {
     const accept: PeerMessage = { kind: 'accept', ballot, entries: batch, decidedUpTo };
     for (const { replica: voter } of configuration.voters) send(step, voter, accept);
   }

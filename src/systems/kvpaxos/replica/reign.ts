@@ -112,7 +112,8 @@ function isOnItsWay(leader: Leader, entries: readonly Entry[]): boolean {
 
 /** Sends a voter again what it has not accepted, as much as makes a message: the rest follows that. */
 function repeatTo(step: Step, leader: Leader, peer: ReplicaId): void {
-  const [entries] = batchesOf(overdueFor(leader, step.replica.rules, peer));
+  const { rules, settings } = step.replica;
+  const [entries] = batchesOf(overdueFor(leader, rules, peer), settings.batchUnits);
   if (entries === undefined || isOnItsWay(leader, entries)) return;
   mark(step, 'retransmitted');
   const decidedUpTo = step.replica.log.firstUndecided;

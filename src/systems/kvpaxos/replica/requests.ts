@@ -9,7 +9,7 @@ import type { SessionState } from '../kv/sessions.ts';
 import { formatOf } from '../protocol/client-format.ts';
 import type { Command } from '../protocol/command.ts';
 import type { ClientId, SessionId } from '../protocol/ids.ts';
-import { IN_FLIGHT_UNITS } from '../protocol/limits.ts';
+import { IN_FLIGHT_UNITS, scaled } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import { onChange } from './membership.ts';
 import type { Step } from './outbox.ts';
@@ -48,7 +48,8 @@ function admit(step: Step, client: ClientId, request: number, command: Command):
   const key = waitKey(client, request);
   if (pending.has(key)) return;
   // A leader accepts what it proposes: what is open there is all that is in flight.
-  const isFull = pending.size >= settings.pendingMax || acceptor.openUnits >= IN_FLIGHT_UNITS;
+  const isFull =
+    pending.size >= settings.pendingMax || acceptor.openUnits >= scaled(IN_FLIGHT_UNITS, settings);
   if (isFull || role.barrier !== null || role.transferUntilMs !== null) {
     mark(step, 'refused-busy');
     reply(step, { kind: 'busy', client, request });

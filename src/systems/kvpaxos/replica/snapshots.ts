@@ -16,8 +16,10 @@ import {
   IN_FLIGHT_UNITS,
   KEPT_UNITS,
   LOG_UNITS,
+  scaled,
   unitsOf,
 } from '../protocol/limits.ts';
+import type { Settings } from '../protocol/settings.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import type {
   SessionEntry,
@@ -56,7 +58,7 @@ function isDue(
   return (
     log.nextToApply >= newest.slot + settings.snapshotEverySlots ||
     // A snapshot of much is worth while only where the log has become as much.
-    logUnits >= Math.max(LOG_UNITS, store.units) ||
+    logUnits >= Math.max(scaled(LOG_UNITS, settings), store.units) ||
     // Nobody may have to ask a quorum of the configuration before: it may be gone by then.
     applied.number > newest.configuration.number
   );
@@ -110,10 +112,14 @@ function tableOf(entries: readonly SessionEntry[]): SessionTable {
   return table;
 }
 
-function nextEntries({ entries }: Taking, count: number): SnapshotChunk['entries'] {
+function nextEntries(
+  { entries }: Taking,
+  count: number,
+  unitsMax: number,
+): SnapshotChunk['entries'] {
   const taken: (readonly [string, string])[] = [];
   let units = 0;
-  while (taken.length < count && units < BATCH_UNITS) {
+  while (taken.length < count && units < unitsMax) {
     const next = entries.next();
     if (next.done === true) break;
     taken.push(next.value);
@@ -124,8 +130,9 @@ function nextEntries({ entries }: Taking, count: number): SnapshotChunk['entries
 }
 
 /** The next part of the snapshot that is being taken; null when all of it is. */
-function nextChunk(taking: Taking, count: number): SnapshotChunk | null {
-  const entries = nextEntries(taking, count);
+function nextChunk(taking: Taking, settings: Settings): SnapshotChunk | null {
+  const count = settings.chunkEntries;
+  const entries = nextEntries(taking, count, scaled(BATCH_UNITS, settings));
   const from = taking.sessionsTaken;
   const sessions = taking.sessions.slice(from, from + count - entries.length);
   taking.sessionsTaken += sessions.length;
@@ -146,7 +153,7 @@ export function onSnapshotTimer(step: Step): void {
     if (replica.store.owedUnits > 0) takeSnapshot(step);
     return;
   }
-  const chunk = nextChunk(taking, settings.chunkEntries);
+  const chunk = nextChunk(taking, settings);
   if (chunk !== null) {
     taking.chunks.push(chunk);
     step.effects.push(NEXT_SLICE);
@@ -166,11 +173,12 @@ function keep(step: Step, snapshot: Snapshot): void {
 }
 
 /** How many slots below one are kept: as many as the settings say, but not many long values. */
-function keptBelow({ decided }: Log, slot: Slot, keepSlots: number): number {
+function keptBelow({ decided }: Log, slot: Slot, settings: Settings): number {
+  const { keepSlots } = settings;
   let units = 0;
   for (let count = 1; count <= keepSlots; count++) {
     units += unitsOf(decided.get(slotAt(slot - count)) ?? null);
-    if (units > KEPT_UNITS) return count - 1;
+    if (units > scaled(KEPT_UNITS, settings)) return count - 1;
   }
   return keepSlots;
 }
@@ -184,7 +192,7 @@ export function onSnapshotDurable(step: Step, slot: Slot): void {
   const { acceptor, log, settings, id, life } = replica;
   const taken = [...replica.outgoing.keys()].map((to) => underWay(step, to)?.header.slot ?? slot);
   const needed = slotAt(Math.min(slot, log.nextToApply, ...taken));
-  const base = slotAt(needed - keptBelow(log, needed, settings.keepSlots));
+  const base = slotAt(needed - keptBelow(log, needed, settings));
   // Something lost is repaired first, lest the log say less than it did.
   if (base <= acceptor.base || acceptor.lost > 0) return;
   forgetDecidedBelow(log, base);

@@ -9,7 +9,7 @@ import type { Ballot } from '../protocol/ballot.ts';
 import { compareBallots } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
-import { HELD_UNITS } from '../protocol/limits.ts';
+import { HELD_UNITS, scaled } from '../protocol/limits.ts';
 import type { Entry, PeerMessage } from '../protocol/message.ts';
 import type { DiskContents, RecoveredRecord } from '../protocol/record.ts';
 import { adopt } from './adopt.ts';
@@ -114,8 +114,8 @@ function onStart(step: Step, input: Input & { readonly kind: 'start' }): void {
  * candidate would grow for as long as that takes. The others come again.
  */
 function takenFrom(step: Step, message: Of<'accept'>): readonly Entry[] {
-  const { acceptor, rules, log } = step.replica;
-  if (acceptor.openUnits >= HELD_UNITS) {
+  const { acceptor, rules, log, settings } = step.replica;
+  if (acceptor.openUnits >= scaled(HELD_UNITS, settings)) {
     learnUpTo(step, message.ballot, message.decidedUpTo);
     if (log.firstUndecided < message.decidedUpTo) return [];
   }

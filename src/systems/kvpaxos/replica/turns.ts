@@ -25,6 +25,7 @@ export function holdsBack(step: Step, message: RequestMessage): boolean {
   const { client, request, session, sequence } = message;
   const last = lastPlace(replica, session);
   if (last === null || sequence <= last + 1) return false;
+  if (replica.rules.holdsEarly?.(last, sequence) === false) return false;
   const key = placeKey(session, sequence);
   if (early.size >= settings.pendingMax && !early.has(key)) {
     mark(step, 'refused-busy');

@@ -6,6 +6,7 @@
 import type { Writer } from '../../../base/bytes.ts';
 import { newWriter, writeU32, writeU8, writeWide } from '../../../base/bytes.ts';
 import { crc32c } from '../../../base/crc32c.ts';
+import type { Owner } from '../protocol/folder-rules.ts';
 import type { Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import type { Chosen } from '../protocol/record.ts';
@@ -27,13 +28,6 @@ const SEGMENTS_MAX = 0x1_0000;
 export interface SnapshotName {
   readonly id: number;
   readonly slot: Slot;
-}
-
-/** Whose disk this is. */
-export interface Owner {
-  /** Sixteen hexadecimal digits. */
-  readonly cluster: string;
-  readonly replica: number;
 }
 
 export interface Manifest {

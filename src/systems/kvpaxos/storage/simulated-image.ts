@@ -3,7 +3,11 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import { newWriter } from '../../../base/bytes.ts';
+import type { FolderRules } from '../protocol/folder-rules.ts';
+import { SOUND_FOLDER_RULES } from '../protocol/folder-rules.ts';
 import { encodedManifest } from './manifest.ts';
+import type { Read } from './reading.ts';
+import { reading } from './reading.ts';
 import type { DiskImage } from './recover.ts';
 import { recoverImage } from './recover.ts';
 import type { Sectors } from './sectors.ts';
@@ -61,8 +65,32 @@ function harmed(
   return { bytes, unreadable };
 }
 
+/** One read, as Linux does it: it ends before a sector that cannot be read, and fails if it begins there. */
+function readOnce({ bytes, unreadable }: Sectors, { into, position }: Read): number | null {
+  const ahead = [...unreadable].filter((sector) => (sector + 1) * SECTOR > position);
+  const end = Math.min(position + into.length, ...ahead.map((sector) => sector * SECTOR));
+  if (end <= position) return null;
+  into.set(bytes.subarray(position, end));
+  return end - position;
+}
+
+/** What a replica makes of a file. */
+function asRead(file: Sectors, rules: FolderRules): Sectors {
+  if (file.unreadable.size === 0) return file;
+  const reads = reading(file.bytes.length, rules);
+  let next = reads.next();
+  while (next.done !== true) next = reads.next(readOnce(file, next.value));
+  return next.value;
+}
+
 /** Every file of the disk as it would be read now. */
-export function imageOf(stored: Stored, damages: readonly Damage[] = []): DiskImage {
+export function imageOf(
+  stored: Stored,
+  damages: readonly Damage[] = [],
+  rules = SOUND_FOLDER_RULES,
+): DiskImage {
+  const read = (bytes: Uint8Array, area: Place['area'], id: number): Sectors =>
+    asRead(harmed(bytes, { area, id }, damages), rules);
   const { segment, snapshots, compactedTo, isDoubtful } = stored;
   if (segment === null) return { manifest: null, segments: new Map(), snapshots: new Map() };
   const { id } = segment;
@@ -79,20 +107,24 @@ export function imageOf(stored: Stored, damages: readonly Damage[] = []): DiskIm
     isDoubtful,
   };
   return {
-    manifest: harmed(encodedManifest(manifest), { area: 'manifest', id: 0 }, damages),
-    segments: new Map([[id, harmed(segmentBytes(segment), { area: 'segment', id }, damages)]]),
+    manifest: read(encodedManifest(manifest), 'manifest', 0),
+    segments: new Map([[id, read(segmentBytes(segment), 'segment', id)]]),
     snapshots: new Map(
       snapshots.map(({ id, snapshot, format }) => {
         const bytes = encodedSnapshot(id, snapshot, format);
-        return [id, harmed(bytes, { area: 'snapshot', id }, damages)];
+        return [id, read(bytes, 'snapshot', id)];
       }),
     ),
   };
 }
 
 /** Reads what is stored back from its bytes, after the damage was done to them. */
-export function readSimulated(stored: Stored, damages: readonly Damage[]): Recovered {
-  const { contents, findings, snapshots } = recoverImage(imageOf(stored, damages));
+export function readSimulated(
+  stored: Stored,
+  damages: readonly Damage[],
+  rules = SOUND_FOLDER_RULES,
+): Recovered {
+  const { contents, findings, snapshots } = recoverImage(imageOf(stored, damages, rules));
   return {
     records: contents.records,
     compactedTo: contents.compactedTo,

@@ -6,6 +6,7 @@
 import { assert, unreachable } from '../../../base/assert.ts';
 import type { Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT } from '../protocol/configuration.ts';
+import type { FolderRules } from '../protocol/folder-rules.ts';
 import { slotAt } from '../protocol/ids.ts';
 import type { RecoveredRecord } from '../protocol/record.ts';
 import { compactedBy } from './compaction.ts';
@@ -104,6 +105,13 @@ export function copyOf({ stored }: SimulatedDisk): Stored {
 export function putBack(disk: SimulatedDisk, copy: Stored): void {
   disk.stored = { ...copy, isDoubtful: true };
   disk.damages = [];
+}
+
+/** Puts something else in the place of what a disk holds, and nothing tells its replica so. */
+export function exchange(disk: SimulatedDisk, stored: Stored): void {
+  disk.stored = stored;
+  disk.damages = [];
+  disk.lastSnapshot = Math.max(disk.lastSnapshot, ...stored.snapshots.map(({ id }) => id));
 }
 
 /** What is written from now on is written in this format. */
@@ -283,9 +291,9 @@ function isPlain({ stored, damages }: OnDisk): boolean {
 }
 
 /** What is read from such a disk; from its bytes only where that makes a difference. */
-export function readBack(disk: OnDisk): Recovered {
+export function readBack(disk: OnDisk, rules?: FolderRules): Recovered {
   const { stored, damages } = disk;
-  if (!isPlain(disk)) return readSimulated(stored, damages);
+  if (!isPlain(disk)) return readSimulated(stored, damages, rules);
   const { segment, snapshots, compactedTo, isDoubtful } = stored;
   if (segment === null) {
     return { records: [], findings: [{ kind: 'manifest-lost' }], snapshots, compactedTo };
@@ -300,9 +308,9 @@ export function readBack(disk: OnDisk): Recovered {
  * incarnation: the log begins anew with what was found, so that damage is healed while the other
  * copy still lives.
  */
-export function recover(disk: SimulatedDisk): Recovery {
+export function recover(disk: SimulatedDisk, rules?: FolderRules): Recovery {
   assert(disk.log.length + disk.saves.length === 0, 'a disk is recovered after a crash');
-  const { records, findings, snapshots, compactedTo } = readBack(disk);
+  const { records, findings, snapshots, compactedTo } = readBack(disk, rules);
   const isDoubtful = findings.some(isDoubt);
   // The log and the manifest are written anew; a snapshot that was not read stays as it is.
   const older = snapshots[1]?.id;

@@ -5,6 +5,7 @@
 import { operationsOf } from 'linlab/porcupine';
 import type { Judgement } from '../../../lab/run/judge.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
+import { askedIn } from '../../../lab/scenario/size.ts';
 import { gistOf } from './gist.ts';
 import type { Line } from './lines.ts';
 import { linesOf, MORE, outcomeOf } from './lines.ts';
@@ -50,12 +51,11 @@ function opening(record: RunRecord): string[] {
   const { system, host, scenario } = record;
   const { replicas, cluster, clients, faults, overrides } = scenario;
   const spares = cluster?.spares ?? 0;
-  const operations = clients.reduce((sum, { operations: list }) => sum + list.length, 0);
   const cast = [
     counted(replicas, 'replica'),
     ...(spares > 0 ? [counted(spares, 'spare')] : []),
     counted(clients.length, 'client'),
-    counted(operations, 'operation'),
+    counted(askedIn(scenario), 'operation'),
     ...(faults.length > 0 ? [counted(faults.length, 'fault')] : []),
     ...(overrides.length > 0 ? [counted(overrides.length, 'override')] : []),
   ];

@@ -126,6 +126,23 @@ function askedWords(trace: readonly TraceEntry[], busy: ReadonlySet<number>): st
   return [`its client asked ${replicaName(first)} again and again, and nobody else`];
 }
 
+/** Fewer come of one lost message, and are made good. */
+const EARLY_MIN = 5;
+
+/** Of who leads: requests that it executed before their turn, again and again. */
+function earlyWords(entries: readonly ReplicaEntry[], { leads }: Ledger): string[] {
+  return [...leads.keys()].flatMap((leader) => {
+    const early = entries.flatMap(({ replica, atMs, effects }) => {
+      const marks = replica === leader ? effects.filter((one) => one.kind === 'mark') : [];
+      return marks.flatMap(({ mark }) => (mark === 'request-before-its-turn' ? [atMs] : []));
+    });
+    if (early.length < EARLY_MIN) return [];
+    const span = `from ${String(early[0])} to ${String(early.at(-1))} ms`;
+    const requests = `${String(early.length)} requests before their turn`;
+    return [`${replicaName(leader)} executes ${requests}, in vain, ${span}`];
+  });
+}
+
 /** Sentences about who stood still and how, as far as they explain it. */
 export function stuckWords(
   trace: readonly TraceEntry[],
@@ -139,6 +156,7 @@ export function stuckWords(
     ...stuckProposals(ledger),
     ...gaps,
     ...idle,
+    ...earlyWords(entries, ledger),
     ...unansweredWords(entries, ledger, settings),
     ...askedWords(trace, busyAtEnd(entries)),
   ];

@@ -55,6 +55,7 @@ const NEVER_ALONE = [
   'commit-in-parts',
   'decided-by-number',
   'dedup-lost-at-failover',
+  'early-in-vain',
   'eviction-by-chance',
   'execute-without-session',
 ];

@@ -26,8 +26,13 @@ export const OUT_OF_REACH: Readonly<Record<string, string>> = {
   'lease-outlives-clock': 'the clocks of one configuration run equally fast',
   'commit-compares-one': 'its clients ask for one key at a time',
   'commit-in-parts': 'its clients ask for one key at a time',
+  'short-read-is-whole': 'its disks hold records, not bytes',
+  'any-folder': 'its disks are in no folders',
+  'lock-trusts-pid': 'its disks are in no folders',
+  'promise-cut-short': 'its commands weigh next to nothing',
   ...ofProgress(
     'asks-the-same',
+    'early-in-vain',
     'gap-unnoticed',
     'leads-only-once',
     'proposed-only-once',

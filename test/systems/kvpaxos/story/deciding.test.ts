@@ -35,6 +35,10 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   ],
   'answer-by-slot': ['r0 tells it the result of slot 4: put x = "b" of c0'],
   'answer-when-proposed': ['r0 answers before it has decided it'],
+  'any-folder': [
+    'r1 crashes, and is offered a folder of another cluster',
+    'r1 restarts from its disk, which knows nothing of what it accepted at slots 1 and 2',
+  ],
   'asks-the-same': ['its client asked r0 again and again, and nobody else'],
   'cas-when-proposed': ['it is slot 3, and by the slots before it x is "a"'],
   'commit-compares-one': ['commit x = "b" if x is absent, y is absent → r0 answers: done'],
@@ -47,6 +51,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'decided-by-number': ['accepted by r0 alone of 3; r0 decides it', 'what it accepted in another'],
   'dedup-lost-at-failover': ['r1 decides slot 5: append "b" to x of c0, again'],
   'disjoint-quorums': ['quorums of 1 and 2 among 3 need not intersect'],
+  'early-in-vain': ['r2 executes 88 requests before their turn, in vain'],
   'eviction-by-chance': [
     'one session more than 3 (sessionsMax): r1 and r2 each end one, not the same',
   ],
@@ -71,6 +76,10 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'lease-outlives-transfer': ['r0 sees to what the operator asks', 'r0 relies on its lease: r1'],
   'lease-unpromised': ['knows nothing of ballot 1.0, to which it granted a lease'],
   'local-reads': ['r0 asks nobody whether it still leads'],
+  'lock-trusts-pid': [
+    'a second process tries to open the folder of r1',
+    'r1 restarts from its disk, which knows nothing of what it accepted at slots 0, 1 and 2',
+  ],
   'lone-candidate': ['promises of 2.2: r2 told of nothing, and nobody else promised it'],
   'lost-is-nothing': ['r0 told of a command that its disk lost in 1.0; r1 told of nothing'],
   'minority-quorum': ['accepted by r0 alone of 3; r0 decides it, though 2 must accept it'],
@@ -78,6 +87,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'old-acceptance-counts': ['r0 decides it on r2’s acceptance in 1.0'],
   'old-life-counts': ['r0 (life 2; life 0 votes)'],
   'promise-below-promise': ['r1 promises ballot 1.0, although at 62 ms it promised 1.1'],
+  'promise-cut-short': ['r2 and r1 told of nothing although they had accepted there'],
   'promise-what-is-gone': ['r1 told of nothing, having compacted what is below slot 4'],
   'proposed-only-once': ['r0 leads to the end; it sent its proposal for slot 0 last at 24 ms'],
   'read-before-noop': ['r1 has executed slots up to 1; its reign opens with a no-op at slot 3'],
@@ -94,6 +104,10 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'rounds-start-anew': [
     'r3 leads, with ballot 1.3, below 3.2 of configuration 0',
     'r0 told of configuration 1 in 2.0',
+  ],
+  'short-read-is-whole': [
+    'reads of its log end early at a bad sector',
+    'r0 restarts from its disk, which knows nothing of what it accepted at slots 1 and 2',
   ],
   'silence-is-failed': ['certainly without effect: timed out', 'x is "a"'],
   'skip-gaps': ['r2 executes slot 1 while slot 0 is undecided here'],

@@ -4,11 +4,13 @@
 import { join } from 'node:path';
 import type { Format } from '../../protocol/configuration.ts';
 import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
+import type { FolderRules, Owner } from '../../protocol/folder-rules.ts';
+import { folderRules } from '../../protocol/folder-rules.ts';
 import { slotAt } from '../../protocol/ids.ts';
 import type { Disk, DiskEvent, FirstContents, Recovery } from '../../storage/disk.ts';
 import { isDoubt } from '../../storage/finding.ts';
 import { describeImage } from '../../storage/inspect.ts';
-import type { Manifest, Owner } from '../../storage/manifest.ts';
+import type { Manifest } from '../../storage/manifest.ts';
 import type { DiskImage, ImageRecovery } from '../../storage/recover.ts';
 import { recoverImage } from '../../storage/recover.ts';
 import type { Beginning, Directory, Segment } from './directory.ts';
@@ -46,9 +48,11 @@ export interface FilesOptions {
   readonly format?: Format;
   /** A segment takes about so many bytes; 16 MiB unless given. */
   readonly segmentBytes?: number;
+  /** In the place of the sound ones. */
+  readonly rules?: Partial<FolderRules>;
   /** For tests. */
   readonly layer?: FileLayer;
-  readonly lock?: (directory: string) => Promise<Release>;
+  readonly lock?: (directory: string, rules: FolderRules) => Promise<Release>;
 }
 
 const SEGMENT_BYTES = 16 << 20;
@@ -82,13 +86,13 @@ function directoryOf(path: string, options: FilesOptions): Directory {
 /** Does something to a locked directory. The lock stays only if it succeeds and `keeps` it. */
 async function locked<Result>(
   { path }: Directory,
-  { lock = lockDirectory }: FilesOptions,
+  { lock = lockDirectory, rules }: FilesOptions,
   doing: string,
   act: (release: Release) => Promise<Result>,
 ): Promise<Result> {
   let release: Release | null = null;
   try {
-    release = await lock(path);
+    release = await lock(path, folderRules(rules));
     return await act(release);
   } catch (error) {
     await release?.();
@@ -264,7 +268,8 @@ export async function openFiles(
     const names = await namesIn(directory);
     const image = await readImage(directory, names);
     const recovery = withoutForgotten(recoverImage(image));
-    if (options.owner !== undefined) refuseForeign(path, recovery, options.owner);
+    const { owner, rules } = options;
+    if (owner !== undefined) refuseForeign(path, recovery, owner, folderRules(rules));
     const ground = await readied(directory, names, image, recovery, options);
     const disk = new FileDisk(ground, report);
     const { contents, findings } = recovery;
@@ -273,7 +278,7 @@ export async function openFiles(
       await release();
     };
     const settled = (): Promise<void> => disk.settled();
-    const isAdopted = options.owner !== undefined && recovery.manifest?.owner === null;
+    const isAdopted = owner !== undefined && recovery.manifest?.owner === null;
     return {
       disk,
       recovery: { contents, findings },

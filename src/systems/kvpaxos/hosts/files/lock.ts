@@ -6,13 +6,14 @@
 import * as fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { SOUND_FOLDER_RULES } from '../../protocol/folder-rules.ts';
 import { FilesError } from './error.ts';
 import { isListening, listenIn, removeSocket } from './holder-socket.ts';
 
 /** Lets go of the directory. */
 export type Release = () => Promise<void>;
 
-const NAME = 'lock';
+export const LOCK = 'lock';
 
 /** When a process was born, in the system's own unit; empty where the system does not tell. */
 function birthOf(pid: number): string {
@@ -60,13 +61,23 @@ function holderIn(text: string): Holder {
 
 type State = 'dead' | 'alive' | 'elsewhere';
 
-async function stateOf(directory: string, holder: Holder): Promise<State> {
-  const { pid, birth, boot, host, socket } = holder;
-  if (boot !== '' && boot !== bootId()) return host === hostname() ? 'dead' : 'elsewhere';
-  if (socket !== '') return (await isListening(directory, socket)) ? 'alive' : 'dead';
+/** Whether the process is there that has written the lock, as far as its number tells. */
+function isSeen({ pid, birth }: Holder): boolean {
   const number = Number(pid);
-  if (!Number.isSafeInteger(number) || number <= 0 || !isAlive(number)) return 'dead';
-  return birth === '' || birthOf(number) === birth ? 'alive' : 'dead';
+  if (!Number.isSafeInteger(number) || number <= 0 || !isAlive(number)) return false;
+  return birth === '' || birthOf(number) === birth;
+}
+
+async function stateOf(
+  directory: string,
+  holder: Holder,
+  rules = SOUND_FOLDER_RULES,
+): Promise<State> {
+  const { boot, host, socket } = holder;
+  if (boot !== '' && boot !== bootId()) return host === hostname() ? 'dead' : 'elsewhere';
+  if (socket === '') return isSeen(holder) ? 'alive' : 'dead';
+  const answers = await isListening(directory, socket);
+  return rules.isHolderGone(answers, isSeen(holder)) ? 'dead' : 'alive';
 }
 
 function refuse(path: string, { pid, host }: Holder, state: State): never {
@@ -118,7 +129,7 @@ function tryLink(own: string, path: string): boolean {
 
 /** Who uses a directory, in words; null for nobody. Changes nothing. */
 export async function userOf(directory: string): Promise<string | null> {
-  const text = readText(join(directory, NAME));
+  const text = readText(join(directory, LOCK));
   if (text === null) return null;
   const holder = holderIn(text);
   const state = await stateOf(directory, holder);
@@ -127,9 +138,12 @@ export async function userOf(directory: string): Promise<string | null> {
 }
 
 /** Locks a directory for this process. Throws FilesError `locked` while another, or this, has it. */
-export async function lockDirectory(directory: string): Promise<Release> {
-  const path = join(directory, NAME);
-  const own = join(directory, `${NAME}.${String(process.pid)}`);
+export async function lockDirectory(
+  directory: string,
+  rules = SOUND_FOLDER_RULES,
+): Promise<Release> {
+  const path = join(directory, LOCK);
+  const own = join(directory, `${LOCK}.${String(process.pid)}`);
   // It listens before the lock says so.
   const socket = await listenIn(directory);
   const words = [process.pid, birthOf(process.pid), bootId(), hostname(), socket.name ?? ''];
@@ -139,7 +153,7 @@ export async function lockDirectory(directory: string): Promise<Release> {
       const text = readText(path);
       if (text === null) continue;
       const holder = holderIn(text);
-      const state = await stateOf(directory, holder);
+      const state = await stateOf(directory, holder, rules);
       if (state !== 'dead') refuse(path, holder, state);
       clear(path, `${own}.stale`, text);
       removeSocket(directory, holder.socket);

@@ -1,7 +1,7 @@
 // Whose disk a directory holds. Another replica's, or another cluster's, would be believed: nothing
 // in the log itself says what it is missing.
 
-import type { Owner } from '../../storage/manifest.ts';
+import type { FolderRules, Owner } from '../../protocol/folder-rules.ts';
 import type { ImageRecovery } from '../../storage/recover.ts';
 import { FilesError } from './error.ts';
 
@@ -12,14 +12,16 @@ export const BACKUP = 0xffff;
 export function refuseForeign(
   path: string,
   { manifest, contents }: ImageRecovery,
-  { cluster, replica }: Owner,
+  own: Owner,
+  rules: FolderRules,
 ): void {
+  const { cluster, replica } = own;
   const owner = manifest?.owner ?? null;
   // Older software wrote down the replica alone.
   const identity = contents.records.find((record) => record.kind === 'identity');
   const whose = owner?.replica ?? identity?.replica ?? replica;
   const where = owner?.cluster ?? cluster;
-  if (whose === replica && where === cluster) return;
+  if (rules.isOwnFolder({ cluster: where, replica: whose }, own)) return;
   if (whose === BACKUP) {
     const text = `is a backup of cluster ${where}; kvpaxos restore begins a new cluster with it`;
     throw new FilesError('foreign', path, text);

@@ -171,7 +171,8 @@ export class ReplicaServer {
       if (event.kind === 'durable') this.#onDurable();
     };
     const { dir, cluster, replica } = this.#config;
-    const files = await openFiles(dir, report, ownedBy(this.#config, this.#options.files));
+    const options = { ...this.#options.files, rules: this.#options.rules };
+    const files = await openFiles(dir, report, ownedBy(this.#config, options));
     this.#files = files;
     if (files.isAdopted) {
       const whose = `replica ${String(replica)} of cluster ${cluster}`;

@@ -144,7 +144,7 @@ export function simulate(
 ): DeterministicOutcome;
 export function simulate(scenario: Scenario, code: Code, options?: RunOptions): RunOutcome;
 export function simulate(scenario: Scenario, code: Code, options: RunOptions = {}): RunOutcome {
-  const world = newWorld(scenario, options, code.hasForerunners);
+  const world = newWorld(scenario, options, code);
   const actors = newActors();
   const plan = actorPlan(scenario, code);
   const audits: Audit[] = [];

@@ -105,12 +105,15 @@ const NOTHING: After = { thrown: null, seen: [], clients: [], rules: [] };
  * `against` would have, given the same arguments.
  */
 export function* watch(scenario: Scenario, code: Code, against: Code): WatchedRun {
-  const world = newWorld(scenario, { trace: true }, code.hasForerunners);
-  const actors = newActors();
-  let rules: RuleDiffers[] = [];
+  /** By the place of the entry that was written next: a step, or a fault that begins. */
+  const differing = new Map<number, RuleDiffers[]>();
   const compared = comparing(code, against, (found) => {
-    if (!rules.some(({ rule }) => rule === found.rule)) rules.push(found);
+    const place = world.entries?.length ?? 0;
+    const rules = differing.get(place) ?? [];
+    if (!rules.some(({ rule }) => rule === found.rule)) differing.set(place, [...rules, found]);
   });
+  const world: World = newWorld(scenario, { trace: true }, { ...code, ...compared });
+  const actors = newActors();
   const plan = actorPlan(scenario, compared);
   /** Held back: what follows without an entry of its own, as the end of who ends itself, is of it. */
   let last: WatchedStep | null = null;
@@ -120,10 +123,10 @@ export function* watch(scenario: Scenario, code: Code, against: Code): WatchedRu
       settle(world, grant, perform(actors, plan, grant));
       continue;
     }
-    rules = [];
     const result: GrantResult = perform(actors, plan, grant);
     settle(world, grant, result);
     const entries = world.entries?.slice(told) ?? [];
+    const first = told;
     told += entries.length;
     const thrown = result.kind === 'thrown' ? result.detail : null;
     const broken = thrown === null ? null : thrownEntry(world, grant);
@@ -136,8 +139,8 @@ export function* watch(scenario: Scenario, code: Code, against: Code): WatchedRu
     if (entries.length === 0 && last !== null) last = withSeen(last, seen);
     for (const [nth, entry] of entries.entries()) {
       if (last !== null) yield last;
-      const after: After = nth === entries.length - 1 ? { thrown, ...seen, rules } : NOTHING;
-      last = { entry, ...after };
+      const after = nth === entries.length - 1 ? { thrown, ...seen } : NOTHING;
+      last = { entry, ...after, rules: differing.get(first + nth) ?? [] };
     }
   }
   // Faults that end with the run.

@@ -149,9 +149,14 @@ function endOfLog(areas: readonly Area[]): number {
   return end;
 }
 
-function isOfLast({ scenario }: World, fault: number): boolean {
-  const cause = scenario.faults[fault];
-  return cause?.kind === 'damage' && cause.recent === true;
+/** One sector of the log that was written to, or one of the last, cannot be read. */
+function unreadableSector(address: number, areas: readonly Area[], isLast: boolean): Damage[] {
+  const log = areas.find(({ area }) => area === 'segment');
+  if (log === undefined) return [];
+  const end = log.sectors - SPARE_SECTORS - 1;
+  const sector =
+    end - drawUpTo(address, 'damage-sector', Math.min(end, isLast ? LAST_SECTORS - 1 : end));
+  return [{ area: log.area, id: log.id, sector, harm: { kind: 'lose' } }];
 }
 
 function drawDamages(
@@ -164,7 +169,9 @@ function drawDamages(
   const sectors = areas.reduce((sum, area) => sum + area.sectors, 0);
   const logEnd = endOfLog(areas);
   const base = drawAddress(world.scenario.seed, node.id, fault * 64 + attempt * 8);
-  const isLast = isOfLast(world, fault);
+  const cause = world.scenario.faults[fault];
+  const { recent: isLast = false, unreadable = false } = cause?.kind === 'damage' ? cause : {};
+  if (unreadable) return unreadableSector(base, areas, isLast);
   const count = isLast ? 1 : 1 + drawUpTo(base, 'damage-count', DAMAGED_MAX - 1);
   const last = isLast ? LAST_SECTORS - 1 : RECENT_SECTORS;
   return Array.from({ length: sectors === 0 ? 0 : count }, (_, nth) => {

@@ -10,6 +10,7 @@ import type { Grant } from './grant.ts';
 import { beginLinkFault, endLinkFault } from './network.ts';
 import { push } from '../../../../base/heap.ts';
 import { damage, loseUnsynced, tearUnsynced, wipe } from './disks.ts';
+import { offerFolder, startSecond } from './folders.ts';
 import { leaderOf, oldLeaderOf } from './leader.ts';
 import type { Node } from './node.ts';
 import { crash, isDown } from './node.ts';
@@ -158,6 +159,15 @@ const CARRIED: {
     },
     end: (world, happening) => repairDisk(world, hitNode(world, happening)),
   },
+  'wrong-folder': downfall({ letter: 'c', besides: offerFolder }),
+  'second-start': {
+    letter: 'o',
+    begin(world, happening) {
+      startSecond(world, hitNode(world, happening));
+      return null;
+    },
+    end: () => undefined,
+  },
   reconfigure: asked,
   transfer: asked,
   pause: {
@@ -186,8 +196,10 @@ export function beginFault(world: World, index: number, fault: Fault): Grant | n
   const hit = target === null ? null : resolve(world, target);
   if (hit !== null) world.hit.set(index, hit);
   world.faultsBegun++;
+  const grant = carriedOut(fault).begin(world, { index, fault, hit });
+  // Afterwards: a rule that is asked belongs to the entry that is written next.
   note(world, index, 'begin', hit);
-  return carriedOut(fault).begin(world, { index, fault, hit });
+  return grant;
 }
 
 export function endFault(world: World, index: number, fault: Fault): void {

@@ -188,7 +188,7 @@ function onStart(
   if (isDown(node) || node.incarnation !== event.incarnation || hold(node, item)) return null;
   node.started = true;
   disturb(world, world.nowMs);
-  const { contents } = recover(node.disk);
+  const { contents } = recover(node.disk, world.rules);
   node.copy = copyOf(node.disk);
   if (node.harm.kind !== 'life') node.harm = harmOf(node, contents);
   const freshLife = node.incarnation + 1;

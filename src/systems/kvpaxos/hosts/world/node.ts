@@ -9,7 +9,7 @@ import { firstRecords, firstSnapshot } from '../../replica/bootstrap.ts';
 import type { TimerName } from '../../replica/io.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import type { SimulatedDisk } from '../../storage/simulated.ts';
-import { blankDisk, formattedDisk } from '../../storage/simulated.ts';
+import { blankDisk, exchange, formattedDisk } from '../../storage/simulated.ts';
 import type { Stored } from '../../storage/stored.ts';
 import type { WorldEvent } from './event.ts';
 import type { Planned } from '../../../../base/heap.ts';
@@ -46,6 +46,8 @@ export interface Node {
   disk: SimulatedDisk;
   /** What it held when the replica last started. */
   copy: Stored | null;
+  /** What a second process has left in its folder: what this one writes goes into files that are gone. */
+  rivals: Stored | null;
   /** Faults under way in which every write fails. */
   diskFailures: number;
   /** The last of them is an error of the device, not want of space. */
@@ -96,6 +98,7 @@ export function newNode(id: number, scenario: Scenario): Node {
     held: [],
     disk: isVoter ? formattedDisk(first, configuration.format) : blankDisk(),
     copy: null,
+    rivals: null,
     diskFailures: 0,
     hasDiskErrors: false,
     isHalted: false,
@@ -128,6 +131,8 @@ export function realMs(node: Node, ms: number): number {
 
 /** Forgets everything volatile but the disk. */
 export function crash(node: Node): void {
+  if (node.rivals !== null) exchange(node.disk, node.rivals);
+  node.rivals = null;
   node.incarnation++;
   node.started = false;
   node.sent.clear();

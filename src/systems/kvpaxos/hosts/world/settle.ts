@@ -256,6 +256,10 @@ function onSessionEffect(
       const { request, outcome } = effect;
       const isOverdue =
         input.kind === 'timer' && input.timer === 'deadline' && input.request === request;
+      const lane = laneOf(client, request);
+      // The answer to another one has ended the session: what was sent last has not had its time.
+      const isCutShort = input.kind === 'message' && input.message.request !== request;
+      if (isCutShort && lane !== undefined && lane.answers < lane.sends) lane.answers++;
       onComplete(world, client, request, outcome, isOverdue);
       return null;
     }

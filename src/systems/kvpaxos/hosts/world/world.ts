@@ -10,9 +10,10 @@ import type { KvOperation, KvResult } from '../../kv/operation.ts';
 import type { Override, Scenario } from '../../../../lab/scenario/scenario.ts';
 import { clientFormat } from '../../protocol/client-format.ts';
 import type { Format } from '../../protocol/configuration.ts';
+import type { FolderRules } from '../../protocol/folder-rules.ts';
+import { folderRules } from '../../protocol/folder-rules.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Settings } from '../../protocol/settings.ts';
-import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import type { Invariants } from '../../replica/invariants.ts';
 import { isForerunner, newInvariants } from '../../replica/invariants.ts';
 import type { Mark } from '../../replica/marks.ts';
@@ -25,6 +26,7 @@ import type {
 } from '../../../../lab/run/outcome.ts';
 import type { SentFrame } from '../../adds.ts';
 import { judgedBy } from '../../judged-by.ts';
+import type { Code } from '../code.ts';
 import type { StepBudget } from './budget.ts';
 import { newBudget } from './budget.ts';
 import type { Client } from './client.ts';
@@ -32,12 +34,14 @@ import { newClient, nextPlanned } from './client.ts';
 import type { Delivery, WorldEvent } from './event.ts';
 import type { Planned } from '../../../../base/heap.ts';
 import { push } from '../../../../base/heap.ts';
+import { limitsOf } from './limits.ts';
 import type { Endpoint, Network } from './network.ts';
 import { fateOf, newNetwork } from './network.ts';
 import type { Node } from './node.ts';
 import type { Memberships } from './harm.ts';
 import { initialConfiguration, isDown, newNode } from './node.ts';
 import { recoveryMs } from './recovery.ts';
+import { writtenOut } from './rounds.ts';
 import type { Service } from './service-state.ts';
 import { clusterSize } from './size.ts';
 import type { TraceHash } from './trace-hash.ts';
@@ -54,6 +58,8 @@ export interface ActivePartition {
 
 export interface World {
   readonly scenario: Scenario;
+  /** The world holds the disks, and so asks these in the place of the replicas. */
+  readonly rules: FolderRules;
   nowMs: number;
   /** Ties among events at one time are broken by the order of planning. */
   planned: number;
@@ -183,14 +189,16 @@ export function happens(
   return due.length > 0;
 }
 
-/** A world before its first event. `hasForerunners`: what leads to something worse counts. */
+/** A world before its first event. */
 export function newWorld(
-  scenario: Scenario,
+  given: Scenario,
   options: RunOptions = {},
-  hasForerunners = false,
+  { rules, hasForerunners = false }: Partial<Code> = {},
 ): World {
+  const scenario = writtenOut(given);
   const world: World = {
     scenario,
+    rules: folderRules(rules),
     nowMs: 0,
     planned: 0,
     heap: [],
@@ -224,7 +232,7 @@ export function newWorld(
     lastResponseMs: 0,
     disturbedMs: 0,
     recoveryMs: recoveryMs(scenario),
-    limits: { ...DEFAULT_SETTINGS, ...scenario.cluster?.settings },
+    limits: limitsOf(scenario),
     underWay: 0,
     service: null,
     left: scenario.clients.reduce((sum, client) => sum + client.operations.length, 0),

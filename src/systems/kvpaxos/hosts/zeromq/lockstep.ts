@@ -278,8 +278,8 @@ export async function executeLockstep(
   if (clients === undefined) throw new HostError('process-died', 'no process for the clients');
   const execution: Execution = {
     ...lockstep,
-    world: newWorld(scenario, { ...options, hash: true }, lockstep.code.hasForerunners),
-    simulated: newWorld(scenario, {}, lockstep.code.hasForerunners),
+    world: newWorld(scenario, { ...options, hash: true }, lockstep.code),
+    simulated: newWorld(scenario, {}, lockstep.code),
     actors: newActors(),
     plan,
     issued: [],

@@ -36,6 +36,8 @@ export type InvariantId =
   | 'snapshot-whole'
   /** A key that was written for a while is gone after it, by the time in the log. */
   | 'ended-is-gone'
+  /** One process holds a folder, and that is of the replica whose folder it is (hosts/world/folders.ts). */
+  | 'own-folder'
   // Forerunners inside one replica (../audit).
   /** A key ends when it was asked to, and no other one does. */
   | 'ends-as-asked'
@@ -63,6 +65,7 @@ const FORERUNNERS: ReadonlySet<InvariantId> = new Set([
   'change-as-asked',
   'snapshot-whole',
   'ended-is-gone',
+  'own-folder',
   'ends-as-asked',
   'changes-told',
   'books-right',

@@ -25,3 +25,15 @@ test('a replica that gets an old copy of its disk knows what that had, and follo
   expect(judge(outcome).verdict).toBe('linearizable');
   expect(outcome.marks.get('readmitted')).toBe(1);
 });
+
+test('a replica that votes on with an old copy is found', () => {
+  const kept = new URL('../../../../../scenarios/mutants/amnesiac-voter.json', import.meta.url);
+  const scenario = parseScenario(readFileSync(kept, 'utf8'), 'amnesiac-voter.json');
+  const faults = scenario.faults.map((one) =>
+    one.kind === 'wipe' ? { ...one, old: true as const } : one,
+  );
+  const code = { ...SOUND_CODE, rules: { ...SOUND_CODE.rules, beginsNewLife: () => false } };
+  expect(faults).not.toEqual(scenario.faults);
+  expect(judge(simulate({ ...scenario, faults }, code)).verdict).toBe('violation');
+  expect(judge(simulate({ ...scenario, faults }, SOUND_CODE)).verdict).toBe('linearizable');
+});

@@ -5,10 +5,13 @@
 import type { Scenario } from '../../../../../lab/scenario/scenario.ts';
 import { HostError } from '../../../../../lab/run/system.ts';
 import { judgedBy } from '../../../judged-by.ts';
+import { replicaId } from '../../../protocol/ids.ts';
 import type { Code } from '../../code.ts';
 import type { RunFailure, RunOutcome } from '../../../../../lab/run/outcome.ts';
+import { writtenOut } from '../../world/rounds.ts';
 import { clusterSize } from '../../world/size.ts';
 import { LabClient, perform, Recorder } from './lab-client.ts';
+import type { Mishap } from './lab-cluster.ts';
 import { LabCluster } from './lab-cluster.ts';
 import { unservedWithin } from './service.ts';
 import type { Spares } from './spares.ts';
@@ -53,13 +56,13 @@ async function performAll(
 }
 
 function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
-  return cluster.deaths.map(({ replica, atMs, detail }) => ({
-    kind: 'crash',
-    replica,
-    atMs: Math.max(0, atMs - startedMs),
-    step: 0,
-    detail,
-  }));
+  const told = ({ replica, atMs, detail }: Mishap) => {
+    return { replica: replicaId(replica), atMs: Math.max(0, atMs - startedMs), step: 0, detail };
+  };
+  return [
+    ...cluster.taken.map((one) => ({ kind: 'invariant', id: 'own-folder', ...told(one) }) as const),
+    ...cluster.deaths.map((one) => ({ kind: 'crash', ...told(one) }) as const),
+  ];
 }
 
 async function run(cluster: LabCluster, code: Code, scenario: Scenario): Promise<RunOutcome> {
@@ -124,7 +127,7 @@ export async function executeLive(
   const cluster = await LabCluster.start(scenario, clusterSize(scenario), spares);
   spares.fill(cluster.size);
   try {
-    return await run(cluster, code, scenario);
+    return await run(cluster, code, writtenOut(scenario));
   } finally {
     await cluster.stop();
   }

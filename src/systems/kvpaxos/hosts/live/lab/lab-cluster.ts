@@ -14,7 +14,7 @@ import { Links } from './links.ts';
 import { LAB_FILES } from './process-main.ts';
 import type { Spares } from './spares.ts';
 
-export interface Death {
+export interface Mishap {
   readonly replica: number;
   readonly atMs: number;
   readonly detail: string;
@@ -32,7 +32,9 @@ export class LabCluster {
   readonly links: Links;
   readonly replicas: readonly LabReplica[];
   /** Replicas that ended by themselves, which none should. */
-  readonly deaths: Death[] = [];
+  readonly deaths: Mishap[] = [];
+  /** Folders that were opened by who must not. */
+  readonly taken: Mishap[] = [];
   readonly #folder: string;
   readonly #onExit = (): void => this.#sweep();
 

@@ -3,7 +3,7 @@
 
 import { unreachable } from '../../../../../base/assert.ts';
 import type { Fault, FaultKind, Target } from '../../../../../lab/faults/fault.ts';
-import type { Membership } from '../../../faults.ts';
+import type { FolderOf, Membership } from '../../../faults.ts';
 import { targetOf } from '../../../../../lab/faults/fault.ts';
 import { LIVE_FAULTS } from '../../../faults.ts';
 import { separates } from '../../../../../lab/faults/separates.ts';
@@ -13,6 +13,7 @@ import { clientId, replicaId } from '../../../protocol/ids.ts';
 import type { FaultPeriod } from '../../../../../lab/run/outcome.ts';
 import { Connection } from '../client/connection.ts';
 import type { LabCluster } from './lab-cluster.ts';
+import { offerFolder, startSecond } from './lab-folders.ts';
 
 type LiveFault = Extract<Fault, { readonly kind: (typeof LIVE_FAULTS)[number] }>;
 
@@ -57,6 +58,7 @@ export class LabFaults {
   /** Kills and starts of one replica, one after the other. */
   readonly #lives = new Map<number, Promise<void>>();
   readonly #periods: FaultPeriod[] = [];
+  #offers = Promise.resolve();
   #isDone = false;
   #failure: unknown = null;
 
@@ -120,6 +122,13 @@ export class LabFaults {
       case 'crash':
         this.#crash(hit);
         return;
+      case 'wrong-folder':
+        this.#crash(hit);
+        this.#inTurn(hit, () => this.#offerFolder(hit, fault.of));
+        return;
+      case 'second-start':
+        this.#inTurn(hit, () => startSecond(this.#cluster, hit));
+        return;
       case 'pause':
         this.#pause(hit);
         return;
@@ -144,7 +153,7 @@ export class LabFaults {
   }
 
   #end(index: number, fault: LiveFault, hit: number): void {
-    if (fault.kind === 'crash') this.#restart(hit);
+    if (fault.kind === 'crash' || fault.kind === 'wrong-folder') this.#restart(hit);
     else if (fault.kind === 'pause') this.#resume(hit);
     else this.#cluster.links.heal(index);
   }
@@ -156,6 +165,12 @@ export class LabFaults {
       this.#failure ??= error;
     });
     this.#lives.set(id, acted);
+  }
+
+  /** One after the other: a folder is copied that is its replica's own, not what was put there for a moment. */
+  #offerFolder(id: number, of: FolderOf): Promise<void> {
+    this.#offers = this.#offers.then(() => offerFolder(this.#cluster, id, of));
+    return this.#offers;
   }
 
   #crash(id: number): void {

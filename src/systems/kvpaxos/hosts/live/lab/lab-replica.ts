@@ -82,6 +82,24 @@ export class LabReplica {
     });
   }
 
+  /**
+   * Whether another process opens the folder, as it is now; it is ended at once. Rejects with HostError where it
+   * ends for another reason than a refusal.
+   */
+  async isOpenedByAnother(refusal: RegExp): Promise<boolean> {
+    const words: string[] = [];
+    const onDeath = (detail: string): void => void words.push(detail);
+    const other = new LabReplica({ ...this.#options, onListening: () => undefined, onDeath });
+    try {
+      await other.start();
+    } finally {
+      await other.kill();
+    }
+    const [last] = words;
+    if (last === undefined || refusal.test(last)) return last === undefined;
+    throw new HostError('process-died', `replica ${String(this.id)}, started again: ${last}`);
+  }
+
   #onReport(child: ChildProcess, report: Report, onListening: () => void): void {
     if (child !== this.#child) return;
     switch (report.kind) {

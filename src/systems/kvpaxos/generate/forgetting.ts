@@ -1,0 +1,38 @@
+// A scene for every way in which a replica may come to forget what it said: a bare majority decides, one of them has
+// a mishap with its folder, and goes on with those who know nothing. Called by faults-under.ts.
+
+import type { FaultFrame } from '../../../lab/faults/descriptor.ts';
+import type { Fault } from '../../../lab/faults/fault.ts';
+import type { FaultDraft } from '../../../lab/generate/draft.ts';
+import { pick } from '../../../lab/generate/pick.ts';
+import { majority } from '../protocol/configuration.ts';
+
+/** Long enough for an election and some answers. */
+const DECIDING_MS = 300;
+
+export function forgetting(draft: FaultDraft, { voters }: FaultFrame): Fault[] {
+  const ids = Array.from({ length: voters }, (_, id) => id);
+  const [knowing, others] = [ids.slice(0, majority(voters)), ids.slice(majority(voters))];
+  const target = knowing.at(-1) ?? 0;
+  const atMs = DECIDING_MS + draft.at * 2;
+  const down = { target, atMs, forMs: 5 + (draft.level % 40) };
+  const mishaps: readonly Fault[][] = [
+    [{ kind: 'damage', unreadable: true, ...down }],
+    [{ kind: 'wrong-folder', of: 'another-cluster', ...down }],
+    [{ kind: 'wrong-folder', of: others[0] ?? 0, ...down }],
+    [
+      { kind: 'second-start', target, atMs: (atMs * (draft.level % 10)) >> 4, forMs: 20 },
+      { kind: 'crash', ...down },
+    ],
+  ];
+  const apart = (groups: number[][], fromMs: number, forMs: number): Fault =>
+    ({
+      ...{ kind: 'partition', shape: { kind: 'groups', groups } },
+      ...{ atMs: fromMs, forMs },
+    }) as const;
+  return [
+    apart([knowing, others], 0, atMs),
+    ...pick(mishaps, draft.shape, []),
+    apart([knowing.slice(0, -1), [target, ...others]], atMs, 400 + draft.length * 8),
+  ];
+}

@@ -1,0 +1,51 @@
+// Mishaps with folders on the live host: real processes are started on wrong folders, and on one that is in use.
+
+import { expect, test } from 'vitest';
+import type { Fault } from '../../../../../src/lab/faults/fault.ts';
+import type { RunOutcome } from '../../../../../src/lab/run/outcome.ts';
+import type { SystemUnderTest } from '../../../../../src/lab/run/system.ts';
+import { judge } from '../../../../../src/lab/run/judge.ts';
+import { SOUND_STORE } from '../../../../../src/systems/kvpaxos/registry.ts';
+import { careless } from './fixtures/careless.ts';
+
+const timed = { atMs: 0, forMs: 50 };
+const FAULTS: readonly Fault[] = [
+  { kind: 'wrong-folder', target: 1, of: 0, ...timed },
+  { kind: 'wrong-folder', target: 2, of: 'another-cluster', ...timed },
+  { kind: 'second-start', target: 0, ...timed },
+];
+
+async function ranOn(
+  system: SystemUnderTest,
+  progressWithinMs: number | null,
+): Promise<RunOutcome> {
+  const live = await system.start('live');
+  const operations = [{ afterMs: 100, operation: { kind: 'put', key: 'x', value: 'a' } } as const];
+  try {
+    return await live.execute({
+      ...{ format: 'linlab/scenario@1', replicas: 3, noise: null, seed: 0, overrides: [] },
+      ...{ clients: [{ rounds: 2, operations }], faults: FAULTS, progressWithinMs },
+    });
+  } finally {
+    await live.stop();
+  }
+}
+
+test('the store refuses all of them, and serves on', async () => {
+  const outcome = await ranOn(SOUND_STORE, 30_000);
+  expect(outcome.faultsBegun).toBe(3);
+  expect(outcome.history).toHaveLength(4);
+  expect(judge(outcome).verdict).toBe('linearizable');
+});
+
+test('one that opens any folder is found out in each', async () => {
+  const { failures } = await ranOn(careless, null);
+  const told = failures.flatMap((one) =>
+    one.kind === 'invariant' ? [`r${String(one.replica)} ${one.detail}`] : [],
+  );
+  expect(told.sort()).toEqual([
+    'r0 runs, and a second process has opened its folder',
+    'r1 opens a copy of the folder of r0',
+    'r2 opens a folder of another cluster',
+  ]);
+});

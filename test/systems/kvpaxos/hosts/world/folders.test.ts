@@ -1,0 +1,95 @@
+// Mishaps with folders in the simulator: a sound replica loses nothing by them, and one that does is named at once.
+
+import { describe, expect, test } from 'vitest';
+import type { Fault } from '../../../../../src/lab/faults/fault.ts';
+import { judge } from '../../../../../src/lab/run/judge.ts';
+import type { Scenario } from '../../../../../src/lab/scenario/scenario.ts';
+import { SOUND_CODE } from '../../../../../src/systems/kvpaxos/hosts/code.ts';
+import { simulate } from '../../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import type { Rules } from '../../../../../src/systems/kvpaxos/paxos/rules.ts';
+
+const put = { afterMs: 100, operation: { kind: 'put', key: 'x', value: 'a' } } as const;
+
+function ran(faults: readonly Fault[], rules: Partial<Rules> = {}) {
+  const scenario: Scenario = {
+    ...{ format: 'linlab/scenario@1', replicas: 3, noise: null, seed: 0, overrides: [] },
+    ...{ clients: [{ rounds: 6, operations: [put] }], faults, progressWithinMs: 10_000 },
+  };
+  const code = { ...SOUND_CODE, rules: { ...SOUND_CODE.rules, ...rules }, hasForerunners: true };
+  const outcome = simulate(scenario, code, { trace: true });
+  const starts = (outcome.trace ?? []).flatMap((entry) =>
+    entry.kind === 'replica' && entry.replica === 1 && entry.input.kind === 'start'
+      ? [entry.input.disk]
+      : [],
+  );
+  return { ...judge(outcome), failures: outcome.failures, disk: starts.at(-1) };
+}
+
+const down = { target: 1, atMs: 400, forMs: 50 };
+const crash: Fault = { kind: 'crash', ...down };
+
+describe('a wrong folder', () => {
+  const folders = [0, 'another-cluster'] as const;
+
+  test.each(folders)('of %s is refused, and the replica goes on with its own', (of) => {
+    const { verdict, disk } = ran([{ kind: 'wrong-folder', of, ...down }]);
+    expect(verdict).toBe('linearizable');
+    expect(disk).toEqual(ran([crash]).disk);
+  });
+
+  test('of another replica is opened by who compares clusters alone, and no other', () => {
+    const rules: Partial<Rules> = { isOwnFolder: (found, own) => found.cluster === own.cluster };
+    const { failures, disk } = ran([{ kind: 'wrong-folder', of: 0, ...down }], rules);
+    expect(failures[0]).toMatchObject({ id: 'own-folder', replica: 1, atMs: 400 });
+    expect(disk?.records[0]).toMatchObject({ kind: 'identity', replica: 0 });
+    expect(ran([{ kind: 'wrong-folder', of: 'another-cluster', ...down }], rules).failures).toEqual(
+      [],
+    );
+  });
+
+  test('of another cluster is opened by who compares replicas alone, and no other', () => {
+    const rules: Partial<Rules> = { isOwnFolder: (found, own) => found.replica === own.replica };
+    const { verdict, disk } = ran(
+      [{ kind: 'wrong-folder', of: 'another-cluster', ...down }],
+      rules,
+    );
+    expect(verdict).toBe('violation');
+    expect(disk?.records).toHaveLength(2);
+    expect(ran([{ kind: 'wrong-folder', of: 0, ...down }], rules).failures).toEqual([]);
+  });
+});
+
+describe('a second process', () => {
+  const second: Fault = { kind: 'second-start', target: 1, atMs: 50, forMs: 10 };
+
+  test('is refused, and takes nothing away', () => {
+    const { verdict, disk } = ran([second, crash]);
+    expect(verdict).toBe('linearizable');
+    expect(disk).toEqual(ran([crash]).disk);
+  });
+
+  test('that takes the lock leaves the folder as it was then', () => {
+    const { failures, disk } = ran([second, crash], { isHolderGone: () => true });
+    expect(failures[0]).toMatchObject({ id: 'own-folder', replica: 1, atMs: 50 });
+    expect(disk?.records.length).toBeLessThan(ran([crash]).disk?.records.length ?? 0);
+  });
+
+  test('finds no holder where the replica is down', () => {
+    expect(ran([crash, { ...second, atMs: 410 }], { isHolderGone: () => true }).failures).toEqual(
+      [],
+    );
+  });
+});
+
+test('a sector that cannot be read ends a read early, and what follows it is read all the same', () => {
+  const counts: (readonly number[])[] = [];
+  const bytesRead = (count: number, asked: number): number => {
+    counts.push([count, asked]);
+    return count;
+  };
+  const { verdict, disk } = ran([{ kind: 'damage', unreadable: true, ...down }], { bytesRead });
+  expect(verdict).toBe('linearizable');
+  expect(counts).toHaveLength(1);
+  expect(counts[0]?.[0]).toBeLessThan(counts[0]?.[1] ?? 0);
+  expect(disk?.records).toHaveLength(ran([crash]).disk?.records.length ?? 0);
+});
