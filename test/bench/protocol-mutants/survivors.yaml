@@ -3,10 +3,10 @@
 
 # They break a promise, and the lab does not see it in 4,000 cases.
 missed:
+  'replica/step.ts: if (!(disk.isDoubtful || disk.records.length > 0)) {': 'A replica that doubts its disk keeps the old log, and so begins another life at every start. About one case in some thousand starts it again while its vote is needed.'
   'paxos/rules.ts: proposed === undefined ? slot > nextSlot : !sameCommand(proposed, decided),': 'A leader goes on that is told of a decision at exactly its next slot, and its proposal there would be taken for the decision. `reign-ends` would see it; no case tells a leader just that.'
-  'replica/step.ts: if (log.firstUndecided <= message.decidedUpTo) return [];': 'An acceptor that holds 8 Mi takes no proposal although it misses nothing. No case has long values.'
-  'replica/step.ts: if (!(acceptor.openUnits >= HELD_UNITS)) {': 'An acceptor that misses decisions holds more than 8 Mi, and its promises grow. No case has long values.'
-  'kv/apply.ts: if (!(known !== undefined)) store.longDigests.delete(key);': 'The digests of long values that were deleted stay in memory. No case has long values.'
+  'replica/step.ts: if (log.firstUndecided <= message.decidedUpTo) return [];': 'An acceptor that holds 8 Mi takes no proposal although it misses nothing. Another quorum goes on in every case.'
+  'kv/apply.ts: if (!(known !== undefined)) store.longDigests.delete(key);': 'The digests of long values that were deleted stay in memory. Values of cases are large only beside small bounds, and have no digests.'
   "replica/reads.ts: if (!(role.kind === 'leader' && first !== undefined && first.round > role.round)) {": 'A live replica begins rounds for reads while it does not lead, and throws. The simulator does not gather reads.'
   "replica/reads.ts: if (role.kind === 'leader' && first === undefined && first.round > role.round) {": 'A live leader throws where no read waits. The simulator does not gather reads.'
   'replica/execute.ts: if (configuration === null && !succeeds(command, configuration)) return;': 'A configuration whose number is taken comes into force. `one-configuration` would see it; no case executes one.'
@@ -59,12 +59,12 @@ same:
 
 # A bound that nobody was promised moves by one.
 bound:
+  'replica/step.ts: if (acceptor.openUnits > scaled(HELD_UNITS, settings)) {': 'An acceptor that holds exactly its bound takes one more message, as one that holds a little less does.'
   'paxos/rules.ts: nowMs <= lease.untilMs &&': 'A lease binds for one more moment.'
   'replica/reads.ts: return nowMs <= leaseUntilMs(replica, leader, nowMs, replica.rules);': 'A lease is relied on at the very moment that it ends; those who granted it began to count later.'
   'paxos/rules.ts: hasCaughtUp: (member, leader) => member + CAUGHT_UP_SLOTS > leader,': 'A member must be within 63 slots, not 64.'
   'replica/turns.ts: if (nowMs - sinceMs <= afterMs) return;': 'A request waits for one more moment before its client is told to ask again, or until the retry of its client.'
   'replica/reign.ts: for (const { heardAtMs } of leader.voices.values()) if (nowMs - heardAtMs <= silentMs) count++;': 'A silent voter counts for one more moment.'
-  'replica/snapshots.ts: while (taken.length < count && units <= BATCH_UNITS) {': 'A part that has exactly 1 Mi takes one more entry, as one that has a little less does.'
   'kv/ends.ts: if (ends.queue.length > Math.max(QUEUE_MIN, 2 * ends.at.size)) tidy(ends);': 'The queue is tidied one entry later.'
   'kv/changes.ts: if (changes.slots.length >= SLOTS_MAX || changes.units > UNITS_MAX) forgetHalf(changes);': 'Old changes are forgotten one slot sooner.'
   'paxos/acceptor.ts: for (let at = fromSlot; at <= acceptor.openFrom && sum <= units; at = nextSlot(at)) {': 'One slot counts twice, so that decisions are sent a little sooner in place of a promise.'
