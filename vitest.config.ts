@@ -40,6 +40,8 @@ const TESTS = ['test', 'checker/test'].flatMap((folder) =>
 const IN_REAL_TIME = [
   'test/systems/process/',
   ...['test/systems/kvpaxos/hosts/live/', 'test/cli/store/', 'test/cli/chance.'],
+  // Its workers live for ten seconds, in which they must get through a batch.
+  'test/cli/queue/killed.',
 ];
 
 /** Tests of processes that wait for each other, however long that takes: each file in a process of its own. */
@@ -54,7 +56,7 @@ const OF_PROCESSES = [
 const isIn = (rooms: readonly string[], file: string): boolean =>
   rooms.some((start) => file.startsWith(start));
 const isInRealTime = (file: string): boolean => isIn(IN_REAL_TIME, file);
-const isOfProcesses = (file: string): boolean => isIn(OF_PROCESSES, file);
+const isOfProcesses = (file: string): boolean => isIn(OF_PROCESSES, file) && !isInRealTime(file);
 const isOnlyLong = (file: string): boolean => file.endsWith('.long.test.ts');
 const isLong = (file: string): boolean =>
   isOnlyLong(file) || /trust\/runs\.ts'/.test(readFileSync(file, 'utf8'));
