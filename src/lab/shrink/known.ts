@@ -5,6 +5,7 @@
 import type { FaultKind } from '../faults/fault.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { partsOf } from './parts.ts';
+import type { Shrinking } from './shrinking.ts';
 
 /** Without what its file says about the failure that it showed. */
 function bareOf(scenario: Scenario): Scenario {
@@ -19,4 +20,15 @@ export function knownFor(known: readonly Scenario[], faults: readonly FaultKind[
     .filter((one) => one.faults.every(({ kind }) => faults.includes(kind)))
     .map(bareOf)
     .sort((left, right) => partsOf(left).length - partsOf(right).length);
+}
+
+/** Those that bring in nothing rare: the reader would take it for the cause. */
+export function alikeTo(
+  failing: Scenario,
+  known: readonly Scenario[],
+  { rareIn }: Shrinking,
+): readonly Scenario[] {
+  if (rareIn === undefined) return known;
+  const has = rareIn(failing);
+  return known.filter((one) => rareIn(one).every((rare) => has.includes(rare)));
 }

@@ -16,7 +16,7 @@ import {
   askedAsUsual,
   withoutPipelines,
 } from './cluster.ts';
-import { knownFor } from './known.ts';
+import { alikeTo, knownFor } from './known.ts';
 import {
   certainFaults,
   dropExtras,
@@ -210,7 +210,8 @@ async function shrinkBeside(trial: Trial, { known, faults }: Others): Promise<vo
       const failure = { scenario: aside.current, signature: aside.signature, faults };
       return firstToFail(aside, aside.shrinking.standards(failure, standard));
     });
-  const old = await tellBy(trial, (aside) => firstToFail(aside, knownFor(known, faults)));
+  const alike = alikeTo(trial.current, known, trial.shrinking);
+  const old = await tellBy(trial, (aside) => firstToFail(aside, knownFor(alike, faults)));
   const simple = isShort(old) ? null : await byStandard('simple');
   for (const told of [old, simple]) {
     if (!isShort(told)) continue;

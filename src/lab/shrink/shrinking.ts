@@ -29,6 +29,8 @@ export interface Retelling {
 }
 
 export interface Shrinking {
+  /** What a scenario has that few failures need. A known scenario tells only a failure that has all of it, too. */
+  readonly rareIn?: (scenario: Scenario) => readonly string[];
   readonly faults: FaultDescriptors;
   /** Others to try in the place of an operation, the simplest first. */
   simpler(operation: ClientOperation, scenario: Scenario): Iterable<ClientOperation>;

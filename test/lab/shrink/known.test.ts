@@ -80,6 +80,15 @@ describe('known scenarios', () => {
     expect(new Set(texts).size).toBe(1);
   });
 
+  test('one with a wrong folder does not tell a failure that had none', async () => {
+    const original = firstFailure(1);
+    const rare = knownScenarios().filter(({ name }) => name === 'any-folder');
+    const signatures = rare.map((one) => judge(simulate(one, BROKEN.code)).signature);
+    expect(signatures).toEqual([original.signature]);
+    const [told, alone] = [await shrunk(original, rare), await shrunk(original, [])];
+    expect([told.scenario, told.runs]).toEqual([alone.scenario, alone.runs]);
+  });
+
   test('what is larger than the shrunk scenario itself does not stay', async () => {
     const original = firstFailure(1);
     const { scenario: own } = await shrunk(original, []);
