@@ -49,6 +49,8 @@ export interface Voice {
   decidedUpTo: Slot;
   /** The newest format that it reads; 0 while it has not said so. */
   software: number;
+  /** The last slot of what it was sent again, where more is to follow that; else null. */
+  repeatedUpTo: Slot | null;
 }
 
 export interface Leader {

@@ -1,21 +1,21 @@
-// Reigns: what a leader does under one ballot. It proposes, counts acceptances, repeats what is
-// unanswered, keeps in touch with its voters, and stops when it hears too few of them.
+// Reigns: what a leader does under one ballot. It proposes, counts acceptances, keeps in touch with
+// its voters, and stops when it hears too few of them.
 
 import type { Candidate, Leader, Opening, Voice } from '../paxos/proposer.ts';
-import { countAccepted, newLeader, overdueFor } from '../paxos/proposer.ts';
+import { countAccepted, newLeader } from '../paxos/proposer.ts';
 import { nextEnd } from '../kv/ends.ts';
 import { sameBallot } from '../protocol/ballot.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
 import { clientId, slotAt } from '../protocol/ids.ts';
-import { batchesOf, unitsOf } from '../protocol/limits.ts';
-import type { Entry, PeerMessage } from '../protocol/message.ts';
+import type { PeerMessage } from '../protocol/message.ts';
 import { stepDown } from './campaign.ts';
 import { applyDecided, learn } from './learn.ts';
 import { changeReign, raiseFormat } from './membership.ts';
 import type { Step } from './outbox.ts';
-import { mark, send } from './outbox.ts';
+import { mark } from './outbox.ts';
 import { propose } from './propose.ts';
 import { beginRound, dropReadsHere, settleReads } from './reads.ts';
+import { repeatRest, repeatTo } from './repeat.ts';
 import { dropEarly } from './turns.ts';
 
 type Of<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
@@ -58,7 +58,8 @@ export function startReign(
 /** Nothing is known of a voter yet; that it keeps silent counts from now on. */
 function newVoice(step: Step): Voice {
   const sentAtMs = Number.NEGATIVE_INFINITY;
-  return { round: 0, sentAtMs, heardAtMs: step.nowMs, decidedUpTo: slotAt(0), software: 0 };
+  const unknown = { decidedUpTo: slotAt(0), software: 0, repeatedUpTo: null };
+  return { round: 0, sentAtMs, heardAtMs: step.nowMs, ...unknown };
 }
 
 /** An acceptance of this leader's proposals. */
@@ -72,6 +73,7 @@ export function onAccepted(step: Step, from: ReplicaId, message: Of<'accepted'>)
     const chosen = countAccepted(role, rules, from, slot);
     if (chosen !== null) learn(step, slot, chosen);
   }
+  repeatRest(step, role, from, message.slots);
   applyDecided(step);
   changeReign(step);
 }
@@ -98,26 +100,6 @@ function hearsQuorum({ replica, nowMs }: Step, leader: Leader): boolean {
   let count = 1;
   for (const { heardAtMs } of leader.voices.values()) if (nowMs - heardAtMs < silentMs) count++;
   return replica.rules.isPhase2Quorum(count, leader.configuration);
-}
-
-/** What weighs this much is sent again every other heartbeat, and so on: it takes its time. */
-const SLOW_UNITS = 1 << 16;
-
-function isOnItsWay(leader: Leader, entries: readonly Entry[]): boolean {
-  const [first] = entries;
-  const age = first === undefined ? 0 : (leader.proposals.get(first.slot)?.age ?? 0);
-  const units = entries.reduce((sum, { command }) => sum + unitsOf(command), 0);
-  return age % (1 + Math.floor(units / SLOW_UNITS)) > 0;
-}
-
-/** Sends a voter again what it has not accepted, as much as makes a message: the rest follows that. */
-function repeatTo(step: Step, leader: Leader, peer: ReplicaId): void {
-  const { rules, settings } = step.replica;
-  const [entries] = batchesOf(overdueFor(leader, rules, peer), settings.batchUnits);
-  if (entries === undefined || isOnItsWay(leader, entries)) return;
-  mark(step, 'retransmitted');
-  const decidedUpTo = step.replica.log.firstUndecided;
-  send(step, peer, { kind: 'accept', ballot: leader.ballot, entries, decidedUpTo });
 }
 
 function endTransfer(step: Step, leader: Leader): void {

@@ -181,3 +181,24 @@ test('what a new leader opens with leaves in messages that fit', () => {
   // To two others each: the values by themselves, then the no-op.
   expect(accepts).toEqual([1, 1, 1, 1, 1, 1, 1, 1]);
 });
+
+test('a gap at a quorum closes with one heartbeat, in messages that fit, and who is silent gets one', () => {
+  const cluster = smallCluster(3, { settings: { batchUnits: 64 } });
+  fire(cluster, 0, 'election');
+  const { write } = newWriter(cluster, 0, true);
+  const leader = replicaOf(cluster, 0);
+  const gap = leader.log.firstUndecided;
+  cluster.route = (frame) => (frame.message.kind === 'accept' && frame.to !== 0 ? null : frame);
+  for (let nth = 0; nth < 4; nth++) write({ kind: 'put', key: 'x', value: 'a'.repeat(40) });
+  fire(cluster, 0, 'heartbeat');
+  expect(leader.log.firstUndecided).toBe(gap);
+  const accepts: number[][] = [[], [], []];
+  cluster.route = (frame) => {
+    const { to, message } = frame;
+    if (message.kind === 'accept') accepts[to]?.push(message.entries.length);
+    return without(2)(frame);
+  };
+  fire(cluster, 0, 'heartbeat');
+  expect(leader.log.firstUndecided).toBe(gap + 4);
+  expect(accepts).toEqual([[], [1, 1, 1, 1], [1]]);
+});
