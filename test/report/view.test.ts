@@ -182,6 +182,20 @@ describe('a run as shown', () => {
     ]);
   });
 
+  it('shows of a run that was slow the one operation, each time that it was sent, and what was in the way', () => {
+    const url = new URL('../../scenarios/mutants/early-in-vain.json', import.meta.url);
+    const scenario = parseScenario(readFileSync(url, 'utf8'), 'a.json');
+    const run = record(scenario, 'early-in-vain');
+    expect(run.judgement.explanation).toContain('c1 at 4700 ms took 342 ms and was sent 5 times');
+    const view = failureView(runView(run));
+    expect(view?.operations).toMatchObject([{ lane: 'c1', callMs: 4700 }]);
+    expect(view?.operations[0]?.label).toBe('put(x, "a") = took 342 ms');
+    expect(view?.messages.filter(({ kind }) => kind === 'request')).toHaveLength(5);
+    expect(view?.events.filter(({ kind }) => kind === 'broken')).toMatchObject([
+      { lane: 'r2', label: expect.stringContaining('before their turn') },
+    ]);
+  });
+
   it('names slot and ballot on arrows where several ballots are in the picture', () => {
     const says = (view: RunView): string[] =>
       view.failure?.messages.flatMap(({ kind, says = '' }) => (kind === 'accept' ? [says] : [])) ??

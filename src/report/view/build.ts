@@ -16,6 +16,7 @@ import { replicaLives } from '../../systems/kvpaxos/panels/replicas.ts';
 import type { WrongAnswer } from '../../systems/kvpaxos/story/story.ts';
 import { whyOf, wrongAnswerOf } from '../../systems/kvpaxos/story/story.ts';
 import { failureOf } from './failure.ts';
+import { slowIn, slownessOf } from './slow.ts';
 import { standstillOf, withStandstill } from './standstill.ts';
 import { stuckView } from './stuck.ts';
 import type {
@@ -212,8 +213,9 @@ export function runView(record: RunRecord): RunView {
   const wrong = record.judgement.verdict === 'violation' ? wrongAnswerOf(record) : null;
   const all = [...operations, ...probes.operations];
   const isStill = record.judgement.anomaly === 'liveness' && trace !== null;
+  const slow = slowIn(all, failures);
   const told = isStill
-    ? withStandstill(events, { operations: all, periods, lanes }, whyOf(record))
+    ? withStandstill(events, { operations: all, periods, lanes }, whyOf(record), slow)
     : withWrongAnswer(events, messages, operations, wrong);
   const moments = keepEvents(told);
   const known = { endMs, operations, messages, events: moments.kept };
@@ -231,7 +233,8 @@ export function runView(record: RunRecord): RunView {
     configurations: configurationViews(record),
     stuck,
     failure: isStill
-      ? standstillOf({ ...known, operations: all }, trace)
+      ? (standstillOf({ ...known, operations: all }, trace) ??
+        (slow === undefined ? null : slownessOf(slow, known, trace)))
       : failureOf(known, trace, wrong),
     travel: { kind: 'none', why: '' },
     leftOut: [...leftOut, ...moments.leftOut, ...(record.isLogCut === true ? [LOG_CUT] : [])],

@@ -35,18 +35,24 @@ export function failureView(view: RunView): RunView | null {
 }
 
 /** With what became of an operation where a run stood still. A bar that is short shows what follows the `=`. */
-function standing({ label, id }: OperationView, stood: FailureView['stood']): string {
+function standing(
+  { label, id, callMs }: OperationView,
+  { stood, slow, endMs }: FailureView,
+): string {
+  const then = `${label}${label.includes(' = ') ? ',' : ' ='}`;
+  if (id === slow) return `${then} took ${String(endMs - callMs)} ms`;
   if (stood === undefined) return label;
   if (id !== stood.last) return `${label} = never answered`;
-  return `${label}${label.includes(' = ') ? ',' : ' ='} last answer`;
+  return `${then} last answer`;
 }
 
-function reduced(view: RunView, { endMs, messages, wrong, stood }: FailureView): RunView {
-  const stands = new Set([stood?.last, ...(stood?.waiting ?? [])]);
-  const core =
-    stood === undefined
-      ? operationsOfFailure(view)
-      : view.operations.filter(({ id }) => stands.has(id));
+function reduced(view: RunView, failure: FailureView): RunView {
+  const { endMs, messages, wrong, stood, slow } = failure;
+  const isOfProgress = stood !== undefined || slow !== undefined;
+  const stands = new Set([slow, stood?.last, ...(stood?.waiting ?? [])]);
+  const core = isOfProgress
+    ? view.operations.filter(({ id }) => stands.has(id))
+    : operationsOfFailure(view);
   const regarded = new Set(messages.flatMap(({ regards }) => regards));
   const asked =
     core.length > 0
@@ -59,7 +65,7 @@ function reduced(view: RunView, { endMs, messages, wrong, stood }: FailureView):
     return Object.create(one, {
       begins: { value: '' },
       inConflict: { value: inConflict },
-      label: { value: standing(one, stood) },
+      label: { value: standing(one, failure) },
     }) as OperationView;
   });
   const events = view.events.filter(({ kind, atMs }) => MOMENTS.has(kind) && atMs <= endMs);
@@ -69,7 +75,7 @@ function reduced(view: RunView, { endMs, messages, wrong, stood }: FailureView):
   ];
   const involved = new Set([...ends, ...operations.map(({ lane }) => lane)]);
   const isShown = ({ id, kind }: LaneView): boolean => {
-    if (stood === undefined) return involved.has(id) && kind !== 'probe';
+    if (!isOfProgress) return involved.has(id) && kind !== 'probe';
     return involved.has(id) || kind === 'replica';
   };
   const upTo = <T extends { readonly fromMs: number; readonly toMs: number }>(all: readonly T[]) =>

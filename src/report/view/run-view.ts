@@ -181,6 +181,8 @@ export interface FailureView {
   readonly wrong: number | null;
   /** Of a run that stopped making progress: the operation answered last, and some that never were. */
   readonly stood?: { readonly last: number | null; readonly waiting: readonly number[] };
+  /** Of a run in which all were served in the end: the operation that took too long. */
+  readonly slow?: number;
 }
 
 /** The states of the replicas, step by step, or why there are none. */

@@ -37,14 +37,15 @@ function laneOf(why: string, { periods, lanes }: Pick<RunView, 'periods' | 'lane
   return named ?? led ?? lanes.find(({ kind }) => kind === 'replica')?.id ?? '';
 }
 
-/** The moments of a run that stood still, with what stood in the way where somebody waits in vain first. */
+/** The moments of a run that stood still, with what stood in the way where somebody waits in vain first, or is slow. */
 export function withStandstill(
   events: readonly EventView[],
   view: Pick<RunView, 'operations' | 'periods' | 'lanes'>,
   why: readonly string[],
+  slow: OperationView | undefined,
 ): readonly EventView[] {
   const [first] = why;
-  const [waits] = stoodIn(view.operations).waiting;
+  const [waits = slow] = stoodIn(view.operations).waiting;
   if (first === undefined || waits === undefined) return events;
   const id = Math.max(-1, ...events.map((event) => event.id)) + 1;
   const [lane, sentence] = [laneOf(first, view), why.join('. ')];
