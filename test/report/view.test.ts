@@ -205,6 +205,14 @@ describe('a run as shown', () => {
     );
   });
 
+  it('draws the promise that left out what was accepted', () => {
+    const url = new URL('../../scenarios/mutants/short-read-is-whole.json', import.meta.url);
+    const scenario = parseScenario(readFileSync(url, 'utf8'), 'a.json');
+    const { failure } = runView(record(scenario, 'short-read-is-whole'));
+    const promises = failure?.messages.filter(({ kind }) => kind === 'promise') ?? [];
+    expect(promises.map(({ from }) => from)).toContain('r0');
+  });
+
   it('marks where an invariant broke', () => {
     const view = runView(record(LOST_WRITE, 'volatile-acceptance'));
     const broken = view.events.find(({ kind }) => kind === 'broken');

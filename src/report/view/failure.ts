@@ -7,6 +7,7 @@ import type { WrongAnswer } from '../../systems/kvpaxos/story/story.ts';
 import { arrowWords } from '../../systems/kvpaxos/panels/messages.ts';
 import { operationsOfFailure } from './failure-view.ts';
 import type { FailureView, MessageView, OperationView, RunView } from './run-view.ts';
+import type { Subject } from './subject.ts';
 import { isAbout, subjectOf } from './subject.ts';
 
 /** More arrows than this at once leave no room for what they say. */
@@ -26,6 +27,16 @@ const arrives = ({ legs }: MessageView): boolean =>
 
 type Given = Pick<RunView, 'operations' | 'messages' | 'events' | 'endMs'>;
 
+/** The ballot in which something was proposed for these slots last, up to the failure. */
+function lastBallot(view: Given, slots: Subject['slots']): string | undefined {
+  const untilMs = endOf(view);
+  const proposal = view.messages.findLast((message) => {
+    const isProposal = message.kind === 'accept' && message.sentMs <= untilMs;
+    return isProposal && isAbout({ requests: new Set(), slots }, message);
+  });
+  return proposal?.about.match(/^\d+\.\d+/)?.[0];
+}
+
 /** How much a message has to do with what went wrong; 0: nothing. */
 function weigh(view: Given): (message: MessageView) => number {
   const subject = subjectOf(view);
@@ -33,6 +44,7 @@ function weigh(view: Given): (message: MessageView) => number {
   const broken = view.events.filter(({ kind }) => kind === 'broken');
   const ballots = broken.flatMap(({ sentence }) => sentence.match(/\b\d+\.\d+\b/g) ?? []);
   const lanes = new Set(broken.map(({ lane }) => lane));
+  const last = lastBallot(view, subject.slots);
   return (message) => {
     const { kind, because, about, from, to, repeats } = message;
     if (because === 'override') return 5;
@@ -40,6 +52,8 @@ function weigh(view: Given): (message: MessageView) => number {
     if (CHATTER.has(kind)) return 0;
     const isOfBroken = lanes.has(from) || lanes.has(to);
     if (isOfBroken && ballots.some((ballot) => about.startsWith(ballot))) return 3;
+    // A promise that leaves the slot out is about it, too.
+    if (kind === 'promise' && about === last) return 3;
     if (!isAbout({ ...subject, requests }, message))
       return isOfBroken && subject.requests.size === 0 ? 1 : 0;
     if (!from.startsWith('r') || !to.startsWith('r')) return 4;
