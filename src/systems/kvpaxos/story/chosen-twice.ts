@@ -102,7 +102,8 @@ function reportWords(slot: number, { fromSlot, accepted }: Promised, asked: Aske
 /** A slot below, that it accepted in between: what lay beyond may have gone with it. */
 function acceptedBelow(ledger: Ledger, slot: number, made: Promised, since: number): string {
   for (let below = slot - 1; below >= 0; below--) {
-    if ((acceptedAt(ledger, made, below) ?? -1) > since) return `, and slot ${String(below)} since`;
+    if ((acceptedAt(ledger, made, below) ?? -1) <= since) continue;
+    return `; the last that it accepted after that was the earlier slot ${String(below)}`;
   }
   return '';
 }
@@ -198,4 +199,11 @@ export function chosenTwiceLines(
     ...promiseLines(ledger, twice, asked),
     ...configurationLines(ledger, twice),
   ];
+}
+
+/** The same in one sentence, with commands and clients named as in those lines. */
+export function chosenTwiceWords({ slot, first, then }: ChosenTwice, asked: Asked): string {
+  const [before, now] = [first.command, then.command];
+  const given = `slot ${String(slot)} is given ${distinct(now, before, asked)}`;
+  return `${given}, although ${distinct(before, now, asked)} was chosen for it before`;
 }

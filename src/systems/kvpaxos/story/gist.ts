@@ -3,11 +3,16 @@
 
 import { operationsOf } from 'linlab/porcupine';
 import type { Operation } from 'linlab/porcupine';
+import { commitIn } from '../kv/commit.ts';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import { describedOperation } from '../kv/operations.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
+import { operationsByRequest } from './asked.ts';
+import { chosenTwiceWords } from './chosen-twice.ts';
+import { newLedger, takeStep } from './ledger.ts';
+import { operationsTold } from './moments.ts';
 import { joined, processName } from './names.ts';
-import { describeOperation, isOfStore, showKey, SHOWN, showText } from './words.ts';
+import { describeAnswer, describeOperation, isOfStore, showKey, SHOWN, showText } from './words.ts';
 
 type Done = Operation<KvOperation, KvResult> & { readonly return: number };
 
@@ -24,8 +29,14 @@ const isDone = (one: Operation<KvOperation, KvResult> | undefined): one is Done 
   one !== undefined && one.return !== null;
 
 /** What a client did and was told, without its name. */
-const did = ({ input, output }: Done): string =>
-  describedOperation(input).did(input, output, SHOWN);
+function did({ input, output }: Done): string {
+  const described = commitIn(input) === null ? describedOperation(input) : null;
+  // The answer of another kind of operation is not made to look like one of its own.
+  if (described !== null && (described.answers !== 'whether' || typeof output === 'boolean')) {
+    return described.did(input, output, SHOWN);
+  }
+  return `asked to ${describeOperation(input)} (the answer: ${describeAnswer(input, output)})`;
+}
 
 /** Each operation in a sentence of its own, with what lies between them. */
 function inOrder(found: Case): string[] {
@@ -156,14 +167,33 @@ const withNames = (explanation: string): string =>
     .replace(/\bclient (\d+)\b/g, 'c$1')
     .replace(/\breplica (r\d+)\b/g, '$1');
 
+/** Of a slot with two commands. Whoever watched it knew sessions, and not who asked in them, or what. */
+function twiceChosen(record: RunRecord): string | null {
+  const { trace, failures, judgement } = record;
+  const failure = failures.find(({ kind }) => kind === 'invariant');
+  const isTwice = judgement.signature === 'invariant:chosen-once';
+  if (!isTwice || trace === null || failure?.kind !== 'invariant') return null;
+  const ledger = newLedger();
+  for (const entry of trace) {
+    if (entry.kind !== 'replica') continue;
+    const twice = takeStep(ledger, entry);
+    if (twice === null || entry.step !== failure.step) continue;
+    const asked = operationsByRequest(trace, operationsTold(record));
+    return `at ${String(entry.atMs)} ms ${chosenTwiceWords(twice, asked)}`;
+  }
+  return null;
+}
+
 /** What went wrong with what values; of a run in which nothing did, why that is known. */
 export function gistOf(record: RunRecord): string {
   const { anomaly, core, explanation } = record.judgement;
   const operations: readonly Operation<KvOperation, KvResult>[] = operationsOf(record.history);
   const done = core.map((place) => operations[place]).filter(isDone);
-  const isStore = done.length > 0 && done.every(({ input }) => isOfStore(input));
   const tell = TELLERS[anomaly ?? ''];
-  if (!isStore || tell === undefined) return withNames(explanation);
+  const isTold = ({ input }: Done): boolean =>
+    isOfStore(input) || (tell === noOrder && commitIn(input) !== null);
+  const isStore = done.length > 0 && done.every(isTold);
+  if (!isStore || tell === undefined) return twiceChosen(record) ?? withNames(explanation);
   const inTime = [...done].sort((left, right) => left.call - right.call);
   return tell({ record, core: inTime })?.join(' ') ?? withNames(explanation);
 }
