@@ -180,6 +180,7 @@ const damageOrBadSector: FaultDescriptor<'damage'> = {
     fault.unreadable === true
       ? `${who} crashes, and reads of its log end early at a bad sector, where the cluster can bear it`
       : damage.tell(fault, who, size),
+  label: ({ unreadable: isShort }, who) => `${isShort === true ? 'short reads' : 'damage'}: ${who}`,
 };
 
 const WHOSE = 'a replica, from 0, or another-cluster';

@@ -157,8 +157,12 @@ function readWords(
   }
   if (since.length > 0) return openingWords(who, answerer);
   const isAsked = [...reign.sentAtMs.values()].some((sentAtMs) => sentAtMs >= came);
-  const asked = isAsked ? 'nobody answered a heartbeat sent' : `${who} sent no heartbeat`;
-  return `${asked} since the read came, at ${String(came)} ms; ${newestHeard(reign)}`;
+  if (isAsked) {
+    const sent = `${who} sent a heartbeat for the read of ${String(came)} ms`;
+    return `${sent}, and takes it for confirmed although nobody has answered that`;
+  }
+  const old = `${who} takes the read of ${String(came)} ms for confirmed by earlier heartbeats`;
+  return `${old}: ${newestHeard(reign)}`;
 }
 
 /** That the first slot which is executed after a state that came as a whole is not the next one. */

@@ -69,6 +69,18 @@ function newestOf(entries: readonly ReplicaEntry[]): EffectOf<'configure'>['conf
   return newest;
 }
 
+/** When a replica ceased to lead for the last time; null where it never did. */
+function ledUntil(entries: readonly ReplicaEntry[], replica: number): number | null {
+  let [isLeading, untilMs] = [false, null as number | null];
+  for (const { effects, atMs } of entries.filter((one) => one.replica === replica)) {
+    for (const { kind } of effects) {
+      if (kind === 'follow' && isLeading) untilMs = atMs;
+      if (kind === 'lead' || kind === 'follow') isLeading = kind === 'lead';
+    }
+  }
+  return untilMs;
+}
+
 /** Who has not asked for so long will not ask any more. */
 const SILENT_MS = 5000;
 
@@ -83,7 +95,12 @@ function votesWords(entries: readonly ReplicaEntry[]): string[] {
     if (last === undefined) return [];
     const [who, number] = [replicaName(replica), asksIn(last) ?? 0];
     if (last.atMs < endMs - SILENT_MS) {
-      return [`${who} has a vote, and asks for no others after ${String(last.atMs)} ms`];
+      const ledMs = ledUntil(entries, replica);
+      return ledMs !== null && ledMs > last.atMs
+        ? [
+            `${who} has a vote, and never campaigns again after it ceased to lead at ${String(ledMs)} ms`,
+          ]
+        : [`${who} has a vote, and never campaigns again after ${String(last.atMs)} ms`];
     }
     if (number === newest.number) return [];
     return [
@@ -139,7 +156,8 @@ function earlyWords(entries: readonly ReplicaEntry[], { leads }: Ledger): string
     if (early.length < EARLY_MIN) return [];
     const span = `from ${String(early[0])} to ${String(early.at(-1))} ms`;
     const requests = `${String(early.length)} requests before their turn`;
-    return [`${replicaName(leader)} executes ${requests}, in vain, ${span}`];
+    const kept = 'keeps none until the one ahead of it comes';
+    return [`${replicaName(leader)} executes ${requests}, in vain, and ${kept} (${span})`];
   });
 }
 

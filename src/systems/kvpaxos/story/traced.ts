@@ -12,6 +12,7 @@ import { describeConfiguration, describeDisk } from './cluster-words.ts';
 import { decisionsToTell } from './decisions.ts';
 import type { FaultTeller } from './faults.ts';
 import { newFaultTeller, tellFault } from './faults.ts';
+import { withHealing } from './healing.ts';
 import type { ChosenTwice, Ledger } from './ledger.ts';
 import { beyondGap, newLedger, takeStep } from './ledger.ts';
 import type { Moment, Told } from './moments.ts';
@@ -377,5 +378,5 @@ export function tracedMoments(
   }
   const endMs = trace.at(-1)?.atMs ?? 0;
   for (const text of unusedOverrides(teller.overrides)) add(teller, endMs, text);
-  return teller.moments;
+  return withHealing(record, teller.moments);
 }

@@ -41,7 +41,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   ],
   'asks-the-same': ['its client asked r0 again and again, and nobody else'],
   'cas-when-proposed': ['it is slot 3, and by the slots before it x is "a"'],
-  'commit-compares-one': ['commit x = "b" if x is absent, y is absent → r0 answers: done'],
+  'commit-compares-one': ['commit y = "b" if x is absent, y is absent → r0 answers: done'],
   'commit-in-parts': ['not done, x is absent, y is "a"', 'get x → r0 answers: x is "b"'],
   'credits-another': ['accepted by r0 and r1 of 5; r0 decides it on hearing r1 again'],
   'damage-is-the-end': [
@@ -51,7 +51,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'decided-by-number': ['accepted by r0 alone of 3; r0 decides it', 'what it accepted in another'],
   'dedup-lost-at-failover': ['r1 decides slot 5: append "b" to x of c0, again'],
   'disjoint-quorums': ['quorums of 1 and 2 among 3 need not intersect'],
-  'early-in-vain': ['r2 executes 88 requests before their turn, in vain'],
+  'early-in-vain': ['r2 executes 88 requests before their turn, in vain, and keeps none'],
   'eviction-by-chance': [
     'one session more than 3 (sessionsMax): r1 and r2 each end one, not the same',
   ],
@@ -63,13 +63,16 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
     'r0 ends the session of c1',
     'c1 gives up on put x = "a": certainly without effect: the session has expired',
   ],
-  'expiry-by-local-clock': ['r2 ends 1 session for silence, r0 none; by the times in the log none'],
+  'expiry-by-local-clock': [
+    'the last operation has ended: a quorum heals, cut off from all others',
+    'r2 ends 1 session for silence, r0 none; by the times in the log none',
+  ],
   'first-accepted': ['r0 told of a session for c0 in 1.0; r2 told of a session for c0 in 2.1'],
   'gap-unnoticed': ['r2 knows what is decided at slot 1, and asks nobody for slot 0'],
   'ignore-accepted': ['promises of 2.2: r2 and r1 told of delete x of c0 in 1.0'],
   'late-transfer': ['transfer of ballot 1.0 reaches r2, which last answered a heartbeat of 2.0'],
   'leads-though-overtaken': ['r1 had learned before that slot 4 has the first'],
-  'leads-only-once': ['r0 has a vote, and asks for no others after'],
+  'leads-only-once': ['r0 has a vote, and never campaigns again after it ceased to lead at 434 ms'],
   'lease-forgotten': ['r0 relies on its lease: r1 last answered a heartbeat of 274 ms'],
   'lease-not-honoured': ['r0 relies on its lease: r1 last answered a heartbeat of 474 ms'],
   'lease-outlives-clock': ['r0 relies on its lease: r1 last answered a heartbeat of 24 ms'],
@@ -80,7 +83,10 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
     'a second process tries to open the folder of r1',
     'r1 restarts from its disk, which knows nothing of what it accepted at slots 0, 1 and 2',
   ],
-  'lone-candidate': ['promises of 2.2: r2 told of nothing, and nobody else promised it'],
+  'lone-candidate': [
+    '144 ms  the last operation has ended: a quorum heals',
+    'promises of 2.2: r2 told of nothing, and nobody else promised it',
+  ],
   'lost-is-nothing': ['r0 told of a command that its disk lost in 1.0; r1 told of nothing'],
   'minority-quorum': ['accepted by r0 alone of 3; r0 decides it, though 2 must accept it'],
   'no-dedup': ['r0 decides slot 3: append "a" to x of c0, again'],
@@ -91,9 +97,13 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'promise-what-is-gone': ['r1 told of nothing, having compacted what is below slot 4'],
   'proposed-only-once': ['r0 leads to the end; it sent its proposal for slot 0 last at 24 ms'],
   'read-before-noop': ['r1 has executed slots up to 1; its reign opens with a no-op at slot 3'],
-  'read-by-old-round': ['r0 sent no heartbeat since the read came, at 478 ms; r1 last answered'],
+  'read-by-old-round': [
+    'r0 takes the read of 478 ms for confirmed by earlier heartbeats: r1 last answered',
+  ],
   'read-here-at-once': ['r0 named slot 2, and r1 has executed only slots up to 1'],
-  'read-without-quorum': ['nobody answered a heartbeat sent since the read came, at 605 ms'],
+  'read-without-quorum': [
+    'r0 sent a heartbeat for the read of 605 ms, and takes it for confirmed although nobody has answered',
+  ],
   'reads-wait-for-ever': ['r1 is busy to the end: it keeps 2 reads that it never answered'],
   'refused-without-news': ['r0 asks for votes in configuration 0 to the end, and 1 is in force'],
   'reign-outlives-configuration': [
@@ -124,7 +134,9 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   ],
   'snapshot-without-sessions': ['its snapshot holds 0 sessions; the slots below 5 give 1'],
   'stale-snapshot': ['r3 goes back from slot 1 to the state before slot 0'],
-  'truncates-beyond': ['r0 told of nothing although it had accepted there, and slot 1 since'],
+  'truncates-beyond': [
+    'r0 told of nothing although it had accepted there; the last that it accepted after that was the earlier slot 1',
+  ],
   'two-promises-a-round': [
     'r1 promises ballot 1.0, although at 12 ms it promised 1.1, of the same round',
   ],
