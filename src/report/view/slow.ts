@@ -1,7 +1,7 @@
 // What the picture of a run shows at first in which everybody was served, but not at once: the operation that
 // took too long, each time that it was sent and answered, and what was in its way. Called by build.ts.
 
-import type { Failure, TraceEntry } from '../../lab/run/outcome.ts';
+import type { RunFailure, TraceEntry } from '../../lab/run/outcome.ts';
 import { arrowWords } from '../../systems/kvpaxos/panels/messages.ts';
 import type { FailureView, OperationView, RunView } from './run-view.ts';
 
@@ -16,7 +16,7 @@ const endOf = ({ returnMs, endedMs }: OperationView): number | null => returnMs 
 /** The operation that a failure calls slow. Several may have begun with it: it ended when that was found. */
 export function slowIn(
   operations: readonly OperationView[],
-  failures: readonly Failure[],
+  failures: readonly RunFailure[],
 ): OperationView | undefined {
   const failure = failures.find(({ kind }) => kind === 'liveness');
   if (failure === undefined) return undefined;
