@@ -12,10 +12,9 @@ import { makeOrdinary, tidy } from './cluster.ts';
 import { renamed, simpler } from './operations.ts';
 import { standards, usualCluster } from './retell.ts';
 
-function rareIn({ cluster, clients, faults }: Scenario): string[] {
+function rareIn({ cluster, faults }: Scenario): string[] {
   return [
     ...(cluster?.settings?.batchUnits === undefined ? [] : ['large values']),
-    ...(clients.some(({ rounds }) => rounds !== undefined) ? ['rounds'] : []),
     ...(faults.some((fault) => 'unreadable' in fault) ? ['short reads'] : []),
     ...FOLDER_FAULTS.filter((kind) => faults.some((fault) => fault.kind === kind)),
   ];
