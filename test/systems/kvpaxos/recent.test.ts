@@ -20,6 +20,7 @@ test.each<[Recent, RegExp]>([
   ['commits', /"kind":"commit"/],
   ['ends', /"ttlMs"/],
   ['faults', /"message":"heard"|"event":"answers"/],
+  ['backlog', /"batchUnits".*"rounds".*"drop"|"rounds".*"drop".*"batchUnits"/],
 ])('the sound store passes cases with %s', (sort, sign) => {
   const cases = indices.filter((index) => recentIn(index) === sort);
   const scenarios = cases.map((index) => scenarioOf(generator, SEED, index));

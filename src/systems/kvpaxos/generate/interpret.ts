@@ -15,7 +15,7 @@ import { FOLDER_FAULTS, LIVE_FAULTS } from '../faults.ts';
 import { clientPlans } from './draw-clients.ts';
 import { clusterOf, SLOW_LEADER } from './draw-cluster.ts';
 import { faultsUnder, folderFaults, noiseUnder } from './faults-under.ts';
-import { withLargeValues, withSteadyClient } from './loads.ts';
+import { withBacklog, withLargeValues, withSteadyClient } from './loads.ts';
 import type { Recent } from './recent.ts';
 import { recentIn } from './recent.ts';
 import { stage } from './scenes.ts';
@@ -109,7 +109,7 @@ function scenarioFor(drawn: Draft, reading: Reading, recent: Recent | null): Sce
 export const interpret: Interpret = (drawn, reading) => scenarioFor(drawn, reading, null);
 
 /** Few others ask beside a steady client, and of a cluster with usual settings: it must come to rest in time. */
-function steadyCase(drawn: Draft, reading: Reading): Scenario {
+function steadyCase(drawn: Draft, reading: Reading, withLoad: typeof withSteadyClient): Scenario {
   const cluster = { ...drawn.knobs.cluster, elections: 0, sessions: 0, limits: 0 };
   const draft = {
     ...drawn,
@@ -119,7 +119,7 @@ function steadyCase(drawn: Draft, reading: Reading): Scenario {
     },
     knobs: { ...drawn.knobs, cluster },
   };
-  return withSteadyClient(interpret(draft, { ...reading, strategy: 'random-walk' }), draft);
+  return withLoad(interpret(draft, { ...reading, strategy: 'random-walk' }), draft);
 }
 
 /** The same, but for cases that have what came to be drawn last. */
@@ -132,7 +132,10 @@ export const interpretRecent: Interpret = (drawn, reading) => {
       if (!isSimulated) return interpret(drawn, reading);
       return scenarioFor(drawn, { ...reading, strategy: 'scenes' }, recent);
     case 'steady':
-      return isSimulated ? steadyCase(drawn, reading) : interpret(drawn, reading);
+      return isSimulated ? steadyCase(drawn, reading, withSteadyClient) : interpret(drawn, reading);
+    case 'backlog':
+      if (!isSimulated || !reading.faults.includes('drop')) return interpret(drawn, reading);
+      return steadyCase(drawn, reading, withBacklog);
     case 'large':
       return withLargeValues(interpret(drawn, reading));
     case 'folders':

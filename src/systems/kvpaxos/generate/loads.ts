@@ -66,3 +66,35 @@ export function withSteadyClient(scenario: Scenario, { seed }: Draft): Scenario 
   };
   return { ...scenario, clients: [steady, ...scenario.clients], noise: null };
 }
+
+/** Heartbeats are rarer than the writes of the client below, and four of them outlast its wait for an answer. */
+const SLOW_BEATS = { electionMs: 200, heartbeatMs: 100 };
+const BACKLOG_EVERY_MS = 80;
+
+/** After the other faults: a new leader would send everything anew. */
+const GAP = { atMs: 1500, forMs: 100 };
+
+/**
+ * A client that writes more than a message a heartbeat, and a moment in which nothing passes between replicas. It has
+ * so few operations under way that none is given up, which would let the cluster catch up.
+ */
+export function withBacklog(scenario: Scenario): Scenario {
+  const { cluster, replicas, clients, faults } = scenario;
+  const operation = { kind: 'put', key: 'w', value: padded('0') } as const;
+  const heavy: ClientPlan = {
+    pipeline: HEAVY_LANES,
+    rounds: STEADY_MS / BACKLOG_EVERY_MS,
+    operations: [{ afterMs: BACKLOG_EVERY_MS, operation }],
+  };
+  const voters = Array.from({ length: replicas }, (_, id) => id);
+  const links = voters.flatMap((from) => voters.flatMap((to) => (to === from ? [] : { from, to })));
+  const gap = links.length === 0 ? [] : [{ kind: 'drop', links, perMille: 1000, ...GAP } as const];
+  const { valueUnitsMax: _short, ...settings } = cluster?.settings ?? {};
+  return {
+    ...scenario,
+    cluster: { ...cluster, settings: { ...settings, ...SLOW_BEATS, batchUnits: BATCH_UNITS } },
+    clients: [heavy, ...clients],
+    faults: [...faults, ...gap],
+    noise: null,
+  };
+}

@@ -11,19 +11,14 @@ import { hashNumber, mix, newHash } from '../../../base/hash.ts';
  * - `folders`: wrong folders, second processes on one, and reads that end early.
  * - `large`: many large values at once.
  * - `steady`: a client that asks at a fixed rate, answered or not, until long after the faults. These take long.
+ * - `backlog`: the same with large values, of which all followers miss one. These take longest.
  */
-export type Recent = 'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady';
+export type Recent = 'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady' | 'backlog';
 
 /** These share one case in sixteen. */
-const LATEST: readonly Recent[] = [
-  'folders',
-  'large',
-  'folders',
-  'large',
-  'folders',
-  'large',
-  'folders',
-  'steady',
+const LATEST = [
+  ...(['folders', 'large', 'folders', 'large', 'folders', 'large', 'folders', 'steady'] as const),
+  ...(['folders', 'large', 'folders', 'large', 'folders', 'backlog', 'folders', 'steady'] as const),
 ];
 
 const CASES = 16;
