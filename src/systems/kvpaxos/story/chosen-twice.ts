@@ -103,7 +103,7 @@ function reportWords(slot: number, { fromSlot, accepted }: Promised, asked: Aske
 function acceptedBelow(ledger: Ledger, slot: number, made: Promised, since: number): string {
   for (let below = slot - 1; below >= 0; below--) {
     if ((acceptedAt(ledger, made, below) ?? -1) <= since) continue;
-    return `; the last that it accepted after that was the earlier slot ${String(below)}`;
+    return `; afterwards it accepted the earlier slot ${String(below)}`;
   }
   return '';
 }

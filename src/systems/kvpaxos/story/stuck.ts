@@ -156,7 +156,7 @@ function earlyWords(entries: readonly ReplicaEntry[], { leads }: Ledger): string
     if (early.length < EARLY_MIN) return [];
     const span = `from ${String(early[0])} to ${String(early.at(-1))} ms`;
     const requests = `${String(early.length)} requests before their turn`;
-    const kept = 'keeps none until the one ahead of it comes';
+    const kept = 'does not keep them until the one ahead comes';
     return [`${replicaName(leader)} executes ${requests}, in vain, and ${kept} (${span})`];
   });
 }

@@ -51,7 +51,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'decided-by-number': ['accepted by r0 alone of 3; r0 decides it', 'what it accepted in another'],
   'dedup-lost-at-failover': ['r1 decides slot 5: append "b" to x of c0, again'],
   'disjoint-quorums': ['quorums of 1 and 2 among 3 need not intersect'],
-  'early-in-vain': ['r2 executes 88 requests before their turn, in vain, and keeps none'],
+  'early-in-vain': ['r2 executes 88 requests before their turn, in vain, and does not keep them'],
   'eviction-by-chance': [
     'one session more than 3 (sessionsMax): r1 and r2 each end one, not the same',
   ],
@@ -135,7 +135,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'snapshot-without-sessions': ['its snapshot holds 0 sessions; the slots below 5 give 1'],
   'stale-snapshot': ['r3 goes back from slot 1 to the state before slot 0'],
   'truncates-beyond': [
-    'r0 told of nothing although it had accepted there; the last that it accepted after that was the earlier slot 1',
+    'r0 told of nothing although it had accepted there; afterwards it accepted the earlier slot 1',
   ],
   'two-promises-a-round': [
     'r1 promises ballot 1.0, although at 12 ms it promised 1.1, of the same round',
