@@ -36,7 +36,7 @@ export interface KvStore {
 }
 
 /** From so many code units on a value is long. */
-const LONG_UNITS = 4096;
+export const LONG_UNITS = 4096;
 
 /** More is not owed: a snapshot waits until it is worked out. */
 const OWED_UNITS_MAX = 1 << 26;

@@ -28,6 +28,10 @@ const CHANGES = [
   ['change-as-asked', 'replica/membership.ts', 'if (!(voter !== undefined)) return voter;'],
   ['change-as-asked', 'replica/membership.ts', '?.life !== voter.life'],
   ['change-as-asked', 'replica/membership.ts', "change.kind === 'replace' || change.remove"],
+  ['change-as-asked', 'replica/membership.ts', 'asker !== null && asker.client === client'],
+  ['reign-ends', 'replica/membership.ts', 'NEWEST_FORMAT && isBusy'],
+  ['gets-on', 'replica/election.ts', "obstacle === 'refused-during-lease'"],
+  ['snapshot-whole', 'replica/snapshots.ts', 'if (state === null) return true;'],
   // Clients have no invariants: what they leave undone is no progress.
   ['liveness', 'kv/commit.ts', 'if (!(commitUnits(commit) <= unitsMax))'],
   ['liveness', 'client/session.ts', 'if (sequence !== null) return;'],

@@ -1,4 +1,4 @@
-// A client sends what is within the limits, goes where it is sent, and acknowledges what it is told.
+// A client sends just what is within the limits, goes where it is sent, and acknowledges what it is told.
 // The checker sees none of that: an operation that fails is always linearizable.
 
 import type { Session, SessionEffect, SessionInput } from '../../client/session.ts';
@@ -23,10 +23,11 @@ export function leftUndone(
   effects: readonly SessionEffect[],
 ): string | null {
   if (input.kind === 'invoke') {
-    const isRefused = effects[0]?.kind === 'complete' && !isBeyondLimits(input.operation);
+    const isRefused = effects[0]?.kind === 'complete';
+    if (isRefused === isBeyondLimits(input.operation)) return null;
     return isRefused
       ? `does not send its ${input.operation.kind}, which is within all limits`
-      : null;
+      : `does not refuse its ${input.operation.kind}, which is beyond a limit`;
   }
   // Once it is a window behind, it writes no more.
   if (inFlight.size === 0 && !isOver && acknowledged !== lastSequence) {

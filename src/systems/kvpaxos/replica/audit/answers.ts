@@ -74,12 +74,23 @@ function isAtEase({ role, settings, id }: Replica, clockMs: number): boolean {
   return others.length > 0 && others.every(isHeard);
 }
 
+/** Whether it has proposed this very request, and owes the answer. */
+function isUnderWay({ role }: Replica, { client, request }: Of<'change'>): boolean {
+  if (role.kind !== 'leader' || role.asker === null) return false;
+  const { asker, barrier } = role;
+  return asker.slot === barrier && asker.client === client && asker.request === request;
+}
+
 function onChange(
   replica: Replica,
-  { change }: Of<'change'>,
+  asked: Of<'change'>,
   effects: readonly Effect[],
   clockMs: number,
 ): Found {
+  const { change } = asked;
+  if (replies(effects, 'unchanged') && isUnderWay(replica, asked)) {
+    return { id: 'change-as-asked', detail: 'has proposed a change, and says that it is not made' };
+  }
   if (change.kind === 'remove' && replies(effects, 'unchanged') && isAtEase(replica, clockMs)) {
     return {
       id: 'change-as-asked',

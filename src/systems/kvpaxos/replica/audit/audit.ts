@@ -6,7 +6,7 @@ import type { Found } from '../invariants/watched.ts';
 import type { Effect, Input } from '../io.ts';
 import type { Replica } from '../replica.ts';
 import { wrongAnswer } from './answers.ts';
-import { wrongBackup } from './backup.ts';
+import { takesPart, wrongBackup } from './backup.ts';
 import { wrongBooks } from './books.ts';
 import { needlessElection } from './elections.ts';
 import { noProgress } from './progress.ts';
@@ -32,8 +32,10 @@ export class Audit {
   /** The replica has taken a step, at this time of its own clock. */
   after(input: Input, effects: readonly Effect[], clockMs: number): Found {
     const replica = this.#replica;
-    if (input.kind === 'start')
-      return this.#watcher.follow() ?? wrongBackup(replica.id, input.disk);
+    if (input.kind === 'start') {
+      const { disk } = input;
+      return this.#watcher.follow() ?? wrongBackup(replica.id, disk) ?? takesPart(replica, disk);
+    }
     const found =
       this.#watcher.follow() ??
       wrongAnswer(replica, input, effects, clockMs) ??

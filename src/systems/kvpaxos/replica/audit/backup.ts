@@ -1,13 +1,15 @@
 // Whatever disk a replica starts from could be the only one that is left: what `kvpaxos restore` makes of it is a
-// whole snapshot with all that the disk holds up to its first gap.
+// whole snapshot with all that the disk holds up to its first gap. And a snapshot that is not whole is not taken.
 
 import { recoverAcceptor } from '../../paxos/acceptor.ts';
 import type { ReplicaId } from '../../protocol/ids.ts';
 import { nextSlot } from '../../protocol/ids.ts';
 import type { DiskContents } from '../../protocol/record.ts';
 import type { Found } from '../invariants/watched.ts';
+import type { Replica } from '../replica.ts';
+import { newReplica } from '../replica.ts';
 import { salvage } from '../salvage.ts';
-import { stateIn } from '../snapshots.ts';
+import { restore, stateIn } from '../snapshots.ts';
 
 export function wrongBackup(id: ReplicaId, disk: DiskContents): Found {
   const { snapshot, compactedTo, records } = disk;
@@ -20,4 +22,12 @@ export function wrongBackup(id: ReplicaId, disk: DiskContents): Found {
   if (saved?.header.slot === end && stateIn(saved) !== null) return null;
   const detail = `has a disk of which a new cluster would not get the state before slot ${String(end)}`;
   return { id: 'snapshot-whole', detail };
+}
+
+/** Checksums keep faults of disks from this last defence, so another replica is offered the snapshot less a part. */
+export function takesPart({ id, rules }: Replica, { snapshot }: DiskContents): Found {
+  if (snapshot === null || snapshot.header.slot === 0 || snapshot.chunks.length === 0) return null;
+  const part = { ...snapshot, chunks: snapshot.chunks.slice(1) };
+  if (!restore(newReplica(id, [], rules), part)) return null;
+  return { id: 'snapshot-whole', detail: 'would restore its snapshot without the first part' };
 }

@@ -1,7 +1,7 @@
 // What a replica has counted is what it holds, and that is no more than its settings allow. Flow control and
 // compaction go by these counts: one that drifts stops a real replica after hours, and a simulated one never.
 
-import { valueOf } from '../../kv/apply.ts';
+import { LONG_UNITS, valueOf } from '../../kv/apply.ts';
 import { unitsOf } from '../../protocol/limits.ts';
 import type { Found } from '../invariants/watched.ts';
 import type { Replica } from '../replica.ts';
@@ -10,19 +10,22 @@ import { keysOf } from './watcher.ts';
 type Count = readonly [what: string, is: number, should: number];
 
 function counts({ acceptor, store, log }: Replica): readonly Count[] {
-  let [lost, openUnits, units] = [0, 0, 0];
+  let [lost, openUnits, units, long] = [0, 0, 0, 0];
   for (const { slot, command } of acceptor.accepted.values()) {
     if (command === null) lost++;
     if (slot >= log.firstUndecided) openUnits += unitsOf(command);
   }
   for (const key of keysOf(store)) {
     const value = valueOf(store, key);
-    if (value !== undefined) units += key.length + value.length;
+    if (value === undefined) continue;
+    units += key.length + value.length;
+    if (value.length >= LONG_UNITS) long++;
   }
   return [
     ['damaged acceptances', acceptor.lost, lost],
     ['units of undecided commands', acceptor.openUnits, openUnits],
     ['units of keys and values', store.units, units],
+    ['long values', store.longDigests.size + store.owed.size, long],
   ];
 }
 

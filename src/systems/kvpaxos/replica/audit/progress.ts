@@ -41,9 +41,22 @@ function onPromise({ role, rules }: Replica): Found {
   return idle('has a quorum of promises and nothing to wait for, and does not lead');
 }
 
+/** A candidate that is refused for being behind is sent what it misses: it may be the only one that can lead. */
+function onPrepare(
+  { log, snapshot }: Replica,
+  { fromSlot }: PeerMessage & { readonly kind: 'prepare' },
+  effects: readonly Effect[],
+): Found {
+  const isBehind = effects.some((one) => one.kind === 'mark' && one.mark === 'refused-compacted');
+  const isHere = fromSlot < log.base ? snapshot !== null : fromSlot < log.firstUndecided;
+  if (!isBehind || !isHere || sends(effects, 'decided') || sends(effects, 'snapshot')) return null;
+  return idle(`refuses a candidate that misses slot ${String(fromSlot)}, and does not send it`);
+}
+
 export function noProgress(replica: Replica, input: Input, effects: readonly Effect[]): Found {
   if (input.kind !== 'message') return null;
   const { message } = input;
   if (message.kind === 'heartbeat') return onHeartbeat(replica, message, effects);
+  if (message.kind === 'prepare') return onPrepare(replica, message, effects);
   return message.kind === 'promise' ? onPromise(replica) : null;
 }
