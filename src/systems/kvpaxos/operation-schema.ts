@@ -30,7 +30,9 @@ const commitSchema = z.strictObject({
   kind: z.literal('commit'),
   if: valuesSchema.describe('What these keys must hold, or nothing is written; null: absent.'),
   set: valuesSchema.describe('What these keys hold then; null: absent.'),
-  ttlMs: z.exactOptional(z.int().min(1).describe('What is written ends after so long.')),
+  ttlMs: z.exactOptional(
+    z.int().min(0).describe('What is written ends after so long; a client refuses 0.'),
+  ),
 });
 
 export const kvOperationSchema = z

@@ -52,6 +52,9 @@ const settingsSchema = z.strictObject({
   batchUnits: z
     .exactOptional(whole(COMMAND_UNITS, BATCH_UNITS, 'What ends a message, in UTF-16 code units.'))
     .describe('All bounds on weight shrink with it: under a small one short values are large.'),
+  gathersReads: z
+    .exactOptional(z.boolean())
+    .describe('Reads that come in a row share a round, as they always do on the live host.'),
 });
 
 const CLOCKS = 'a list of thousandths';

@@ -82,6 +82,7 @@ const settings = optional<NonNullable<ClusterPlan['settings']>>({
   keyUnitsMax: positive,
   valueUnitsMax: positive,
   batchUnits: fc.integer({ min: 32, max: 1 << 20 }),
+  gathersReads: fc.boolean(),
 });
 
 function cluster(replicas: number, spares: number): fc.Arbitrary<ClusterPlan> {

@@ -227,7 +227,7 @@ export function newReplica(
     joiners: new Map(),
     asked: 0,
     isWatched: true,
-    gathersReads: false,
+    gathersReads: settings.gathersReads === true,
     changes: null,
   };
 }

@@ -40,7 +40,7 @@ export interface ReplicaConfig {
   readonly listen?: { readonly peer: string; readonly client: string };
   /** Without them anybody who reaches a port may enter, and read what is sent. */
   readonly keys?: ReplicaKeys;
-  readonly settings?: Partial<Omit<Settings, 'batchUnits'>>;
+  readonly settings?: Partial<Omit<Settings, 'batchUnits' | 'gathersReads'>>;
 }
 
 /**

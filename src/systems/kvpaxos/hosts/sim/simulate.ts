@@ -11,6 +11,8 @@ import { clientId, replicaId } from '../../protocol/ids.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { Audit } from '../../replica/audit/audit.ts';
 import { replicaDigest } from '../../replica/digest.ts';
+import type { Input } from '../../replica/io.ts';
+import { beginGathered } from '../../replica/reads.ts';
 import { newReplica } from '../../replica/replica.ts';
 import { step } from '../../replica/step.ts';
 import type { Code } from '../code.ts';
@@ -86,6 +88,9 @@ function startReplica(
   return replica;
 }
 
+/** A live host stops gathering when nothing more has arrived; here whatever is no read ends the row. */
+const isRead = (input: Input): boolean => input.kind === 'client' && input.message.kind === 'read';
+
 /** Performs one grant on actors of this process. Whatever a replica throws is part of the result. */
 export function perform(actors: Actors, plan: ActorPlan, grant: Grant): GrantResult {
   switch (grant.kind) {
@@ -104,6 +109,9 @@ export function perform(actors: Actors, plan: ActorPlan, grant: Grant): GrantRes
   const replica = actors.replicas[grant.replica] ?? startReplica(actors, plan, grant);
   try {
     const effects = step(replica, grant.input, grant.clockMs);
+    if (replica.gathersReads && !isRead(grant.input)) {
+      effects.push(...beginGathered(replica, grant.clockMs));
+    }
     return { kind: 'replica', effects, digest: grant.checkpoint ? replicaDigest(replica) : null };
   } catch (error) {
     return { kind: 'thrown', detail: error instanceof Error ? error.message : String(error) };
