@@ -86,13 +86,15 @@ class Thread {
   }
 }
 
+/** `isSearched`: which of the cases, by their indices. */
 export async function* searched(
   mutants: readonly Mutant[],
   casesMax: number,
+  isSearched: (index: number) => boolean = () => true,
 ): AsyncGenerator<Searched> {
   if (mutants.length === 0) return;
   const program = await bundled(mutants);
-  const all = Array.from({ length: casesMax }, (_, index) => index);
+  const all = Array.from({ length: casesMax }, (_, index) => index).filter(isSearched);
   let shared = new Thread(program, null);
   try {
     const { finding: alarm, ...sound } = await shared.ask({ change: null, cases: all });

@@ -7,22 +7,33 @@ import { judge } from '../../../src/lab/run/judge.ts';
 import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
 import { SEARCHED_CASES, STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
 import type { Recent } from '../../../src/systems/kvpaxos/generate/recent.ts';
-import { recentIn } from '../../../src/systems/kvpaxos/generate/recent.ts';
+import { isCorner, recentIn } from '../../../src/systems/kvpaxos/generate/recent.ts';
 import { SOUND_CODE } from '../../../src/systems/kvpaxos/hosts/code.ts';
 import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
 
 const SEED = 77;
 const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
 const generator = newGenerator({ ...limits, ...SEARCHED_CASES });
-const indices = Array.from({ length: runs(8000) }, (_, index) => index);
+const upTo = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const indices = upTo(runs(8000));
+/** Each corner is one case in 512. */
+const ofCorners = upTo(runs(40_000));
 
 test.each<[Recent, RegExp]>([
   ['commits', /"kind":"commit"/],
   ['ends', /"ttlMs"/],
   ['faults', /"message":"heard"|"event":"answers"/],
   ['backlog', /"batchUnits".*"rounds".*"drop"|"rounds".*"drop".*"batchUnits"/],
+  ['gathered-reads', /"gathersReads":true/],
+  ['at-the-limits', /"ttlMs":0/],
+  ['long-values', /-{4000}/],
+  ['full-acceptors', /-{700}/],
+  ['second-life', /"old":true/],
+  ['empty-successor', /"wipe".*"transfer"/],
+  ['void-configuration', /"remove".*"quorums"/],
+  ['overtaken-by-one', /"catch-up"/],
 ])('the sound store passes cases with %s', (sort, sign) => {
-  const cases = indices.filter((index) => recentIn(index) === sort);
+  const cases = (isCorner(sort) ? ofCorners : indices).filter((index) => recentIn(index) === sort);
   const scenarios = cases.map((index) => scenarioOf(generator, SEED, index));
   expect(scenarios.some((scenario) => sign.test(JSON.stringify(scenario)))).toBe(true);
   const code = { ...SOUND_CODE, hasForerunners: true };

@@ -14,7 +14,7 @@ export type Act = (draft: FaultDraft, frame: FaultFrame, atMs: number) => Fault[
 /** Longer than an election takes, so that somebody else leads before it heals. */
 const deposingMs = ({ length }: FaultDraft): number => 300 + length * 16;
 
-function isolate(target: Target, atMs: number, forMs: number): Fault {
+export function isolate(target: Target, atMs: number, forMs: number): Fault {
   return { kind: 'partition', shape: { kind: 'isolate', target }, atMs, forMs };
 }
 
@@ -61,9 +61,9 @@ export const deposeBoth: Act = (draft, _frame, atMs) => {
 };
 
 /** The first replica leads, from a moment that leaves time for it on. */
-const FIRST = 0;
-const FIRST_LEADS_MS = 200;
-const firstLeads: Fault = { kind: 'transfer', to: FIRST, atMs: 100, forMs: 100 };
+export const FIRST = 0;
+export const FIRST_LEADS_MS = 200;
+export const firstLeads: Fault = { kind: 'transfer', to: FIRST, atMs: 100, forMs: 100 };
 
 /** As `handOver`, while the others still have time before they are to hear of the leader again. */
 export const handOverAtOnce: Act = (draft, { replicas }, drawnMs) => {

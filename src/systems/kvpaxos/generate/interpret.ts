@@ -12,12 +12,13 @@ import type { Strategy } from '../../../lab/generate/strategies.ts';
 import { hasTriggers } from '../../../lab/generate/strategies.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
 import { FOLDER_FAULTS, LIVE_FAULTS } from '../faults.ts';
+import { inCorner } from './corners.ts';
 import { clientPlans } from './draw-clients.ts';
 import { clusterOf, SLOW_LEADER } from './draw-cluster.ts';
 import { faultsUnder, folderFaults, noiseUnder } from './faults-under.ts';
 import { withBacklog, withLargeValues, withSteadyClient } from './loads.ts';
 import type { Recent } from './recent.ts';
-import { recentIn } from './recent.ts';
+import { isCorner, recentIn } from './recent.ts';
 import { stage } from './scenes.ts';
 import { CLUSTER_MAX } from './knobs.ts';
 
@@ -127,6 +128,10 @@ export const interpretRecent: Interpret = (drawn, reading) => {
   const recent = recentIn(reading.index);
   // Hosts in real time cut no power, and have no time for a steady client.
   const isSimulated = reading.faults.includes('tear');
+  if (isCorner(recent)) {
+    const usual = interpret(drawn, reading);
+    return isSimulated ? inCorner(recent, usual, reading) : usual;
+  }
   switch (recent) {
     case 'faults':
       if (!isSimulated) return interpret(drawn, reading);

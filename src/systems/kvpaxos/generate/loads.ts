@@ -6,7 +6,7 @@ import type { ClientPlan, PlannedOperation, Scenario } from '../../../lab/scenar
 import { operationWith, textsOf } from '../kv/operation-texts.ts';
 
 /** A command with a value of this length ends a message, and five fill a leader. */
-const BATCH_UNITS = 64;
+export const BATCH_UNITS = 64;
 
 /** So many clients have so many operations under way: more than a leader takes. */
 const [HEAVY_CLIENTS, HEAVY_LANES] = [2, 4];

@@ -12,8 +12,23 @@ import { hashNumber, mix, newHash } from '../../../base/hash.ts';
  * - `large`: many large values at once.
  * - `steady`: a client that asks at a fixed rate, answered or not, until long after the faults. These take long.
  * - `backlog`: the same with large values, of which all followers miss one. These take longest.
+ * - a corner: a case that is arranged as a whole (corners.ts).
  */
-export type Recent = 'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady' | 'backlog';
+export type Recent =
+  'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady' | 'backlog' | Corner;
+
+/** These share one case in 64. */
+const CORNERS = [
+  ...(['gathered-reads', 'at-the-limits', 'long-values', 'full-acceptors', 'second-life'] as const),
+  ...(['empty-successor', 'void-configuration', 'overtaken-by-one'] as const),
+];
+
+export type Corner = (typeof CORNERS)[number];
+
+const CORNER_EVERY = 64;
+
+export const isCorner = (recent: Recent | null): recent is Corner =>
+  CORNERS.some((one) => one === recent);
 
 /** These share one case in sixteen. */
 const LATEST = [
@@ -29,6 +44,9 @@ export function recentIn(index: number | undefined): Recent | null {
   const hash = newHash();
   mix(hash, index);
   const drawn = hashNumber(hash) >>> 0;
+  if (drawn % CORNER_EVERY === 3) {
+    return CORNERS[Math.floor(drawn / CORNER_EVERY) % CORNERS.length] ?? null;
+  }
   if (drawn % CASES === 1) return 'faults';
   if (drawn % CASES === 2) return LATEST[Math.floor(drawn / CASES) % LATEST.length] ?? null;
   if (drawn % CASES !== 0) return null;
