@@ -54,7 +54,7 @@ const settingsSchema = z.strictObject({
     .describe('All bounds on weight shrink with it: under a small one short values are large.'),
   gathersReads: z
     .exactOptional(z.boolean())
-    .describe('Reads that come in a row share a round, as they always do on the live host.'),
+    .describe('Reads that arrive together share a round, as they always do on the live host.'),
 });
 
 const CLOCKS = 'a list of thousandths';

@@ -32,7 +32,7 @@ export interface Settings {
   readonly valueUnitsMax: number;
   /** For tests: in the place of `BATCH_UNITS`. The other bounds of limits.ts shrink with it. */
   readonly batchUnits?: number;
-  /** For tests: reads that come in a row share a round, as they always do on the live host. */
+  /** For tests: reads that arrive together share a round, as they always do on the live host. */
   readonly gathersReads?: boolean;
 }
 

@@ -11,7 +11,6 @@ import { clientId, replicaId } from '../../protocol/ids.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { Audit } from '../../replica/audit/audit.ts';
 import { replicaDigest } from '../../replica/digest.ts';
-import type { Input } from '../../replica/io.ts';
 import { beginGathered } from '../../replica/reads.ts';
 import { newReplica } from '../../replica/replica.ts';
 import { step } from '../../replica/step.ts';
@@ -88,9 +87,6 @@ function startReplica(
   return replica;
 }
 
-/** A live host stops gathering when nothing more has arrived; here whatever is no read ends the row. */
-const isRead = (input: Input): boolean => input.kind === 'client' && input.message.kind === 'read';
-
 /** Performs one grant on actors of this process. Whatever a replica throws is part of the result. */
 export function perform(actors: Actors, plan: ActorPlan, grant: Grant): GrantResult {
   switch (grant.kind) {
@@ -109,7 +105,8 @@ export function perform(actors: Actors, plan: ActorPlan, grant: Grant): GrantRes
   const replica = actors.replicas[grant.replica] ?? startReplica(actors, plan, grant);
   try {
     const effects = step(replica, grant.input, grant.clockMs);
-    if (replica.gathersReads && !isRead(grant.input)) {
+    // As on the live host: once everything that has arrived by now was dealt with.
+    if (replica.gathersReads && !grant.hasMore) {
       effects.push(...beginGathered(replica, grant.clockMs));
     }
     return { kind: 'replica', effects, digest: grant.checkpoint ? replicaDigest(replica) : null };

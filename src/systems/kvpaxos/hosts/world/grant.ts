@@ -23,6 +23,8 @@ export type Grant =
       readonly payloadHash: number;
       /** Report the replica's digest after the step. */
       readonly checkpoint: boolean;
+      /** The next thing to happen is that a client's message arrives here, at the same moment. */
+      readonly hasMore: boolean;
     }
   /** Feed this input to a client session, which is new where the process is. */
   | {

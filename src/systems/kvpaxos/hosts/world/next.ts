@@ -37,6 +37,13 @@ interface Carried {
 
 const NOT_CARRIED: Carried = { frame: null, payloadHash: 0 };
 
+function hasMore({ heap, nowMs }: World, { id, incarnation }: Node): boolean {
+  const next = heap[0];
+  if (next?.atMs !== nowMs || next.event.kind !== 'deliver') return false;
+  const { from, to, toIncarnation } = next.event;
+  return from >= CLIENT_ENDPOINT_BASE && to === id && toIncarnation === incarnation;
+}
+
 function toReplica(world: World, node: Node, input: Input, carried = NOT_CARRIED): Grant {
   const step = world.steps++;
   return {
@@ -50,6 +57,7 @@ function toReplica(world: World, node: Node, input: Input, carried = NOT_CARRIED
     frame: carried.frame,
     payloadHash: carried.payloadHash,
     checkpoint: world.trace !== null && step % CHECKPOINT_STEPS === 0,
+    hasMore: hasMore(world, node),
   };
 }
 

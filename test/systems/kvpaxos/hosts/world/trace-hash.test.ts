@@ -45,7 +45,7 @@ function namesOf<T>(fold: (trace: ReturnType<typeof newTraceHash>, it: T) => voi
 function toReplica(input: Input): Grant {
   return {
     ...{ kind: 'replica', step: 0, replica: 0, incarnation: 0, input, clockMs: 0, software: 2 },
-    ...{ frame: null, payloadHash: 0, checkpoint: false },
+    ...{ frame: null, payloadHash: 0, checkpoint: false, hasMore: false },
   };
 }
 
