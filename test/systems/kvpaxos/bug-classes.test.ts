@@ -53,6 +53,7 @@ const NO_RULE: Readonly<Record<string, string>> = {
     'lease-unpromised has the same hole and waits for no disk at all: here it promises later, and nothing goes wrong',
   'nobody-feeds-the-first-slot':
     'takes two bugs by now: who has nothing does not ask, and nobody campaigns who could tell it (leads-only-once)',
+  'news-that-is-old': 'a rule says whether news is told, and none from which slot on',
   'one-batch-a-heartbeat':
     'a rule says which proposals are sent again, and none in how many messages, or when the next one leaves',
 };

@@ -33,11 +33,19 @@ export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
   send(step, to, { kind: 'decided', fromSlot, commands, decidedUpTo, round: highestRound });
 }
 
-/** Sends the newest that is here to somebody of whom it is only known that it is behind. */
+/**
+ * Sends the newest that is here to somebody of whom it is only known that it is behind: the whole log where one
+ * message holds it, else its last slot. The beginning alone may be nothing new; the end shows what to ask for.
+ */
 export function sendNews(step: Step, to: ReplicaId): void {
-  const { base, firstUndecided } = step.replica.log;
-  if (base < firstUndecided) sendDecided(step, to, base);
-  else offerSnapshot(step, to, slotAt(0));
+  const { log, settings } = step.replica;
+  const { base, firstUndecided } = log;
+  if (base >= firstUndecided) {
+    offerSnapshot(step, to, slotAt(0));
+    return;
+  }
+  const { length } = decidedFrom(log, base, CATCH_UP_BATCH, scaled(BATCH_UNITS, settings));
+  sendDecided(step, to, base + length < firstUndecided ? slotAt(firstUndecided - 1) : base);
 }
 
 /**
