@@ -54,5 +54,5 @@ test('every survivor that is kept was read, and all that were read survive', () 
   const { survivors, share } = scoreOf(readSearched(KEPT));
   const read = Object.values(readings()).flatMap((some) => Object.keys(some));
   expect(survivors.map(({ mutant }) => lineless(mutant)).sort()).toEqual(read.sort());
-  expect(share).toBeGreaterThanOrEqual(0.9);
+  expect(share).toBe(1);
 });

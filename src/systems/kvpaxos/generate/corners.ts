@@ -44,7 +44,7 @@ const gatheredReads: Arrangement = ({ cluster }) => ({
   cluster: { ...cluster, settings: { ...cluster?.settings, gathersReads: true } },
 });
 
-/** Keys, values, commits and times to live at each limit of clients and of replicas, and just beyond. */
+/** Keys, values and commits are as long as they may be, and one longer; times to live are 1 and 0. */
 const atTheLimits: Arrangement = ({ seed }) => {
   const settings = { keyUnitsMax: 2, valueUnitsMax: 3 + (Math.abs(seed) % 4) };
   const around = (limit: number): string[] => ['a'.repeat(limit), 'b'.repeat(limit + 1)];
