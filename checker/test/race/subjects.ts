@@ -18,7 +18,7 @@ import * as memory from './subjects/memory.ts';
 import * as page from './subjects/page.ts';
 import * as wait from './subjects/wait.ts';
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any
+// oxlint-disable-next-line typescript/no-explicit-any
 type Options = Partial<Race<any>>;
 type Ask = (options: Options) => Promise<Raced>;
 
