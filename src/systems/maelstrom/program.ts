@@ -30,8 +30,13 @@ const PYTHON = pathOf('python');
 /** What a node does with one message takes no longer than this, or it never ends. */
 const BUSY_MS_MAX = 10_000;
 
-/** Between two looks at a node that is busy. */
+/** Between two looks at a node that is busy, at least and at most. */
 const LOOK_AGAIN_MS = 0.05;
+const LOOK_AGAIN_MS_MAX = 5;
+
+/** Looks take the processor from those who are looked at: who has been busy for long is looked at seldom. */
+const napAfter = (busyMs: number): number =>
+  Math.min(Math.max(LOOK_AGAIN_MS, busyMs / 8), LOOK_AGAIN_MS_MAX);
 
 /** The lab hears nobody, not even Ctrl-C, for so long. */
 const DEAF_MS_MAX = 20;
@@ -204,7 +209,7 @@ export class Program {
         this.wakesInMs = ms;
         return;
       }
-      nap(LOOK_AGAIN_MS);
+      nap(napAfter(performance.now() - begunMs));
       const nowMs = performance.now();
       if (nowMs - begunMs > BUSY_MS_MAX) throw this.#busy();
       if (nowMs - heardMs < DEAF_MS_MAX) continue;
