@@ -55,10 +55,12 @@ class RunningNodes implements RunningSystem {
   async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
     refuse(this.#definition, scenario);
     const { nodes, workload } = this.#definition;
-    const places = this.#stock.take(nodes);
+    const known = this.#failed.get(scenario);
+    // What is going to fail would be run twice.
+    const needsNew = known === undefined && scenario.expected?.verdict === 'violation';
+    const places = needsNew ? this.#stock.takeNew(nodes) : this.#stock.take(nodes);
     const isUsed = places.some((place) => place.isUsed);
     const outcome = await this.#play(places, scenario, options);
-    const known = this.#failed.get(scenario);
     // It is the very run that new processes had.
     if (known === outcome.traceHash && known !== null) return outcome;
     if (known === undefined && isLinearizable({ ...outcome, model: workload.model }))

@@ -9,6 +9,7 @@ import type { Finding } from '../../../src/lab/campaign/found.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import { claimOf } from '../../../src/report/report.ts';
 import { contentOf } from '../../../src/systems/maelstrom/message.ts';
+import type { Failing } from './nodes.ts';
 import { campaignOn, casesOf, firstFailure, nodes, some } from './nodes.ts';
 
 /** Each with its workload, its nemesis and the bug that is planted in it. */
@@ -40,9 +41,14 @@ it.each(some(BROKEN))(
       expect([verdict, anomaly]).toContain(shown);
       // What no model judges is not told as a matter of linearizability.
       if (anomaly === shown) expect(claimOf(anomaly)).not.toContain('linearizable');
+      const { scenario, judgement, traceHash } = found as Failing;
+      const expected = {
+        ...{ system: system.name, verdict: judgement.verdict, signature: judgement.signature },
+        ...{ traceHash: traceHash ?? '', protocolVersion: 0 },
+      };
       for (let nth = 0; nth < runs(50); nth++) {
         // What is read from a file anew is shown by new processes.
-        const again = await running.execute({ ...(found?.scenario as Scenario) });
+        const again = await running.execute({ ...scenario, expected });
         expect(again.traceHash).toBe(found?.traceHash);
       }
     } finally {

@@ -100,6 +100,27 @@ it.each([
   }
 });
 
+it('a failure that was saved is run once, in processes of its own', async () => {
+  const system = nodes('pids.mjs', { workload: 'unique-ids', nodeCount: 1 });
+  const running = await system.start('sim');
+  try {
+    const scenario = (await casesOf(system))(0);
+    const pidIn = async (one: Scenario): Promise<unknown> => {
+      const { history } = await running.execute(one);
+      return (history.find(({ type }) => type === 'ok')?.output as unknown as number[])[0];
+    };
+    const expected = {
+      ...{ system: system.name, verdict: 'violation' as const, signature: 'duplicate-id' },
+      ...{ traceHash: '', protocolVersion: 0 },
+    };
+    const used = await pidIn(scenario);
+    expect(await pidIn({ ...scenario, expected })).not.toBe(used);
+    expect(await pidIn(scenario)).toBe(used);
+  } finally {
+    await running.stop();
+  }
+});
+
 it('what an earlier run has left in a process accuses nobody', async () => {
   const system = nodes('leaves.cjs', { nodeCount: 1 });
   const running = await system.start('sim');
