@@ -33,7 +33,7 @@ import {
 } from './directory.ts';
 import { filesError } from './error.ts';
 import type { LogWrite } from './group.ts';
-import { Group, GROUP_UNITS_MAX } from './group.ts';
+import { Group, groupsOf } from './group.ts';
 import { Places } from './places.ts';
 
 /** A code unit takes three bytes at most, and what stands around a record is less than its share of the weight. */
@@ -60,21 +60,6 @@ export interface Ground {
   readonly format: Format;
 }
 
-/** Records in order, in groups of what goes into one sync: encoding all at once would hold up everything else. */
-function groupsOf(records: readonly RecoveredRecord[]): RecoveredRecord[][] {
-  const groups: RecoveredRecord[][] = [];
-  let units = GROUP_UNITS_MAX;
-  for (const record of records) {
-    if (units >= GROUP_UNITS_MAX) {
-      groups.push([]);
-      units = 0;
-    }
-    groups.at(-1)?.push(record);
-    units += weightOf([record]);
-  }
-  return groups;
-}
-
 export class FileDisk implements Disk {
   readonly #directory: Directory;
   readonly #report: (event: DiskEvent) => void;
@@ -83,7 +68,7 @@ export class FileDisk implements Disk {
   #manifestFree: Promise<void> = Promise.resolve();
   #segment: Segment;
   #places = new Places();
-  #spare: Promise<Spare | Error> | null = null;
+  #spare: Promise<Spare | Error | null> | null = null;
   #lastSequence: number;
   #lastSnapshot: number;
   #format: Format;
@@ -329,9 +314,11 @@ export class FileDisk implements Disk {
   /** Makes the next segment's file while there is time. */
   #prepareSpare(): void {
     const sectors = sectorsOf(this.#directory, new Uint8Array(0));
-    const toError = (error: unknown): Error =>
-      filesError(this.#directory.path, 'making room', error);
-    this.#spare = newSpare(this.#directory, sectors).catch(toError);
+    this.#spare = newSpare(this.#directory, sectors).catch((cause: unknown) => {
+      const error = filesError(this.#directory.path, 'making room', cause);
+      // There may be room by the time that it is needed, and all of it is written anew then.
+      return error.code === 'no-space' ? null : error;
+    });
   }
 
   /** A file of zeros for a segment that begins with these bytes. */

@@ -15,7 +15,22 @@ export type LogWrite = Exclude<DiskWrite, { readonly kind: 'save-snapshot' }>;
 const GROUP_RECORDS_MAX = 4096;
 
 /** What records of one sync weigh, but for the last: the leader goes on with what is synced first. */
-export const GROUP_UNITS_MAX = IN_FLIGHT_UNITS / 4;
+const GROUP_UNITS_MAX = IN_FLIGHT_UNITS / 4;
+
+/** Records in order, in groups of what goes into one sync: encoding all at once would hold up everything else. */
+export function groupsOf(records: readonly RecoveredRecord[]): RecoveredRecord[][] {
+  const groups: RecoveredRecord[][] = [];
+  let units = GROUP_UNITS_MAX;
+  for (const record of records) {
+    if (units >= GROUP_UNITS_MAX) {
+      groups.push([]);
+      units = 0;
+    }
+    groups.at(-1)?.push(record);
+    units += weightOf([record]);
+  }
+  return groups;
+}
 
 export class Group {
   readonly #write: OpenWrite;

@@ -1,0 +1,53 @@
+// The next segment's file is made ahead, and the disk may be full just then.
+
+import { expect, test } from 'vitest';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import type { FileLayer } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
+import type { DiskEvent } from '../../../../src/systems/kvpaxos/storage/disk.ts';
+import { acceptance, IDENTITY, snapshotOf } from './arbitrary.ts';
+import { memoryLayer } from './memory-layer.ts';
+
+const lock = (): Promise<() => Promise<void>> => Promise.resolve(() => Promise.resolve());
+
+/** More than a segment holds. */
+const RECORDS = Array.from({ length: 8 }, (_, slot) => acceptance(slot, 'x'.repeat(600)));
+
+/** Writes all records, while so many attempts to make the spare fail. Resolves to what was said last, and kept. */
+async function written(code: string, refusals: number) {
+  const memory = memoryLayer();
+  const options = { layer: memory, lock, segmentBytes: 2048 };
+  await formatFiles('/disk', { records: [IDENTITY], snapshot: snapshotOf(1, 1) }, options);
+  let left = refusals;
+  const layer: FileLayer = {
+    ...memory,
+    async create(path) {
+      const file = await memory.create(path);
+      if (!path.includes('spare') || left-- <= 0) return file;
+      return { ...file, write: () => Promise.reject(Object.assign(new Error(code), { code })) };
+    },
+  };
+  const events: DiskEvent[] = [];
+  const files = await openFiles('/disk', (event) => events.push(event), { ...options, layer });
+  for (const [nth, record] of RECORDS.entries()) {
+    files.disk.write({ kind: 'persist', records: [record], upTo: nth + 1 });
+    await files.settled();
+  }
+  await files.close();
+  const again = await openFiles('/disk', () => undefined, options);
+  await again.close();
+  return { last: events.at(-1), kept: again.recovery.contents.records };
+}
+
+test('a disk that was full, and has room again, goes on', async () => {
+  const { last, kept } = await written('ENOSPC', 1);
+  expect(last).toEqual({ kind: 'durable', upTo: RECORDS.length });
+  expect(kept).toEqual([IDENTITY, ...RECORDS]);
+});
+
+test.each([
+  ['is still full', 'ENOSPC', 2, 'no space is left'],
+  ['was broken', 'EIO', 1, 'check the disk'],
+])('a disk that %s ends', async (_, code, refusals, said) => {
+  const { last } = await written(code, refusals);
+  expect(last).toEqual({ kind: 'disk-failed', reason: expect.stringContaining(said) });
+});
