@@ -18,7 +18,8 @@ import { Load } from './soak/load.ts';
 import { endpointsOf, Machine } from './soak/machine.ts';
 import { growthOf, watchMemory } from './soak/memory.ts';
 import { makeNetwork } from './soak/network.ts';
-import { endure, FAULTS, HEADINGS } from './soak/ordeal.ts';
+import type { Felt } from './soak/ordeal.ts';
+import { endure, FAULTS, HEADINGS, summaryOf } from './soak/ordeal.ts';
 
 const REPLICAS = 3;
 const CLIENTS = 8;
@@ -49,12 +50,17 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   const totalMs = Number(flags.minutes) * 60_000;
   const faults = Math.max(FAULTS.length, Math.round(totalMs / FAULT_MS));
   const ordeal = { machines, load, connection, seed: Number(flags.seed), forMs: totalMs / faults };
+  const all: Felt[] = [];
   if (flags.dead) {
     await machines[1]?.stop();
     await wait(totalMs);
   } else {
     say(HEADINGS);
-    for (let nth = 0; nth < faults; nth++) say(await endure(nth, ordeal));
+    for (let nth = 0; nth < faults; nth++) {
+      const felt = await endure(nth, ordeal);
+      all.push(felt);
+      say(felt.line);
+    }
   }
   await load.finish();
   await running;
@@ -63,6 +69,7 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   for (const machine of machines) machine.kill();
   await load.readBack();
 
+  if (all.length > 0) summaryOf(all).forEach(say);
   const { tally } = load;
   say(`${String(tally.requests)} requests, ${String(tally.unanswered)} without an answer`);
   say(`${String(tally.acknowledged)} acknowledged writes, ${String(tally.lost)} lost`);

@@ -125,14 +125,15 @@ export class Load {
     }
   }
 
-  /** What 99 of 100 requests took at most that were due in a time, those included that still wait. */
-  p99(fromMs: number, toMs: number): number {
+  /** Of the requests that were due in a time, those included that still wait. */
+  latencies(fromMs: number, toMs: number): number[] {
     const nowMs = performance.now();
-    const latencies = this.#asked
-      .filter(({ dueMs }) => dueMs >= fromMs && dueMs < toMs)
-      .map(({ dueMs, endedMs }) => (endedMs ?? nowMs) - dueMs)
-      .toSorted((left, right) => left - right);
-    return latencies[Math.floor(latencies.length * 0.99)] ?? 0;
+    // From the end: a look at all requests of an hour would hold up the next ones.
+    const first = this.#asked.findLastIndex(({ dueMs }) => dueMs < fromMs) + 1;
+    return this.#asked
+      .slice(first)
+      .filter(({ dueMs }) => dueMs < toMs)
+      .map(({ dueMs, endedMs }) => (endedMs ?? nowMs) - dueMs);
   }
 
   /** Asks no more; waits for the answers. */

@@ -22,7 +22,7 @@ export const FAULTS: readonly Fault[] = [
   { name: 'full disk', hits: [0], turn: (machine, isOn) => machine.fill(isOn) },
 ];
 
-const COLUMNS = [8, 15, 12, 8, 12, 12, 12] as const;
+const COLUMNS = [10, 15, 12, 8, 12, 12, 12] as const;
 const row = (cells: readonly string[]): string =>
   cells
     .map((cell, at) => cell.padEnd(COLUMNS[at] ?? 0))
@@ -33,6 +33,31 @@ export const HEADINGS = row(['at', 'fault', 'replica', 'for', 'p99 before', 'dur
 
 const inMs = (time: number): string => `${time.toFixed(0)} ms`;
 const inSeconds = (time: number): string => `${(time / 1000).toFixed(1)} s`;
+
+/** What 99 of 100 requests took at most. */
+const p99 = (latencies: readonly number[]): number =>
+  Float64Array.from(latencies).sort()[Math.floor(latencies.length * 0.99)] ?? 0;
+
+/** Latencies around one fault, and its line of the table. */
+export interface Felt {
+  readonly line: string;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+}
+
+/** A p99 above this is felt. Snapshots and the machine's disk cause some without any fault. */
+const SLOW_MS = 100;
+
+/** Whether what follows healings is like what precedes faults. */
+export function summaryOf(all: readonly Felt[]): string[] {
+  return (['before', 'after'] as const).map((when) => {
+    const each = all.map((felt) => p99(felt[when]));
+    const slow = each.filter((ms) => ms > SLOW_MS).length;
+    const pooled = inMs(p99(all.flatMap((felt) => felt[when])));
+    const worst = inMs(Math.max(...each));
+    return `p99 ${when} all faults: ${pooled}; above ${inMs(SLOW_MS)} at ${String(slow)} of ${String(all.length)}, ${worst} at worst`;
+  });
+}
 
 export interface Ordeal {
   readonly machines: readonly Machine[];
@@ -48,8 +73,8 @@ async function leaderOf(connection: ClusterConnection): Promise<number | null> {
   return statuses.find((status) => status?.role === 'leader')?.replica ?? null;
 }
 
-/** Lets one fault happen; gives its line of the table. Latencies after it count from a quarter of the time on. */
-export async function endure(nth: number, ordeal: Ordeal): Promise<string> {
+/** Lets one fault happen. Latencies after it count from a quarter of the time on. */
+export async function endure(nth: number, ordeal: Ordeal): Promise<Felt> {
   const { machines, load, connection, seed, forMs } = ordeal;
   const drawn = (what: number, limit: number): number => {
     const hash = newHash();
@@ -73,13 +98,14 @@ export async function endure(nth: number, ordeal: Ordeal): Promise<string> {
   const healedMs = performance.now();
   const endMs = beganMs + forMs;
   await wait(endMs - healedMs);
-  return row([
+  const before = load.latencies(beganMs, hitMs);
+  const after = load.latencies(healedMs + forMs / 4, endMs);
+  const line = row([
     inSeconds(hitMs - load.beganMs),
     fault.name,
     `r${String(victim.id)}${victim.id === leader ? ' leads' : ''}`,
     inSeconds(healedMs - hitMs),
-    inMs(load.p99(beganMs, hitMs)),
-    inMs(load.p99(hitMs, healedMs)),
-    inMs(load.p99(healedMs + forMs / 4, endMs)),
+    ...[before, load.latencies(hitMs, healedMs), after].map((latencies) => inMs(p99(latencies))),
   ]);
+  return { line, before, after };
 }
