@@ -60,6 +60,16 @@ function placeOf({ url, sourceMapURL = '' }, { lineNumber, columnNumber = 0 }) {
   return { file: new URL(originalSource, url).href, line: originalLine + 1 };
 }
 
+/** Where one of them never ends, no hook that is enabled later is called (`call_depth` in lib/internal/async_hooks.js). */
+const CALLS_HOOKS = ['emitInitNative', 'emitHook'];
+
+const isNodes = ({ url }) => url === '' || url.startsWith('node:');
+
+/** Whether Node is in the middle of something: who is stopped does not even get to its `finally`. */
+const isInNode = (calls) =>
+  calls.slice(0, 1).every(isNodes) ||
+  calls.some((call) => isNodes(call) && CALLS_HOOKS.includes(call.name));
+
 /** Stops the other thread where it is in a loop: surely, or only where it was stopped before. */
 function look(isSure) {
   isLooking = true;
@@ -74,12 +84,13 @@ function look(isSure) {
   session.connectToMainThread();
   session.on('Debugger.scriptParsed', ({ params }) => scripts.set(params.scriptId, params));
   session.on('Debugger.paused', ({ params: { callFrames } }) => {
-    const frames = callFrames.map(({ functionName, location }) => {
-      const script = scripts.get(location.scriptId) ?? { url: '' };
-      return { name: functionName, ...placeOf(script, location) };
+    const scriptOf = ({ location }) => scripts.get(location.scriptId) ?? { url: '' };
+    const calls = callFrames.map((frame) => ({ name: frame.functionName, ...scriptOf(frame) }));
+    if (isBusy() && isInNode(calls) && ++steps < STEPS_MAX)
+      return session.post('Debugger.stepInto');
+    const frames = callFrames.map((frame) => {
+      return { name: frame.functionName, ...placeOf(scriptOf(frame), frame.location) };
     });
-    const isNodes = frames.every(({ file }) => file === '' || file.startsWith('node:'));
-    if (isBusy() && isNodes && ++steps < STEPS_MAX) return session.post('Debugger.stepInto');
     const names = frames.map(({ name, file }) => `${name} ${file}`);
     if (!isBusy() || !(isSure || loops.has(names[0]))) return session.post('Debugger.resume', end);
     loops.add(names[0]);

@@ -1,3 +1,4 @@
+import { createHook } from 'node:async_hooks';
 import { readFile } from 'node:fs/promises';
 import fc from 'fast-check';
 import type { Override, Scenario, SystemUnderTest } from 'linlab';
@@ -218,6 +219,9 @@ describe('an endless loop', () => {
     'of promises': async function spin() {
       for (;;) await null;
     },
+    'that is mostly in hooks of Node': function spin() {
+      for (;;) void Promise.resolve();
+    },
   };
 
   it.each(Object.entries(loops))('%s is stopped, and found', async (_, spin) => {
@@ -242,6 +246,12 @@ describe('an endless loop', () => {
       ]);
     }
     expect(runs[0]?.traceHash).toBe(runs[1]?.traceHash);
+    // Real input and output is told by a hook, and none is ever called where Node believes that it is in one.
+    const seen: string[] = [];
+    const hook = createHook({ init: (_, type) => void seen.push(type) }).enable();
+    void Promise.resolve();
+    hook.disable();
+    expect(seen).toContain('PROMISE');
   });
 
   it('in what makes the object is told of, with the line that its author wrote', async () => {
