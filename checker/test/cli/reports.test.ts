@@ -11,9 +11,6 @@ import { describe, expect, it } from 'vitest';
 import { recordedDir } from '../recorded.ts';
 import { runHere } from './run.ts';
 
-/** Rows of the recorded table that are not answered rightly yet. */
-const NOT_YET: readonly string[] = [];
-
 interface Row {
   readonly file: string;
   readonly args: readonly string[];
@@ -61,11 +58,6 @@ if (recordedDir === null) {
 } else {
   const rows = rowsOf(join(recordedDir, 'reports'));
   describe('recorded reports', () => {
-    it('name rows of the table that do not hold yet', () => {
-      expect(rows.map(({ file }) => file)).toEqual(expect.arrayContaining([...NOT_YET]));
-    });
-    it.each(rows.filter(({ file }) => !NOT_YET.includes(file)))('$file', holds);
-    // Whoever mends one takes it off the list.
-    it.fails.each(rows.filter(({ file }) => NOT_YET.includes(file)))('$file', holds, 5_000);
+    it.each(rows)('$file', holds);
   });
 }
