@@ -1,6 +1,6 @@
 // What a store of three replicas over ZeroMQ cannot do without, and nothing else: no protocol, no state. A leader
 // writes what its clients ask in batches, sends them to two followers that write them as well, and answers what is on
-// two disks. Reads cost one question to the followers for each batch.
+// two disks. Reads cost one question to the followers for each batch. What one connection asks at a time is one message.
 
 import * as fs from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -13,6 +13,8 @@ const LOG_BYTES = 64 << 20;
 /** Of the client, then whether it only reads. */
 const REQUEST_BYTES = 8 + VALUE.length;
 const NUMBER_BYTES = 8;
+
+const bytesOf = (isPut: boolean): number => (isPut ? REQUEST_BYTES : NUMBER_BYTES);
 
 const [, , role = '', endpointList = '', file = ''] = process.argv;
 const endpoints = endpointList.split(',');
@@ -104,7 +106,9 @@ async function lead(): Promise<void> {
       const name = to.toString('latin1');
       const known = byClient.get(name) ?? { to, parts: [] };
       byClient.set(name, known);
-      known.parts.push(request.subarray(0, 4));
+      for (let at = 0; at < request.length; at += bytesOf(request[4] === 1)) {
+        known.parts.push(request.subarray(at, at + 4));
+      }
     }
     for (const { to, parts } of byClient.values()) reply([to, Buffer.concat(parts)]);
   };
@@ -161,25 +165,34 @@ async function work({ kind, clients, seconds }: Load & { kind: 'put' | 'get' }):
     dealer.connect(endpoints[0] ?? '');
     return sender(dealer);
   });
-  const ask = (client: number): void => {
-    const request = Buffer.alloc(kind === 'put' ? REQUEST_BYTES : NUMBER_BYTES);
-    request.writeUInt32LE(client, 0);
-    request[4] = kind === 'put' ? 1 : 0;
-    began[client] = performance.now();
-    senders[client % senders.length]?.([request]);
+  const size = bytesOf(kind === 'put');
+  const ask = (connection: number, asking: readonly number[]): void => {
+    const requests = Buffer.alloc(size * asking.length);
+    for (const [nth, client] of asking.entries()) {
+      requests.writeUInt32LE(client, nth * size);
+      requests[nth * size + 4] = kind === 'put' ? 1 : 0;
+      began[client] = performance.now();
+    }
+    senders[connection]?.([requests]);
   };
-  const receiving = dealers.map(async (dealer) => {
-    for await (const [clientsAnswered = Buffer.alloc(0)] of dealer) {
-      for (let at = 0; at < clientsAnswered.length; at += 4) {
-        const client = clientsAnswered.readUInt32LE(at);
+  const receiving = dealers.map(async (dealer, connection) => {
+    const all = Array.from({ length: clients }, (_, client) => client);
+    ask(
+      connection,
+      all.filter((client) => client % dealers.length === connection),
+    );
+    for await (const [answers = Buffer.alloc(0)] of dealer) {
+      const answered: number[] = [];
+      for (let at = 0; at < answers.length; at += 4) {
+        const client = answers.readUInt32LE(at);
         if (isMeasuring) latencies.push(performance.now() - (began[client] ?? 0));
-        if (isOver) open--;
-        else ask(client);
+        answered.push(client);
       }
+      if (isOver) open -= answered.length;
+      else ask(connection, answered);
       if (open === 0) for (const one of dealers) one.close();
     }
   });
-  for (let client = 0; client < clients; client++) ask(client);
   await wait(WARM_MS);
   isMeasuring = true;
   const from = performance.now();
