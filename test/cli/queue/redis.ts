@@ -1,11 +1,10 @@
 // A Redis of a test's own: Debian's server on a free port, with nothing on disk.
 
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
+import { claimPorts } from '../../../src/systems/process/ports.ts';
 import { spawnProgram, until } from '../spawned.ts';
 
 export interface TestRedis {
@@ -24,12 +23,10 @@ export interface TestRedis {
   readonly stop: () => Promise<void>;
 }
 
+/** One that stays free: what the system calls free it gives to the next who asks, or connects. */
 export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((closed) => server.close(closed));
-  return port;
+  const { ports } = await claimPorts(1);
+  return ports[0] as number;
 }
 
 /** Starts one and waits until it answers. */

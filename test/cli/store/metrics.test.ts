@@ -34,8 +34,11 @@ it('answers numbers, and whether somebody leads, until the replica ends; its log
     const response = await fetch(`http://127.0.0.1:${String(http)}${path}`);
     return [response.status, await response.text()];
   };
+  // Why it ended, where nobody answers.
+  let said: string | null = null;
+  void serving.then(({ stderr }) => (said = stderr));
   await expect
-    .poll(() => ask('/health').catch(() => null))
+    .poll(() => ask('/health').catch(() => said))
     .toEqual([200, 'leader; replica 0 leads\n']);
   const [code, text] = await ask('/metrics');
   expect(code).toBe(200);
