@@ -100,7 +100,7 @@ it.each([
   }
 });
 
-it('a failure that was saved is run once, in processes of its own', async () => {
+it('a failure that was saved has processes of its own', async () => {
   const system = nodes('pids.mjs', { workload: 'unique-ids', nodeCount: 1 });
   const running = await system.start('sim');
   try {
