@@ -39,6 +39,14 @@ interface Known {
   readonly met: Map<number, Met>;
 }
 
+/** What deeds break together, by the number of the first site's, then of the second one's, and so on. */
+interface Together {
+  readonly next: Map<number, Together>;
+  broken: readonly Broken[] | null;
+}
+
+const newTogether = (): Together => ({ next: new Map(), broken: null });
+
 export interface Book {
   readonly terms: Terms;
   readonly sites: Known[];
@@ -47,8 +55,10 @@ export interface Book {
   readonly happeningsByText: Map<string, Happening>;
   /** What can always happen, by a short name. */
   readonly standing: Map<string, Happening>;
+  /** By number of the happening, as far as reduce.ts has asked. */
+  readonly reaches: (number | undefined)[];
   readonly deedNumbers: Map<string, number>;
-  readonly together: Map<string, readonly Broken[]>;
+  readonly together: Together;
 }
 
 export function newBook(terms: Terms): Book {
@@ -59,8 +69,9 @@ export function newBook(terms: Terms): Book {
     happenings: [],
     happeningsByText: new Map(),
     standing: new Map(),
+    reaches: [],
     deedNumbers: new Map(),
-    together: new Map(),
+    together: newTogether(),
   };
 }
 
@@ -97,6 +108,7 @@ export function happeningOf(book: Book, to: ReplicaId, stimulus: Stimulus): Happ
   if (before !== undefined) return before;
   const happening = { number: book.happenings.length, to, stimulus };
   book.happenings.push(happening);
+  book.reaches.push(undefined);
   book.happeningsByText.set(text, happening);
   return happening;
 }
@@ -146,11 +158,14 @@ export function meet(book: Book, site: number, happening: Happening): Met {
 
 /** The invariants that the deeds of these sites break together. */
 export function brokenAt(book: Book, sites: readonly number[]): readonly Broken[] {
-  const key = sites.map((site) => known(book, site).deeds).join();
-  const remembered = book.together.get(key);
-  if (remembered !== undefined) return remembered;
-  const deeds = sites.map((site): ReadonlyMap<string, Deed> => siteAt(book, site).deeds);
-  const fresh = brokenTogether(deeds);
-  book.together.set(key, fresh);
-  return fresh;
+  let { together } = book;
+  for (const site of sites) {
+    const { deeds } = known(book, site);
+    let next = together.next.get(deeds);
+    if (next === undefined) together.next.set(deeds, (next = newTogether()));
+    together = next;
+  }
+  return (together.broken ??= brokenTogether(
+    sites.map((site): ReadonlyMap<string, Deed> => siteAt(book, site).deeds),
+  ));
 }

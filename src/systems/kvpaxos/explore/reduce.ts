@@ -56,20 +56,29 @@ function waysOn(setting: Setting, { kind, from, to }: Way): Way[] {
   );
 }
 
-/** Whether what is in flight to others can make anyone send something to `replica`. */
-function isQuiet(setting: Setting, ways: readonly Way[], replica: ReplicaId): boolean {
-  const open = ways.filter(({ to }) => to !== replica);
+/** The replicas to which a frame can make somebody send something, however many answers lie between: a bit each. */
+function reachOf(setting: Setting, frame: Happening): number {
+  const open = [wayOf(frame)];
   const seen = new Set<string>();
+  let reach = 0;
   for (let way = open.pop(); way !== undefined; way = open.pop()) {
     const name = `${way.kind} ${String(way.from)} ${String(way.to)}`;
     if (seen.has(name)) continue;
     seen.add(name);
     for (const next of waysOn(setting, way)) {
-      if (next.to === replica) return false;
+      reach |= 1 << next.to;
       open.push(next);
     }
   }
-  return true;
+  return reach;
+}
+
+/** Whether what is in flight to others can make anyone send something to `replica`. */
+function isQuiet(setting: Setting, frames: readonly Happening[], replica: ReplicaId): boolean {
+  return frames.every((frame) => {
+    const reach = (setting.book.reaches[frame.number] ??= reachOf(setting, frame));
+    return frame.to === replica || (reach & (1 << replica)) === 0;
+  });
 }
 
 function hasElections({ left }: World): boolean {
@@ -78,9 +87,8 @@ function hasElections({ left }: World): boolean {
 
 /** Whether frames alone make things happen from now on. */
 function windsDown(setting: Setting, world: World): boolean {
-  const { elections, ...counts } = world.left;
   if (hasElections(world)) return false;
-  if (Object.values(counts).some((left: number) => left > 0)) return false;
+  if (Object.values(world.left).some((left) => typeof left === 'number' && left > 0)) return false;
   return askable(setting, world).length === 0;
 }
 
@@ -96,9 +104,9 @@ export function persistent(setting: Setting, world: World, events: readonly Even
   if (changes(setting) || !windsDown(setting, world)) return all;
   const { book } = setting;
   if (world.sites.some((site) => siteAt(book, site).queue.length > 0)) return all;
-  const ways = world.flying.map((frame) => wayOf(happeningAt(book, frame)));
+  const frames = world.flying.map((frame) => happeningAt(book, frame));
   for (const replica of book.terms.replicas) {
-    if (!ways.some(({ to }) => to === replica) || !isQuiet(setting, ways, replica)) continue;
+    if (!frames.some(({ to }) => to === replica) || !isQuiet(setting, frames, replica)) continue;
     return all.filter(
       (event) => event.kind === 'deliver' && happeningAt(book, event.frame).to === replica,
     );

@@ -10,8 +10,9 @@ export function textOf(value: unknown): string {
   if (value instanceof Map) {
     return `{${[...value].map(([key, held]) => `${textOf(key)}:${textOf(held)}`).join()}}`;
   }
-  const entries = Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1));
-  return `{${entries.map(([key, held]) => `${key}:${textOf(held)}`).join()}}`;
+  const fields = value as Readonly<Record<string, unknown>>;
+  const keys = Object.keys(fields).sort();
+  return `{${keys.map((key) => `${key}:${textOf(fields[key])}`).join()}}`;
 }
 
 /** A map with its keys in numerical order: where the order of insertion means nothing. */
@@ -24,7 +25,11 @@ function copied(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copied);
   if (value instanceof Set) return new Set(value);
   if (value instanceof Map) return new Map([...value].map(([key, held]) => [key, copied(held)]));
-  return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, copied(held)]));
+  const copy: Record<string, unknown> = { ...value };
+  for (const key of Object.keys(copy)) {
+    if (typeof copy[key] === 'object') copy[key] = copied(copy[key]);
+  }
+  return copy;
 }
 
 /** A deep copy of plain data: objects, arrays, maps, sets and what is in them. */

@@ -129,6 +129,13 @@ export function firstWorld(setting: Setting): Outcome {
 
 const ascending = (left: number, right: number): number => left - right;
 
+/** Keeps the frames ascending: few come at a time, and to sort all of them takes longer. */
+function insert(flying: number[], frame: number): void {
+  let at = flying.length;
+  for (; at > 0 && (flying[at - 1] ?? 0) > frame; at--) flying[at] = flying[at - 1] ?? 0;
+  flying[at] = frame;
+}
+
 /** A world under change. */
 interface Draft {
   readonly setting: Setting;
@@ -167,14 +174,14 @@ function happen(draft: Draft, happening: Happening): void {
   const met = meet(setting.book, before, happening);
   if (!isVain(met, before)) draft.isIdle = false;
   sites[happening.to] = met.site;
-  draft.broken.push(...met.broken);
+  for (const one of met.broken) draft.broken.push(one);
   draft.met.push({ to: happening.to, notes: met.notes });
   for (const reply of met.replies) {
     draft.history = answered(draft.history, reply, setting.code.sessionRules);
   }
   for (const frame of met.sent) {
     if (isSwift(frame, happening)) happen(draft, frame);
-    else draft.flying.push(frame.number);
+    else insert(draft.flying, frame.number);
   }
 }
 
@@ -268,8 +275,8 @@ export function after(setting: Setting, world: World, event: Event): Outcome {
   const { book } = setting;
   const draft: Draft = {
     setting,
-    sites: [...world.sites],
-    flying: [...world.flying],
+    sites: world.sites.slice(),
+    flying: world.flying.slice(),
     history: historyAt(setting, world),
     left: world.left,
     broken: [],
@@ -278,11 +285,10 @@ export function after(setting: Setting, world: World, event: Event): Outcome {
   };
   const before = draft.history;
   undergo(draft, event);
-  const { sites, left, broken, met, isIdle } = draft;
+  const { sites, flying, left, broken, met, isIdle } = draft;
   const history = draft.history === before ? world.history : enterHistory(setting, draft.history);
   if (history !== world.history) broken.push(...judgedAt(setting, history).broken);
-  if (!isIdle) broken.push(...brokenAt(book, sites));
-  const flying = draft.flying.sort(ascending);
+  if (!isIdle) for (const one of brokenAt(book, sites)) broken.push(one);
   return { world: { sites, flying, history, left }, broken, met, isIdle };
 }
 
