@@ -2,7 +2,7 @@
 // module with the system's code, which cannot cross a process boundary as functions. A start from
 // one bundled file costs a fifth of a start from TypeScript sources.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,47 +53,62 @@ const ROLES = {
   live: ['../live/lab/process-main', 'serveForLab'],
 } as const;
 
-function entryText(source: SystemSource, role: keyof typeof ROLES): string {
+type Role = keyof typeof ROLES;
+
+/** Stands for the name of the system: many have the same module. */
+const NAME = 'linlabSystemName';
+
+function entryText(module: string, role: Role): string {
   const [file, serve] = ROLES[role];
   const pathTo = (name: string): string =>
     JSON.stringify(fileURLToPath(new URL(`${name}.${FROM_SOURCES ? 'ts' : 'js'}`, HERE)));
   return [
-    `import * as exported from ${JSON.stringify(pathOf(source.module))};`,
+    `import * as exported from ${JSON.stringify(pathOf(module))};`,
     `import { codeAmong } from ${pathTo('code-among')};`,
     `import { ${serve} } from ${pathTo(file)};`,
-    `${serve}(codeAmong(exported, ${JSON.stringify(source.name)}));`,
+    `${serve}(codeAmong(exported, ${NAME}));`,
   ].join('\n');
 }
 
+async function textOf(module: string, role: Role): Promise<string> {
+  const { outputFiles } = await buildAnyway({
+    stdin: { contents: entryText(module, role), resolveDir: OWN_ROOT, loader: 'js' },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    write: false,
+    logLevel: 'silent',
+    // Of single modules only what replicas need is taken.
+    conditions: [FROM_SOURCES ? '@linlab/source' : '@linlab/modules'],
+    plugins: [outside],
+    // Packages that a user's module brings along may still call `require`.
+    banner: {
+      js: "import { createRequire as linlabRequire } from 'node:module'; const require = linlabRequire(import.meta.url);",
+    },
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+/** By role and module. This process has loaded a module once as well, and its simulator must run the same code. */
+const texts = new Map<string, string>();
+
 /** Bundles a system's process. Rejects with HostError `bundle`. */
 export async function bundleProcess(
-  source: SystemSource,
-  role: keyof typeof ROLES = 'lockstep',
+  { module, name }: SystemSource,
+  role: Role = 'lockstep',
 ): Promise<Bundle> {
   const directory = mkdtempSync(join(tmpdir(), BUNDLE_DIRECTORY));
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   const file = join(directory, 'process.mjs');
   try {
-    await buildAnyway({
-      stdin: { contents: entryText(source, role), resolveDir: OWN_ROOT, loader: 'js' },
-      bundle: true,
-      platform: 'node',
-      format: 'esm',
-      target: 'node20',
-      outfile: file,
-      logLevel: 'silent',
-      // Of single modules only what replicas need is taken.
-      conditions: [FROM_SOURCES ? '@linlab/source' : '@linlab/modules'],
-      plugins: [outside],
-      // Packages that a user's module brings along may still call `require`.
-      banner: {
-        js: "import { createRequire as linlabRequire } from 'node:module'; const require = linlabRequire(import.meta.url);",
-      },
-    });
+    const text = texts.get(`${role} ${module}`) ?? (await textOf(module, role));
+    texts.set(`${role} ${module}`, text);
+    writeFileSync(file, `const ${NAME} = ${JSON.stringify(name)};\n${text}`);
   } catch (error) {
     remove();
     const reason = error instanceof Error ? error.message : String(error);
-    throw new HostError('bundle', `cannot bundle ${source.name}: ${reason}`, error);
+    throw new HostError('bundle', `cannot bundle ${name}: ${reason}`, error);
   }
   return { file, remove };
 }

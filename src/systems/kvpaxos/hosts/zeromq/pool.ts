@@ -9,7 +9,7 @@ import { OutQueue } from './out-queue.ts';
 import { Worker } from './worker.ts';
 
 export interface PoolOptions {
-  /** Idle processes that stand by for crashes. */
+  /** Idle processes that stand by for crashes, from the second run on. */
   readonly spares: number;
   /** An order that is not answered within this ends the case, and the process. */
   readonly ackTimeoutMs: number;
@@ -116,7 +116,9 @@ export class ProcessPool {
   async enlist(count: number): Promise<Worker[]> {
     for (const worker of this.#workers.values()) worker.serving = false;
     this.#failure = null;
-    this.#target = Math.max(this.#target, count + this.#options.spares);
+    // Who replays one scenario would start spares for nothing.
+    const spares = this.#target === 0 ? 0 : this.#options.spares;
+    this.#target = Math.max(this.#target, count + spares);
     this.#fill();
     const enlisted = this.#idle().slice(0, count);
     for (const worker of enlisted) worker.serving = true;
