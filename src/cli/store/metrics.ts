@@ -1,6 +1,5 @@
 // `kvpaxos serve --metrics`: a replica's numbers for Prometheus, and whether it can serve, over HTTP.
 
-import { createServer } from 'node:http';
 import { InvalidArgumentError } from 'commander';
 import { metricsOf } from '../../systems/kvpaxos/hosts/live/metrics.ts';
 import type { ReplicaStatus } from '../../systems/kvpaxos/hosts/live/status.ts';
@@ -41,6 +40,8 @@ export async function serveMetrics(
   { host, port }: HttpAddress,
   status: () => ReplicaStatus | null,
 ): Promise<() => void> {
+  // Every other command would wait for it, too.
+  const { createServer } = await import('node:http');
   const server = createServer(({ url = '/' }, response) => {
     const [code, text] = answerTo(url.replace(/\?.*/, ''), status());
     response.writeHead(code, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
