@@ -20,7 +20,8 @@ const OVER_ZEROMQ = runs(100);
 test(`${String(SIMULATED)} simulated cases on the sound store: no finding`, () => {
   const findings: string[] = [];
   for (let index = 0; index < SIMULATED; index++) {
-    const { verdict, explanation } = judge(simulate(scenario(99, index), SOUND_STORE.code));
+    const outcome = simulate(scenario(99, index), SOUND_STORE.code, { hash: false });
+    const { verdict, explanation } = judge(outcome);
     if (verdict !== 'linearizable') findings.push(`case ${String(index)}: ${explanation}`);
   }
   expect(findings).toEqual([]);

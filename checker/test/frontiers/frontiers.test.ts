@@ -14,7 +14,7 @@ import { timelineOf } from '../../src/timeline.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
 import { damaged, drawHistory, drawRun, seeded, smaller } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { ALL_CASES, runs } from '../trust/runs.ts';
 import { subjects } from '../trust/subjects.ts';
 import type { Kinded, Subject } from '../trust/subjects.ts';
 
@@ -111,6 +111,8 @@ describe.each(names)('%s with values that repeat', (name) => {
     expect(decided).toBeGreaterThan(0.95 * LONGER);
   });
 
+  // These are the same in long.
+  if (ALL_CASES) return;
   it.each([
     { operations: 1000, clients: 4, unknownPercent: 2 },
     { operations: 1000, clients: 8, unknownPercent: 0 },

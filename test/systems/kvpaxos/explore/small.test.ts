@@ -4,7 +4,7 @@ import { explore } from '../../../../src/systems/kvpaxos/explore/explore.ts';
 import { tellPath } from '../../../../src/systems/kvpaxos/explore/tell.ts';
 import type { Code, Configuration } from '../../../../src/systems/kvpaxos/explore/terms.ts';
 import { MUTANTS } from '../../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { runs } from '../../../../checker/test/trust/runs.ts';
+import { ALL_CASES } from '../../../../checker/test/trust/runs.ts';
 import { configurationOf, expectCounts, explored, LARGE, SMALL } from './counts.ts';
 import { CATCHES, NEEDS_NO_MUTANT, OUT_OF_REACH } from './mutants.ts';
 
@@ -17,13 +17,13 @@ function mutantNamed(name: string): Code {
   };
 }
 
-/** In short only what has few worlds is gone through. */
-const WORLDS_MAX = runs(10) < 10 ? 30_000 : Infinity;
-const isQuick = (name: string): boolean =>
-  ((SMALL[name] ?? LARGE[name])?.states ?? Infinity) < WORLDS_MAX;
+/** What has fewer worlds is gone through in short, all else in long. */
+const WORLDS_MAX = 30_000;
+const isDue = (name: string): boolean =>
+  ((SMALL[name] ?? LARGE[name])?.states ?? Infinity) >= WORLDS_MAX === ALL_CASES;
 
 describe('the sound store', () => {
-  test.each(Object.entries(SMALL).filter(([name]) => isQuick(name)))(
+  test.each(Object.entries(SMALL).filter(([name]) => isDue(name)))(
     'has all its worlds in %s',
     expectCounts,
   );
@@ -46,7 +46,7 @@ describe('mutants', () => {
     expect([...covered].sort()).toEqual(Object.keys(SOUND.rules).sort());
   });
 
-  test.each(CATCHES.filter(({ configuration }) => isQuick(configuration)))(
+  test.each(CATCHES.filter(({ configuration }) => isDue(configuration)))(
     '$mutant breaks $broken in $configuration',
     (one) => {
       const { finding } = explored(one.configuration, mutantNamed(one.mutant));
