@@ -16,8 +16,12 @@ function programs(): string {
   return folder;
 }
 
-/** Campaigns of tests last for seconds, beside others: compiling for speed takes a quarter of their processor time. */
-const SHORT_LIVED = ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'];
+/** Tests compute for seconds, beside others: compiling for speed takes a quarter of their processor time. */
+export const SHORT_LIVED = [
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--single-threaded-gc',
+  '--min-semi-space-size=16',
+];
 
 export function ownProgram(name: string): OwnProgram {
   // Benchmarks and the store run as they do for users.
