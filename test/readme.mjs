@@ -16,6 +16,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+/** Set by whoever has built the programs. */
 const BUILT = 'LINLAB_PAGES_BUILT';
 // Here the package is not installed but worked on: its command runs from sources.
 const FROM_SOURCES = `${root}node_modules/.bin/tsx -C @linlab/source ${root}checker/src/cli/porcupine-ts.ts`;
@@ -124,8 +125,8 @@ async function runApart(pages) {
 }
 
 if (isMany) {
-  if (spawnSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' }).status !== 0)
-    process.exit(1);
+  const build = () => spawnSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' });
+  if (!(BUILT in process.env) && build().status !== 0) process.exit(1);
   process.env[BUILT] = '1';
   const serves = ({ page }) => commandsOf(page).some((line) => / &(\s|$)/.test(line));
   // Campaigns on programs wait most of the time; those on Redis and on etcd take as long as two others.
