@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { format, resolveConfig } from 'prettier';
+import { format } from 'oxfmt';
 
 const file = (path) => fileURLToPath(new URL(`../src/page/${path}`, import.meta.url));
 
@@ -22,7 +22,8 @@ export async function clientSource() {
   const source =
     '/**\n * The script of the page, bundled from client/ by `npm run page -w porcupine-ts`. Not to be edited.\n */\n\n' +
     `export const CLIENT = ${JSON.stringify(script)};\n`;
-  return format(source, { ...(await resolveConfig(file('page.ts'))), parser: 'typescript' });
+  const style = JSON.parse(readFileSync(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8'));
+  return (await format('client-source.ts', source, style)).code;
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -33,11 +33,22 @@ export interface EdnSet {
 
 /** Lists and vectors are arrays; nil is null. A tagged form is the form alone. */
 export type Edn =
-  null | boolean | number | string | Keyword | Literal | EdnMap | EdnSet | readonly Edn[];
+  | null
+  | boolean
+  | number
+  | string
+  | Keyword
+  | Literal
+  | EdnMap
+  | EdnSet
+  | readonly Edn[];
 
 /** What models speak of: scalars, nothing, and lists and records of these. */
 export type Plain =
-  Scalar | null | readonly Plain[] | { readonly [name: string]: Plain | undefined };
+  | Scalar
+  | null
+  | readonly Plain[]
+  | { readonly [name: string]: Plain | undefined };
 
 export function isList(value: unknown): value is readonly Edn[] {
   return Array.isArray(value);

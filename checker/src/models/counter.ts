@@ -7,7 +7,8 @@ import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
 
 export type CounterInput =
-  { readonly kind: 'add'; readonly amount: number } | { readonly kind: 'read' };
+  | { readonly kind: 'add'; readonly amount: number }
+  | { readonly kind: 'read' };
 
 /** read: the value. add: the value after it, or null when the counter does not tell. */
 export type CounterOutput = number | null;

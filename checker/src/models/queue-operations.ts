@@ -5,7 +5,8 @@
 import type { Scalar } from './scalar.ts';
 
 export type QueueInput =
-  { readonly kind: 'enq'; readonly value: Scalar } | { readonly kind: 'deq' };
+  | { readonly kind: 'enq'; readonly value: Scalar }
+  | { readonly kind: 'deq' };
 
 /** deq: the value, null when there was none. enq: null, not looked at. */
 export type QueueOutput = Scalar | null;

@@ -6,7 +6,8 @@
 export type RegisterValue = string | number | boolean | null;
 
 export type RegisterInput =
-  { readonly kind: 'read' } | { readonly kind: 'write'; readonly value: RegisterValue };
+  | { readonly kind: 'read' }
+  | { readonly kind: 'write'; readonly value: RegisterValue };
 
 /** read: the value. write: null, not looked at. */
 export type RegisterOutput = RegisterValue;
@@ -20,4 +21,5 @@ export type CasRegisterOutput = RegisterValue;
 
 /** Both answer the value that was there. */
 export type SwapRegisterInput =
-  { readonly kind: 'read' } | { readonly kind: 'swap'; readonly value: RegisterValue };
+  | { readonly kind: 'read' }
+  | { readonly kind: 'swap'; readonly value: RegisterValue };

@@ -6,7 +6,8 @@
 import type { Scalar } from './scalar.ts';
 
 export type SetAllInput =
-  { readonly kind: 'add'; readonly element: Scalar } | { readonly kind: 'read' };
+  | { readonly kind: 'add'; readonly element: Scalar }
+  | { readonly kind: 'read' };
 
 /** read: the elements, each once, in any order. add: null, not looked at. */
 export type SetAllOutput = readonly Scalar[] | null;

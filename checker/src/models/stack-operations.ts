@@ -5,7 +5,8 @@
 import type { Scalar } from './scalar.ts';
 
 export type StackInput =
-  { readonly kind: 'push'; readonly value: Scalar } | { readonly kind: 'pop' };
+  | { readonly kind: 'push'; readonly value: Scalar }
+  | { readonly kind: 'pop' };
 
 /** pop: the value, null when there was none. push: null, not looked at. */
 export type StackOutput = Scalar | null;

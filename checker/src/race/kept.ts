@@ -18,7 +18,8 @@ interface Runner {
 export function testName(): string | null {
   const global = globalThis as unknown as Record<symbol, unknown>;
   const expect = global[Symbol.for('expect-global')] as
-    { getState?(): Runner['state'] } | undefined;
+    | { getState?(): Runner['state'] }
+    | undefined;
   const name =
     expect?.getState?.()?.currentTestName ??
     (global[STATE] as Runner | undefined)?.state?.currentTestName;

@@ -9,7 +9,8 @@ import type { Judgement } from '../../../src/lab/run/judge.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 
 export type Request =
-  { readonly kind: 'get' } | { readonly kind: 'append' | 'put'; readonly value: string };
+  | { readonly kind: 'get' }
+  | { readonly kind: 'append' | 'put'; readonly value: string };
 
 /** Of a long value the checker is shown the beginning, which no other has. */
 const SHOWN_UNITS = 16;

@@ -83,7 +83,8 @@ async function leaderOf(members: readonly Member[]): Promise<number | null> {
     const signal = AbortSignal.timeout(1000);
     const answer = await fetch(url, { method: 'POST', body: '{}', signal }).catch(() => null);
     const status = (await answer?.json()) as
-      { readonly leader?: string; readonly header: { readonly member_id: string } } | undefined;
+      | { readonly leader?: string; readonly header: { readonly member_id: string } }
+      | undefined;
     return status?.leader !== undefined && status.leader === status.header.member_id;
   });
   const place = (await Promise.all(asked)).indexOf(true);

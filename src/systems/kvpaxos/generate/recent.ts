@@ -15,7 +15,14 @@ import { hashNumber, mix, newHash } from '../../../base/hash.ts';
  * - a corner: a case that is arranged as a whole (corners.ts).
  */
 export type Recent =
-  'commits' | 'ends' | 'faults' | 'folders' | 'large' | 'steady' | 'backlog' | Corner;
+  | 'commits'
+  | 'ends'
+  | 'faults'
+  | 'folders'
+  | 'large'
+  | 'steady'
+  | 'backlog'
+  | Corner;
 
 /** These share one case in 64. */
 const CORNERS = [

@@ -43,7 +43,8 @@ interface Place {
 }
 
 type Order =
-  ({ readonly kind: 'knock' } & Place) | { readonly kind: 'rules'; readonly rules: string };
+  | ({ readonly kind: 'knock' } & Place)
+  | { readonly kind: 'rules'; readonly rules: string };
 
 const asUserOf = (pid: number): string[] => [
   ...['nsenter', '--preserve-credentials', `--user=/proc/${String(pid)}/ns/user`],

@@ -85,7 +85,13 @@ export interface Ack {
    * the frame never came; `failed`: the process could not do it.
    */
   readonly outcome:
-    'replica' | 'client' | 'thrown' | 'digest' | 'undecodable' | 'missing' | 'failed';
+    | 'replica'
+    | 'client'
+    | 'thrown'
+    | 'digest'
+    | 'undecodable'
+    | 'missing'
+    | 'failed';
   readonly digest: string | null;
   readonly detail: string | null;
   /** Hash of the message's bytes that were consumed; null for an input that came in no frame. */
