@@ -7,9 +7,10 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Plugin } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { HostError } from '../../../../lab/run/system.ts';
 import { buildAnyway } from '../esbuild.ts';
+import { compile, GIVEN, writeCompiled } from './compiled.ts';
 import { BUNDLE_DIRECTORY } from './control.ts';
 
 /** Where another process finds a system: a module, as URL or absolute path, that exports it. */
@@ -33,19 +34,19 @@ function pathOf(module: string): string {
 }
 
 /** Native code stays where linlab is installed; what linlab loads on demand is not for replicas. */
-const outside: Plugin = {
+const outside = (format: BuildOptions['format']): Plugin => ({
   name: 'outside-the-bundle',
   setup(builder) {
     const require = createRequire(HERE);
     builder.onResolve({ filter: /^(zeromq|esbuild)$/ }, ({ path }) => ({
-      path: pathToFileURL(require.resolve(path)).href,
+      path: format === 'esm' ? pathToFileURL(require.resolve(path)).href : require.resolve(path),
       external: true,
     }));
     builder.onResolve({ filter: /^\.{1,2}\// }, ({ kind, importer, path }) =>
       kind === 'dynamic-import' && importer.startsWith(OWN_ROOT) ? { path, external: true } : null,
     );
   },
-};
+});
 
 /** What the process is for, the file that does it, and the function there. */
 const ROLES = {
@@ -55,9 +56,6 @@ const ROLES = {
 
 type Role = keyof typeof ROLES;
 
-/** Stands for the name of the system: many have the same module. */
-const NAME = 'linlabSystemName';
-
 function entryText(module: string, role: Role): string {
   const [file, serve] = ROLES[role];
   const pathTo = (name: string): string =>
@@ -66,32 +64,61 @@ function entryText(module: string, role: Role): string {
     `import * as exported from ${JSON.stringify(pathOf(module))};`,
     `import { codeAmong } from ${pathTo('code-among')};`,
     `import { ${serve} } from ${pathTo(file)};`,
-    `${serve}(codeAmong(exported, ${NAME}));`,
+    `${serve}(codeAmong(exported, ${GIVEN.name}));`,
   ].join('\n');
 }
 
-async function textOf(module: string, role: Role): Promise<string> {
+const AS_SCRIPT: BuildOptions = {
+  format: 'cjs',
+  define: { 'import.meta.url': GIVEN.url },
+  supported: { 'dynamic-import': false },
+  logOverride: { 'empty-import-meta': 'error' },
+};
+
+const AS_MODULE: BuildOptions = {
+  format: 'esm',
+  // Packages that a user's module brings along may still call `require`.
+  banner: {
+    js: "import { createRequire as linlabRequire } from 'node:module'; const require = linlabRequire(import.meta.url);",
+  },
+};
+
+async function textOf(module: string, role: Role, form: BuildOptions): Promise<string> {
   const { outputFiles } = await buildAnyway({
+    ...form,
     stdin: { contents: entryText(module, role), resolveDir: OWN_ROOT, loader: 'js' },
     bundle: true,
     platform: 'node',
-    format: 'esm',
     target: 'node20',
     write: false,
     logLevel: 'silent',
     // Of single modules only what replicas need is taken.
     conditions: [FROM_SOURCES ? '@linlab/source' : '@linlab/modules'],
-    plugins: [outside],
-    // Packages that a user's module brings along may still call `require`.
-    banner: {
-      js: "import { createRequire as linlabRequire } from 'node:module'; const require = linlabRequire(import.meta.url);",
-    },
+    plugins: [outside(form.format)],
   });
-  return outputFiles[0]?.text ?? '';
+  return outputFiles?.[0]?.text ?? '';
+}
+
+/** Writes the process of a system of one module. Returns its file. */
+type Write = (directory: string, name: string) => string;
+
+async function writerOf(module: string, role: Role, scratch: string): Promise<Write> {
+  // What awaits at its top is no script.
+  const script = await textOf(module, role, AS_SCRIPT).catch(() => null);
+  if (script !== null) {
+    const compiled = await compile(scratch, script);
+    return (directory, name) => writeCompiled(directory, script, compiled, name);
+  }
+  const text = await textOf(module, role, AS_MODULE);
+  return (directory, name) => {
+    const file = join(directory, 'process.mjs');
+    writeFileSync(file, `const ${GIVEN.name} = ${JSON.stringify(name)};\n${text}`);
+    return file;
+  };
 }
 
 /** By role and module. This process has loaded a module once as well, and its simulator must run the same code. */
-const texts = new Map<string, string>();
+const writers = new Map<string, Write>();
 
 /** Bundles a system's process. Rejects with HostError `bundle`. */
 export async function bundleProcess(
@@ -100,15 +127,13 @@ export async function bundleProcess(
 ): Promise<Bundle> {
   const directory = mkdtempSync(join(tmpdir(), BUNDLE_DIRECTORY));
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
-  const file = join(directory, 'process.mjs');
   try {
-    const text = texts.get(`${role} ${module}`) ?? (await textOf(module, role));
-    texts.set(`${role} ${module}`, text);
-    writeFileSync(file, `const ${NAME} = ${JSON.stringify(name)};\n${text}`);
+    const write = writers.get(`${role} ${module}`) ?? (await writerOf(module, role, directory));
+    writers.set(`${role} ${module}`, write);
+    return { file: write(directory, name), remove };
   } catch (error) {
     remove();
     const reason = error instanceof Error ? error.message : String(error);
     throw new HostError('bundle', `cannot bundle ${name}: ${reason}`, error);
   }
-  return { file, remove };
 }

@@ -4,6 +4,7 @@
 
 import { rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { Dealer, Pull, Push } from 'zeromq';
 import type { Code } from '../code.ts';
 import type { ActorProcess } from './actor-process.ts';
@@ -14,6 +15,12 @@ import { park } from './mailbox.ts';
 import { OutQueue } from './out-queue.ts';
 
 const TICK_MS = 100;
+
+/**
+ * A crash ends most processes within a few cases: to optimize pays only for what runs thirty times as long as V8
+ * asks by itself. Not on the command line, where any flag of V8's has Node compile its own modules anew.
+ */
+const OPTIMIZE_LATE = '--interrupt-budget=2000000';
 
 const UNLIMITED = { linger: 0, sendHighWaterMark: 0 } as const;
 
@@ -123,6 +130,7 @@ export function serveLockstep(code: Code): void {
   const [id, controlEndpoint] = process.argv.slice(2);
   if (id === undefined || controlEndpoint === undefined) throw new Error('started by hand');
   endWithParent();
+  setFlagsFromString(OPTIMIZE_LATE);
   new LockstepProcess(id, controlEndpoint, code).serve().catch((error: unknown) => {
     console.error(error);
     process.exit(1);

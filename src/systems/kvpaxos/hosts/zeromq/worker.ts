@@ -7,9 +7,6 @@ import { HostError } from '../../../../lab/run/system.ts';
 /** Characters of a process' error output that are kept for the message about its end. */
 const LAST_WORDS = 2000;
 
-/** A crash ends most processes within a few cases: to compile for speed takes them longer than it saves. */
-const SHORT_LIVED = ['--no-opt', '--v8-pool-size=1'];
-
 export class Worker {
   readonly id: string;
   /** Resolves when the process has said hello; rejects if it ends before. */
@@ -38,7 +35,7 @@ export class Worker {
     });
     // Whoever waits for the process hears of a failure; if nobody does, it is no one's error.
     this.ready.catch(() => undefined);
-    this.#child = spawn(process.execPath, [...SHORT_LIVED, file, id, controlEndpoint], {
+    this.#child = spawn(process.execPath, ['--v8-pool-size=1', file, id, controlEndpoint], {
       stdio: ['pipe', 'ignore', 'pipe'],
     });
     this.#child.stdin?.on('error', () => undefined);
