@@ -39,6 +39,15 @@ function socketsOf(pid: string): readonly string[] {
   );
 }
 
+/** The nodes by the inodes of their sockets. */
+function ownersOf(callers: readonly Caller[]): ReadonlyMap<string, number> {
+  return new Map(
+    callers.flatMap(({ node, group }) =>
+      family(String(group)).flatMap((pid) => socketsOf(pid).map((inode) => [inode, node] as const)),
+    ),
+  );
+}
+
 /** Both ends and the inode, in lines of /proc/net/tcp. Most are of connections that are over (state 06). */
 const OWNED = /^ *\d+: (\S+) (\S+) (?!06)(?:\S+ +){6}(\d+)/gm;
 
@@ -49,19 +58,23 @@ const portOf = (address: string): number =>
 export const callOf = (callingPort: number, calledPort: number): string =>
   `${String(callingPort)}>${String(calledPort)}`;
 
-/** The nodes by the connections that they have now, as `callOf` names them. */
-export async function callsOf(callers: readonly Caller[]): Promise<ReadonlyMap<string, number>> {
-  const files = ['/proc/net/tcp', '/proc/net/tcp6'];
-  const tables = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
-  const owners = new Map(
-    callers.flatMap(({ node, group }) =>
-      family(String(group)).flatMap((pid) => socketsOf(pid).map((inode) => [inode, node] as const)),
-    ),
-  );
+/** To read one, Linux goes through all places for connections, however few there are. */
+const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'];
+
+/** The nodes that have these connections now, as `callOf` names them. */
+export async function callsOf(
+  callers: readonly Caller[],
+  wanted: readonly string[],
+): Promise<ReadonlyMap<string, number>> {
   const calls = new Map<string, number>();
-  for (const [, local = '', remote = '', inode = ''] of tables.join('\n').matchAll(OWNED)) {
-    const node = owners.get(inode);
-    if (node !== undefined) calls.set(callOf(portOf(local), portOf(remote)), node);
+  for (const file of TABLES) {
+    if (wanted.every((call) => calls.has(call))) break;
+    const table = await readFile(file, 'utf8').catch(() => '');
+    const owners = ownersOf(callers);
+    for (const [, local = '', remote = '', inode = ''] of table.matchAll(OWNED)) {
+      const node = owners.get(inode);
+      if (node !== undefined) calls.set(callOf(portOf(local), portOf(remote)), node);
+    }
   }
   return calls;
 }

@@ -196,10 +196,10 @@ export class Links implements Network {
   async #lookUpCallers(): Promise<void> {
     const unknown = [...this.#passages].filter(({ isLookedUp }) => !isLookedUp);
     if (unknown.length === 0) return;
-    const calls = await callsOf(this.#callers());
+    const callIn = ({ near, door }: Passage): string => callOf(near.remotePort ?? 0, door.port);
+    const calls = await callsOf(this.#callers(), unknown.map(callIn));
     for (const passage of unknown) {
-      const call = callOf(passage.near.remotePort ?? 0, passage.door.port);
-      passage.caller = calls.get(call) ?? null;
+      passage.caller = calls.get(callIn(passage)) ?? null;
       passage.isLookedUp = true;
     }
   }

@@ -1,0 +1,26 @@
+// Linux tells which node has opened a connection.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { AddressInfo, Socket } from 'node:net';
+import { createServer } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { callOf, callsOf } from '../../../src/systems/process/callers.ts';
+
+// Java has sockets of IPv6 for every address, and these stand in another table.
+it.each(['127.0.0.1', '::ffff:127.0.0.1'])('a node that connects to %s is known', async (host) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const script = `require('node:net').connect(${String(port)}, '${host}').resume()`;
+  const node = spawn(process.execPath, ['-e', script]);
+  onTestFinished(() => {
+    node.kill('SIGKILL');
+    server.close();
+  });
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  const call = callOf(socket.remotePort ?? 0, port);
+  const callers = [{ node: 2, group: node.pid ?? 0 }];
+  // Linux may leave a connection out of its table while others come and go.
+  await expect.poll(async () => (await callsOf(callers, [call])).get(call)).toBe(2);
+});
