@@ -18,6 +18,9 @@ function continues(first: PeerMessage, second: PeerMessage): boolean {
   }
   // Of questions for what is missing the last is enough.
   if (first.kind === 'catch-up') return second.kind === 'catch-up';
+  // So is the last round: it confirms the reads of all before it.
+  if (first.kind === 'heartbeat')
+    return second.kind === 'heartbeat' && sameBallot(first.ballot, second.ballot);
   if (first.kind !== 'accepted' || second.kind !== 'accepted') return false;
   return first.life === second.life && sameBallot(first.ballot, second.ballot);
 }

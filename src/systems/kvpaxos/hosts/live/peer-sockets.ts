@@ -78,7 +78,7 @@ const isLong = (message: PeerMessage): boolean =>
 
 const isProposal = ({ kind }: PeerMessage): boolean => kind === 'accept';
 
-/** A follower that is not among the quickest gets a frame of proposals once in so many milliseconds. */
+/** A follower that is not among the quickest gets proposals and heartbeats once in so many milliseconds. */
 const SPARE_MS = 10;
 
 const isSame = (left: readonly PeerMessage[], right: readonly PeerMessage[]): boolean =>
@@ -225,11 +225,11 @@ export class PeerSockets {
     this.#format = format;
   }
 
-  /** Whether short proposals alone wait for a follower that no quorum needs, and have not waited long. */
+  /** Whether short proposals and heartbeats alone wait for a follower that no quorum needs, and have not waited long. */
   #mayWait(id: number, link: Link): boolean {
     const isEarly = nowMs() - link.sentAtMs < SPARE_MS;
-    if (!isEarly || link.isLong || !this.#quickest.mayWait(id) || !link.waiting.every(isProposal))
-      return false;
+    if (!isEarly || link.isLong) return false;
+    if (!link.waiting.every(({ kind }) => this.#quickest.mayWait(id, kind))) return false;
     // Nothing more may come: the quickest may be gone.
     this.#late ??= setTimeout(() => {
       this.#late = undefined;

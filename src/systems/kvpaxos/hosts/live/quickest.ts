@@ -1,29 +1,38 @@
 // Which followers a leader waits for. A quorum needs only the quickest; the others get the same proposals a few
-// milliseconds later, many in one frame and with one sync.
+// milliseconds later, many in one frame and with one sync, and of the rounds that confirm reads only the last.
 // Whoever answers first is among the quickest from then on.
 
 import type { PeerMessage } from '../../protocol/message.ts';
 
+/** Followers with the last slot or round that each has answered: the farthest first, and of equals the earlier one. */
+type Ranking = { readonly id: number; reached: number }[];
+
+function rank(ranking: Ranking, from: number, reached: number): void {
+  const known = ranking.find(({ id }) => id === from);
+  if (known === undefined) ranking.push({ id: from, reached });
+  else known.reached = Math.max(known.reached, reached);
+  if (ranking[0] !== known) ranking.sort((one, other) => other.reached - one.reached);
+}
+
 export class Quickest {
   /** How many followers make a quorum with the leader; all while that is not known. */
   needed = Infinity;
-  /** With the last slot that each has accepted: the farthest first, and of equals the one that was there first. */
-  readonly #followers: { readonly id: number; slot: number }[] = [];
+  /** Who has the quickest disk need not be the first to answer what needs none. */
+  #accepting: Ranking = [];
+  #confirming: Ranking = [];
 
   hear(from: number, message: PeerMessage): void {
-    // Slots of an earlier reign say nothing of this one.
-    if (message.kind === 'promise') this.#followers.length = 0;
-    if (message.kind !== 'accepted') return;
-    const slot = message.slots.at(-1) ?? 0;
-    const known = this.#followers.find(({ id }) => id === from);
-    if (known === undefined) this.#followers.push({ id: from, slot });
-    else known.slot = Math.max(known.slot, slot);
-    this.#followers.sort((one, other) => other.slot - one.slot);
+    if (message.kind === 'accepted') rank(this.#accepting, from, message.slots.at(-1) ?? 0);
+    else if (message.kind === 'heard') rank(this.#confirming, from, message.round);
+    // An earlier reign says nothing of this one.
+    else if (message.kind === 'promise') [this.#accepting, this.#confirming] = [[], []];
   }
 
-  /** Whether enough others are ahead of a follower. */
-  mayWait(follower: number): boolean {
-    const place = this.#followers.findIndex(({ id }) => id === follower);
-    return (place < 0 ? this.#followers.length : place) >= this.needed;
+  /** Whether enough others are ahead of a follower for messages of a kind. */
+  mayWait(follower: number, kind: PeerMessage['kind'] = 'accept'): boolean {
+    if (kind !== 'accept' && kind !== 'heartbeat') return false;
+    const ranking = kind === 'accept' ? this.#accepting : this.#confirming;
+    const place = ranking.findIndex(({ id }) => id === follower);
+    return (place < 0 ? ranking.length : place) >= this.needed;
   }
 }

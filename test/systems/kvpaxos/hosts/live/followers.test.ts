@@ -71,6 +71,36 @@ it.each([1, 2] as const)(
   },
 );
 
+it.each([1, 2] as const)(
+  'reads go on without a heartbeat when follower %i is gone',
+  async (gone) => {
+    const { all, store } = await cluster(NEVER_MS);
+    // The one that goes is the quickest, or the other one is.
+    for (let nth = 0; nth < 20; nth++) await store.get('x');
+    let isGone = false;
+    void all[gone].stop().then(() => (isGone = true));
+    while (!isGone) expect(await store.get('x')).toBe('');
+    for (let nth = 0; nth < 3; nth++) expect(await store.get('x')).toBe('');
+  },
+);
+
+it('the follower that confirms reads first is waited for, whoever accepts first', () => {
+  const quickest = new Quickest();
+  quickest.needed = 1;
+  const hear = (from: number, message: object): void => quickest.hear(from, message as PeerMessage);
+  const mayWait = (kind: PeerMessage['kind']): number[] =>
+    [1, 2].filter((id) => quickest.mayWait(id, kind));
+  hear(1, { kind: 'accepted', slots: [5] });
+  expect(mayWait('heartbeat')).toEqual([]);
+  hear(2, { kind: 'heard', round: 7 });
+  hear(1, { kind: 'heard', round: 7 });
+  expect([mayWait('heartbeat'), mayWait('accept'), mayWait('read-at')]).toEqual([[1], [2], []]);
+  hear(1, { kind: 'heard', round: 8 });
+  expect(mayWait('heartbeat')).toEqual([2]);
+  hear(2, { kind: 'promise' });
+  expect([mayWait('heartbeat'), mayWait('accept')]).toEqual([[], []]);
+});
+
 it('the follower that answers first is waited for', () => {
   const quickest = new Quickest();
   quickest.needed = 1;

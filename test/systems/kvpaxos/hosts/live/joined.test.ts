@@ -49,3 +49,9 @@ it('of questions for what is missing the last stays', () => {
   const ask = (slot: number): PeerMessage => ({ kind: 'catch-up', fromSlot: slotAt(slot) });
   expect(joined([ask(64), ask(128), heartbeat])).toStrictEqual([ask(128), heartbeat]);
 });
+
+it('of the heartbeats of one ballot the last stays', () => {
+  const later = { ...heartbeat, round: 2 };
+  const other = { ...heartbeat, ballot: { ...ballot, round: 4 } };
+  expect(joined([heartbeat, later, other])).toStrictEqual([later, other]);
+});
