@@ -61,6 +61,8 @@ export class ClientSocket {
       ...ALIVE,
       ...options.gate?.optionsOf('client'),
       linger: 0,
+      // A router never waits, and so the library need not ask before each frame whether it would.
+      sendTimeout: 0,
       sendHighWaterMark: SEND_FRAMES_MAX,
       receiveHighWaterMark: RECEIVE_FRAMES_MAX,
       maxMessageSize: MESSAGE_BYTES_MAX,
