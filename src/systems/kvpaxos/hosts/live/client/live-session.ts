@@ -59,7 +59,7 @@ export class LiveSession {
   readonly #retries: TimeOuts;
   /** Of all operations, also those that wait for their turn. */
   readonly #deadlines: TimeOuts;
-  readonly #inFlight = new Map<number, Waiting>();
+  #inFlight = new Map<number, Waiting>();
   /** By request, in their order. */
   readonly #waiting = new Map<number, Waiting>();
   /** Replicas to which there is no connection. */
@@ -111,9 +111,13 @@ export class LiveSession {
         settle(outcome);
       };
       signal?.addEventListener('abort', onAbort);
-      this.#waiting.set(request, { request, operation, read, resolve });
+      const asked = { request, operation, read, resolve };
       this.#deadlines.set(request, this.#options.timing.deadlineMs);
-      this.#admit();
+      if (this.#waiting.size === 0 && this.#hasRoomFor(asked)) this.#send(asked);
+      else {
+        this.#waiting.set(request, asked);
+        this.#admit();
+      }
     });
   }
 
@@ -134,13 +138,22 @@ export class LiveSession {
   #admit(): void {
     for (const next of this.#waiting.values()) {
       if (this.#inFlight.size >= IN_FLIGHT_MAX) return;
-      const { request, operation, read } = next;
-      if (this.#units >= IN_FLIGHT_UNITS && operation.kind !== 'get') continue;
-      this.#waiting.delete(request);
-      this.#inFlight.set(request, next);
-      this.#units += operationUnits(operation);
-      this.#take({ kind: 'invoke', request, operation, read });
+      if (!this.#hasRoomFor(next)) continue;
+      this.#waiting.delete(next.request);
+      this.#send(next);
     }
+  }
+
+  #hasRoomFor({ operation }: Waiting): boolean {
+    if (this.#inFlight.size >= IN_FLIGHT_MAX) return false;
+    return this.#units < IN_FLIGHT_UNITS || operation.kind === 'get';
+  }
+
+  #send(asked: Waiting): void {
+    const { request, operation, read } = asked;
+    this.#inFlight.set(request, asked);
+    this.#units += operationUnits(operation);
+    this.#take({ kind: 'invoke', request, operation, read });
   }
 
   /** A reply arrived. Those to sessions that are over are nobody's. */
@@ -188,6 +201,8 @@ export class LiveSession {
     const done = this.#inFlight.get(request);
     assert(done !== undefined, 'an operation ends once');
     this.#inFlight.delete(request);
+    // The tables that an old map leaves behind keep what was in them, with all its promises, until a full collection.
+    if (this.#inFlight.size === 0) this.#inFlight = new Map();
     this.#units -= operationUnits(done.operation);
     this.#retries.cancel(request);
     this.#deadlines.cancel(request);
