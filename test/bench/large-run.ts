@@ -57,11 +57,13 @@ function later(entry: TraceEntry, byMs: number, frames: number): TraceEntry {
 function rekeyed<T>(value: T, part: number): T {
   if (part === 0 || typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((one: unknown) => rekeyed(one, part)) as T;
-  const parts = Object.entries(value).map(([name, inside]: [string, unknown]) => {
-    const isKey = name === 'key' && typeof inside === 'string';
-    return [name, isKey ? `${inside}.${String(part)}` : rekeyed(inside, part)];
-  });
-  return Object.fromEntries(parts) as T;
+  const copy = { ...value } as Record<string, unknown>;
+  for (const name in copy) {
+    const inside = copy[name];
+    if (name === 'key' && typeof inside === 'string') copy[name] = `${inside}.${String(part)}`;
+    else if (typeof inside === 'object') copy[name] = rekeyed(inside, part);
+  }
+  return copy as T;
 }
 
 /** The same run `times` times in a row, each time on other keys, judged as one. */

@@ -166,8 +166,18 @@ describe.each([
     const below = seeded(24);
     const sendAll = async (count: number): Promise<void> => {
       const wanted = replica.status().counters.badFrames + 2 * count;
-      await Promise.all([flood(push, 'peer', count, below), flood(dealer, 'client', count, below)]);
-      await until('all are refused', () => replica.status().counters.badFrames >= wanted);
+      // Each frame is an error here and another one in the replica, whose stacks nobody reads.
+      const { stackTraceLimit } = Error;
+      Error.stackTraceLimit = 0;
+      try {
+        await Promise.all([
+          flood(push, 'peer', count, below),
+          flood(dealer, 'client', count, below),
+        ]);
+        await until('all are refused', () => replica.status().counters.badFrames >= wanted);
+      } finally {
+        Error.stackTraceLimit = stackTraceLimit;
+      }
       expect(replica.status().counters.badFrames).toBe(wanted);
     };
     await sendAll(FRAMES / 5);
