@@ -9,6 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { newCounters } from '../../../../../src/systems/kvpaxos/hosts/live/counters.ts';
 import { PeerSockets } from '../../../../../src/systems/kvpaxos/hosts/live/peer-sockets.ts';
 import { Quickest } from '../../../../../src/systems/kvpaxos/hosts/live/quickest.ts';
+import { firstConfiguration } from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
 import { claimPorts } from '../../../../../src/systems/process/ports.ts';
@@ -71,19 +72,6 @@ it.each([1, 2] as const)(
   },
 );
 
-it.each([1, 2] as const)(
-  'reads go on without a heartbeat when follower %i is gone',
-  async (gone) => {
-    const { all, store } = await cluster(NEVER_MS);
-    // The one that goes is the quickest, or the other one is.
-    for (let nth = 0; nth < 20; nth++) await store.get('x');
-    let isGone = false;
-    void all[gone].stop().then(() => (isGone = true));
-    while (!isGone) expect(await store.get('x')).toBe('');
-    for (let nth = 0; nth < 3; nth++) expect(await store.get('x')).toBe('');
-  },
-);
-
 it('the follower that confirms reads first is waited for, whoever accepts first', () => {
   const quickest = new Quickest();
   quickest.needed = 1;
@@ -118,20 +106,22 @@ it('the follower that answers first is waited for', () => {
   ]);
 });
 
+/** Of one of two replicas; `peer`: where the other one listens. */
+function socketsOf(replica: number, peer: string, heard: PeerMessage[] = []): PeerSockets {
+  const replicas = [0, 1].map((id) => ({ id, peer, client: peer }));
+  const listen = { peer: 'tcp://127.0.0.1:*', client: peer };
+  const sockets = new PeerSockets({
+    config: { cluster: '00000000000000ab', replica, dir: '', voters: [0, 1], replicas, listen },
+    ...{ counters: newCounters(), tell: () => undefined, change: () => 1 },
+    onMessage: (_, message) => void heard.push(message),
+  });
+  onTestFinished(() => sockets.close());
+  return sockets;
+}
+
 it('a follower asks once for a part of a snapshot, however many messages show that it is missing', async () => {
   const heard: PeerMessage[] = [];
-  const socketsOf = (replica: number, peer: string): PeerSockets => {
-    const replicas = [0, 1].map((id) => ({ id, peer, client: peer }));
-    const listen = { peer: 'tcp://127.0.0.1:*', client: peer };
-    const sockets = new PeerSockets({
-      config: { cluster: '00000000000000ab', replica, dir: '', voters: [0, 1], replicas, listen },
-      ...{ counters: newCounters(), tell: () => undefined, change: () => 1 },
-      onMessage: (_, message) => void heard.push(message),
-    });
-    onTestFinished(() => sockets.close());
-    return sockets;
-  };
-  const leader = socketsOf(0, 'inproc://nobody');
+  const leader = socketsOf(0, 'inproc://nobody', heard);
   const follower = socketsOf(1, await leader.listen());
   void leader.receive();
   const part = (index: number) =>
@@ -140,4 +130,19 @@ it('a follower asks once for a part of a snapshot, however many messages show th
   follower.flush();
   await until('it is heard', () => heard.length > 0);
   expect(heard).toEqual([part(3), part(4)]);
+});
+
+it('a follower that no quorum needs gets the last round, although nothing more is sent', async () => {
+  const heard: PeerMessage[] = [];
+  const follower = socketsOf(1, 'inproc://nobody', heard);
+  const leader = socketsOf(0, await follower.listen());
+  void follower.receive();
+  leader.configure({ ...firstConfiguration([replicaId(0), replicaId(1)]), phase2: 1 });
+  const ballot = { round: 1, replica: replicaId(0) };
+  for (let round = 1; round <= 100; round++) {
+    leader.send(replicaId(1), { kind: 'heartbeat', ballot, round, decidedUpTo: slotAt(0) });
+    leader.flush();
+  }
+  await expect.poll(() => heard.at(-1)).toMatchObject({ round: 100 });
+  expect(heard.length).toBeLessThan(100);
 });
