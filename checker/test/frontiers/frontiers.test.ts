@@ -111,7 +111,7 @@ describe.each(names)('%s with values that repeat', (name) => {
     expect(decided).toBeGreaterThan(0.95 * LONGER);
   });
 
-  // These are the same in long.
+  // The sizes below are fixed: `npm test` goes through all of them, and the long tests do not repeat that.
   if (ALL_CASES) return;
   it.each([
     { operations: 1000, clients: 4, unknownPercent: 2 },

@@ -72,7 +72,7 @@ const AS_SCRIPT: BuildOptions = {
   format: 'cjs',
   define: { 'import.meta.url': GIVEN.url },
   supported: { 'dynamic-import': false },
-  logOverride: { 'empty-import-meta': 'error' },
+  logOverride: { 'empty-import-meta': 'error', 'unsupported-dynamic-import': 'error' },
 };
 
 const AS_MODULE: BuildOptions = {
@@ -103,7 +103,7 @@ async function textOf(module: string, role: Role, form: BuildOptions): Promise<s
 type Write = (directory: string, name: string) => string;
 
 async function writerOf(module: string, role: Role, scratch: string): Promise<Write> {
-  // What awaits at its top is no script.
+  // A script cannot await at its top, has no `import.meta`, and cannot import by a name that it works out.
   const script = await textOf(module, role, AS_SCRIPT).catch(() => null);
   if (script !== null) {
     const compiled = await compile(scratch, script);

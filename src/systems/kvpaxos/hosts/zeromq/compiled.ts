@@ -1,5 +1,5 @@
-// A bundle that is compiled once for all its processes: each lives for a few cases, and would spend a third of that
-// on parsing and compiling. Node 20 keeps compiled code for scripts alone (`vm.Script`, `cachedData`), and V8 takes it
+// A bundle that is compiled once for all its processes: each lives for a few cases, and would parse and compile
+// the same text first. Node 20 keeps compiled code for scripts alone (`vm.Script`, `cachedData`), and V8 takes it
 // only from a process with the same flags. Called by bundle.ts.
 
 import { execFile } from 'node:child_process';

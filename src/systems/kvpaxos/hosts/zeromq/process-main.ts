@@ -17,8 +17,8 @@ import { OutQueue } from './out-queue.ts';
 const TICK_MS = 100;
 
 /**
- * A crash ends most processes within a few cases: to optimize pays only for what runs thirty times as long as V8
- * asks by itself. Not on the command line, where any flag of V8's has Node compile its own modules anew.
+ * A crash ends most processes within a few cases, so V8 optimizes only what runs long. The flag is not on the command
+ * line, where it would make Node compile its own modules anew. Node 24 does not know it, and says so.
  */
 const OPTIMIZE_LATE = '--interrupt-budget=2000000';
 
@@ -130,7 +130,7 @@ export function serveLockstep(code: Code): void {
   const [id, controlEndpoint] = process.argv.slice(2);
   if (id === undefined || controlEndpoint === undefined) throw new Error('started by hand');
   endWithParent();
-  setFlagsFromString(OPTIMIZE_LATE);
+  if (process.versions.node.startsWith('20.')) setFlagsFromString(OPTIMIZE_LATE);
   new LockstepProcess(id, controlEndpoint, code).serve().catch((error: unknown) => {
     console.error(error);
     process.exit(1);

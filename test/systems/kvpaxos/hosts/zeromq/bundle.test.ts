@@ -10,6 +10,7 @@ import {
   compile,
   writeCompiled,
 } from '../../../../../src/systems/kvpaxos/hosts/zeromq/compiled.ts';
+import { SOUND_STORE } from '../../../../../src/systems/kvpaxos/registry.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,6 +28,28 @@ it('a process runs what was compiled for it, to the last function', async () => 
 
 it('a process compiles for itself where nothing was compiled', () => {
   expect(said(writeCompiled(folder, saying('anew'), new Uint8Array(0), 'any'))).toBe('anew');
+});
+
+it.each([
+  ['by its name', "'node:os'"],
+  ['by an address that it works out', "['data:text/javascript', 'export const EOL = 1'].join()"],
+])('a module may import another one late, %s', async (how, name) => {
+  const module = join(folder, `${how.replaceAll(' ', '-')}.mjs`);
+  writeFileSync(
+    module,
+    `import(${name}).then(({ EOL }) => { console.log(EOL !== undefined); process.exit(); });
+    export const system = { name: 'one', code: {} };`,
+  );
+  const bundle = await bundleProcess({ module, name: 'one' }, 'live');
+  const { stdout } = spawnSync(process.execPath, [bundle.file], { encoding: 'utf8' });
+  bundle.remove();
+  expect(stdout).toBe('true\n');
+});
+
+it('the store itself is compiled once', async () => {
+  const bundle = await bundleProcess({ module: SOUND_STORE.module ?? '', name: SOUND_STORE.name });
+  bundle.remove();
+  expect(bundle.file).toMatch(/\.cjs$/);
 });
 
 it.each([
