@@ -118,6 +118,14 @@ it('counts frames that are none and goes on', async () => {
   stranger.close();
 });
 
+it('keeps spares from the second run on: a replay has no use for them', async () => {
+  const on = await started({ spares: 2 });
+  await expectSound(on);
+  expect(on.processes()).toHaveLength(4);
+  await expectSound(on);
+  expect(on.processes()).toHaveLength(6);
+});
+
 describe('nothing is left behind', () => {
   it('by a host that was stopped', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
