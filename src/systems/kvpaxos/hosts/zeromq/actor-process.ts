@@ -48,8 +48,8 @@ export interface ActorProcess {
   readonly linkSeqs: Map<string, number>;
   /** Grants in order, the first of which waits for its frame. */
   waiting: GrantOrder[];
-  /** Since when the first of them waits. */
-  waitingSinceMs: number;
+  /** The last one whose frame the controller has said to be due, and when. */
+  due: { readonly serial: number; readonly sinceMs: number };
   awaiting: AwaitOrder[];
 }
 
@@ -67,7 +67,7 @@ export function newActorProcess(code: Code, outlets: Outlets): ActorProcess {
     tamper: null,
     linkSeqs: new Map(),
     waiting: [],
-    waitingSinceMs: 0,
+    due: { serial: 0, sinceMs: 0 },
     awaiting: [],
   };
 }
@@ -265,7 +265,7 @@ function tryGrant(self: ActorProcess, order: GrantOrder): boolean {
 }
 
 /** Performs all grants in order up to one whose frame is not here. */
-function onGrants(self: ActorProcess, nowMs: number): void {
+function onGrants(self: ActorProcess): void {
   for (let order = self.waiting[0]; order !== undefined; order = self.waiting[0]) {
     try {
       if (!tryGrant(self, order)) return;
@@ -274,15 +274,12 @@ function onGrants(self: ActorProcess, nowMs: number): void {
       ack(self, order, 'failed', { detail });
     }
     self.waiting.shift();
-    self.waitingSinceMs = nowMs;
   }
 }
 
-function onGrant(self: ActorProcess, order: GrantOrder, nowMs: number): void {
+function onGrant(self: ActorProcess, order: GrantOrder): void {
   if (order.run !== self.mailbox.run) return;
-  if (self.waiting.push(order) > 1) return;
-  self.waitingSinceMs = nowMs;
-  onGrants(self, nowMs);
+  if (self.waiting.push(order) === 1) onGrants(self);
 }
 
 function isHere(self: ActorProcess, order: AwaitOrder): boolean {
@@ -310,19 +307,18 @@ export function wantsFrames(self: ActorProcess): boolean {
 }
 
 /** Call it after frames were parked: what waited for them goes on. */
-export function onFrames(self: ActorProcess, nowMs: number): void {
-  if (self.waiting.length > 0) onGrants(self, nowMs);
+export function onFrames(self: ActorProcess): void {
+  if (self.waiting.length > 0) onGrants(self);
   if (self.awaiting.length > 0) answerAwaiting(self);
 }
 
 /** Call it now and then: gives up on a frame that does not come. */
 export function onTick(self: ActorProcess, nowMs: number): void {
   const [late] = self.waiting;
-  if (late === undefined || nowMs - self.waitingSinceMs < self.frameWaitMs) return;
+  if (late?.serial !== self.due.serial || nowMs - self.due.sinceMs < self.frameWaitMs) return;
   self.waiting.shift();
-  self.waitingSinceMs = nowMs;
   ack(self, late, 'missing', {});
-  onGrants(self, nowMs);
+  onGrants(self);
 }
 
 /** Carries out an order about a run. */
@@ -339,7 +335,10 @@ export function onOrder(
       if (order.run === self.mailbox.run) self.hosts[order.replica] = order.host;
       return;
     case 'grant':
-      onGrant(self, order, nowMs);
+      onGrant(self, order);
+      return;
+    case 'due':
+      self.due = { serial: order.upTo, sinceMs: nowMs };
       return;
     case 'await-frames':
       if (order.run !== self.mailbox.run) return;

@@ -1,5 +1,5 @@
-// What the controller and its processes say to each other over the control sockets: JSON, one
-// object a message. An acknowledgement has a second part, the effects, compared as text first.
+// What the controller and its processes say to each other over the control sockets: JSON. Orders come
+// as a list. Reports come as lines, each followed by a line with its effects, which are compared as text first.
 
 import { isRecord } from './json.ts';
 import type { Format } from '../../protocol/configuration.ts';
@@ -49,7 +49,7 @@ export type Order =
       readonly clientFormat: Format;
       readonly hosts: readonly string[];
       readonly clients: string;
-      /** A frame that a grant names and that is not here after this long is missing. */
+      /** A frame that a grant names and that is not here this long after it was due is missing. */
       readonly frameWaitMs: number;
       readonly tamper: Tamper | null;
     }
@@ -66,6 +66,8 @@ export type Order =
       readonly serial: number;
       readonly grant: WireGrant;
     }
+  /** All orders before the one of this serial number are answered: what it waits for has been sent. */
+  | { readonly kind: 'due'; readonly upTo: number }
   /** Answer once all these frames are parked. */
   | {
       readonly kind: 'await-frames';

@@ -255,7 +255,8 @@ async function performAll(execution: Execution): Promise<void> {
       await performKill(execution, grant);
     } else {
       issue(execution, grant);
-      await confirmAllBut(execution, window - 1);
+      // Many at a time, so that the next ones leave together.
+      if (execution.issued.length >= window) await confirmAllBut(execution, window >> 1);
     }
   }
   await confirmAllBut(execution, 0);

@@ -35,3 +35,14 @@ export class OutQueue<Parts> {
     this.#busy = false;
   }
 }
+
+/**
+ * Takes items, and hands on together what one turn of the event loop brought: a message wakes two threads here and
+ * two there, which costs more than a step of a replica.
+ */
+export function gathering<Item>(handOn: (items: Item[]) => void): (item: Item) => void {
+  const items: Item[] = [];
+  return (item) => {
+    if (items.push(item) === 1) setImmediate(() => handOn(items.splice(0)));
+  };
+}

@@ -5,13 +5,13 @@ import { Router } from 'zeromq';
 import { HostError } from '../../../../lab/run/system.ts';
 import type { Ack, Order, Report } from './control.ts';
 import { parseReport } from './control.ts';
-import { OutQueue } from './out-queue.ts';
+import { gathering, OutQueue } from './out-queue.ts';
 import { Worker } from './worker.ts';
 
 export interface PoolOptions {
   /** Idle processes that stand by for crashes, from the second run on. */
   readonly spares: number;
-  /** An order that is not answered within this ends the case, and the process. */
+  /** An order that is not answered within this, after all before it were, ends the case and the process. */
   readonly ackTimeoutMs: number;
   /** A process must have started within this. */
   readonly startTimeoutMs: number;
@@ -27,12 +27,16 @@ export interface Answer {
 
 interface Question {
   readonly worker: Worker;
-  readonly deadlineMs: number;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: HostError) => void;
 }
 
 type Asking = Extract<Order, { readonly serial: number }>;
+
+interface Addressed {
+  readonly id: string;
+  readonly text: string;
+}
 
 const WATCH_MS = 50;
 
@@ -44,6 +48,7 @@ export class ProcessPool {
   readonly #file: string;
   readonly #router: Router;
   readonly #orders: OutQueue<string[]>;
+  readonly #order = gathering<Addressed>((orders) => this.#send(orders));
   readonly #workers = new Map<string, Worker>();
   readonly #questions = new Map<number, Question>();
   readonly #watch: NodeJS.Timeout;
@@ -52,6 +57,8 @@ export class ProcessPool {
   #serials = 0;
   #target = 0;
   #closed = false;
+  /** The oldest open question at the last look, and since when it has been that. */
+  #oldest = { serial: 0, sinceMs: 0 };
   /** Why the run under way cannot go on. */
   #failure: HostError | null = null;
 
@@ -151,7 +158,14 @@ export class ProcessPool {
   }
 
   tell(worker: Worker, order: Exclude<Order, Asking>): void {
-    this.#orders.push([worker.id, JSON.stringify(order)]);
+    this.#order({ id: worker.id, text: JSON.stringify(order) });
+  }
+
+  #send(orders: readonly Addressed[]): void {
+    for (const to of new Set(orders.map(({ id }) => id))) {
+      const texts = orders.filter(({ id }) => id === to).map(({ text }) => text);
+      this.#orders.push([to, `[${texts.join(',')}]`]);
+    }
   }
 
   /** Sends an order and waits for its answer. `order` is given the serial number it must carry. */
@@ -159,24 +173,28 @@ export class ProcessPool {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     if (!worker.isReady) return Promise.reject(worker.death());
     const serial = ++this.#serials;
-    this.#orders.push([worker.id, JSON.stringify(order(serial))]);
+    this.#order({ id: worker.id, text: JSON.stringify(order(serial)) });
     return new Promise((resolve, reject) => {
-      const deadlineMs = performance.now() + this.#options.ackTimeoutMs;
-      this.#questions.set(serial, { worker, deadlineMs, resolve, reject });
+      this.#questions.set(serial, { worker, resolve, reject });
     });
   }
 
   async #readReports(): Promise<void> {
     try {
-      for await (const [id, text, effects] of this.#router) {
+      for await (const [id, text] of this.#router) {
         const worker = this.#workers.get(String(id));
-        const report = parseReport(String(text));
-        if (worker === undefined) continue;
-        if (report === null) this.#fail(this.#nonsense(worker));
-        else this.#onReport(worker, report, String(effects ?? ''));
+        if (worker !== undefined) this.#onReports(worker, String(text).split('\n'));
       }
     } catch (error) {
       if (!this.#closed) this.#fail(new HostError('socket', 'the control socket failed', error));
+    }
+  }
+
+  #onReports(worker: Worker, lines: readonly string[]): void {
+    for (let at = 0; at < lines.length; at += 2) {
+      const report = parseReport(lines[at] ?? '');
+      if (report === null) this.#fail(this.#nonsense(worker));
+      else this.#onReport(worker, report, lines[at + 1] ?? '');
     }
   }
 
@@ -248,16 +266,21 @@ export class ProcessPool {
     }, GRACE_MS);
   }
 
+  /** Only the oldest question can be late: the others may be waiting for what comes of it. */
   #onWatch(): void {
+    const [oldest] = this.#questions;
+    if (oldest === undefined) return;
+    const [serial, { worker }] = oldest;
     const nowMs = performance.now();
-    for (const { worker, deadlineMs } of this.#questions.values()) {
-      if (nowMs < deadlineMs) continue;
-      const { ackTimeoutMs } = this.#options;
-      worker.dismiss();
-      const message = `process ${worker.id} did not answer within ${String(ackTimeoutMs)} ms`;
-      this.#fail(new HostError('timeout', message));
-      return;
+    if (serial !== this.#oldest.serial) {
+      this.#oldest = { serial, sinceMs: nowMs };
+      this.tell(worker, { kind: 'due', upTo: serial });
     }
+    const { ackTimeoutMs } = this.#options;
+    if (nowMs - this.#oldest.sinceMs < ackTimeoutMs) return;
+    worker.dismiss();
+    const message = `process ${worker.id} did not answer within ${String(ackTimeoutMs)} ms`;
+    this.#fail(new HostError('timeout', message));
   }
 
   /** Ends all processes and waits until they have. Safe to call twice. */

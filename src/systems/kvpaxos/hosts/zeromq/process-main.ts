@@ -12,7 +12,7 @@ import { newActorProcess, onFrames, onOrder, onTick, wantsFrames } from './actor
 import type { Order, Report } from './control.ts';
 import { BUNDLE_DIRECTORY } from './control.ts';
 import { park } from './mailbox.ts';
-import { OutQueue } from './out-queue.ts';
+import { gathering, OutQueue } from './out-queue.ts';
 
 const TICK_MS = 100;
 
@@ -26,12 +26,12 @@ const UNLIMITED = { linger: 0, sendHighWaterMark: 0 } as const;
 
 interface Peer {
   readonly socket: Push;
-  readonly queue: OutQueue<Uint8Array>;
+  readonly post: (frame: Uint8Array) => void;
 }
 
 class LockstepProcess {
   readonly #control: Dealer;
-  readonly #reports: OutQueue<string[]>;
+  readonly #tell: (lines: string) => void;
   readonly #data = new Pull({ linger: 0, receiveHighWaterMark: 0 });
   readonly #peers = new Map<string, Peer>();
   readonly #actors: ActorProcess;
@@ -40,15 +40,16 @@ class LockstepProcess {
   constructor(id: string, controlEndpoint: string, code: Code) {
     this.#control = new Dealer({ ...UNLIMITED, routingId: id, receiveHighWaterMark: 0 });
     this.#control.connect(controlEndpoint);
-    this.#reports = new OutQueue<string[]>(this.#control, () => process.exit(1));
+    const reports = new OutQueue<string>(this.#control, () => process.exit(1));
+    this.#tell = gathering((lines) => reports.push(lines.join('\n')));
     this.#actors = newActorProcess(code, {
-      post: (host, bytes) => this.#peers.get(host)?.queue.push(bytes),
+      post: (host, bytes) => this.#peers.get(host)?.post(bytes),
       report: (report, effects) => this.#report(report, effects),
     });
   }
 
   #report(report: Report, effects: string): void {
-    this.#reports.push([JSON.stringify(report), effects]);
+    this.#tell(`${JSON.stringify(report)}\n${effects}`);
   }
 
   async serve(): Promise<void> {
@@ -64,7 +65,9 @@ class LockstepProcess {
   }
 
   async #readOrders(): Promise<void> {
-    for await (const [text] of this.#control) this.#onOrder(JSON.parse(String(text)) as Order);
+    for await (const [text] of this.#control) {
+      for (const order of JSON.parse(String(text)) as Order[]) this.#onOrder(order);
+    }
   }
 
   /**
@@ -76,7 +79,7 @@ class LockstepProcess {
     this.#isReading = true;
     while (wantsFrames(this.#actors)) {
       for (const bytes of await this.#data.receive()) park(this.#actors.mailbox, bytes);
-      onFrames(this.#actors, performance.now());
+      onFrames(this.#actors);
     }
     this.#isReading = false;
   }
@@ -93,6 +96,7 @@ class LockstepProcess {
       case 'begin':
       case 'route':
       case 'grant':
+      case 'due':
       case 'await-frames':
         onOrder(this.#actors, order, performance.now());
         if (wantsFrames(this.#actors)) void this.#readFrames();
@@ -104,7 +108,8 @@ class LockstepProcess {
     const socket = new Push(UNLIMITED);
     socket.connect(endpoint);
     // A send to a process that is gone may fail: its frames are lost as those to a dead one are.
-    this.#peers.set(id, { socket, queue: new OutQueue<Uint8Array>(socket, () => undefined) });
+    const queue = new OutQueue<Uint8Array[]>(socket, () => undefined);
+    this.#peers.set(id, { socket, post: gathering((frames) => queue.push(frames)) });
   }
 }
 

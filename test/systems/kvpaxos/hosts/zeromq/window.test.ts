@@ -6,7 +6,8 @@ import type { LockstepHost } from '../../../../../src/systems/kvpaxos/hosts/zero
 import { startLockstep } from '../../../../../src/systems/kvpaxos/hosts/zeromq/host.ts';
 import { SOUND_CODE } from '../../../../../src/systems/kvpaxos/hosts/code.ts';
 import { SOUND_STORE } from '../../../../../src/systems/kvpaxos/registry.ts';
-import { SCENARIOS } from '../../contract/scenarios.ts';
+import { crowd, scenario as scenarioWith, SCENARIOS } from '../../contract/scenarios.ts';
+import { system as slow } from './fixtures/slow-acceptors.ts';
 
 let host: LockstepHost;
 beforeAll(async () => {
@@ -18,4 +19,16 @@ afterAll(() => host.stop());
 it.each(SCENARIOS)('executes "$name" as the simulator does', async (scenario) => {
   const options = { trace: true, deviations: true };
   expect(await host.execute(scenario, options)).toEqual(simulate(scenario, SOUND_CODE, options));
+});
+
+it('counts nothing as late while it waits for the steps before it', async () => {
+  // All grants are on their way at once, and take longer together than one may.
+  const source = { module: slow.module ?? '', name: slow.name };
+  const patient = await startLockstep(source, slow.code, { window: 10_000, ackTimeoutMs: 2000 });
+  try {
+    const writes = scenarioWith({ clients: crowd(1, 21) });
+    expect((await patient.execute(writes)).traceHash).toBe(simulate(writes, slow.code).traceHash);
+  } finally {
+    await patient.stop();
+  }
 });

@@ -8,7 +8,7 @@ import {
   parkedMessage,
 } from '../../../../../src/systems/kvpaxos/hosts/zeromq/mailbox.ts';
 import { sameJson } from '../../../../../src/systems/kvpaxos/hosts/zeromq/json.ts';
-import { OutQueue } from '../../../../../src/systems/kvpaxos/hosts/zeromq/out-queue.ts';
+import { gathering, OutQueue } from '../../../../../src/systems/kvpaxos/hosts/zeromq/out-queue.ts';
 import { decodeFrame, encodeFrame } from '../../../../../src/systems/kvpaxos/hosts/zeromq/wire.ts';
 import { decodeMessage } from '../../../../../src/systems/kvpaxos/protocol/codec/message.ts';
 import { NEWEST_FORMAT } from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
@@ -73,4 +73,18 @@ it('sends one after the other, in order, and past a failure', async () => {
   for (let part = 0; part < 5; part++) queue.push(part);
   await new Promise((resolve) => setTimeout(resolve, 5));
   expect({ sent, failed }).toEqual({ sent: [0, 1, 3, 4], failed: [2] });
+});
+
+it('hands on together what one turn brought, in order', async () => {
+  const handed: number[][] = [];
+  const take = gathering<number>((items) => handed.push(items));
+  const turn = () => new Promise((done) => setImmediate(done));
+  take(1);
+  await Promise.resolve();
+  take(2);
+  await turn();
+  take(3);
+  await turn();
+  await turn();
+  expect(handed).toEqual([[1, 2], [3]]);
 });
