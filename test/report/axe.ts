@@ -19,7 +19,7 @@ const EVERYTHING: axe.RunOptions = { iframes: false, resultTypes: ['violations']
 const COLOURS = ['color-contrast', 'link-in-text-block'];
 
 async function found(page: Page, options: axe.RunOptions): Promise<string[]> {
-  await page.evaluate(axe.source);
+  if (await page.evaluate<boolean>('window.axe === undefined')) await page.evaluate(axe.source);
   const violations = await page.evaluate<axe.Result[]>(run(options));
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }
