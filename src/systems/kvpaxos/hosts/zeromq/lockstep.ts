@@ -174,10 +174,10 @@ function watched(grant: ActorGrant): ActorGrant {
   return grant.kind === 'replica' && !grant.checkpoint ? { ...grant, checkpoint: true } : grant;
 }
 
-function checkFrame(grant: ActorGrant, { report }: Answer): void {
+function checkFrame(pool: ProcessPool, grant: ActorGrant, { report }: Answer): void {
   if (report.kind !== 'ack' || report.outcome !== 'missing') return;
   if (report.undecodable > 0) return;
-  throw new HostError('timeout', `a frame for ${actorOf(grant)} never arrived`);
+  throw pool.giveUp(`a frame for ${actorOf(grant)} never arrived`);
 }
 
 /** The acknowledged result, which says what the simulator's says, as data of its own. */
@@ -220,7 +220,7 @@ async function confirm(execution: Execution, oldest: Issued): Promise<void> {
   const { step, expected } = oldest;
   const answer = await oldest.answered;
   const { report, effects } = answer;
-  checkFrame(oldest.grant, answer);
+  checkFrame(execution.pool, oldest.grant, answer);
   if (report.kind !== 'ack') throw new HostError('socket', 'an answer to another question');
   const grant = nextGrant(world);
   assert(grant !== null && grant.kind !== 'kill', 'both worlds grant the same');
@@ -289,7 +289,7 @@ export async function executeLockstep(
     sent: new Map(),
   };
   for (const worker of enlisted) begin(execution, worker);
-  await performAll(execution);
+  await performAll(execution).finally(() => lockstep.pool.forgetQuestions());
   const outcome = outcomeOf(execution.world);
   const { traceHash } = outcomeOf(execution.simulated);
   assert(outcome.traceHash === traceHash, 'equal steps give equal trace hashes');

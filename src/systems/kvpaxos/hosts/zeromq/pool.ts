@@ -11,7 +11,7 @@ import { Worker } from './worker.ts';
 export interface PoolOptions {
   /** Idle processes that stand by for crashes, from the second run on. */
   readonly spares: number;
-  /** An order that is not answered within this, after all before it were, ends the case and the process. */
+  /** An order that is not answered within this, after all before it were, ends the case and its processes. */
   readonly ackTimeoutMs: number;
   /** A process must have started within this. */
   readonly startTimeoutMs: number;
@@ -151,6 +151,11 @@ export class ProcessPool {
     return chosen;
   }
 
+  /** A run that ends early leaves questions that nobody will answer: no later one is to be blamed for them. */
+  forgetQuestions(): void {
+    this.#questions.clear();
+  }
+
   /** Kills a process that takes part in the run, as the run wants it; a new spare is started. */
   kill(worker: Worker): void {
     worker.dismiss();
@@ -278,9 +283,18 @@ export class ProcessPool {
     }
     const { ackTimeoutMs } = this.#options;
     if (nowMs - this.#oldest.sinceMs < ackTimeoutMs) return;
-    worker.dismiss();
-    const message = `process ${worker.id} did not answer within ${String(ackTimeoutMs)} ms`;
-    this.#fail(new HostError('timeout', message));
+    this.giveUp(`process ${worker.id} did not answer within ${String(ackTimeoutMs)} ms`);
+  }
+
+  /**
+   * Ends a run in which something is late, and all its processes: who is late may only be waiting for a frame of one
+   * that stands still.
+   */
+  giveUp(message: string): HostError {
+    for (const worker of this.workers) if (worker.serving) worker.dismiss();
+    const error = new HostError('timeout', message);
+    this.#fail(error);
+    return error;
   }
 
   /** Ends all processes and waits until they have. Safe to call twice. */

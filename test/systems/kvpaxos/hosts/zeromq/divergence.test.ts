@@ -19,6 +19,7 @@ import { system as oneRefuses } from './fixtures/one-refuses.ts';
 import { system as silentDifference } from './fixtures/silent-difference.ts';
 
 const SCENARIO = scenario({ clients: crowd(2, 4) });
+const ACK_TIMEOUT_MS = 2000;
 
 let host: LockstepHost | null = null;
 afterEach(async () => {
@@ -28,7 +29,7 @@ afterEach(async () => {
 
 async function startOn(system: KvpaxosSystem, window: number): Promise<LockstepHost> {
   const source = { module: system.module ?? '', name: system.name };
-  host = await startLockstep(source, system.code, { ackTimeoutMs: 2000, window });
+  host = await startLockstep(source, system.code, { ackTimeoutMs: ACK_TIMEOUT_MS, window });
   return host;
 }
 
@@ -136,6 +137,14 @@ describe('one bit flipped on the wire', () => {
     expect(divergence).toMatchObject({ step: accepts.step, actor: 'r1' });
     expect(divergence.actual.outcome).toBe('missing');
     expect(host?.processes().map(({ undecodable }) => undecodable)).toContain(1);
+  });
+
+  it('leaves no unanswered grant that later cases are blamed for', async () => {
+    await divergenceOf(SOUND_STORE, { tamper: { ...address, byte: -6 } }, 64);
+    const { traceHash } = simulate(SCENARIO, SOUND_CODE);
+    for (const untilMs = performance.now() + 1.5 * ACK_TIMEOUT_MS; performance.now() < untilMs;) {
+      expect((await host?.execute(SCENARIO))?.traceHash).toBe(traceHash);
+    }
   });
 
   it('leaves the next case alone', async () => {

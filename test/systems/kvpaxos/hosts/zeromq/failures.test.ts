@@ -71,9 +71,12 @@ describe('the case ends and the next one runs', () => {
     const running = on.execute(LONG);
     const failure = expect(running).rejects.toMatchObject({ code: 'timeout' });
     await soon(50);
-    process.kill(on.processes()[0]?.pid ?? 0, 'SIGSTOP');
+    const suspects = on.processes().flatMap(({ pid, serving }) => (serving ? [pid] : []));
+    process.kill(suspects[0] ?? 0, 'SIGSTOP');
     await failure;
     await expectSound(on);
+    // Who is late may only have been waiting for a frame of the one that stands still.
+    await vi.waitFor(() => expect(suspects.filter(isAlive)).toEqual([]), 5000);
   });
 });
 
