@@ -68,6 +68,20 @@ class RunningProcesses implements RunningSystem {
 
   async #execute(scenario: Scenario): Promise<RunOutcome> {
     refuse(scenario);
+    const outcome = await this.#play(scenario);
+    if (outcome.undecided !== undefined) return outcome;
+    if (this.#neverAnswered(outcome) !== null && scenario.faults.length > 0) {
+      // On a busy machine a fault comes before the first answer. Without it the adapter shows whether it can ask.
+      const calm = await this.#play({ ...scenario, faults: [] }).catch(() => null);
+      if (calm !== null) this.#neverAnswered(calm);
+    }
+    const undecided = this.#neverAnswered(outcome);
+    if (undecided === null) return outcome;
+    await this.#discard();
+    return { ...outcome, undecided };
+  }
+
+  async #play(scenario: Scenario): Promise<RunOutcome> {
     const asked = operationsIn(scenario);
     const needed = preparedIn(scenario.faults.map(({ kind }) => kind));
     try {
@@ -135,8 +149,7 @@ class RunningProcesses implements RunningSystem {
     // The end of a process is noticed a moment after the end of its connections.
     if (unread !== null)
       await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
-    const undecided =
-      cluster.death() ?? faults.trouble ?? unread ?? this.#neverAnswered(clients.history);
+    const undecided = cluster.death() ?? faults.trouble ?? unread;
     return {
       history: clients.history as unknown as RunOutcome['history'],
       failures: [],
@@ -155,8 +168,11 @@ class RunningProcesses implements RunningSystem {
     };
   }
 
-  /** An adapter that asks in a wrong way is never answered, and no such run would be a violation. */
-  #neverAnswered(history: Clients['history']): string | null {
+  /**
+   * Notes what a run has answered, and says what none has. An adapter that asks in a wrong way is never answered,
+   * and no such run would be a violation.
+   */
+  #neverAnswered({ history }: RunOutcome): string | null {
     const kinds = new Map<number, string>();
     const notes = new Map<string, string>();
     for (const { process, type, input, note = '' } of history) {
