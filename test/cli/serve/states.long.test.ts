@@ -157,6 +157,16 @@ function complaintsOf(page: Page): string[] {
   return complaints;
 }
 
+/** A time-out alone would not say in which state the page is instead. */
+async function untilShown(page: Page, selector: string): Promise<void> {
+  try {
+    await page.locator(selector).first().waitFor();
+  } catch (cause) {
+    const shown = await page.locator('body').innerText();
+    throw new Error(`${page.url()} has no ${selector}, but says:\n${shown}`, { cause });
+  }
+}
+
 const LOOKS = [
   ['on a phone', { viewport: { width: 360, height: 740 } }],
   ['on a desk', { viewport: { width: 1280, height: 900 } }],
@@ -182,7 +192,7 @@ describe.skipIf(skipped)('the pages of the server, in every state', () => {
       const page = await browser.newPage(look);
       const complaints = complaintsOf(page);
       await page.goto(await address());
-      await page.locator(shows).first().waitFor();
+      await untilShown(page, shows);
       await prepare?.(page);
       expect(await breachesByScheme(page)).toEqual([]);
       expect(await sticksOut(page)).toEqual([]);
