@@ -1,5 +1,6 @@
 // Nodes that speak Maelstrom's protocol: sound ones pass, and who does not play along is told so.
 
+import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -63,6 +64,17 @@ it('kvpaxos maelstrom remembers what it acknowledged', async () => {
   } finally {
     await running.stop();
   }
+});
+
+it('kvpaxos maelstrom ends with its input, also while it is still starting', () => {
+  const body = { type: 'init', msg_id: 1, node_id: 'n0', node_ids: ['n0', 'n1', 'n2'] };
+  const { status, stdout } = spawnSync(process.execPath, [KVPAXOS, 'maelstrom', '--dir', 'data'], {
+    input: `${JSON.stringify({ src: 'c1', dest: 'n0', body })}\n`,
+    cwd: mkdtempSync(join(tmpdir(), 'linlab-test-')),
+    ...{ encoding: 'utf8', timeout: 20_000 },
+  });
+  expect(status).toBe(0);
+  expect(stdout).toContain('init_ok');
 });
 
 it('kvpaxos maelstrom does the same again', async () => {

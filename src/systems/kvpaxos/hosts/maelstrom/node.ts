@@ -195,6 +195,7 @@ function lineIn(text: string): Line | null {
 export class MaelstromNode {
   readonly #options: NodeOptions;
   #member: Member | null = null;
+  #begun: Promise<void> = Promise.resolve();
 
   constructor(options: NodeOptions) {
     this.#options = options;
@@ -205,8 +206,9 @@ export class MaelstromNode {
     const line = lineIn(text);
     if (line === null) {
       this.#options.onEnd(`it was told what is no message of Maelstrom: ${text.slice(0, 80)}`);
-    } else if (line.body.type === 'init') void this.#begin(line as Line & { readonly body: Init });
-    else this.#member?.hear(line);
+    } else if (line.body.type === 'init') {
+      this.#begun = this.#begin(line as Line & { readonly body: Init });
+    } else this.#member?.hear(line);
   }
 
   async #begin({ src, body }: Line & { readonly body: Init }): Promise<void> {
@@ -223,6 +225,8 @@ export class MaelstromNode {
   }
 
   async stop(): Promise<void> {
+    // One that is still opening its folder would run on.
+    await this.#begun;
     await this.#member?.stop();
   }
 }
