@@ -33,4 +33,6 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(error.code === 'EPIPE' ? EXIT.linearizable : EXIT.internal);
 });
 
-process.exitCode = await storeProgram(process.argv.slice(2), io);
+// It stays where a command waits for what nothing will bring about.
+process.exitCode = EXIT.internal;
+void storeProgram(process.argv.slice(2), io).then((code) => (process.exitCode = code));

@@ -9,6 +9,7 @@ import { ALL_CASES, runs } from '../../../checker/test/trust/runs.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { PROGRAMS } from '../../setup/own-program.ts';
+import { compiledStore } from './compiled-store.ts';
 import { casesOf, firstFailure, nodes, NODES, some } from './nodes.ts';
 
 const SOUND = [
@@ -53,7 +54,7 @@ const KILLED: Scenario = {
 };
 
 it('kvpaxos maelstrom remembers what it acknowledged', async () => {
-  const args = [KVPAXOS, 'maelstrom', '--dir', 'data'];
+  const args = [ALL_CASES ? await compiledStore() : KVPAXOS, 'maelstrom', '--dir', 'data'];
   const system = nodes('', { bin: process.execPath, nemesis: ['kill'], args });
   const running = await system.start('sim');
   try {
