@@ -37,6 +37,16 @@ export interface Trials<S, I, O> {
   isSpent: boolean;
 }
 
+/**
+ * Every trial reads them all. Callers may have made each with a hidden class of its own, as `{ ...event, call }` does
+ * in Node 20, and those take ten times as long to read.
+ */
+function plain<I, O>(operation: Operation<I, O>): Operation<I, O> {
+  const { process, input, call } = operation;
+  if (operation.return === null) return { process, input, call, return: null };
+  return { process, input, output: operation.output, call, return: operation.return };
+}
+
 export function newTrials<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -45,7 +55,7 @@ export function newTrials<S, I, O>(
   deadline: number | undefined,
 ): Trials<S, I, O> {
   const ids = violation.operations;
-  const full = ids.map((id) => item(operations, id));
+  const full = ids.map((id) => plain(item(operations, id)));
   return {
     model,
     options,

@@ -14,8 +14,11 @@ function anomalyOf<S, I, O>(
   const many = Array.from({ length: 130_000 }, () => often ?? []).flat();
   const operations = [...(before ?? []), ...many, ...(after ?? [])].map(
     ([input, output], nth): CompletedOperation<I, O> => ({
-      ...{ process: 0, input, output },
-      ...{ call: 2 * nth, return: 2 * nth + 1 },
+      process: 0,
+      input,
+      output,
+      call: 2 * nth,
+      return: 2 * nth + 1,
     }),
   );
   const found = explain(model, operations);
