@@ -3,10 +3,13 @@
  * instead of giving a silent `undefined`.
  */
 
+function outside(array: Int32Array, index: number): never {
+  throw new RangeError(`index ${index} outside of ${array.length}`);
+}
+
+/** Short enough for V8 to put it into its callers however large those are (`--max-inlined-bytecode-size-small`). */
 export function at(array: Int32Array, index: number): number {
-  const value = array[index];
-  if (value === undefined) throw new RangeError(`index ${index} outside of ${array.length}`);
-  return value;
+  return array[index] ?? outside(array, index);
 }
 
 /** The element of a list whose elements may themselves be undefined. */

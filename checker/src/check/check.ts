@@ -77,7 +77,7 @@ function checkAllAtOnce<S, I, O>(
   const { byCall: calls, byReturn: returns, keys, ...view } = columns;
   const partitions = keys.length;
   const isOver = isOverOf(budget);
-  const answer = monitor.checkAll({ ...view, operations, calls, returns, partitions, isOver });
+  const answer = monitor.checkAll({ operations, calls, returns, partitions, isOver, ...view });
   switch (answer.kind) {
     case 'open':
       return undefined;

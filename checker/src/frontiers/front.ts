@@ -9,6 +9,7 @@
  */
 
 import { at } from '../base/ints.ts';
+import { sortedIndices } from '../base/sort-ids.ts';
 import type { Moments } from '../monitors/moments.ts';
 
 export interface Front {
@@ -43,9 +44,9 @@ export function frontOf(
   const bits = new Int32Array(count);
   const openFrom = new Int32Array(count + 2);
   const open: number[] = [];
-  const byCall = Int32Array.from(ids.keys()).sort((a, b) => at(calls, a) - at(calls, b));
+  const byCall = sortedIndices(new Float64Array(calls));
   const free = Array.from({ length: OPEN_MAX }, (_, bit) => OPEN_MAX - 1 - bit);
-  let now: number[] = [];
+  const now: number[] = [];
   let next = 0;
   for (let first = 0; first < count; first++) {
     const before = now.length;
@@ -55,14 +56,14 @@ export function frontOf(
       bits[at(byCall, next)] = bit;
       now.push(at(byCall, next));
     }
-    if (now.length > before) now.sort((a, b) => a - b);
+    if (now.length > Math.max(before, 1)) now.sort((a, b) => a - b);
     for (const place of now) open.push(place);
     openFrom[first + 1] = open.length;
     free.push(at(bits, first));
-    now = now.slice(1);
+    now.shift();
   }
   openFrom[count + 1] = open.length;
-  return { count, ids, calls, returns, bits, openFrom, open: Int32Array.from(open) };
+  return { count, ids, calls, returns, bits, openFrom, open: new Int32Array(open) };
 }
 
 /** Whether one of the open places has taken effect. */

@@ -185,5 +185,5 @@ function labelOf(operation: KvOperation): string {
     input.kind === 'get' || input.kind === 'cas'
       ? operation.return !== null && operation.output
       : null;
-  return JSON.stringify({ ...input, answer });
+  return JSON.stringify([input, answer]);
 }

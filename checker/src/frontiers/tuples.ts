@@ -14,7 +14,7 @@ export interface Tuples {
   places: Int32Array;
 }
 
-const SMALL = 1 << 8;
+const SMALL = 1 << 4;
 
 export function newTuples(width: number): Tuples {
   return {

@@ -77,7 +77,7 @@ function randomLine(
   const premises: Line[] = [];
   for (let i = 0; i < (isOdd ? below(4) : premiseCount); i++) {
     const ends = i === 0 ? { before: id(), after: or(after) } : { before: or(before), after: id() };
-    const premise = { ...ends, by: 'time', from: [], cites: [] };
+    const premise = { by: 'time', from: [], cites: [], ...ends };
     if (holds(places, premise)) premises.push(premise);
   }
   const wanted = citeCount > 0 ? citeCount : isKv ? 1 : 0;
