@@ -87,18 +87,15 @@ function doMeet(a: readonly [number, number], b: readonly [number, number]): boo
 export const wrongDeq = refused<QueueInput, QueueOutput>(
   ({ input, output }) => input.kind === 'deq' && output !== null,
   (operations) => {
-    const enqs = operations.filter(({ input }) => input.kind === 'enq');
     const enqCounts = countsOf(operations, ({ input }) => input.kind === 'enq');
+    const enqs = operations.flatMap((one) =>
+      one.input.kind === 'enq' ? [{ value: one.input.value, place: places(enqCounts, one) }] : [],
+    );
     const deqCounts = countsOf(operations, isTaking);
     return (deq, answer) => {
       if (answer === null) return false;
       const place = places(deqCounts, deq);
-      return !enqs.some(
-        (enq) =>
-          enq.input.kind === 'enq' &&
-          enq.input.value === answer &&
-          doMeet(places(enqCounts, enq), place),
-      );
+      return !enqs.some((enq) => doMeet(enq.place, place) && enq.value === answer);
     };
   },
 );
@@ -113,7 +110,6 @@ function isTaking<I extends { readonly kind: string }, O>(operation: Operation<I
 export const wrongPop = refused<StackInput, StackOutput>(
   ({ input, output }) => input.kind === 'pop' && output !== null,
   (operations) => {
-    const pushes = operations.filter(({ input }) => input.kind === 'push');
     const pushCounts = countsOf(operations, ({ input }) => input.kind === 'push');
     const popCounts = countsOf(operations, isTaking);
     /** How many values can lie below the one that is pushed or popped. */
@@ -124,20 +120,30 @@ export const wrongPop = refused<StackInput, StackOutput>(
         pushCounts.calledBefore(end) - popCounts.returnedBefore(operation.call) - 1,
       ];
     };
-    return (pop, answer) => {
-      if (answer === null) return false;
+    const pushes = operations.flatMap((one) =>
+      one.input.kind === 'push'
+        ? [{ value: one.input.value, call: one.call, end: endOf(one), below: below(one) }]
+        : [],
+    );
+    /** The pop that was asked about last, and the values that it can have found on top. */
+    let asked: { readonly pop: unknown; readonly values: ReadonlySet<unknown> } | null = null;
+    const valuesFor = (pop: Answered<StackInput, StackOutput>): ReadonlySet<unknown> => {
       /** By moment: the most values that can have been there at the emptiest moment up to the pop. */
       const lowest = new Float64Array(pop.call + 2).fill(Infinity);
       for (let moment = pop.call; moment >= 0; moment--) {
         const most = pushCounts.calledBefore(moment) - popCounts.returnedBefore(moment);
         lowest[moment] = Math.min(most, lowest[moment + 1] ?? Infinity);
       }
-      return !pushes.some((push) => {
-        if (push.input.kind !== 'push' || push.input.value !== answer) return false;
-        if (push.call > pop.return || !doMeet(below(push), below(pop))) return false;
-        const since = lowest[Math.min(endOf(push) + 1, pop.call + 1)] ?? Infinity;
-        return since > below(push)[0];
+      const depth = below(pop);
+      const found = pushes.filter((push) => {
+        if (push.call > pop.return || !doMeet(push.below, depth)) return false;
+        return (lowest[Math.min(push.end + 1, pop.call + 1)] ?? Infinity) > push.below[0];
       });
+      return new Set(found.map(({ value }) => value));
+    };
+    return (pop, answer) => {
+      if (asked?.pop !== pop) asked = { pop, values: valuesFor(pop) };
+      return answer !== null && !asked.values.has(answer);
     };
   },
 );
