@@ -66,20 +66,18 @@ export function diskShape(records: readonly RecoveredRecord[], snapshot: Snapsho
 
 /** A replica between two steps; the names of all its fields, lest a new one be forgotten here. */
 export function replicaShape(replica: Replica, clock: Clock): string {
-  const { id, peers, rules, settings, software, isWatched, changes, logUnits, ...own } = replica;
-  const { lostElections, gathersReads, ...state } = own;
-  const { acceptor, life, written, durable, waiting, configuration, ...afterDisk } = state;
-  const { store, sessions, timeMs, role, leader, heardAtMs, highestRound, ...afterRole } =
-    afterDisk;
-  const { lease, boundUntilMs, bindsFrom, log, pending, reads, readsHere, readId, ...afterNames } =
-    afterRole;
-  const { roundsAfter, turns, early, ...afterReads } = afterNames;
-  const { snapshot, taking, incoming, outgoing, joiners, asked, ...forgotten } = afterReads;
+  // oxfmt-ignore
+  const {
+    id, peers, rules, settings, software, isWatched, changes, logUnits, lostElections, gathersReads,
+    acceptor, life, written, durable, waiting, configuration, store, sessions, timeMs, role, leader,
+    heardAtMs, highestRound, lease, boundUntilMs, bindsFrom, log, pending, reads, readsHere, readId,
+    roundsAfter, turns, early, snapshot, taking, incoming, outgoing, joiners, asked, ...forgotten
+  } = replica;
   const nothing: Record<string, never> = forgotten;
   // `row` saves looking at what was accepted, and says nothing that this does not.
   const { row: _, accepted, ...voter } = acceptor;
   return textOf([
-    [{ ...voter, accepted: inOrder(accepted) }, life, written - durable],
+    [voter, inOrder(accepted), life, written - durable],
     waiting.map(({ upTo, effect }) => [upTo - durable, effect]),
     [configuration?.number, configuration?.voters, configuration?.phase1, configuration?.phase2],
     [digestOf(store), [...sessions.sessions], timeMs],

@@ -81,8 +81,10 @@ type Draft = { -readonly [Key in keyof Site]: Site[Key] } & {
 };
 
 function copyReplica(replica: Replica): Replica {
-  const { rules, settings, snapshot, ...rest } = replica;
-  return { ...copyOf(rest), rules, settings, snapshot };
+  const { rules, settings, snapshot } = replica;
+  // Those never change.
+  const copy = copyOf({ ...replica, rules: null, settings: null, snapshot: null });
+  return Object.assign(copy as object, { rules, settings, snapshot }) as Replica;
 }
 
 function draftOf(terms: Terms, site: Site): Draft {
@@ -91,7 +93,7 @@ function draftOf(terms: Terms, site: Site): Draft {
   observer.watched[site.replica.id] = watched;
   const replica = copyReplica(site.replica);
   const nothing = { inputs: [], sent: [], replies: [], broken: [], notes: [] };
-  return { ...site, replica, watched, terms, observer, ...nothing };
+  return { terms, observer, ...site, replica, watched, ...nothing };
 }
 
 function take(draft: Draft, effect: Effect): void {
