@@ -15,9 +15,15 @@ export interface DataTable {
   readonly rows: readonly (readonly Cell[])[];
 }
 
+/** `toLocaleString` with options would make one anew for each number. */
+const formats: Intl.NumberFormat[] = [];
+
 /** A number as people read it. */
-export const shownNumber = (value: number): string =>
-  value.toLocaleString('en', { maximumFractionDigits: Math.abs(value) < 100 ? 1 : 0 });
+export function shownNumber(value: number): string {
+  const digits = Math.abs(value) < 100 ? 1 : 0;
+  formats[digits] ??= new Intl.NumberFormat('en', { maximumFractionDigits: digits });
+  return formats[digits].format(value);
+}
 
 function cellMarkup(cell: Cell, nth: number): Markup {
   if (nth === 0) {
