@@ -3,6 +3,7 @@
 
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
+import { setTimeout as wait } from 'node:timers/promises';
 import { mixInt, saltedUnit } from '../../base/hash.ts';
 import type { Caller } from './callers.ts';
 import { callOf, callsOf } from './callers.ts';
@@ -33,6 +34,9 @@ interface Hurt {
 /** Linux sends again what is not confirmed after this, then after twice as long, and so on. */
 const AGAIN_MS = 200;
 const AGAIN_MAX = 3;
+
+/** Who is cut off connects again and again, and to look who calls takes milliseconds: so long nobody is looked up. */
+const REST_MS = 50;
 
 /** Bytes of one direction that may wait; then its sender is not read any more. */
 const WAITING_BYTES_MAX = 8 << 20;
@@ -118,6 +122,8 @@ export class Links implements Network {
   readonly #cuts = new Map<number, Cut>();
   readonly #hurts = new Map<number, Hurt>();
   #looked: Promise<void> = Promise.resolve();
+  /** After a new connection was broken off. */
+  #rest: Promise<void> | null = null;
 
   constructor(layout: Layout, callers: () => readonly Caller[]) {
     const { size, names } = layout;
@@ -163,6 +169,7 @@ export class Links implements Network {
   }
 
   async #join(passage: Passage): Promise<void> {
+    if (this.#rest !== null) await this.#rest;
     if (this.#cuts.size + this.#hurts.size > 0) await this.#identify();
     if (!this.#passages.has(passage)) return;
     const { near, far, door } = passage;
@@ -178,6 +185,8 @@ export class Links implements Network {
       streamOf(far, near, () => [door.node, passage.caller]),
     ];
     this.#refresh();
+    if (this.#passages.has(passage)) return;
+    this.#rest ??= wait(REST_MS).then(() => void (this.#rest = null));
   }
 
   expectFaults(): Promise<void> {

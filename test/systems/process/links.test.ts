@@ -1,8 +1,9 @@
 // Links between the processes of a cluster: who calls is known, and only those are cut that should be.
 
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { IsCut } from '../../../src/systems/process/network.ts';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
+import type { Program } from '../../../src/systems/process/program.ts';
 import { STORE } from './store.ts';
 
 let cluster: Cluster;
@@ -46,4 +47,18 @@ it('take longer while they are slow', async () => {
   expect(await hears(0, 1)).toBe('here');
   expect(performance.now() - begun).toBeGreaterThan(600);
   await cluster.links.heal(1);
+});
+
+it('do not keep the lab looking who calls while a node that is cut off tries again and again', async () => {
+  const looks = vi.spyOn(cluster.nodes[0]?.program as Program, 'group', 'get');
+  await cluster.links.cut(8, { isCut: isolated, breaksOff: true });
+  looks.mockClear();
+  const begun = performance.now();
+  for (let nth = 0; nth < 20; nth++) expect(await hears(0, 1)).toBe('silence');
+  const rests = (performance.now() - begun) / 50;
+  expect(looks.mock.calls.length).toBeGreaterThan(0);
+  expect(looks.mock.calls.length).toBeLessThanOrEqual(rests + 2);
+  looks.mockRestore();
+  await cluster.links.heal(8);
+  expect(await hears(0, 1)).toBe('here');
 });
