@@ -75,7 +75,7 @@ const LONG_PATIENCE = { ...PATIENCE, testTimeout: 1_800_000 };
 const TURNS = [
   { name: '', has: (file: string) => !isOfProcesses(file) && !isInRealTime(file), isolate: false },
   { name: '-processes', has: isOfProcesses },
-  { name: '-real-time', has: isInRealTime, maxWorkers: 2 },
+  { name: '-real-time', has: isInRealTime, maxWorkers: 3 },
 ];
 
 /** Tests of which each goes through all its cases, or through a tenth of them. */

@@ -128,6 +128,8 @@ if (isMany) {
   const build = () => spawnSync('npm', ['run', '-s', 'build'], { cwd: root, stdio: 'inherit' });
   if (!(BUILT in process.env) && build().status !== 0) process.exit(1);
   process.env[BUILT] = '1';
+  const short = JSON.stringify(`${root}test/setup/short-campaigns.cjs`);
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require ${short}`;
   const serves = ({ page }) => commandsOf(page).some((line) => / &(\s|$)/.test(line));
   // Campaigns on programs wait most of the time; those on Redis and on etcd take as long as two others.
   const rowOf = (one) => {

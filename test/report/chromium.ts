@@ -10,7 +10,11 @@ import type { Browser, Page } from 'playwright-core';
 import { chromium } from 'playwright-core';
 
 const CHROMIUM = '/usr/bin/chromium-headless-shell';
-const FLAGS = ['--no-sandbox', '--disable-gpu', '--no-first-run', '--disable-sync'];
+const FLAGS = [
+  ...['--no-sandbox', '--disable-gpu', '--no-first-run', '--disable-sync'],
+  // One process less for each picture to pass through.
+  '--in-process-gpu',
+];
 
 /** Whether tests in a browser are left out here; says so, once for each file of tests. */
 export function withoutBrowser(what: string): boolean {

@@ -6,7 +6,14 @@ import { BaseSequencer } from 'vitest/node';
 
 /** From `.ci/run`, which lists the slowest files of each step; the longest last. */
 const LONGEST = [
-  'checker/test/explain/many.long.test.ts',
+  'test/systems/process/clock.test.ts',
+  'test/systems/process/system.test.ts',
+  'test/cli/store/dev.test.ts',
+  'test/systems/kvpaxos/hosts/live/kills.test.ts',
+  'checker/test/cli/check.test.ts',
+  'test/cli/processes.test.ts',
+  'test/cli/queue/lost.long.test.ts',
+  'test/report/large.long.test.ts',
   'test/systems/kvpaxos/explore/large.long.test.ts',
   'test/long/sound.long.test.ts',
   'test/scenarios.test.ts',

@@ -19,6 +19,8 @@ function programs(): string {
 /** Tests compute for seconds, beside others: compiling for speed takes a quarter of their processor time. */
 export const SHORT_LIVED = [
   '--max-inlined-bytecode-size-cumulative=200',
+  // A thread that compiles would wait for a processor, and slow code would run meanwhile.
+  '--no-concurrent-recompilation',
   '--single-threaded-gc',
   '--min-semi-space-size=16',
 ];
