@@ -7,7 +7,7 @@ import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
 import { LongestFirst } from './test/setup/longest-first.ts';
-import { SHORT_LIVED } from './test/setup/own-program.ts';
+import { ONE_THREAD, SHORT_LIVED } from './test/setup/own-program.ts';
 import { madeSources } from './test/setup/sources.ts';
 
 const SETUP = `${import.meta.dirname}/test/setup`;
@@ -89,7 +89,10 @@ function projectsOf(
     test: {
       ...{ maxWorkers: '100%', ...settings, ...turn, name: `${kind}${name}` },
       // Little of a case outlives it: in a larger nursery less of it is copied before it is gone.
-      execArgv: ['--max-semi-space-size=64', ...(isNext === isInRealTime ? [] : SHORT_LIVED)],
+      execArgv: [
+        '--max-semi-space-size=64',
+        ...(isNext === isInRealTime ? [] : [...SHORT_LIVED, ONE_THREAD]),
+      ],
       // The long ones keep both processors busy, each by itself.
       ...(kind === 'long' && isNext === isInRealTime ? { maxWorkers: 1 } : {}),
       sequence: { groupOrder: (kind === 'unit' ? 0 : TURNS.length) + nth },

@@ -19,18 +19,20 @@ function programs(): string {
 /** Tests compute for seconds, beside others: compiling for speed takes a quarter of their processor time. */
 export const SHORT_LIVED = [
   '--max-inlined-bytecode-size-cumulative=200',
-  // A thread that compiles would wait for a processor, and slow code would run meanwhile.
-  '--no-concurrent-recompilation',
   '--single-threaded-gc',
   '--min-semi-space-size=16',
 ];
 
+/** Not in real time: it holds the process up. Otherwise slow code runs while a thread that compiles has no processor. */
+export const ONE_THREAD = '--no-concurrent-recompilation';
+
 export function ownProgram(name: string): OwnProgram {
   // Benchmarks and the store run as they do for users.
   const isShort = process.env['VITEST'] !== undefined && name !== 'kvpaxos';
+  const short = [...SHORT_LIVED, ...process.execArgv.filter((flag) => flag === ONE_THREAD)];
   return {
     // Source maps take a fifth of a start: NODE_OPTIONS=--enable-source-maps has them read.
-    flags: [...(isShort ? SHORT_LIVED : []), '-C', '@linlab/source'],
+    flags: [...(isShort ? short : []), '-C', '@linlab/source'],
     file: join(programs(), `${name}.js`),
   };
 }
