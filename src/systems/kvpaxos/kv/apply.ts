@@ -20,8 +20,10 @@ export interface KvStore {
   changes: Map<string, string | undefined> | null;
   /** Length of all keys and values. */
   units: number;
-  /** An order-free 32-bit sum over all entries but those of `owed`. */
+  /** An order-free 32-bit sum over all entries but those of `fresh` and `owed`. */
   sum: number;
+  /** Keys with short values that were written since somebody asked: busy ones are written again before the next does. */
+  readonly fresh: Set<string>;
   /**
    * Entries with long values that nobody has asked about, and how long they are: finding out what they add
    * takes longer than anything else that is done to them, and most are replaced before.
@@ -41,6 +43,9 @@ export const LONG_UNITS = 4096;
 /** More is not owed: a snapshot waits until it is worked out. */
 const OWED_UNITS_MAX = 1 << 26;
 
+/** More keys are not left out of the sum: adding them holds up a replica for about a millisecond. */
+const FRESH_KEYS_MAX = 1024;
+
 /** An empty store. */
 export function newKvStore(): KvStore {
   return {
@@ -48,6 +53,7 @@ export function newKvStore(): KvStore {
     changes: null,
     units: 0,
     sum: 0,
+    fresh: new Set(),
     owed: new Map(),
     owedUnits: 0,
     longDigests: new Map(),
@@ -58,6 +64,7 @@ export function newKvStore(): KvStore {
 
 /** An order-free 32-bit sum over all entries. */
 export function digestOf(store: KvStore): number {
+  addFresh(store);
   payOff(store, 0);
   return (store.sum + store.ends.sum) | 0;
 }
@@ -67,6 +74,15 @@ function entryDigest(key: string, value: string): number {
   mixString(hash, key);
   mixString(hash, value);
   return hashInt(hash);
+}
+
+function addFresh(store: KvStore): void {
+  for (const key of store.fresh) {
+    const value = valueOf(store, key);
+    if (value === undefined || value.length >= LONG_UNITS) continue;
+    store.sum = (store.sum + entryDigest(key, value)) | 0;
+  }
+  store.fresh.clear();
 }
 
 function disown(store: KvStore, key: string): boolean {
@@ -109,7 +125,7 @@ function firstOf(keys: Iterable<string>, count: number): string[] {
 /** Takes an entry out of the sum. */
 function subtract(store: KvStore, key: string, value: string): void {
   store.units -= key.length + value.length;
-  if (value.length >= LONG_UNITS && disown(store, key)) return;
+  if (value.length < LONG_UNITS ? store.fresh.has(key) : disown(store, key)) return;
   const known = value.length < LONG_UNITS ? undefined : store.longDigests.get(key);
   store.sum = (store.sum - (known ?? entryDigest(key, value))) | 0;
   if (known !== undefined) store.longDigests.delete(key);
@@ -118,7 +134,7 @@ function subtract(store: KvStore, key: string, value: string): void {
 function add(store: KvStore, key: string, value: string): void {
   store.units += key.length + value.length;
   if (value.length < LONG_UNITS) {
-    store.sum = (store.sum + entryDigest(key, value)) | 0;
+    store.fresh.add(key);
     return;
   }
   store.owed.set(key, value.length);
@@ -140,6 +156,7 @@ function set(store: KvStore, key: string, value: string | undefined): void {
   if (store.changes !== null) store.changes.set(key, value);
   else if (value === undefined) store.values.delete(key);
   else store.values.set(key, value);
+  if (store.fresh.size > FRESH_KEYS_MAX) addFresh(store);
   payOff(store, OWED_UNITS_MAX);
 }
 

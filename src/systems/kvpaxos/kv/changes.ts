@@ -12,12 +12,21 @@ interface SlotChanges {
   readonly changed: Changed;
 }
 
+/** Of a slot that wrote one key, as most do: one object to keep instead of four. */
+interface OneChange {
+  readonly slot: number;
+  readonly key: string;
+  readonly value: string | null;
+}
+
+type Noted = SlotChanges | OneChange;
+
 export interface Changes {
   /** All that slots from this one on have changed is here, up to `next`. */
   from: number;
   next: number;
   /** Of the slots that have changed something. */
-  slots: SlotChanges[];
+  slots: Noted[];
   /** Length of all keys and values. */
   units: number;
 }
@@ -30,8 +39,23 @@ export function newChanges(): Changes {
   return { from: 0, next: 0, slots: [], units: 0 };
 }
 
-const unitsOf = ({ changed }: SlotChanges): number =>
-  changed.reduce((sum, [key, value]) => sum + key.length + (value?.length ?? 0), 0);
+const unitsIn = (key: string, value: string | null): number => key.length + (value?.length ?? 0);
+
+const unitsOf = (one: Noted): number =>
+  'key' in one
+    ? unitsIn(one.key, one.value)
+    : one.changed.reduce((sum, [key, value]) => sum + unitsIn(key, value), 0);
+
+const spelledOut = (one: Noted): SlotChanges =>
+  'key' in one ? { slot: one.slot, changed: [[one.key, one.value]] } : one;
+
+/** What these keys have now; the list is empty afterwards. */
+function noted(slot: number, store: KvStore, written: string[]): Noted {
+  const key = written.length === 1 ? written.pop() : undefined;
+  if (key !== undefined) return { slot, key, value: valueOf(store, key) ?? null };
+  const keys = [...new Set(written.splice(0))];
+  return { slot, changed: keys.map((one) => [one, valueOf(store, one) ?? null]) };
+}
 
 function forgetHalf(changes: Changes): void {
   changes.slots = changes.slots.slice(Math.ceil(changes.slots.length / 2));
@@ -46,11 +70,7 @@ export function noteChanges(changes: Changes, slot: number, store: KvStore): voi
   changes.next = slot + 1;
   const { written } = store;
   if (written === null || written.length === 0) return;
-  // Most slots write one key, and a set takes longer to make than all the rest.
-  const keys = written.length === 1 ? written : [...new Set(written)];
-  const changed = keys.map((key) => [key, valueOf(store, key) ?? null] as const);
-  store.written = [];
-  const one = { slot, changed };
+  const one = noted(slot, store, written);
   changes.slots.push(one);
   changes.units += unitsOf(one);
   if (changes.slots.length > SLOTS_MAX || changes.units > UNITS_MAX) forgetHalf(changes);
@@ -66,5 +86,5 @@ export function changesFrom(changes: Changes, slot: number): readonly SlotChange
     if ((slots[middle]?.slot ?? slot) < slot) low = middle + 1;
     else high = middle;
   }
-  return slots.slice(low);
+  return slots.slice(low).map(spelledOut);
 }

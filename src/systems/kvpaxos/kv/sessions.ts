@@ -24,10 +24,12 @@ export interface SessionTable {
   readonly changed?: Set<number>;
   /** What each of the others adds to it. */
   readonly added?: Map<number, number>;
+  /** The one that was put last: it keeps its place when it is put again. */
+  newest?: number;
 }
 
 export function newSessionTable(): SessionTable {
-  return { sessions: new Map(), digest: 0, changed: new Set(), added: new Map() };
+  return { sessions: new Map(), digest: 0, changed: new Set(), added: new Map(), newest: -1 };
 }
 
 export function digestOfSessions(table: SessionTable): number {
@@ -57,7 +59,8 @@ function sessionDigest(session: number, state: SessionState): number {
 
 /** Puts a session at the end of the table: it was the last to show life. */
 export function putSession(table: SessionTable, session: number, state: SessionState): void {
-  endSession(table, session);
+  if (table.newest !== session) endSession(table, session);
+  table.newest = session;
   table.sessions.set(session, state);
   table.changed?.add(session);
 }

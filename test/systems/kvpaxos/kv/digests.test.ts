@@ -1,0 +1,72 @@
+// What the state keeps up to date only when somebody asks is what it would be if somebody asked all the time.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { hashInt, mixString, newHash } from '../../../../src/base/hash.ts';
+import { applyOperation, digestOf, newKvStore } from '../../../../src/systems/kvpaxos/kv/apply.ts';
+import {
+  beginSession,
+  endSession,
+  newSessionTable,
+} from '../../../../src/systems/kvpaxos/kv/sessions.ts';
+
+/** As snapshots of every release have it. */
+function sumOf(values: ReadonlyMap<string, string>): number {
+  let sum = 0;
+  for (const entry of values) {
+    const hash = newHash();
+    for (const text of entry) mixString(hash, text);
+    sum = (sum + hashInt(hash)) | 0;
+  }
+  return sum;
+}
+
+it('the digest is the sum over all entries, whenever it was asked for before', () => {
+  const value = fc.constantFrom(null, '', 'a', 'b', 'long'.repeat(2000), 'more'.repeat(2000));
+  const steps = fc.array(fc.tuple(fc.constantFrom('x', 'y', 'z'), value, fc.nat(4)), {
+    size: 'medium',
+  });
+  fc.assert(
+    fc.property(steps, (all) => {
+      const store = newKvStore();
+      for (const [key, value, luck] of all) {
+        applyOperation(
+          store,
+          value === null ? { kind: 'delete', key } : { kind: 'put', key, value },
+        );
+        if (luck === 0) expect(digestOf(store)).toBe(sumOf(store.values));
+      }
+      expect(digestOf(store)).toBe(sumOf(store.values));
+    }),
+    { seed: 24 },
+  );
+});
+
+it('no more than 1,024 keys wait to be added to it', () => {
+  const store = newKvStore();
+  let most = 0;
+  for (let nth = 0; nth < 5000; nth++) {
+    applyOperation(store, { kind: 'put', key: String(nth % 3000), value: String(nth) });
+    most = Math.max(most, store.fresh.size);
+  }
+  expect([most, digestOf(store)]).toEqual([1024, sumOf(store.values)]);
+});
+
+it('sessions stand in the order of their last signs of life', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.nat(3), fc.nat(3)), { size: 'medium' }), (all) => {
+      const table = newSessionTable();
+      let order: number[] = [];
+      for (const [session, luck] of all) {
+        order = order.filter((one) => one !== session);
+        if (luck === 0) endSession(table, session);
+        else {
+          beginSession(table, session, 0);
+          order.push(session);
+        }
+        expect([...table.sessions.keys()]).toEqual(order);
+      }
+    }),
+    { seed: 24 },
+  );
+});
