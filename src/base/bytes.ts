@@ -39,7 +39,11 @@ const PIECE_UNITS = 4096;
 /** From here on to try whether a string is ASCII takes less than to write it unit by unit. */
 const PLAIN_UNITS = 48;
 /** Up to here they are put together unit by unit: to call the decoder costs more. */
-const SHORT_UNITS = 12;
+const SHORT_UNITS = 24;
+/** Room for the units of a short string, by its length. */
+const SHORT_STRINGS = Array.from({ length: SHORT_UNITS + 1 }, (_, length) =>
+  Array.from({ length }, () => 0),
+);
 
 /** A growing buffer. `bytes` is valid up to `length`. */
 export interface Writer {
@@ -278,11 +282,12 @@ function readUnits(reader: Reader, into: Uint16Array, count: number): void {
 /** Reads a string that `writeString` wrote. */
 export function readString(reader: Reader): string {
   const units = readCount(reader, 1);
-  let text = '';
-  if (units <= SHORT_UNITS) {
-    for (let index = 0; index < units; index++) text += String.fromCharCode(readUnit(reader));
-    return text;
+  const short = SHORT_STRINGS[units];
+  if (short !== undefined) {
+    for (let index = 0; index < units; index++) short[index] = readUnit(reader);
+    return String.fromCharCode(...short);
   }
+  let text = '';
   const plain = readAscii(reader, units);
   if (plain !== null) return plain;
   const piece = new Uint16Array(Math.min(units, PIECE_UNITS));

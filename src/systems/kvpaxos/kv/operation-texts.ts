@@ -14,7 +14,7 @@ const FIELDS = Object.fromEntries(
 /** The fields of a kind by name, in the order in which they are written. */
 export const fieldsOf = (kind: KvKind): readonly Named[] => FIELDS[kind];
 
-function textIn(operation: KvOperation, name: string): string | null {
+export function textIn(operation: KvOperation, name: string): string | null {
   return (operation as unknown as Readonly<Record<string, string | null>>)[name] ?? null;
 }
 

@@ -54,8 +54,8 @@ export function decidedFrom(log: Log, fromSlot: Slot, limit: number, unitsMax: n
 /** The command to execute at `slot`, which must be decided. Moves the log past it. */
 export function takeForApply(log: Log, slot: Slot): Command {
   const command = log.decided.get(slot);
-  assert(command !== undefined, `slot ${String(slot)} is applied before it is decided`);
-  assert(slot >= log.nextToApply, `slot ${String(slot)} is applied twice`);
+  assert(command !== undefined, () => `slot ${String(slot)} is applied before it is decided`);
+  assert(slot >= log.nextToApply, () => `slot ${String(slot)} is applied twice`);
   log.nextToApply = nextSlot(slot);
   return command;
 }

@@ -190,7 +190,7 @@ export function newLeader(
 
 /** Remembers a proposal until it is decided. */
 export function addProposal(leader: Leader, entry: Entry): void {
-  assert(!leader.proposals.has(entry.slot), `slot ${String(entry.slot)} is proposed twice`);
+  assert(!leader.proposals.has(entry.slot), () => `slot ${String(entry.slot)} is proposed twice`);
   leader.proposals.set(entry.slot, { entry, acceptedBy: new Set(), age: 0 });
   if (entry.slot >= leader.nextSlot) leader.nextSlot = nextSlot(entry.slot);
 }

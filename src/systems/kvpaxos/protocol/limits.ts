@@ -64,6 +64,8 @@ export function batchesOf<Item extends { readonly command: Command | null }>(
   items: readonly Item[],
   unitsMax = BATCH_UNITS,
 ): Item[][] {
+  // As most are; arrays that grow begin with room for seventeen.
+  if (items.length === 1) return [items.slice()];
   const batches: Item[][] = [];
   let units = unitsMax;
   for (const item of items) {

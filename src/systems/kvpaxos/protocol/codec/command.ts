@@ -14,7 +14,7 @@ import {
 } from '../../../../base/bytes.ts';
 import { asOperation, commitIn } from '../../kv/commit.ts';
 import type { KvOperation } from '../../kv/operation.ts';
-import { fieldsOf, operationWith, textsOf } from '../../kv/operation-texts.ts';
+import { fieldsOf, operationWith, textIn } from '../../kv/operation-texts.ts';
 import { describedOperation, KINDS_BY_CODE } from '../../kv/operations.ts';
 import type { Command, RequestCommand } from '../command.ts';
 import { NO_OP } from '../command.ts';
@@ -59,9 +59,8 @@ export function writeOperation(writer: Writer, operation: KvOperation): void {
   }
   writeU8(writer, describedOperation(operation).code);
   writeString(writer, operation.key);
-  const texts = textsOf(operation);
-  for (const [place, [, { is }]] of fieldsOf(operation.kind).entries()) {
-    const text = texts[place] ?? null;
+  for (const [name, { is }] of fieldsOf(operation.kind)) {
+    const text = textIn(operation, name);
     if (is === 'expected') writeNullable(writer, text, writeString);
     else writeString(writer, text ?? '');
   }
