@@ -161,8 +161,13 @@ export function onSnapshotTimer(step: Step): void {
   }
   thaw(replica.store);
   replica.taking = null;
-  const { header, chunks } = taking;
-  keep(step, { header: { ...header, chunks: chunks.length }, chunks });
+  const { chunks } = taking;
+  // Field by field: a spread object has a hidden class of its own, and every step reads the newest header.
+  const { slot, configuration, round, timeMs, digest } = taking.header;
+  keep(step, {
+    header: { slot, configuration, round, timeMs, digest, chunks: chunks.length },
+    chunks,
+  });
   mark(step, 'snapshot-taken');
   takeSnapshot(step);
 }

@@ -128,10 +128,12 @@ export interface OpenWrite {
 /** Begins a write that is to stand at sector `start` of its segment. */
 export function beginWrite(
   writer: Writer,
-  segment: SegmentName,
+  { id, salt }: SegmentName,
   start: number,
   sequence: number,
 ): OpenWrite {
+  // The same bits in small integers and one shape, or all that writes is compiled anew for the next segment.
+  const segment = { id: id | 0, salt: salt | 0 };
   const from = writer.length;
   const head = { start, bodyBytes: 0, count: 0, sequence, syncedUpTo: 0 };
   writeHead(writer, BODY_MAGIC, segment, head, 0);

@@ -219,6 +219,12 @@ export function beginningOf(beginning: Beginning): {
   return { header, bytes: writer.bytes.subarray(0, writer.length) };
 }
 
+/** Field by field: a spread object has a hidden class of its own, and all that writes would be compiled anew for it. */
+function segmentOf(header: SegmentHeader, file: OpenFile, nextSector: number): Segment {
+  const { id, salt, base, isFirst, sectors } = header;
+  return { id, salt, base, isFirst, sectors, file, nextSector };
+}
+
 /** Makes a segment out of a spare, synced; the manifest does not name it yet. */
 export async function newSegment(
   { path, layer }: Directory,
@@ -235,7 +241,7 @@ export async function newSegment(
   const name = join(path, segmentName(header.id));
   await layer.rename(join(path, spare), name);
   await layer.syncDirectory(path);
-  return { ...header, file: await layer.openSynced(name), nextSector: bytes.length / SECTOR };
+  return segmentOf(header, await layer.openSynced(name), bytes.length / SECTOR);
 }
 
 /**
@@ -250,7 +256,7 @@ export async function continuedSegment(
   const file = await layer.openSynced(join(path, segmentName(segment.id)));
   try {
     await file.write(bytes.slice(lastWrite * SECTOR, nextSector * SECTOR), lastWrite * SECTOR);
-    return { ...segment, file, nextSector };
+    return segmentOf(segment, file, nextSector);
   } catch (error) {
     await file.close();
     throw error;
