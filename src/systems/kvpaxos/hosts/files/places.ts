@@ -1,31 +1,32 @@
 // Where in a log acceptances stand. What a replica keeps when its log begins anew is most often the end of the log:
 // what comes before can go, and nothing is written twice. Called by the disk.
 
+import { DenseMap } from '../../../../base/dense-map.ts';
 import { sameBallot } from '../../protocol/ballot.ts';
 import type { Slot } from '../../protocol/ids.ts';
 import type { DurableRecord, RecoveredRecord } from '../../protocol/record.ts';
 
-interface Place {
-  readonly record: DurableRecord & { readonly kind: 'acceptance' };
-  readonly segment: number;
-}
+type Acceptance = DurableRecord & { readonly kind: 'acceptance' };
 
 export class Places {
-  /** Of the last acceptance at each slot. */
-  #places = new Map<Slot, Place>();
+  /** The last acceptance at each slot, and its segment. */
+  readonly #records = new DenseMap<Slot, Acceptance>();
+  readonly #segments = new DenseMap<Slot, number>();
 
   /** These records stand in a segment now. */
   note(records: readonly RecoveredRecord[], segment: number): void {
-    for (const record of records) {
-      if (record.kind === 'acceptance') this.#places.set(record.slot, { record, segment });
-    }
+    for (const record of records) if (record.kind === 'acceptance') this.#put(record, segment);
   }
 
-  #placeOf(record: RecoveredRecord): Place | null {
-    const place = record.kind === 'acceptance' ? this.#places.get(record.slot) : undefined;
-    if (place === undefined || record.kind !== 'acceptance') return null;
-    const { ballot, command } = place.record;
-    return command === record.command && sameBallot(ballot, record.ballot) ? place : null;
+  #put(record: Acceptance, segment: number): void {
+    this.#records.set(record.slot, record);
+    this.#segments.set(record.slot, segment);
+  }
+
+  #segmentOf({ slot, ballot, command }: Acceptance): number | undefined {
+    const known = this.#records.get(slot);
+    const isSame = known?.command === command && sameBallot(known.ballot, ballot);
+    return isSame ? this.#segments.get(slot) : undefined;
   }
 
   /**
@@ -36,18 +37,21 @@ export class Places {
     const [identity] = records;
     if (identity?.kind !== 'identity') return null;
     let first = last;
-    const kept = new Map<Slot, Place>();
+    const kept = new Map<Slot, readonly [Acceptance, number]>();
     for (const record of records) {
       if (record.kind === 'identity' || record.kind === 'promise') continue;
-      const place = this.#placeOf(record);
-      if (place === null) return null;
-      first = Math.min(first, place.segment);
-      kept.set(place.record.slot, place);
+      if (record.kind !== 'acceptance') return null;
+      const segment = this.#segmentOf(record);
+      if (segment === undefined) return null;
+      first = Math.min(first, segment);
+      kept.set(record.slot, [record, segment]);
     }
     let count = 0;
-    for (const slot of this.#places.keys()) if (slot >= identity.base) count++;
+    for (const slot of this.#records.keys()) if (slot >= identity.base) count++;
     if (count !== kept.size) return null;
-    this.#places = kept;
+    this.#records.clear();
+    this.#segments.clear();
+    for (const [record, segment] of kept.values()) this.#put(record, segment);
     return first;
   }
 }

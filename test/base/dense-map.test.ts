@@ -1,0 +1,34 @@
+// A dense map holds what a Map holds.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { DenseMap } from '../../src/base/dense-map.ts';
+
+/** Around the ends of pages, near and far. */
+const key = fc
+  .tuple(fc.constantFrom(0, 64, 1024, 2 ** 32, 2 ** 53 - 64), fc.integer({ min: -3, max: 3 }))
+  .map(([edge, off]) => edge + off);
+const kind = fc.constantFrom('set', 'set', 'set', 'delete', 'delete', 'get', 'clear');
+
+it('has the entries of a Map after the same changes, in the order of their keys', () => {
+  const steps = fc.array(fc.tuple(kind, key, fc.nat(2)), { maxLength: 60, size: 'max' });
+  fc.assert(
+    fc.property(steps, (all) => {
+      const [dense, plain] = [new DenseMap<number, number>(), new Map<number, number>()];
+      for (const [what, at, value] of all) {
+        if (what === 'set') for (const map of [dense, plain]) map.set(at, value);
+        else if (what === 'delete') expect(dense.delete(at)).toBe(plain.delete(at));
+        else if (what === 'clear' && value === 0) for (const map of [dense, plain]) map.clear();
+        const known = [plain.get(at), plain.has(at), plain.size];
+        expect([dense.get(at), dense.has(at), dense.size]).toEqual(known);
+      }
+      const entries = [...plain].sort(([left], [right]) => left - right);
+      const seen: number[][] = [];
+      dense.forEach((value, at) => seen.push([at, value]));
+      expect([[...dense], [...new DenseMap(plain)], seen]).toEqual([entries, entries, entries]);
+      expect([...dense.keys()]).toEqual(entries.map(([at]) => at));
+      expect([...dense.values()]).toEqual(entries.map(([, value]) => value));
+    }),
+    { seed: 24, numRuns: 200 },
+  );
+});
