@@ -10,21 +10,8 @@ import type { ClientMessage, ClientReply, ReadMode } from '../protocol/message.t
 import type { OperationOutcome, SessionRules } from './outcome.ts';
 import { outcomeOf, SOUND_SESSION_RULES } from './outcome.ts';
 import { oversized } from './oversized.ts';
-
-export interface SessionTiming {
-  /** An unanswered request is sent to the next replica after this. */
-  readonly retryMs: number;
-  /** An operation without an answer by then ends. */
-  readonly deadlineMs: number;
-  /** Wait before asking again when nobody is known to lead, or the leader is busy. */
-  readonly redirectMs: number;
-}
-
-export const DEFAULT_SESSION_TIMING: SessionTiming = {
-  retryMs: 150,
-  deadlineMs: 1000,
-  redirectMs: 50,
-};
+import type { SessionTiming } from './timing.ts';
+import { DEFAULT_SESSION_TIMING } from './timing.ts';
 
 /**
  * Places beyond the acknowledged ones that are used at once, as many as the store takes by default:
@@ -150,11 +137,14 @@ function messageFor(session: Session, one: InFlight): ClientMessage {
   };
 }
 
+const isFull = ({ lastSequence, acknowledged }: Session): boolean =>
+  lastSequence >= acknowledged + OPEN_PLACES_MAX;
+
 /** Whether a write must not be sent yet: it has no session, or the store could not take it. */
-function isHeld({ session, lastSequence, acknowledged }: Session, one: InFlight): boolean {
+function isHeld(session: Session, one: InFlight): boolean {
   if (!isWrite(one)) return false;
-  if (session === null) return true;
-  return one.sequence === null && lastSequence >= acknowledged + OPEN_PLACES_MAX;
+  if (session.session === null) return true;
+  return one.sequence === null && isFull(session);
 }
 
 /** Sends a request to the present target, unless it is held back for now. */
@@ -211,7 +201,8 @@ function invoke(
 
 function acknowledge(session: Session, sequence: number | null): void {
   if (sequence === null) return;
-  session.answered.add(sequence);
+  if (sequence === session.acknowledged + 1) session.acknowledged++;
+  else session.answered.add(sequence);
   while (session.answered.delete(session.acknowledged + 1)) session.acknowledged++;
 }
 
@@ -308,8 +299,10 @@ function onRefused(session: Session, one: InFlight, reason: string): SessionEffe
 }
 
 function onResult(session: Session, one: InFlight, output: KvResult): SessionEffect[] {
+  const wasFull = isFull(session);
   acknowledge(session, one.sequence);
-  return [...complete(session, one, outcomeOf(one.operation, output)), ...sendHeld(session)];
+  const completed = complete(session, one, outcomeOf(one.operation, output));
+  return wasFull ? [...completed, ...sendHeld(session)] : completed;
 }
 
 /** What answers a registration answers nothing else, and nothing else answers it. */

@@ -26,3 +26,20 @@ it('each comes once and in its time, unless it was cancelled or set anew', () =>
   timeOuts.cancelAll();
   expect(vi.getTimerCount()).toBe(0);
 });
+
+it('one that comes may cancel or put off those that are due with it', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const due: number[] = [];
+  const timeOuts = new TimeOuts((request) => {
+    due.push(request);
+    if (request !== 1) return;
+    timeOuts.cancel(2);
+    timeOuts.set(3, 500);
+  });
+  for (const request of [1, 2, 3, 4]) timeOuts.set(request, 100);
+  vi.advanceTimersByTime(300);
+  expect(due).toEqual([1, 4]);
+  vi.advanceTimersByTime(500);
+  expect(due).toEqual([1, 4, 3]);
+});

@@ -4,7 +4,7 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import { SOUND_RULES } from '../../paxos/rules.ts';
-import { DEFAULT_SESSION_TIMING } from '../../client/session.ts';
+import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { ReplicaId } from '../../protocol/ids.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import type { ClientReply, Message } from '../../protocol/message.ts';

@@ -3,7 +3,8 @@
 
 import { AssertionError } from '../../../../base/assert.ts';
 import type { Session } from '../../client/session.ts';
-import { DEFAULT_SESSION_TIMING, newSession, stepSession } from '../../client/session.ts';
+import { newSession, stepSession } from '../../client/session.ts';
+import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';

@@ -3,7 +3,7 @@
 // it is told to take, and all of that has been so for as long as it may need to recover. Elections and
 // changes that it makes by itself are no excuse: they belong to that time.
 
-import { DEFAULT_SESSION_TIMING } from '../../client/session.ts';
+import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { Client, Lane } from './client.ts';
 import type { World } from './world.ts';
 import { fail } from './world.ts';

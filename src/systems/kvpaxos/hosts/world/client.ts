@@ -3,7 +3,7 @@
 // of unknown outcome it goes on as a new process (Jepsen's rule).
 
 import type { SessionTimer } from '../../client/session.ts';
-import { DEFAULT_SESSION_TIMING } from '../../client/session.ts';
+import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { KvOperation } from '../../kv/operation.ts';
 import type { ClientPlan, PlannedOperation, Scenario } from '../../../../lab/scenario/scenario.ts';
 import { FIRST_VISITOR } from '../../../../lab/scenario/size.ts';

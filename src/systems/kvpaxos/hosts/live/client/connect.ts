@@ -1,7 +1,6 @@
 // The client library of the store, `linlab/client`: operations as functions of a connected client.
 // Every operation is executed exactly once or it is said that this is not known.
 
-import { unreachable } from '../../../../../base/assert.ts';
 import type { OperationOutcome } from '../../../client/outcome.ts';
 import type { Values } from '../../../kv/commit.ts';
 import { asOperation, valuesIn } from '../../../kv/commit.ts';
@@ -103,18 +102,19 @@ const TIMEOUT_MS = 10_000;
 const RETRY_MS = 400;
 const REDIRECT_MS = 25;
 
-function resultOf(outcome: OperationOutcome, signal?: AbortSignal): KvResult {
+function errorOf(
+  outcome: Exclude<OperationOutcome, { kind: 'ok' }>,
+  signal?: AbortSignal,
+): KvError {
   const cause: unknown = signal?.aborted === true ? signal.reason : undefined;
-  switch (outcome.kind) {
-    case 'ok':
-      return outcome.output;
-    case 'fail':
-      throw new KvError('fail', outcome.reason, cause);
-    case 'info':
-      throw new KvError('unknown', outcome.reason, cause);
-  }
-  return unreachable(outcome);
+  return new KvError(outcome.kind === 'fail' ? 'fail' : 'unknown', outcome.reason, cause);
 }
+
+/** What a call tells of its result. */
+const asItIs = (result: KvResult): KvResult => result;
+const nothing = (): void => undefined;
+const valueIn = (result: KvResult): string | null => (typeof result === 'string' ? result : null);
+const isTrue = (result: KvResult): boolean => result === true;
 
 /** Over a connection that is there already, which `close` closes as well. */
 export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS): KvClient {
@@ -129,10 +129,18 @@ export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS
     (from, reply) => session.onReply(from, reply),
     (replica, isUp) => session.onLink(replica, isUp),
   );
-  const does = async (
+  // One promise for a call: each more costs about a tenth of what it takes here.
+  const does = <Told>(
     operation: KvOperation,
-    { signal, read }: GetOptions = {},
-  ): Promise<KvResult> => resultOf(await session.invoke(operation, read, signal), signal);
+    told: (result: KvResult) => Told,
+    options?: GetOptions,
+  ) =>
+    new Promise<Told>((resolve, reject) => {
+      session.begin(operation, options?.read ?? 'leader', options?.signal, (outcome) => {
+        if (outcome.kind === 'ok') resolve(told(outcome.output));
+        else reject(errorOf(outcome, options?.signal));
+      });
+    });
   const commit = async (
     { if: expected = {}, set = {}, ttlMs }: Commit,
     options?: CallOptions,
@@ -141,7 +149,7 @@ export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS
     const asked = asOperation({ kind: 'commit', if: expected, set, ...ending });
     await abortable(takesCommits(connection), options?.signal);
     for (;;) {
-      const result = await does(asked, options);
+      const result = await does(asked, asItIs, options);
       if (result === true) return { done: true };
       const values = valuesIn(result);
       // Else they were lost with an earlier answer. Nothing was done, so that it can be asked anew.
@@ -149,20 +157,14 @@ export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS
     }
   };
   return {
-    get: async (key, options) => {
-      const value = await does({ kind: 'get', key }, options);
-      return typeof value === 'string' ? value : null;
-    },
-    put: async (key, value, options = {}) => {
-      const { ttlMs } = options;
-      if (ttlMs === undefined) await does({ kind: 'put', key, value }, options);
-      else await commit({ set: { [key]: value }, ttlMs }, options);
-    },
-    append: async (key, value, options) =>
-      void (await does({ kind: 'append', key, value }, options)),
-    delete: async (key, options) => void (await does({ kind: 'delete', key }, options)),
-    cas: async (key, from, to, options) =>
-      (await does({ kind: 'cas', key, from, to }, options)) === true,
+    get: (key, options) => does({ kind: 'get', key }, valueIn, options),
+    put: (key, value, options) =>
+      options?.ttlMs === undefined
+        ? does({ kind: 'put', key, value }, nothing, options)
+        : commit({ set: { [key]: value }, ttlMs: options.ttlMs }, options).then(nothing),
+    append: (key, value, options) => does({ kind: 'append', key, value }, nothing, options),
+    delete: (key, options) => does({ kind: 'delete', key }, nothing, options),
+    cas: (key, from, to, options) => does({ kind: 'cas', key, from, to }, isTrue, options),
     commit,
     entries: async function* (range = {}, { signal } = {}) {
       const view = await abortable(openView(connection, 'here', timeoutMs), signal);

@@ -2,15 +2,16 @@
 // another one when a session is over. Called by the client library and by the lab's clients.
 
 import { assert, unreachable } from '../../../../../base/assert.ts';
+import { DenseMap } from '../../../../../base/dense-map.ts';
 import type { OperationOutcome, SessionRules } from '../../../client/outcome.ts';
 import type {
   Session,
   SessionEffect,
   SessionInput,
   SessionTimer,
-  SessionTiming,
 } from '../../../client/session.ts';
 import { changeLink, newSession, stepSession } from '../../../client/session.ts';
+import type { SessionTiming } from '../../../client/timing.ts';
 import type { KvOperation } from '../../../kv/operation.ts';
 import type { ReplicaId } from '../../../protocol/ids.ts';
 import { IN_FLIGHT_UNITS, operationUnits } from '../../../protocol/limits.ts';
@@ -59,7 +60,7 @@ export class LiveSession {
   readonly #retries: TimeOuts;
   /** Of all operations, also those that wait for their turn. */
   readonly #deadlines: TimeOuts;
-  #inFlight = new Map<number, Waiting>();
+  readonly #inFlight = new DenseMap<number, Waiting>();
   /** By request, in their order. */
   readonly #waiting = new Map<number, Waiting>();
   /** Replicas to which there is no connection. */
@@ -72,7 +73,7 @@ export class LiveSession {
 
   constructor(options: LiveSessionOptions) {
     this.#options = options;
-    this.#session = this.#begin(replicaId(options.firstReplica));
+    this.#session = this.#newSession(replicaId(options.firstReplica));
     const onTimer = (timer: SessionTimer) => (request: number) => {
       this.#take({ kind: 'timer', timer, request });
     };
@@ -88,11 +89,11 @@ export class LiveSession {
     });
   }
 
-  #begin(target: ReplicaId): Session {
+  #newSession(target: ReplicaId): Session {
     const { replicas, timing, rules } = this.#options;
     const session = newSession(clientId(freshName()), replicas, target, timing, rules);
     for (const replica of this.#cutOff) session.cutOff.add(replica);
-    return session;
+    return Object.assign(session, { inFlight: new DenseMap(session.inFlight) });
   }
 
   /** Does an operation. The outcome says what is certain; never rejects. */
@@ -101,24 +102,37 @@ export class LiveSession {
     read: ReadMode = 'leader',
     signal?: AbortSignal,
   ): Promise<OperationOutcome> {
-    if (this.#isClosed) return Promise.resolve({ kind: 'fail', reason: 'the client is closed' });
-    if (signal?.aborted === true) return Promise.resolve(ABORTED_UNSENT);
-    return new Promise((settle) => {
-      const request = ++this.#lastRequest;
-      const onAbort = (): void => this.#abort(request);
-      const resolve = (outcome: OperationOutcome): void => {
-        signal?.removeEventListener('abort', onAbort);
-        settle(outcome);
-      };
-      signal?.addEventListener('abort', onAbort);
-      const asked = { request, operation, read, resolve };
-      this.#deadlines.set(request, this.#options.timing.deadlineMs);
-      if (this.#waiting.size === 0 && this.#hasRoomFor(asked)) this.#send(asked);
-      else {
-        this.#waiting.set(request, asked);
-        this.#admit();
-      }
-    });
+    return new Promise((settle) => this.begin(operation, read, signal, settle));
+  }
+
+  /** As `invoke`, for who has a promise of its own to settle. */
+  begin(
+    operation: KvOperation,
+    read: ReadMode,
+    signal: AbortSignal | undefined,
+    settle: Waiting['resolve'],
+  ): void {
+    if (this.#isClosed) return settle({ kind: 'fail', reason: 'the client is closed' });
+    if (signal?.aborted === true) return settle(ABORTED_UNSENT);
+    const request = ++this.#lastRequest;
+    const resolve = signal === undefined ? settle : this.#heeding(signal, request, settle);
+    const asked = { request, operation, read, resolve };
+    this.#deadlines.set(request, this.#options.timing.deadlineMs);
+    if (this.#waiting.size === 0 && this.#hasRoomFor(asked)) this.#send(asked);
+    else {
+      this.#waiting.set(request, asked);
+      this.#admit();
+    }
+  }
+
+  /** Lets a signal abort a request until that is settled, by what this returns. */
+  #heeding(signal: AbortSignal, request: number, settle: Waiting['resolve']): Waiting['resolve'] {
+    const onAbort = (): void => this.#abort(request);
+    signal.addEventListener('abort', onAbort);
+    return (outcome) => {
+      signal.removeEventListener('abort', onAbort);
+      settle(outcome);
+    };
   }
 
   /** Nobody waits for it any more. What was sent goes on: later writes take effect after it. */
@@ -191,7 +205,7 @@ export class LiveSession {
         return;
       case 'over':
         this.#retries.cancelAll();
-        this.#session = this.#begin(this.#session.target);
+        this.#session = this.#newSession(this.#session.target);
         return;
     }
     unreachable(effect);
@@ -201,8 +215,6 @@ export class LiveSession {
     const done = this.#inFlight.get(request);
     assert(done !== undefined, 'an operation ends once');
     this.#inFlight.delete(request);
-    // The tables that an old map leaves behind keep what was in them, with all its promises, until a full collection.
-    if (this.#inFlight.size === 0) this.#inFlight = new Map();
     this.#units -= operationUnits(done.operation);
     this.#retries.cancel(request);
     this.#deadlines.cancel(request);

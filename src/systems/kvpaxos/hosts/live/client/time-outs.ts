@@ -1,13 +1,14 @@
 // The time-outs of a client's requests. Nearly all are cancelled within a millisecond, and a timer of Node's for each
 // took longer than the request: one stands for the earliest.
 
+import { DenseMap } from '../../../../../base/dense-map.ts';
 import { Timers } from '../timers.ts';
 
 /** Of many that are due one after the other, so many share one look at all of them. */
 const AT_ONCE_PER_MS = 1000;
 
 export class TimeOuts {
-  readonly #dueMs = new Map<number, number>();
+  readonly #dueMs = new DenseMap<number, number>();
   readonly #timer = new Timers<'earliest'>(() => this.#fire());
   readonly #onDue: (request: number) => void;
   #armedMs = Infinity;
@@ -33,7 +34,9 @@ export class TimeOuts {
     const nowMs = performance.now();
     let nextMs = Infinity;
     this.#armedMs = Infinity;
-    for (const [request, dueMs] of this.#dueMs) {
+    for (const request of this.#dueMs.keys()) {
+      // Who was due before it may have replaced or cancelled it.
+      const dueMs = this.#dueMs.get(request) ?? Infinity;
       if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
       else {
         this.#dueMs.delete(request);

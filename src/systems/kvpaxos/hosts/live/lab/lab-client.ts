@@ -2,8 +2,8 @@
 // after the other (or several at a time), and what it saw as events of the history.
 
 import type { OperationOutcome, SessionRules } from '../../../client/outcome.ts';
-import type { SessionTiming } from '../../../client/session.ts';
-import { DEFAULT_SESSION_TIMING } from '../../../client/session.ts';
+import type { SessionTiming } from '../../../client/timing.ts';
+import { DEFAULT_SESSION_TIMING } from '../../../client/timing.ts';
 import type { KvOperation, KvResult } from '../../../kv/operation.ts';
 import type { ClientPlan, PlannedOperation } from '../../../../../lab/scenario/scenario.ts';
 import { NEWEST_FORMAT } from '../../../protocol/configuration.ts';
