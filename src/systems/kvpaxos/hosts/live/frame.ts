@@ -52,6 +52,8 @@ const WIRE_VERSION = 1;
 /** magic 4, version 1, kind 1, form 2, cluster 8, from 2, to 2, change 4, check 4. */
 const HEADER_BYTES = 28;
 const FORM_AT = 6;
+const CLUSTER_AT = 8;
+const CLUSTER_BYTES = 8;
 const CHECK_AT = 24;
 
 /** Bits of the form. Older software sets none of them, or the first alone. */
@@ -91,12 +93,31 @@ function crcOfParts(frame: Buffer, parts: readonly Uint8Array[], crc: Crc32): nu
 
 /** Null where the check is one that this process cannot work out. */
 function checkOf(frame: Buffer): number | null {
-  const [head, parts] = [frame.subarray(0, CHECK_AT), frame.subarray(HEADER_BYTES)];
-  if (has(frame, FORM.hasCrc)) return crc32?.(parts, crc32(head)) ?? null;
+  const parts = frame.subarray(HEADER_BYTES);
+  if (has(frame, FORM.hasCrc)) return crc32?.(parts, crc32(frame.subarray(0, CHECK_AT))) ?? null;
   const hash = newHash();
-  mixBytes(hash, head);
+  mixBytes(hash, frame, CHECK_AT);
   mixBytes(hash, parts);
   return hashNumber(hash) >>> 0;
+}
+
+/** Nearly every frame is of the cluster of the one before it, and to convert digits is a call into Node. */
+const lastCluster = { digits: ANY_CLUSTER, bytes: Buffer.alloc(CLUSTER_BYTES) };
+
+function writeCluster(frame: Buffer, digits: string): void {
+  const { bytes } = lastCluster;
+  if (digits !== lastCluster.digits) {
+    bytes.write(digits, 'hex');
+    lastCluster.digits = bytes.toString('hex');
+  }
+  for (let at = 0; at < CLUSTER_BYTES; at++) frame[CLUSTER_AT + at] = bytes[at] ?? 0;
+}
+
+function readCluster(frame: Buffer): string {
+  let same = 0;
+  while (same < CLUSTER_BYTES && frame[CLUSTER_AT + same] === lastCluster.bytes[same]) same++;
+  if (same === CLUSTER_BYTES) return lastCluster.digits;
+  return frame.toString('hex', CLUSTER_AT, CLUSTER_AT + CLUSTER_BYTES);
 }
 
 function writeHeader(frame: Buffer, header: FrameHeader, hasCrc: boolean): void {
@@ -105,7 +126,7 @@ function writeHeader(frame: Buffer, header: FrameHeader, hasCrc: boolean): void 
   frame[5] = KINDS.indexOf(header.kind);
   const readsCrc = crc32 === undefined ? 0 : FORM.readsCrc;
   frame.writeUInt16LE(FORM.change | readsCrc | (hasCrc ? FORM.hasCrc : 0), FORM_AT);
-  frame.write(header.cluster, 8, 'hex');
+  writeCluster(frame, header.cluster);
   frame.writeUInt16LE(header.from, 16);
   frame.writeUInt16LE(header.to, 18);
   frame.writeUInt32LE(header.change, 20);
@@ -120,12 +141,20 @@ const ROOM_BYTES = HEADER_BYTES + 4;
 /** Long parts that have room before them: the first frame that holds nothing else is made around its part. */
 const withRoom = new WeakSet<Uint8Array>();
 
-/** A copy, to be sent. */
-export function copiedPart(bytes: Uint8Array): Uint8Array {
+/** Up to so many bytes are copied one by one: a view of them takes longer to make. */
+const FEW_BYTES = 256;
+
+/** A copy of the first bytes, to be sent. */
+export function copiedPart(bytes: Uint8Array, length = bytes.length): Uint8Array {
   // Out of Node's pool: an array of its own asks the system for memory.
-  if (bytes.length < LONG_BYTES) return Buffer.from(bytes);
-  const part = Buffer.allocUnsafeSlow(ROOM_BYTES + bytes.length).subarray(ROOM_BYTES);
-  part.set(bytes);
+  if (length <= FEW_BYTES) {
+    const few = Buffer.allocUnsafe(length);
+    for (let at = 0; at < length; at++) few[at] = bytes[at] ?? 0;
+    return few;
+  }
+  if (length < LONG_BYTES) return Buffer.from(bytes.subarray(0, length));
+  const part = Buffer.allocUnsafeSlow(ROOM_BYTES + length).subarray(ROOM_BYTES);
+  part.set(bytes.subarray(0, length));
   withRoom.add(part);
   return part;
 }
@@ -181,7 +210,7 @@ function readHeader(frame: Buffer): FrameHeader {
   if (kind === undefined) throw new DecodeError('frame of unknown kind', 5);
   return {
     kind,
-    cluster: frame.toString('hex', 8, 16),
+    cluster: readCluster(frame),
     from: frame.readUInt16LE(16),
     to: frame.readUInt16LE(18),
     change: has(frame, FORM.change) ? frame.readUInt32LE(20) : 0,

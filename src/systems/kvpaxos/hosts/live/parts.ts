@@ -34,7 +34,7 @@ export function encodePart(message: Message, format: Format): Uint8Array {
   if (message === lastMessage && format === lastFormat) return lastPart;
   scratch.length = 0;
   encodeMessage(scratch, message, format);
-  lastPart = copiedPart(scratch.bytes.subarray(0, scratch.length));
+  lastPart = copiedPart(scratch.bytes, scratch.length);
   lastMessage = message;
   lastFormat = format;
   return lastPart;

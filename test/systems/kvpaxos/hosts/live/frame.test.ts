@@ -176,3 +176,11 @@ describe('a queue of frames', () => {
     expect(queue.dropped).toBe(1);
   });
 });
+
+it('a frame names its own cluster, whichever the one before it had', () => {
+  const clusters = ['00000000000000ab', '00000000000000ac', 'ff000000000000ab', '00000000000000ab'];
+  const names = { kind: 'peer', from: 0, to: 1, change: 0 } as const;
+  const frames = clusters.map((cluster) => encodeFrame({ ...names, cluster }, []));
+  expect(frames.map((frame) => frame.toString('hex', 8, 16))).toEqual(clusters);
+  expect(frames.map((frame) => decodeFrame(frame).header.cluster)).toEqual(clusters);
+});

@@ -11,6 +11,7 @@ import type { FrameKind } from '../frame.ts';
 import { FrameQueue } from '../frame-queue.ts';
 import { clientCurve, keyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart, isClientReply } from '../parts.ts';
+import { receiveAll } from '../receiving.ts';
 import { connectAlways } from '../reconnecting.ts';
 import { isIpv6, MESSAGE_BYTES_MAX, RECEIVE_FRAMES_MAX, RECONNECT } from '../socket-options.ts';
 import type { Question } from '../status.ts';
@@ -79,11 +80,9 @@ export class Connection {
       this.#dealer.send(encodeFrame({ kind, ...header }, parts, this.#readsCrc)),
     );
     // Ends when the socket is closed.
-    this.#receive().catch(() => undefined);
-  }
-
-  async #receive(): Promise<void> {
-    for await (const frames of this.#dealer) for (const bytes of frames) this.#onFrame(bytes);
+    receiveAll(this.#dealer, (frames) => {
+      for (const bytes of frames) this.#onFrame(bytes);
+    }).catch(() => undefined);
   }
 
   /** Whatever cannot be read is as good as lost: the session asks again. */
