@@ -9,6 +9,15 @@ import type { PeerMessage } from '../../protocol/message.ts';
 
 type Of<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
 
+/** Whether the first need not be sent where the second follows it. */
+export function replaces(first: PeerMessage, second: PeerMessage): boolean {
+  // Of questions for what is missing the last is enough.
+  if (first.kind === 'catch-up') return second.kind === 'catch-up';
+  // So is the last round: it confirms the reads of all before it.
+  if (first.kind !== 'heartbeat' || second.kind !== 'heartbeat') return false;
+  return sameBallot(first.ballot, second.ballot);
+}
+
 /** Whether the second says nothing that could not stand in the first. */
 function continues(first: PeerMessage, second: PeerMessage): boolean {
   if (first.kind === 'accept' && second.kind === 'accept') {
@@ -16,12 +25,7 @@ function continues(first: PeerMessage, second: PeerMessage): boolean {
     const isNext = last !== undefined && second.entries[0]?.slot === nextSlot(last);
     return isNext && sameBallot(first.ballot, second.ballot);
   }
-  // Of questions for what is missing the last is enough.
-  if (first.kind === 'catch-up') return second.kind === 'catch-up';
-  // So is the last round: it confirms the reads of all before it.
-  if (first.kind === 'heartbeat')
-    return second.kind === 'heartbeat' && sameBallot(first.ballot, second.ballot);
-  if (first.kind !== 'accepted' || second.kind !== 'accepted') return false;
+  if (first.kind !== 'accepted' || second.kind !== 'accepted') return replaces(first, second);
   return first.life === second.life && sameBallot(first.ballot, second.ballot);
 }
 

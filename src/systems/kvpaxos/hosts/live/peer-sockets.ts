@@ -11,7 +11,7 @@ import { unitsOf } from '../../protocol/limits.ts';
 import type { PeerMessage } from '../../protocol/message.ts';
 import { nowMs } from './clock.ts';
 import type { ReplicaConfig } from './config.ts';
-import { addressOf } from './config.ts';
+import { addressOf, LIVE_SETTINGS } from './config.ts';
 import type { Counters } from './counters.ts';
 import { countBad } from './counters.ts';
 import type { Frame } from './frame.ts';
@@ -19,9 +19,10 @@ import { decodeFrame, encodeFrame } from './frame.ts';
 import { FrameQueue } from './frame-queue.ts';
 import type { Gate } from './gate.ts';
 import { clientCurve, keysFor } from './keys.ts';
-import { joined } from './joined.ts';
+import { joined, replaces } from './joined.ts';
 import { decodeParts, encodePart, isPeerMessage } from './parts.ts';
 import { Quickest } from './quickest.ts';
+import { receiveAll } from './receiving.ts';
 import { connectAlways } from './reconnecting.ts';
 import {
   ALIVE,
@@ -39,6 +40,8 @@ interface Link {
   readsCrc: boolean;
   /** In their order. */
   waiting: PeerMessage[];
+  /** What came before them, and is kept from a follower that no quorum needs. */
+  ready: Encoded[];
   /** One of them takes long to arrive. */
   isLong: boolean;
   sentAtMs: number;
@@ -66,8 +69,8 @@ export interface PeerSocketsOptions {
 const ANSWER_MS = { 'catch-up': 100, 'snapshot-next': 500 } as const;
 
 interface Encoded {
-  readonly messages: readonly PeerMessage[];
-  readonly parts: readonly Uint8Array[];
+  readonly message: PeerMessage;
+  readonly part: Uint8Array;
 }
 
 /** From so many code units on a command takes longer to send than to sync. */
@@ -78,8 +81,11 @@ const isLong = (message: PeerMessage): boolean =>
 
 const isProposal = ({ kind }: PeerMessage): boolean => kind === 'accept';
 
-/** A follower that is not among the quickest gets proposals and heartbeats once in so many milliseconds. */
-const SPARE_MS = 10;
+/** A follower that is not among the quickest gets proposals and heartbeats once in so many milliseconds, or in a heartbeat's. */
+const SPARE_MS = 50;
+
+/** It gets them sooner where one of the quickest has not answered for so many. */
+const SILENT_MS = 10;
 
 const isSame = (left: readonly PeerMessage[], right: readonly PeerMessage[]): boolean =>
   left.length === right.length && left.every((message, place) => message === right[place]);
@@ -87,11 +93,26 @@ const isSame = (left: readonly PeerMessage[], right: readonly PeerMessage[]): bo
 /** Frames that the library holds for a receiver; more wait in the queue, where the oldest can go. */
 const SEND_FRAMES_MAX = 8;
 
+function makeReady({ ready }: Link, one: Encoded): void {
+  const before = ready.at(-1);
+  if (before !== undefined && replaces(before.message, one.message)) ready.pop();
+  ready.push(one);
+}
+
+function sendReady(link: Link): void {
+  for (const { part } of link.ready) link.queue.push('', null, part);
+  link.ready = [];
+  link.isLong = false;
+  link.sentAtMs = nowMs();
+  link.queue.flush();
+}
+
 export class PeerSockets {
   readonly #options: PeerSocketsOptions;
   readonly #pull: Pull;
   readonly #links = new Map<number, Link>();
   readonly #quickest = new Quickest();
+  readonly #spareMs: number;
   #format: Format = 1;
   #late: NodeJS.Timeout | undefined;
   /** How often the folder of each replica had changed when it was last heard. */
@@ -99,6 +120,8 @@ export class PeerSockets {
 
   constructor(options: PeerSocketsOptions) {
     this.#options = options;
+    const { heartbeatMs } = { ...LIVE_SETTINGS, ...options.config.settings };
+    this.#spareMs = Math.min(SPARE_MS, heartbeatMs);
     this.#pull = new Pull({
       ...ALIVE,
       ...options.gate?.optionsOf('peer'),
@@ -134,6 +157,7 @@ export class PeerSockets {
       queue,
       readsCrc: false,
       waiting: [],
+      ready: [],
       isLong: false,
       sentAtMs: 0,
       asked: null,
@@ -152,8 +176,10 @@ export class PeerSockets {
   }
 
   /** Gives every message that arrives to its taker. Resolves when the sockets are closed. */
-  async receive(): Promise<void> {
-    for await (const frames of this.#pull) for (const bytes of frames) this.#onFrame(bytes);
+  receive(): Promise<void> {
+    return receiveAll(this.#pull, (frames) => {
+      for (const bytes of frames) this.#onFrame(bytes);
+    });
   }
 
   #refuse(what: string): void {
@@ -187,7 +213,7 @@ export class PeerSockets {
       isPeerMessage,
       (message) => {
         counters.messagesIn++;
-        this.#quickest.hear(from, message);
+        this.#quickest.hear(from, message, nowMs());
         onMessage(from, message);
       },
       (what) => this.#refuse(`${what}; from replica ${String(from)}`),
@@ -227,14 +253,17 @@ export class PeerSockets {
 
   /** Whether short proposals and heartbeats alone wait for a follower that no quorum needs, and have not waited long. */
   #mayWait(id: number, link: Link): boolean {
-    const isEarly = nowMs() - link.sentAtMs < SPARE_MS;
-    if (!isEarly || link.isLong) return false;
-    if (!link.waiting.every(({ kind }) => this.#quickest.mayWait(id, kind))) return false;
+    const now = nowMs();
+    if (link.isLong || now - link.sentAtMs >= this.#spareMs) return false;
+    const mayWait = ({ message: { kind } }: Encoded): boolean =>
+      this.#quickest.mayWait(id, kind) &&
+      now - Math.max(link.sentAtMs, this.#quickest.answeredAtMs(kind)) < SILENT_MS;
+    if (!link.ready.every(mayWait)) return false;
     // Nothing more may come: the quickest may be gone.
     this.#late ??= setTimeout(() => {
       this.#late = undefined;
       this.flush();
-    }, SPARE_MS);
+    }, SILENT_MS);
     return true;
   }
 
@@ -244,21 +273,25 @@ export class PeerSockets {
    */
   flush(holdsProposals = false): void {
     const format = this.#format;
-    let last: Encoded = { messages: [], parts: [] };
+    let last: readonly PeerMessage[] = [];
+    let encoded: readonly Encoded[] = [];
     for (const [id, link] of this.#links) {
-      const { waiting: messages, queue } = link;
+      const { waiting } = link;
       // A heartbeat that overtook proposals would have their receiver ask for what it is about to get.
-      const isHeld = holdsProposals && !link.isLong && messages.every(isProposal);
-      if (messages.length === 0 || isHeld || this.#mayWait(id, link)) continue;
-      link.waiting = [];
-      link.isLong = false;
-      link.sentAtMs = nowMs();
-      // The same goes to most.
-      if (!isSame(messages, last.messages)) {
-        last = { messages, parts: joined(messages).map((one) => encodePart(one, format)) };
+      const isHeld = holdsProposals && !link.isLong && waiting.every(isProposal);
+      if (waiting.length > 0 && !isHeld) {
+        // The same goes to most, sooner or later.
+        if (!isSame(waiting, last)) {
+          encoded = joined(waiting).map((message) => ({
+            message,
+            part: encodePart(message, format),
+          }));
+        }
+        last = waiting;
+        link.waiting = [];
+        for (const one of encoded) makeReady(link, one);
       }
-      for (const part of last.parts) queue.push('', null, part);
-      queue.flush();
+      if (link.ready.length > 0 && !this.#mayWait(id, link)) sendReady(link);
     }
   }
 

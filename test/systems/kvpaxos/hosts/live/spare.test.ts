@@ -1,0 +1,86 @@
+// When the follower that no quorum needs gets proposals: on real sockets, by a clock that the test moves.
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { newCounters } from '../../../../../src/systems/kvpaxos/hosts/live/counters.ts';
+import { PeerSockets } from '../../../../../src/systems/kvpaxos/hosts/live/peer-sockets.ts';
+import { NO_OP } from '../../../../../src/systems/kvpaxos/protocol/command.ts';
+import { firstConfiguration } from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
+import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
+import { claimPorts } from '../../../../../src/systems/process/ports.ts';
+
+const [LEADER, QUICK, SPARE] = [replicaId(0), replicaId(1), replicaId(2)];
+const ballot = { round: 1, replica: LEADER };
+const STEP_MS = 5;
+
+async function three(heartbeatMs: number) {
+  const claimed = await claimPorts(3);
+  onTestFinished(() => claimed.release());
+  const replicas = claimed.ports.map((port, id) => {
+    const peer = `tcp://127.0.0.1:${String(port)}`;
+    return { id, peer, client: peer };
+  });
+  const shared = { cluster: '00000000000000ab', dir: '', voters: [0, 1, 2], replicas };
+  const start = async (replica: number) => {
+    const counters = newCounters();
+    /** With the frames in which they came. */
+    const heard: (readonly [PeerMessage, number])[] = [];
+    const sockets = new PeerSockets({
+      config: { ...shared, replica, settings: { heartbeatMs } },
+      ...{ counters, tell: () => undefined, change: () => 1 },
+      onMessage: (_, message) => void heard.push([message, counters.framesIn]),
+    });
+    onTestFinished(() => sockets.close());
+    sockets.configure(firstConfiguration([LEADER, QUICK, SPARE]));
+    await sockets.listen();
+    void sockets.receive();
+    const hears = (count: number) => expect.poll(() => heard.length, { interval: 1 }).toBe(count);
+    return { sockets, heard, hears };
+  };
+  return Promise.all([start(0), start(1), start(2)]);
+}
+
+/** The leader proposes every 5 ms for 120. How many proposals each frame to the spare has. */
+async function framesToSpare(heartbeatMs: number, answersUntilMs: number): Promise<number[]> {
+  const [leader, quick, spare] = await three(heartbeatMs);
+  const clock = vi.spyOn(performance, 'now');
+  onTestFinished(() => clock.mockRestore());
+  for (let nth = 0; nth <= 24; nth++) {
+    clock.mockReturnValue(nth * STEP_MS);
+    const slot = slotAt(nth + 1);
+    const entries = [{ slot, command: NO_OP }];
+    const accept = { kind: 'accept', ballot, entries, decidedUpTo: slotAt(0) } as const;
+    for (const to of [QUICK, SPARE]) leader.sockets.send(to, accept);
+    leader.sockets.flush();
+    await quick.hears(nth + 1);
+    if (nth === 0) await spare.hears(1);
+    if (nth * STEP_MS > answersUntilMs) continue;
+    quick.sockets.send(LEADER, { kind: 'accepted', ballot, life: 0, slots: [slot] });
+    quick.sockets.flush();
+    await leader.hears(nth + 1);
+  }
+  // Any other message takes along what waits.
+  leader.sockets.send(SPARE, { kind: 'read-at', id: 1, slot: slotAt(0) });
+  leader.sockets.flush();
+  await spare.hears(26);
+  const counts: number[] = [];
+  const slots = spare.heard.flatMap(([message, frame]) => {
+    if (message.kind !== 'accept') return [];
+    counts[frame - 1] = (counts[frame - 1] ?? 0) + 1;
+    return message.entries.map((entry) => entry.slot);
+  });
+  expect(slots).toEqual(Array.from({ length: 25 }, (_, nth) => nth + 1));
+  return counts;
+}
+
+it('every 50 ms while the quickest answers', async () => {
+  expect(await framesToSpare(60, Infinity)).toEqual([1, 10, 10, 4]);
+});
+
+it('once in the time of a heartbeat where that is less: it would miss its leader', async () => {
+  expect(await framesToSpare(30, Infinity)).toEqual([1, 6, 6, 6, 6]);
+});
+
+it('every 10 ms once the quickest is silent', async () => {
+  expect(await framesToSpare(60, 80)).toEqual([1, 10, 8, 2, 2, 2]);
+});
