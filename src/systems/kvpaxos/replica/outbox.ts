@@ -1,7 +1,7 @@
 // How a replica speaks: effects in order, what waits for the disk, and what it says to itself.
 
 import type { ReplicaId } from '../protocol/ids.ts';
-import type { ClientReply, PeerMessage } from '../protocol/message.ts';
+import type { ClientReply, Entry, PeerMessage } from '../protocol/message.ts';
 import type { DurableRecord } from '../protocol/record.ts';
 import type { Effect } from './io.ts';
 import type { Mark } from './marks.ts';
@@ -14,6 +14,8 @@ export interface Step {
   readonly nowMs: number;
   readonly effects: Effect[];
   readonly toSelf: PeerMessage[];
+  /** Where several requests are one step: its proposals, which are sent together at its end. */
+  readonly gathered?: Entry[];
 }
 
 export function mark(step: Step, name: Mark): void {

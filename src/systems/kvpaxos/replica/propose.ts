@@ -1,6 +1,7 @@
 // Phase 2a. Called by whoever has a command for a slot while this replica leads.
 
 import { assert } from '../../../base/assert.ts';
+import type { Leader } from '../paxos/proposer.ts';
 import { addProposal } from '../paxos/proposer.ts';
 import { batchesOf } from '../protocol/limits.ts';
 import type { Entry, PeerMessage } from '../protocol/message.ts';
@@ -16,7 +17,13 @@ export function propose(step: Step, entries: readonly Entry[]): void {
   const { role } = replica;
   assert(role.kind === 'leader', 'only a leader proposes');
   for (const entry of entries) addProposal(role, entry);
-  const { ballot, configuration } = role;
+  if (step.gathered === undefined) sendProposals(step, role, entries);
+  else step.gathered.push(...entries);
+}
+
+export function sendProposals(step: Step, leader: Leader, entries: readonly Entry[]): void {
+  const { replica } = step;
+  const { ballot, configuration } = leader;
   const decidedUpTo = replica.log.firstUndecided;
   for (const batch of batchesOf(entries, replica.settings.batchUnits)) {
     const accept: PeerMessage = { kind: 'accept', ballot, entries: batch, decidedUpTo };

@@ -10,7 +10,7 @@ import { compareBallots } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
 import { HELD_UNITS, scaled } from '../protocol/limits.ts';
-import type { Entry, PeerMessage } from '../protocol/message.ts';
+import type { ClientMessage, Entry, PeerMessage } from '../protocol/message.ts';
 import type { DiskContents, RecoveredRecord } from '../protocol/record.ts';
 import { adopt } from './adopt.ts';
 import { awaitLeader, refuse, yieldTo } from './campaign.ts';
@@ -29,6 +29,7 @@ import { changeReign, onTransfer } from './membership.ts';
 import { askToCatchUp, sendDecided } from './offer.ts';
 import type { Step } from './outbox.ts';
 import { mark, persist, releaseDurable, send, sendWhenDurable } from './outbox.ts';
+import { sendProposals } from './propose.ts';
 import { onReadAt, onReadIndex } from './reads.ts';
 import { onAccepted, onHeard, onHeartbeatTimeout } from './reign.ts';
 import type { Replica } from './replica.ts';
@@ -271,10 +272,39 @@ function onInput(step: Step, input: Input): void {
  * replica's own clock: it never goes back in one incarnation.
  */
 export function step(replica: Replica, input: Input, nowMs: number): Effect[] {
+  // One request goes the way of several, unless others wait for it: so the simulator runs what the server does.
+  if (input.kind === 'client' && input.message.kind === 'request' && replica.early.size === 0) {
+    return stepRequests(replica, [input.message], nowMs);
+  }
   const current: Step = { replica, nowMs, effects: [], toSelf: [] };
   onInput(current, input);
+  return ended(current);
+}
+
+/** A replica reads what it has said to itself before its step is over. */
+function ended(current: Step): Effect[] {
   for (let next = current.toSelf.shift(); next !== undefined; next = current.toSelf.shift()) {
-    onMessage(current, replica.id, next);
+    onMessage(current, current.replica.id, next);
   }
   return current.effects;
+}
+
+/** What clients ask, but for changes of the cluster: none of these ends a reign. */
+export type Request = Exclude<ClientMessage, { readonly kind: 'change' }>;
+
+/**
+ * As `step` for one request after the other, but a leader proposes them in one message, and accepts them with one write.
+ * All of them must have room among what is in flight: it counts them only then.
+ */
+export function stepRequests(
+  replica: Replica,
+  requests: readonly Request[],
+  nowMs: number,
+): Effect[] {
+  const gathered: Entry[] = [];
+  const current: Step = { replica, nowMs, effects: [], toSelf: [] };
+  const gathering = { replica, nowMs, effects: current.effects, toSelf: current.toSelf, gathered };
+  for (const request of requests) onClient(gathering, request);
+  if (replica.role.kind === 'leader') sendProposals(current, replica.role, gathered);
+  return ended(current);
 }

@@ -33,6 +33,13 @@ export class Admission {
     return message.mode !== 'stale' && this.#replica.settings.reads === 'log';
   }
 
+  /** Whether all of these can be taken at once: nobody waits for room, or for a turn that one of them would bring. */
+  hasRoomFor(messages: readonly ClientMessage[]): boolean {
+    const { acceptor, early } = this.#replica;
+    const units = messages.reduce((sum, one) => sum + unitsAsked(one), acceptor.openUnits);
+    return this.#waiting.size === 0 && early.size === 0 && units < IN_FLIGHT_UNITS;
+  }
+
   /** Takes a message now, or in its turn. */
   offer(message: ClientMessage): void {
     const isLate = this.#waiting.size > 0 || this.#isFull();

@@ -16,6 +16,7 @@ import { ANY_CLUSTER, decodeFrame, encodeFrame, NOBODY } from './frame.ts';
 import { FrameQueue } from './frame-queue.ts';
 import type { Gate } from './gate.ts';
 import { decodeParts, encodePart, isClientMessage } from './parts.ts';
+import { receiveAll } from './receiving.ts';
 import { ALIVE, isIpv6, MESSAGE_BYTES_MAX, RECEIVE_FRAMES_MAX } from './socket-options.ts';
 import type { Tell } from './tell.ts';
 
@@ -25,7 +26,8 @@ export interface ClientSocketOptions {
   readonly gate?: Gate | null;
   readonly counters: Counters;
   readonly tell: Tell;
-  readonly onMessage: (message: ClientMessage) => void;
+  /** Those of one frame. */
+  readonly onMessages: (messages: readonly ClientMessage[]) => void;
   /** The answer to a question about the replica itself; both are JSON. */
   readonly onAsk: (question: string) => string | Promise<string>;
 }
@@ -89,10 +91,10 @@ export class ClientSocket {
   }
 
   /** Gives every message that arrives to its taker. Resolves when the socket is closed. */
-  async receive(): Promise<void> {
-    for await (const [connection, bytes] of this.#router) {
+  receive(): Promise<void> {
+    return receiveAll(this.#router, ([connection, bytes]) => {
       if (connection !== undefined && bytes !== undefined) this.#onFrame(connection, bytes);
-    }
+    });
   }
 
   #refuse(what: string): void {
@@ -123,14 +125,16 @@ export class ClientSocket {
   }
 
   #onMessages(connection: Buffer, { parts, readsCrc }: Frame): void {
-    const { counters, onMessage } = this.#options;
+    const { counters, onMessages } = this.#options;
     const route = routeOf(connection, 'reply', readsCrc);
+    const messages: ClientMessage[] = [];
     const take = (message: ClientMessage): void => {
       counters.messagesIn++;
       this.#remember(message.client, route);
-      onMessage(message);
+      messages.push(message);
     };
     decodeParts(parts, isClientMessage, take, (what) => this.#refuse(`${what}; from a client`));
+    onMessages(messages);
   }
 
   #onAsk(connection: Buffer, { parts, readsCrc }: Frame): void {

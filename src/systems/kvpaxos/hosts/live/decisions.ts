@@ -1,5 +1,5 @@
 // What a replica may write down as chosen, so that it need not be asked again after a restart: slots whose
-// acceptances are on its disk and hold what was chosen. Called by the replica server.
+// acceptances are on its disk and hold what was chosen. Called by noting.ts.
 
 import { sameCommand } from '../../protocol/command.ts';
 import type { Slot } from '../../protocol/ids.ts';

@@ -10,9 +10,7 @@ import type { Ballot } from '../../protocol/ballot.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import { voterOf } from '../../protocol/configuration.ts';
 import { replicaId } from '../../protocol/ids.ts';
-import { IN_FLIGHT_UNITS, weightOf } from '../../protocol/limits.ts';
 import type { ClientMessage } from '../../protocol/message.ts';
-import type { Chosen } from '../../protocol/record.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { Effect, Input, TimerName } from '../../replica/io.ts';
 import type { Mark } from '../../replica/marks.ts';
@@ -20,7 +18,8 @@ import { missPeer } from '../../replica/election.ts';
 import { beginGathered } from '../../replica/reads.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { newReplica } from '../../replica/replica.ts';
-import { step } from '../../replica/step.ts';
+import type { Request } from '../../replica/step.ts';
+import { step, stepRequests } from '../../replica/step.ts';
 import type { DiskEvent } from '../../storage/disk.ts';
 import { isDamage, showFinding } from '../../storage/finding.ts';
 import type { FilesOptions, OpenFiles } from '../files/files.ts';
@@ -33,13 +32,14 @@ import type { ReplicaConfig } from './config.ts';
 import { LIVE_SETTINGS } from './config.ts';
 import type { Counters } from './counters.ts';
 import { newCounters } from './counters.ts';
-import { Decisions } from './decisions.ts';
 import { freshLife, freshNames } from './fresh-names.ts';
 import type { Ending } from './ending.ts';
 import { Followers, isChangesQuestion } from './followers.ts';
 import { Gate } from './gate.ts';
 import { EXPOSED, isExposed } from './keys.ts';
+import { layOutDensely } from './dense-layout.ts';
 import { News } from './news.ts';
+import { Noting } from './noting.ts';
 import { Offers } from './offers.ts';
 import { PeerSockets } from './peer-sockets.ts';
 import type { ReplicaStatus } from './status.ts';
@@ -65,13 +65,11 @@ export interface Listening {
 /** Until a configuration is known, everyone can read this. */
 const OLDEST_FORMAT: Format = 1;
 
-const NOTE_EVERY_MS = 1000;
-
-/** Decisions of commands that weigh this much are noted at once: all that is not must be told in elections. */
-const NOTE_EVERY_UNITS = IN_FLIGHT_UNITS / 2;
-
 /** How long a stopping replica waits for what it said last to leave. */
 const LAST_WORDS_MS = 50;
+
+const isForLeader = (message: ClientMessage): message is Request =>
+  message.kind === 'request' || (message.kind === 'read' && message.mode === 'leader');
 
 export class ReplicaServer {
   /** Resolves when the replica serves no more. */
@@ -83,7 +81,7 @@ export class ReplicaServer {
   readonly #news: News;
   readonly #counters: Counters = newCounters();
   readonly #marks = new Map<Mark, number>();
-  readonly #decisions: Decisions;
+  readonly #noting: Noting;
   readonly #witnesses: Witnesses;
   readonly #peers: PeerSockets;
   readonly #offers = new Offers((from, message) => this.#take({ kind: 'message', from, message }));
@@ -98,11 +96,6 @@ export class ReplicaServer {
   #isFirstVoter = false;
   #format: Format = OLDEST_FORMAT;
   #willFlush = false;
-  #noting: NodeJS.Timeout | undefined;
-  #noted: Chosen | null = null;
-  /** Whether anything was written since the last change of the folder was counted, and what it weighs. */
-  #hasWritten = false;
-  #unitsWritten = 0;
   #hasStarted = false;
   #hasEnded = false;
   #resolveEnded: (ending: Ending) => void = () => undefined;
@@ -118,7 +111,9 @@ export class ReplicaServer {
     this.#replica = newReplica(replicaId(config.replica), ids, rules, settings);
     Object.assign(this.#replica, { isWatched: false, gathersReads: true, changes: newChanges() });
     this.#followers = new Followers(this.#replica);
-    this.#decisions = new Decisions(this.#replica);
+    this.#noting = new Noting(this.#replica, async (chosen) =>
+      this.#files?.note({ heard: this.#peers.heard, chosen }),
+    );
     this.#admission = new Admission(this.#replica, (message) =>
       this.#take({ kind: 'client', message }),
     );
@@ -137,7 +132,7 @@ export class ReplicaServer {
     });
     this.#clients = new ClientSocket({
       ...shared,
-      onMessage: (message) => this.#onClient(message),
+      onMessages: (messages) => this.#onClients(messages),
       onAsk: (question) => {
         if (isViewQuestion(question)) return this.#views.answer(question);
         if (isChangesQuestion(question)) return this.#followers.answer(question);
@@ -214,8 +209,8 @@ export class ReplicaServer {
     if (this.#hasEnded) return;
     this.#hasStarted = true;
     this.#take({ kind: 'start', disk, freshLife: life, namesAfter: freshNames() });
-    this.#decisions.certain();
-    this.#keepNoting();
+    layOutDensely(this.#replica);
+    this.#noting.start();
   }
 
   /**
@@ -233,27 +228,10 @@ export class ReplicaServer {
     if (change > (this.#files?.change() ?? 0)) this.#end({ kind: 'outdated' });
   }
 
-  /** While records are written, counts a change a second: a copy of the folder is soon an old one. */
-  #keepNoting(): void {
-    this.#noting = setInterval(() => {
-      // What was written last is certain only afterwards.
-      const isNews = this.#noted?.upTo !== this.#decisions.certain()?.upTo;
-      if (this.#hasWritten || isNews) void this.#note();
-    }, NOTE_EVERY_MS);
-  }
-
-  async #note(): Promise<void> {
-    this.#hasWritten = false;
-    this.#unitsWritten = 0;
-    this.#noted = this.#decisions.certain();
-    await this.#files?.note({ heard: this.#peers.heard, chosen: this.#noted });
-  }
-
   #onDurable(): void {
     // Proposals leave with the write in which this replica accepts them.
     this.#peers.flush();
-    this.#decisions.certain();
-    if (this.#unitsWritten >= NOTE_EVERY_UNITS && !this.#hasEnded) void this.#note();
+    if (!this.#hasEnded) this.#noting.onDurable();
   }
 
   #facts(): Parameters<typeof answerOf>[1] {
@@ -274,6 +252,12 @@ export class ReplicaServer {
     return statusOf(this.#facts());
   }
 
+  #onClients(messages: readonly ClientMessage[]): void {
+    const areTogether = messages.length > 1 && messages.every(isForLeader);
+    if (areTogether && this.#admission.hasRoomFor(messages)) this.#take(messages);
+    else for (const message of messages) this.#onClient(message);
+  }
+
   #onClient(message: ClientMessage): void {
     const { configuration } = this.#replica;
     if (message.kind === 'read' && message.mode === 'stale' && configuration === null) {
@@ -284,10 +268,14 @@ export class ReplicaServer {
     } else this.#admission.offer(message);
   }
 
-  #take(input: Input): void {
+  #take(input: Input | readonly Request[]): void {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
-      for (const effect of step(this.#replica, input, nowMs())) this.#perform(effect);
+      const effects =
+        'kind' in input
+          ? step(this.#replica, input, nowMs())
+          : stepRequests(this.#replica, input, nowMs());
+      for (const effect of effects) this.#perform(effect);
       this.#admission.admit();
       this.#news.ofLeader(this.#replica);
       this.#followers.tell();
@@ -304,8 +292,7 @@ export class ReplicaServer {
       case 'save-snapshot':
         assert(this.#files !== null, 'a replica starts with its disk open');
         this.#files.disk.write(effect);
-        this.#hasWritten = true;
-        if (effect.kind === 'persist') this.#unitsWritten += weightOf(effect.records);
+        this.#noting.onWrite(effect);
         return;
       case 'send':
         this.#peers.send(effect.to, effect.message);
@@ -334,6 +321,7 @@ export class ReplicaServer {
         this.#marks.set(effect.mark, (this.#marks.get(effect.mark) ?? 0) + 1);
         return;
       case 'lead':
+        layOutDensely(this.#replica);
         this.#options.onLead?.(effect.ballot);
         return;
       case 'follow':
@@ -374,10 +362,9 @@ export class ReplicaServer {
   async #close(): Promise<void> {
     this.#hasEnded = true;
     this.#timers.cancelAll();
-    clearInterval(this.#noting);
     this.#witnesses.close();
     this.#followers.close();
-    if (this.#hasWritten) await this.#note();
+    await this.#noting.end();
     await this.#files?.close();
     this.#peers.close();
     this.#clients.close();

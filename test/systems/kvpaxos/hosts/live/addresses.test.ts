@@ -15,7 +15,7 @@ it.each(['tcp://127.0.0.1:*', 'tcp://[::1]:*'])(
       config: { cluster, replica: 0, dir: '', replicas: [], voters: [0], listen },
       counters: newCounters(),
       tell: () => undefined,
-      onMessage: () => undefined,
+      onMessages: () => undefined,
       onAsk: (question) => JSON.stringify({ question, answer: 'here' }),
     });
     const endpoint = await replica.listen();

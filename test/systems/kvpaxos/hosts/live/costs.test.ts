@@ -1,139 +1,16 @@
 // What a command costs: messages, bytes on the way and on the disk, counted while three replicas are fed as the
 // replica server feeds them. Times are another matter: `npm run bench:store`.
 
-import { assert, expect, it } from 'vitest';
-import { LIVE_SETTINGS } from '../../../../../src/systems/kvpaxos/hosts/live/config.ts';
-import { joined } from '../../../../../src/systems/kvpaxos/hosts/live/joined.ts';
-import { encodePart } from '../../../../../src/systems/kvpaxos/hosts/live/parts.ts';
-import { SOUND_RULES } from '../../../../../src/systems/kvpaxos/paxos/rules.ts';
-import {
-  firstConfiguration,
-  NEWEST_FORMAT,
-} from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
-import type { ReplicaId } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
-import {
-  clientId,
-  replicaId,
-  sessionAt,
-  slotAt,
-} from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
-import type { DurableRecord } from '../../../../../src/systems/kvpaxos/protocol/record.ts';
-import {
-  firstRecords,
-  firstSnapshot,
-} from '../../../../../src/systems/kvpaxos/replica/bootstrap.ts';
-import type { Effect, Input } from '../../../../../src/systems/kvpaxos/replica/io.ts';
-import { beginGathered } from '../../../../../src/systems/kvpaxos/replica/reads.ts';
-import type { Replica } from '../../../../../src/systems/kvpaxos/replica/replica.ts';
-import { newReplica } from '../../../../../src/systems/kvpaxos/replica/replica.ts';
-import { step } from '../../../../../src/systems/kvpaxos/replica/step.ts';
-import { encodedWrite } from '../../../../../src/systems/kvpaxos/storage/write.ts';
-
-const IDS = [0, 1, 2].map(replicaId);
-const CONFIGURATION = firstConfiguration(IDS);
-
-class Fed {
-  readonly replica: Replica;
-  readonly waiting = new Map<ReplicaId, PeerMessage[]>();
-  records: DurableRecord[] = [];
-  #upTo = 0;
-  #sequence = 1;
-  replies = 0;
-
-  constructor(id: ReplicaId) {
-    this.replica = newReplica(id, IDS, SOUND_RULES, LIVE_SETTINGS);
-    this.replica.gathersReads = true;
-    const disk = {
-      records: firstRecords(id),
-      snapshot: firstSnapshot(CONFIGURATION),
-      compactedTo: slotAt(0),
-      isDoubtful: false,
-    };
-    this.take({ kind: 'start', disk, freshLife: 1 });
-  }
-
-  take(input: Input): void {
-    this.#perform(step(this.replica, input, 1e6));
-  }
-
-  /** Everything that has arrived by now was dealt with. */
-  flush(): void {
-    this.#perform(beginGathered(this.replica, 1e6));
-  }
-
-  #perform(effects: readonly Effect[]): void {
-    for (const effect of effects) {
-      if (effect.kind === 'reply') this.replies++;
-      else if (effect.kind === 'send') {
-        this.waiting.set(effect.to, [...(this.waiting.get(effect.to) ?? []), effect.message]);
-      } else if (effect.kind === 'persist') {
-        this.records.push(...effect.records);
-        this.#upTo = effect.upTo;
-      }
-    }
-  }
-
-  /** Writes what was asked for: how many bytes. */
-  sync(): number {
-    const { records } = this;
-    const batch = { records, sequence: this.#sequence, syncedUpTo: this.#sequence - 1 };
-    const { length } = encodedWrite({ id: 1, salt: 2 }, 2, { ...batch, format: NEWEST_FORMAT });
-    this.#sequence += records.length;
-    this.records = [];
-    this.take({ kind: 'durable', upTo: this.#upTo });
-    return length;
-  }
-}
-
-interface Costs {
-  messages: number;
-  bytes: number;
-  writes: number;
-  written: number;
-}
-
-/** Lets everything arrive that is on its way, what waits together at once. */
-function settle(cluster: readonly Fed[]): Costs {
-  const costs = { messages: 0, bytes: 0, writes: 0, written: 0 };
-  for (let isBusy = true; isBusy;) {
-    isBusy = false;
-    for (const from of cluster) {
-      for (const [to, waiting] of from.waiting) {
-        isBusy = true;
-        from.waiting.delete(to);
-        for (const message of joined(waiting)) {
-          costs.messages++;
-          costs.bytes += encodePart(message, NEWEST_FORMAT).length;
-          cluster[to]?.take({ kind: 'message', from: from.replica.id, message });
-        }
-      }
-    }
-    for (const one of cluster) {
-      if (one.records.length === 0) continue;
-      isBusy = true;
-      costs.writes++;
-      costs.written += one.sync();
-    }
-  }
-  return costs;
-}
+import { expect, it } from 'vitest';
+import { clientId, sessionAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { Costs } from './fed.ts';
+import { led, settle } from './fed.ts';
 
 const client = clientId(1);
 
-function led(): { readonly cluster: readonly Fed[]; readonly leader: Fed } {
-  const cluster = IDS.map((id) => new Fed(id));
-  const [leader] = cluster;
-  assert(leader !== undefined);
-  leader.take({ kind: 'timer', timer: 'election' });
-  settle(cluster);
-  expect(leader.replica.role.kind).toBe('leader');
-  return { cluster, leader };
-}
-
 it('64 reads that arrive together cost as many messages as one', () => {
   const { cluster, leader } = led();
-  const before = leader.replies;
+  const before = leader.replies.length;
   for (const count of [1, 64]) {
     for (let request = 1; request <= count; request++) {
       const message = { kind: 'read', client, request, key: 'k', mode: 'leader' } as const;
@@ -142,7 +19,7 @@ it('64 reads that arrive together cost as many messages as one', () => {
     leader.flush();
     expect(settle(cluster).messages).toBe(4);
   }
-  expect(leader.replies - before).toBe(65);
+  expect(leader.replies.length - before).toBe(65);
 });
 
 it('64 commands that wait together cost as many messages and writes as one', () => {
@@ -161,9 +38,9 @@ it('64 commands that wait together cost as many messages and writes as one', () 
     return settle(cluster);
   };
   const one = put(1);
-  const before = leader.replies;
+  const before = leader.replies.length;
   const many = put(64);
-  expect(leader.replies - before).toBe(64);
+  expect(leader.replies.length - before).toBe(64);
   // To each follower and back; on each disk.
   expect([one.messages, one.writes]).toStrictEqual([4, 3]);
   expect([many.messages, many.writes]).toStrictEqual([4, 3]);

@@ -95,7 +95,7 @@ describe('a connection that fell silent is made anew', () => {
     const replica = new ClientSocket({
       ...common,
       config: configOf(0),
-      onMessage: () => undefined,
+      onMessages: () => undefined,
       onAsk: (question) => JSON.stringify({ question, answer: 'here' }),
     });
     const { endpoint, silence } = await pathTo(await replica.listen());

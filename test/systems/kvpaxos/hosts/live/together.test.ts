@@ -1,0 +1,87 @@
+// What the replica server does for speed alone changes nothing that anybody sees: the requests of a frame are one step,
+// and logs lie in dense maps. Beside it the same cluster is fed as the simulator feeds it.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { Admission } from '../../../../../src/systems/kvpaxos/hosts/live/admission.ts';
+import { layOutDensely } from '../../../../../src/systems/kvpaxos/hosts/live/dense-layout.ts';
+import { joined } from '../../../../../src/systems/kvpaxos/hosts/live/joined.ts';
+import { clientId, sessionAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { IN_FLIGHT_UNITS } from '../../../../../src/systems/kvpaxos/protocol/limits.ts';
+import { replicaDigest } from '../../../../../src/systems/kvpaxos/replica/digest.ts';
+import type { Request } from '../../../../../src/systems/kvpaxos/replica/step.ts';
+import { stepRequests } from '../../../../../src/systems/kvpaxos/replica/step.ts';
+import { led, settle } from './fed.ts';
+
+const client = clientId(1);
+
+/** With a session, which begins in the slot after the reign's first. */
+function registered() {
+  const { cluster, leader } = led();
+  leader.take({ kind: 'client', message: { kind: 'register', client, request: 0 } });
+  settle(cluster);
+  return { cluster, leader };
+}
+
+function append(sequence: number, value = String(sequence)): Request {
+  const operation = { kind: 'append', key: 'x', value } as const;
+  const names = { client, request: sequence, session: sessionAt(1), sequence };
+  return { kind: 'request', ...names, acknowledged: 0, operation };
+}
+
+/** Mostly the next write; else one that was asked before, one before its turn, or a read. */
+const frames = fc.array(
+  fc.record({
+    asked: fc.array(fc.constantFrom(1, 1, 1, 1, 0, -1, 2, 'read' as const), { maxLength: 8 }),
+    settles: fc.boolean(),
+  }),
+  { minLength: 1, maxLength: 6 },
+);
+
+it('requests in one step have the messages, records and answers of one step each', () => {
+  let answers = 0;
+  fc.assert(
+    fc.property(frames, (all) => {
+      const [single, together] = [registered(), registered()];
+      for (const { replica } of together.cluster) layOutDensely(replica);
+      let [last, reads] = [0, 1000];
+      for (const { asked, settles } of all) {
+        const requests = asked.map((one): Request => {
+          if (one === 'read')
+            return { kind: 'read', client, request: reads++, key: 'x', mode: 'leader' };
+          return append(Math.max(1, one === 1 ? ++last : last + one));
+        });
+        for (const message of requests) single.leader.take({ kind: 'client', message });
+        together.leader.perform(stepRequests(together.leader.replica, requests, 1e6));
+        const [expected, seen] = [single, together].map(({ cluster, leader }) => {
+          leader.flush();
+          const sent = [...leader.waiting].map(([to, messages]) => [to, joined(messages)]);
+          const records = [...leader.records];
+          if (settles) settle(cluster);
+          const states = settles ? cluster.map(({ replica }) => replicaDigest(replica)) : [];
+          return { sent, records, replies: [...leader.replies], states };
+        });
+        expect(seen).toEqual(expected);
+      }
+      answers += together.leader.replies.filter(({ kind }) => kind === 'reply').length;
+    }),
+    { seed: 24, numRuns: 200 },
+  );
+  expect(answers).toBeGreaterThan(500);
+});
+
+it('a leader proposes the requests of one step in one message, and accepts them with one write', () => {
+  const { leader } = registered();
+  const effects = stepRequests(leader.replica, [append(1), append(2), append(3)], 1e6);
+  expect(effects.map(({ kind }) => kind)).toEqual(['self', 'send', 'send', 'persist']);
+});
+
+it('requests are one step only where all have room, and none that waits can follow them', () => {
+  const { leader } = registered();
+  const admission = new Admission(leader.replica, () => undefined);
+  const half = 'x'.repeat(IN_FLIGHT_UNITS / 2);
+  expect(admission.hasRoomFor([append(1, half), append(2)])).toBe(true);
+  expect(admission.hasRoomFor([append(1, half), append(2, half)])).toBe(false);
+  leader.take({ kind: 'client', message: append(3) });
+  expect(admission.hasRoomFor([append(1), append(2)])).toBe(false);
+});
