@@ -26,8 +26,8 @@ slower:
 
 # They do what the sound store does.
 same:
+  "replica/step.ts: if (input.kind === 'client' && input.message.kind !== 'request' && replica.early.size === 0) {": 'What one message of a client proposes is sent within its step, on either way.'
   'replica/replica.ts: export function isServing(replica: Replica, asksLeader = true): boolean {': 'The sound rule does not look at this argument.'
-  'replica/reads.ts: const isHidden = atMs === undefined && rules.hidesBeforeEnd?.(atMs, timeMs, step.nowMs) === true;': 'The sound rule hides no key.'
   "replica/reads.ts: if (settings.reads === 'lease' || !leader.isLeaseGivenUp) {": 'A lease is noted where none is looked at, or one that its successor names as given up.'
   "replica/reads.ts: if (settings.reads !== 'lease' && !leader.isLeaseGivenUp) {": 'A leader does not bind itself; but it supports nobody while it leads, and leads no more once it promises.'
   'paxos/proposer.ts: for (const slot of log.decided.keys()) if (slot >= end) ;': 'What is decided was accepted by a member of every quorum, whose report ends no sooner.'
@@ -37,11 +37,11 @@ same:
   'replica/reign.ts: if (voice !== undefined) ;': 'A voter that accepts also answers the next heartbeat, which says that it is there.'
   'paxos/acceptor.ts: if (slot - openFrom < accepted.size) {': 'Both ways give the same sum.'
   'paxos/acceptor.ts: row.end >= decidedUpTo &&': 'A row that ends at the decided slots ends where a new one begins.'
-  'replica/snapshots.ts: if (replica.store.owedUnits >= 0) takeSnapshot(step);': 'A snapshot begins only where one is due.'
   'replica/snapshots.ts: if (store.owedUnits >= SLICE_UNITS) payOff(store, store.owedUnits - SLICE_UNITS);': 'Nothing is worked out where nothing is too much.'
 
 # A bound that nobody was promised moves by one.
 bound:
+  'client/session.ts: lastSequence > acknowledged + OPEN_PLACES_MAX;': 'A client sends one write more than the store takes at once, is told that it is busy, and asks again.'
   'replica/step.ts: if (acceptor.openUnits > scaled(HELD_UNITS, settings)) {': 'An acceptor that holds exactly its bound takes one more message, as one that holds a little less does.'
   'paxos/rules.ts: nowMs <= lease.untilMs &&': 'A lease binds for one more moment.'
   'replica/reads.ts: return nowMs <= leaseUntilMs(replica, leader, nowMs, replica.rules);': 'A lease is relied on at the very moment that it ends; those who granted it began to count later.'

@@ -35,6 +35,7 @@ const CHANGES = [
   // Clients have no invariants: what they leave undone is no progress.
   ['liveness', 'kv/commit.ts', 'if (!(commitUnits(commit) <= unitsMax))'],
   ['liveness', 'client/session.ts', 'if (sequence !== null) return;'],
+  ['liveness', 'client/session.ts', 'if (!(sequence === session.acknowledged + 1))'],
   ['liveness', 'client/session.ts', 'return from !== one.sentTo ? onRedirect'],
 ] as const;
 

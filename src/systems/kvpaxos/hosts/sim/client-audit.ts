@@ -29,6 +29,11 @@ export function leftUndone(
       ? `does not send its ${input.operation.kind}, which is within all limits`
       : `does not refuse its ${input.operation.kind}, which is beyond a limit`;
   }
+  // The store forgets the results that are acknowledged: to ask for one again would be in vain.
+  for (const { sequence } of inFlight.values()) {
+    if (sequence === null || sequence > acknowledged) continue;
+    return `acknowledges write ${String(sequence)}, whose answer it does not have`;
+  }
   // Once it is a window behind, it writes no more.
   if (inFlight.size === 0 && !isOver && acknowledged !== lastSequence) {
     return `has the answers to ${String(lastSequence)} writes, and acknowledges ${String(acknowledged)}`;
