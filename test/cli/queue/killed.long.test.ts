@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { LOSSES_MAX } from '../../../src/cli/queue/batch-job.ts';
 import { parseCampaign } from '../../../src/schemas/output.ts';
 import type { Desk } from '../captured.ts';
 import { newDesk } from '../captured.ts';
@@ -40,11 +41,17 @@ describe('a campaign on Redis', () => {
     let deaths = 0;
     while (running.isRunning()) {
       await Promise.race([running.ended, wait(KILL_EVERY_MS)]);
+      // On a starved machine a batch may outlast one worker after the other; at one more the campaign gives up.
+      await until(async () => !running.isRunning() || (await redis.losses()) < LOSSES_MAX);
       if (!running.isRunning()) break;
       alive.shift()?.kill('SIGKILL');
       deaths++;
       alive.push(startWorker());
     }
+    expect(JSON.parse(running.stdout()), running.stdout()).not.toHaveProperty(
+      'format',
+      'linlab/error@1',
+    );
     expect(deaths).toBeGreaterThan(2);
     const before = essence(parseCampaign(undisturbed.stdout, 'stdout'));
     expect(essence(parseCampaign(running.stdout(), 'stdout'))).toEqual(before);

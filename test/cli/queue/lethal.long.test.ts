@@ -29,6 +29,7 @@ it('a campaign on Redis ends where a batch costs one worker after the other', as
       holder = now;
       return true;
     });
+    expect(await redis.losses()).toBe(lost);
     victim.kill('SIGKILL');
     await victim.ended;
   }

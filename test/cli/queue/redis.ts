@@ -16,6 +16,8 @@ export interface TestRedis {
   readonly holder: () => Promise<string | null>;
   /** Batches that were ever done. */
   readonly done: () => Promise<number>;
+  /** The most workers that a batch has lost which is not done yet. */
+  readonly losses: () => Promise<number>;
   /** Whatever is left of batches. */
   readonly batches: () => Promise<string[]>;
   /** From now on it answers nothing, and its connections stay. */
@@ -61,6 +63,14 @@ export async function startRedis(
       return lock === undefined ? null : client.get(lock);
     },
     done: async () => (await events()).filter(([, kind]) => kind === 'completed').length,
+    losses: async () => {
+      const losses = new Map<string | undefined, number>();
+      for (const [, kind, , batch] of await events()) {
+        if (kind === 'stalled') losses.set(batch, (losses.get(batch) ?? 0) + 1);
+        else if (kind === 'completed') losses.delete(batch);
+      }
+      return Math.max(0, ...losses.values());
+    },
     batches: () => client.keys('{linlab}:batches:????????????????-*'),
     freeze: () => server.kill('SIGSTOP'),
     stop: async () => {
