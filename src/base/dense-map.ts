@@ -1,6 +1,6 @@
 // A map of integers that mostly follow each other, as slots and requests do. V8's `Map` is slow at that in two ways:
 // with some ten thousand entries each new key misses the processor's caches several times, and where keys come and go
-// every table that it has outgrown points to the next (`OrderedHashTable::Rehash`), so that nothing that was ever in
+// every table that it has outgrown points to the next (`OrderedHashTable::SetNextTable`), so that nothing that was ever in
 // it is freed before a full collection. Here neighbours lie beside each other, and what is deleted is gone.
 
 const PAGE_KEYS = 64;

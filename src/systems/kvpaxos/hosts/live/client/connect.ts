@@ -129,7 +129,7 @@ export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS
     (from, reply) => session.onReply(from, reply),
     (replica, isUp) => session.onLink(replica, isUp),
   );
-  // One promise for a call: each more costs about a tenth of what it takes here.
+  // One promise for a call: promises are much of what a busy client does.
   const does = <Told>(
     operation: KvOperation,
     told: (result: KvResult) => Told,
