@@ -74,8 +74,8 @@ export function replicaShape(replica: Replica, clock: Clock): string {
     roundsAfter, turns, early, snapshot, taking, incoming, outgoing, joiners, asked, ...forgotten
   } = replica;
   const nothing: Record<string, never> = forgotten;
-  // `row` saves looking at what was accepted, and says nothing that this does not.
-  const { row: _, accepted, ...voter } = acceptor;
+  // `row` and `learned` save looking at what was accepted, and say nothing that this does not.
+  const { row: _, learned: __, accepted, ...voter } = acceptor;
   return textOf([
     [voter, inOrder(accepted), life, written - durable],
     waiting.map(({ upTo, effect }) => [upTo - durable, effect]),

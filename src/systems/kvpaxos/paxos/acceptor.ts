@@ -28,6 +28,11 @@ export interface Acceptor {
    * as `accepted` says, which need not be gone through again. Null where that is not known.
    */
   row: { readonly ballot: Ballot; readonly from: Slot; readonly end: Slot } | null;
+  /**
+   * Below this slot all was learned that the word of this ballot's leader makes known. Who waits for a snapshot would
+   * else go through all that it misses with every message, and be too busy to take it.
+   */
+  learned?: { readonly ballot: Ballot; readonly upTo: Slot } | null;
 }
 
 /** The acceptor's answer: records to persist first, or a refusal. */
@@ -48,6 +53,17 @@ function store(acceptor: Acceptor, report: Report): void {
   if (before !== undefined) count(acceptor, before, -1);
   count(acceptor, report, 1);
   acceptor.accepted.set(report.slot, report);
+  const { learned } = acceptor;
+  if (learned && report.slot < learned.upTo)
+    acceptor.learned = { ballot: learned.ballot, upTo: report.slot };
+}
+
+/** The first slot from `fromSlot` on of which the leader of `ballot` may tell something new; it tells up to `upTo` now. */
+export function firstToLearn(acceptor: Acceptor, ballot: Ballot, fromSlot: Slot, upTo: Slot): Slot {
+  const { learned } = acceptor;
+  const known = learned && sameBallot(learned.ballot, ballot) ? learned.upTo : fromSlot;
+  acceptor.learned = { ballot, upTo: slotAt(Math.max(known, upTo)) };
+  return slotAt(Math.max(known, fromSlot));
 }
 
 /** Everything below `slot` is decided by now. */
@@ -86,6 +102,7 @@ export function recoverAcceptor(records: readonly RecoveredRecord[]): Acceptor {
     openFrom: first,
     openUnits: 0,
     row: null,
+    learned: null,
   };
   for (const record of records) {
     if (record.kind === 'identity') {

@@ -1,7 +1,7 @@
 // Deciding and executing: the learner's part of a step.
 
 import { noteChanges } from '../kv/changes.ts';
-import { closeBelow, repair } from '../paxos/acceptor.ts';
+import { closeBelow, firstToLearn, repair } from '../paxos/acceptor.ts';
 import { contradicts, decide, takeForApply } from '../paxos/log.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import type { Command } from '../protocol/command.ts';
@@ -80,7 +80,8 @@ export function learn(step: Step, slot: Slot, command: Command): 'learned' | 'ov
  */
 export function learnUpTo(step: Step, ballot: Ballot, decidedUpTo: Slot): void {
   const { log, acceptor, rules } = step.replica;
-  for (let slot = log.firstUndecided; slot < decidedUpTo; slot = nextSlot(slot)) {
+  const first = firstToLearn(acceptor, ballot, log.firstUndecided, decidedUpTo);
+  for (let slot = first; slot < decidedUpTo; slot = nextSlot(slot)) {
     const accepted = acceptor.accepted.get(slot);
     if (accepted === undefined || accepted.command === null || log.decided.has(slot)) continue;
     if (rules.isDecidedAs(accepted.ballot, ballot)) learn(step, slot, accepted.command);
