@@ -58,12 +58,15 @@ function store(acceptor: Acceptor, report: Report): void {
     acceptor.learned = { ballot: learned.ballot, upTo: report.slot };
 }
 
+/** A shorter gap is gone through every time: that costs little, and explanations count how often a rule is asked. */
+const LONG_GAP = 1024;
+
 /** The first slot from `fromSlot` on of which the leader of `ballot` may tell something new; it tells up to `upTo` now. */
 export function firstToLearn(acceptor: Acceptor, ballot: Ballot, fromSlot: Slot, upTo: Slot): Slot {
   const { learned } = acceptor;
   const known = learned && sameBallot(learned.ballot, ballot) ? learned.upTo : fromSlot;
   acceptor.learned = { ballot, upTo: slotAt(Math.max(known, upTo)) };
-  return slotAt(Math.max(known, fromSlot));
+  return upTo - fromSlot < LONG_GAP ? fromSlot : slotAt(Math.max(known, fromSlot));
 }
 
 /** Everything below `slot` is decided by now. */

@@ -28,8 +28,8 @@ it('looks once at what it misses, not with every message', () => {
 
 it('learns what comes late into a gap that it has looked at', () => {
   const follower = new Fed(replicaId(1));
-  accept(follower, 1, 10, 10);
-  accept(follower, 1, 4, 10);
+  accept(follower, 1, MISSED, MISSED);
+  accept(follower, 1, 4, MISSED);
   expect([...follower.replica.log.decided.keys()]).toEqual([4]);
 });
 
@@ -37,7 +37,7 @@ it('looks anew for the leader of another ballot', () => {
   const follower = new Fed(replicaId(1));
   const beat = (round: number): void => {
     const ballot = { round, replica: from };
-    const message = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(10) } as const;
+    const message = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(MISSED) } as const;
     follower.take({ kind: 'message', from, message });
   };
   accept(follower, 1, 4, 4);
