@@ -43,7 +43,7 @@ export const LONG_UNITS = 4096;
 /** More is not owed: a snapshot waits until it is worked out. */
 const OWED_UNITS_MAX = 1 << 26;
 
-/** More keys are not left out of the sum: adding them holds up a replica for about a millisecond. */
+/** More keys are not left out of the sum: they are added in one go, with up to 4 Mi code units of values. */
 const FRESH_KEYS_MAX = 1024;
 
 /** An empty store. */

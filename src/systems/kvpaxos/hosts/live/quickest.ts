@@ -1,4 +1,4 @@
-// Which followers a leader waits for. A quorum needs only the quickest; the others get the same proposals a few
+// Which followers a leader waits for. A quorum needs only the quickest; the others get the same proposals up to 60
 // milliseconds later, many in one frame and with one sync, and of the rounds that confirm reads only the last.
 // Whoever answers first is among the quickest from then on.
 
