@@ -23,7 +23,8 @@ import { joined, replaces } from './joined.ts';
 import { decodeParts, encodePart, isPeerMessage } from './parts.ts';
 import { Quickest } from './quickest.ts';
 import { receiveAll } from './receiving.ts';
-import { connectAlways } from './reconnecting.ts';
+import { connectAlways, connectAnew } from './reconnecting.ts';
+import { sentinel } from './silence.ts';
 import {
   ALIVE,
   isIpv6,
@@ -35,6 +36,7 @@ import type { Tell } from './tell.ts';
 
 interface Link {
   readonly socket: Push;
+  readonly sentinel: Push;
   readonly queue: FrameQueue<null>;
   /** Whether the other one does, as it last said. */
   readsCrc: boolean;
@@ -137,15 +139,27 @@ export class PeerSockets {
     const { cluster, replica } = this.#options.config;
     const { change, counters } = this.#options;
     // `immediate`: nothing is given to a connection that is not there.
-    const socket = new Push({
+    const options = {
       ...RECONNECT,
       ...clientCurve(keysFor(this.#options.config, id)),
       ipv6: isIpv6(endpoint),
       linger: 0,
       immediate: true,
       sendHighWaterMark: SEND_FRAMES_MAX,
-    });
-    socket.events.on('disconnect', () => this.#options.onGone?.(replicaId(id)));
+    };
+    const socket = new Push(options);
+    let isUp = false;
+    const onGone = (): void => {
+      isUp = false;
+      this.#options.onGone?.(replicaId(id));
+    };
+    socket.events.on('connect', () => (isUp = true));
+    socket.events.on('disconnect', onGone);
+    const giveUp = (): void => {
+      if (!isUp) return;
+      connectAnew(socket, endpoint);
+      onGone();
+    };
     connectAlways(socket, endpoint);
     const header = { kind: 'peer', cluster, from: replica, to: id } as const;
     const queue = new FrameQueue<null>(async (_, parts) => {
@@ -154,6 +168,7 @@ export class PeerSockets {
     });
     const link: Link = {
       socket,
+      sentinel: sentinel(options, endpoint, giveUp),
       queue,
       readsCrc: false,
       waiting: [],
@@ -303,9 +318,10 @@ export class PeerSockets {
   close(): void {
     clearTimeout(this.#late);
     this.#pull.close();
-    for (const { socket, queue } of this.#links.values()) {
-      queue.close();
-      socket.close();
+    for (const link of this.#links.values()) {
+      link.queue.close();
+      link.socket.close();
+      link.sentinel.close();
     }
   }
 }

@@ -6,6 +6,13 @@ import type { Dealer, Push } from 'zeromq';
 
 const AGAIN_MS = 1000;
 
+/** Gives up a connection, with what waits in it, for a new one. */
+export function connectAnew(socket: Dealer | Push, endpoint: string): void {
+  if (socket.closed) return;
+  socket.disconnect(endpoint);
+  socket.connect(endpoint);
+}
+
 /** Connects, and goes on trying. `onRefused` hears why it was refused. */
 export function connectAlways(
   socket: Dealer | Push,
@@ -19,9 +26,7 @@ export function connectAlways(
     isWaiting = true;
     setTimeout(() => {
       isWaiting = false;
-      if (socket.closed) return;
-      socket.disconnect(endpoint);
-      socket.connect(endpoint);
+      connectAnew(socket, endpoint);
     }, AGAIN_MS).unref();
   };
   socket.events.on('handshake:error:auth', () => again('the store does not know the key'));

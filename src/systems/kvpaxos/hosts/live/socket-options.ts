@@ -1,11 +1,20 @@
 // What all sockets of free-running processes have in common: how soon they notice that a connection
 // is dead and try again, and bounds on what they hold.
 
+/** A connection is dead when the other end has not answered for so long. It is asked once a second. */
+export const DEAD_AFTER_S = 5;
+
 /**
- * Where packets vanish nothing says that a connection is dead: TCP sends them again ever more seldom,
- * for minutes. A message of the largest size that is under way must not look like silence.
+ * Where packets vanish nothing says that a connection is dead: TCP sends them again ever more seldom, for minutes,
+ * unless it is told otherwise (tcp(7), TCP_USER_TIMEOUT). ZeroMQ's heartbeats are not for these sockets: `silence.ts`.
  */
-export const ALIVE = { heartbeatInterval: 1000, heartbeatTimeout: 5000 } as const;
+export const ALIVE = {
+  tcpKeepalive: 1,
+  tcpKeepaliveIdle: 1,
+  tcpKeepaliveInterval: 1,
+  tcpKeepaliveCount: DEAD_AFTER_S,
+  tcpMaxRetransmitTimeout: DEAD_AFTER_S * 1000,
+} as const;
 
 /** A lost connection is tried again soon, and ever more seldom while nobody is there. */
 export const RECONNECT = {

@@ -12,7 +12,8 @@ import { FrameQueue } from '../frame-queue.ts';
 import { clientCurve, keyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart, isClientReply } from '../parts.ts';
 import { receiveAll } from '../receiving.ts';
-import { connectAlways } from '../reconnecting.ts';
+import { connectAlways, connectAnew } from '../reconnecting.ts';
+import { Silence } from '../silence.ts';
 import { isIpv6, MESSAGE_BYTES_MAX, RECEIVE_FRAMES_MAX, RECONNECT } from '../socket-options.ts';
 import type { Question } from '../status.ts';
 import { TIMER_MS_MAX } from '../timers.ts';
@@ -47,6 +48,7 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #dealer: Dealer;
   readonly #queue: FrameQueue<FrameKind>;
+  readonly #silence: Silence;
   /** Who waits for the answer to a question. */
   readonly #asking = new Map<Question, Set<Take>>();
   #willFlush = false;
@@ -75,6 +77,10 @@ export class Connection {
     }
     if (keys === null && onRefused === undefined) this.#dealer.connect(endpoint);
     else connectAlways(this.#dealer, endpoint, onRefused);
+    this.#silence = new Silence(
+      () => this.#put('hello'),
+      () => this.#giveUp(endpoint),
+    );
     const header = { cluster, from: NOBODY, to: NOBODY, change: 0 };
     this.#queue = new FrameQueue<FrameKind>((kind, parts) =>
       this.#dealer.send(encodeFrame({ kind, ...header }, parts, this.#readsCrc)),
@@ -87,6 +93,7 @@ export class Connection {
 
   /** Whatever cannot be read is as good as lost: the session asks again. */
   #onFrame(bytes: Uint8Array): void {
+    this.#silence.onHeard();
     try {
       const { header, parts, readsCrc } = decodeFrame(bytes);
       this.#readsCrc = readsCrc;
@@ -119,6 +126,7 @@ export class Connection {
     this.#willFlush = true;
     setImmediate(() => {
       this.#willFlush = false;
+      this.#silence.onSent();
       this.#queue.flush();
     });
   }
@@ -135,13 +143,25 @@ export class Connection {
       };
       const late = setTimeout(settle, Math.min(withinMs, TIMER_MS_MAX), null);
       takers.add(settle);
-      this.#push('ask', Buffer.from(question));
+      this.#put(question);
     });
+  }
+
+  #put(question: Question): void {
+    this.#push('ask', Buffer.from(question));
+  }
+
+  /** What waited in the connection goes with it. Sessions send again by themselves; questions are put again here. */
+  #giveUp(endpoint: string): void {
+    connectAnew(this.#dealer, endpoint);
+    this.#options.onLink?.(false);
+    for (const [question, takers] of this.#asking) if (takers.size > 0) this.#put(question);
   }
 
   close(): void {
     // Nobody waits for an answer any more: a timer would keep the process alive for as long.
     for (const takers of this.#asking.values()) for (const take of takers) take(null);
+    this.#silence.close();
     this.#queue.close();
     this.#dealer.close();
   }

@@ -1,0 +1,88 @@
+// A process that is behind with reading outlives the end of a connection. With ZeroMQ's heartbeats on that
+// connection the library aborts it, and so the process of this test.
+
+import { expect, it } from 'vitest';
+import { Connection } from '../../../../../src/systems/kvpaxos/hosts/live/client/connection.ts';
+import { ClientSocket } from '../../../../../src/systems/kvpaxos/hosts/live/client-socket.ts';
+import { newCounters } from '../../../../../src/systems/kvpaxos/hosts/live/counters.ts';
+import { PeerSockets } from '../../../../../src/systems/kvpaxos/hosts/live/peer-sockets.ts';
+import { RECEIVE_FRAMES_MAX } from '../../../../../src/systems/kvpaxos/hosts/live/socket-options.ts';
+import { NEWEST_FORMAT } from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
+import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { until } from './lab.ts';
+import { common, configOf, endings, pathTo } from './path.ts';
+
+const TOO_MANY = 3 * RECEIVE_FRAMES_MAX;
+const turn = () => new Promise((next) => setImmediate(next));
+
+it('a replica that has not read what another one sent', async () => {
+  const heard = new Set<number>();
+  const receiver = new PeerSockets({
+    ...common,
+    config: configOf(1),
+    onMessage: (_, message) => {
+      if (message.kind === 'catch-up') heard.add(message.fromSlot);
+    },
+  });
+  const { endpoint, reset, connections } = await pathTo(await receiver.listen());
+  const counters = newCounters();
+  let gone = 0;
+  const sender = new PeerSockets({
+    ...common,
+    counters,
+    config: configOf(0, endpoint),
+    onMessage: () => undefined,
+    onGone: () => gone++,
+  });
+  endings.push(
+    () => receiver.close(),
+    () => sender.close(),
+  );
+  let slot = 0;
+  const send = (): void => {
+    sender.send(replicaId(1), { kind: 'catch-up', fromSlot: slotAt(++slot) });
+    sender.flush();
+  };
+  for (; counters.framesOut < TOO_MANY; await turn()) send();
+  const before = connections();
+  reset();
+  await until('the sender connects anew', () => gone > 0 && connections() > before);
+  const lost = slot;
+  void receiver.receive();
+  await until('what it sends now arrives', () => {
+    send();
+    return [...heard].some((one) => one > lost);
+  });
+  expect(heard.size).toBeGreaterThan(RECEIVE_FRAMES_MAX);
+});
+
+it('a replica that has not read what a client sent', async () => {
+  let asked = 0;
+  const replica = new ClientSocket({
+    ...common,
+    config: configOf(0),
+    onMessages: () => undefined,
+    onAsk: (question) => JSON.stringify({ question, answer: ++asked }),
+  });
+  const { endpoint, reset, connections } = await pathTo(await replica.listen());
+  const links: boolean[] = [];
+  const client = new Connection({
+    endpoint,
+    cluster: '00000000000000ab',
+    format: NEWEST_FORMAT,
+    onReply: () => undefined,
+    onLink: (isUp) => links.push(isUp),
+  });
+  endings.push(
+    () => replica.close(),
+    () => client.close(),
+  );
+  await until('it is connected', () => links.length > 0);
+  for (let frames = 0; frames < TOO_MANY; frames++, await turn()) void client.ask('status', 1);
+  reset();
+  await until('the client connects anew', () => connections() > 1 && links.length > 2);
+  expect(links.slice(0, 3)).toEqual([true, false, true]);
+  void replica.receive();
+  expect(await client.ask('hello', 20_000)).not.toBeNull();
+  await until('what had waited is read', () => asked >= RECEIVE_FRAMES_MAX);
+});
