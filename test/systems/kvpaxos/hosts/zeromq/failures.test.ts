@@ -18,6 +18,7 @@ import { startLockstep } from '../../../../../src/systems/kvpaxos/hosts/zeromq/h
 import { SOUND_CODE } from '../../../../../src/systems/kvpaxos/hosts/code.ts';
 import { SOUND_STORE } from '../../../../../src/systems/kvpaxos/registry.ts';
 import { crowd, scenario } from '../../contract/scenarios.ts';
+import { system as oneIsMute } from './fixtures/one-is-mute.ts';
 
 const SOURCE = { module: SOUND_STORE.module ?? '', name: SOUND_STORE.name };
 const SHORT = scenario({ clients: crowd(2, 3) });
@@ -77,6 +78,16 @@ describe('the case ends and the next one runs', () => {
     await expectSound(on);
     // Who is late may only have been waiting for a frame of the one that stands still.
     await vi.waitFor(() => expect(suspects.filter(isAlive)).toEqual([]), 5000);
+  });
+
+  it('when a frame never arrives', async () => {
+    const source = { module: oneIsMute.module ?? '', name: oneIsMute.name };
+    host = await startLockstep(source, oneIsMute.code, { ackTimeoutMs: 2000 });
+    await expect(host.execute(SHORT)).rejects.toMatchObject({
+      code: 'timeout',
+      message: expect.stringMatching(/a frame for \w+ never arrived/) as string,
+    });
+    await expectSound(host);
   });
 });
 
