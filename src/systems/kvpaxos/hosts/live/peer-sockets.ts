@@ -244,7 +244,8 @@ export class PeerSockets {
     if (header.to !== replica) return `a frame ${from} that is for replica ${String(header.to)}`;
     if (!this.#links.has(header.from)) return `a frame ${from}, which no one has configured`;
     const isOld = header.change > 0 && header.change < (this.heard.get(header.from) ?? 0);
-    return isOld ? `a frame ${from}, from before its last start or out of an old folder` : null;
+    if (!isOld) return null;
+    return `a frame ${from} that is older than one before it: left over from an earlier connection or start, or out of an old folder`;
   }
 
   /** Queues a message; it leaves with the next `flush`. */
