@@ -67,3 +67,32 @@ describe('a connection that fell silent is made anew', () => {
     expect(await unheard).toBe('here');
   });
 }, 120_000);
+
+it('a client whose answer is slow asks whether the replica is there, and keeps its connection', async () => {
+  let onHello = (): void => undefined;
+  const greeted = new Promise<void>((resolve) => (onHello = resolve));
+  const replica = new ClientSocket({
+    ...common,
+    config: configOf(0),
+    onMessages: () => undefined,
+    onAsk: async (question) => {
+      if (question === 'hello') onHello();
+      await greeted;
+      return JSON.stringify({ question, answer: 'here' });
+    },
+  });
+  const { endpoint, connections } = await pathTo(await replica.listen());
+  const client = new Connection({
+    endpoint,
+    cluster: '00000000000000ab',
+    format: NEWEST_FORMAT,
+    onReply: () => undefined,
+  });
+  endings.push(
+    () => replica.close(),
+    () => client.close(),
+  );
+  void replica.receive();
+  expect(await client.ask('status', 20_000)).toBe('here');
+  expect(connections()).toBe(1);
+});
