@@ -42,6 +42,7 @@ import { News } from './news.ts';
 import { Noting } from './noting.ts';
 import { Offers } from './offers.ts';
 import { PeerSockets } from './peer-sockets.ts';
+import { Polling } from './polling.ts';
 import type { ReplicaStatus } from './status.ts';
 import { answerOf, statusOf } from './status.ts';
 import type { Tell } from './tell.ts';
@@ -82,6 +83,7 @@ export class ReplicaServer {
   readonly #counters: Counters = newCounters();
   readonly #marks = new Map<Mark, number>();
   readonly #noting: Noting;
+  readonly #polling = new Polling();
   readonly #witnesses: Witnesses;
   readonly #peers: PeerSockets;
   readonly #offers = new Offers((from, message) => this.#take({ kind: 'message', from, message }));
@@ -229,6 +231,7 @@ export class ReplicaServer {
   }
 
   #onDurable(): void {
+    this.#polling.onDurable();
     // Proposals leave with the write in which this replica accepts them.
     this.#peers.flush();
     if (!this.#hasEnded) this.#noting.onDurable();
@@ -293,6 +296,7 @@ export class ReplicaServer {
         assert(this.#files !== null, 'a replica starts with its disk open');
         this.#files.disk.write(effect);
         this.#noting.onWrite(effect);
+        this.#polling.onWrite(effect, this.#replica.role.kind === 'leader');
         return;
       case 'send':
         this.#peers.send(effect.to, effect.message);

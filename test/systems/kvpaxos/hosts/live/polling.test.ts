@@ -1,0 +1,90 @@
+// When a replica keeps its event loop turning beside a write, and that it stops: by a clock that the test moves.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { connect } from 'linlab/client';
+import { startReplica } from 'linlab/replica';
+import { Polling } from '../../../../../src/systems/kvpaxos/hosts/live/polling.ts';
+import type { DurableRecord } from '../../../../../src/systems/kvpaxos/protocol/record.ts';
+import { claimPorts } from '../../../../../src/systems/process/ports.ts';
+
+const persist = (count: number) =>
+  ({ kind: 'persist', records: Array<DurableRecord>(count), upTo: count }) as const;
+
+describe('by a clock of the test', () => {
+  let nowMs = 0;
+
+  beforeEach(() => {
+    vi.useFakeTimers({ toFake: ['setImmediate', 'clearImmediate'] });
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    return () => {
+      clock.mockRestore();
+      vi.useRealTimers();
+    };
+  });
+
+  /** Writes that are under way together for so many tenths of a millisecond. For how many of them the loop turns. */
+  function turns(polling: Polling, tenths: number, records = [1], isLeader = false): number {
+    nowMs = 0;
+    for (const count of records) polling.onWrite(persist(count), isLeader);
+    let turned = 0;
+    for (let tenth = 1; tenth <= tenths; tenth++) {
+      nowMs = tenth / 10;
+      turned += vi.getTimerCount();
+      vi.advanceTimersToNextTimer();
+    }
+    polling.onDurable();
+    expect(vi.getTimerCount()).toBe(0);
+    return turned;
+  }
+
+  it('turns beside a lone write after a quick one, for a millisecond at most', () => {
+    const polling = new Polling(2);
+    const durations = [3, 3, 9, 50, 50, 3, 3];
+    expect(durations.map((tenths) => turns(polling, tenths))).toEqual([0, 3, 9, 10, 0, 0, 3]);
+  });
+
+  it('stops when more is to be written, and rests until a write was alone again', () => {
+    const polling = new Polling(2);
+    const writes = [[1], [1, 1], [1], [1], [2], [1], [1]];
+    expect(writes.map((records) => turns(polling, 5, records))).toEqual([0, 1, 0, 5, 0, 0, 5]);
+  });
+
+  it('never turns in a leader, or on a single processor', () => {
+    const [leader, single] = [new Polling(2), new Polling(1)];
+    expect([1, 2, 3].map(() => turns(leader, 3, [1], true))).toEqual([0, 0, 0]);
+    expect([1, 2, 3].map(() => turns(single, 3))).toEqual([0, 0, 0]);
+  });
+});
+
+it('hears of a lone put as of one record, in the leader and in its follower', async () => {
+  const claimed = await claimPorts(4);
+  const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+  const at = (place: number) => `tcp://127.0.0.1:${String(claimed.ports[place])}`;
+  const replicas = [0, 1].map((id) => ({ id, peer: at(id), client: at(2 + id) }));
+  const shared = { cluster: '00000000000000ab', voters: [0, 1], replicas };
+  const running = await Promise.all(
+    replicas.map(({ id }) =>
+      startReplica({ ...shared, replica: id, dir: join(folder, String(id)) }, { bootstrap: true }),
+    ),
+  );
+  const store = await connect({ endpoints: [at(2)] });
+  onTestFinished(async () => {
+    vi.restoreAllMocks();
+    await store.close();
+    for (const replica of running) await replica.stop();
+    await claimed.release();
+    rmSync(folder, { recursive: true });
+  });
+  await store.put('x', '0');
+  const onWrite = vi.spyOn(Polling.prototype, 'onWrite');
+  const onDurable = vi.spyOn(Polling.prototype, 'onDurable');
+  await store.put('x', '1');
+  const lone = { kind: 'persist', records: [expect.anything()] };
+  for (const isLeader of [true, false]) {
+    expect(onWrite).toHaveBeenCalledWith(expect.objectContaining(lone), isLeader);
+  }
+  expect(new Set(onDurable.mock.contexts).size).toBe(2);
+});
