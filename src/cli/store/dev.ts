@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { ReplicaAddress, ReplicaConfig } from '../../systems/kvpaxos/hosts/live/config.ts';
 import type { Level } from '../../systems/kvpaxos/hosts/live/tell.ts';
+import { claimPorts } from '../../systems/process/ports.ts';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
 import { readText, shownPath } from '../files.ts';
@@ -31,29 +32,10 @@ const DEFAULT_REPLICAS = 3;
 
 const configFile = (dir: string, id: number): string => join(dir, `r${String(id)}.yaml`);
 
-/** Ports that nobody uses at the moment. */
-async function freePorts(count: number): Promise<number[]> {
-  const { createServer } = await import('node:net');
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((take, reject) => {
-          server.once('error', reject);
-          server.listen(0, '127.0.0.1', () => {
-            const address = server.address();
-            take(typeof address === 'object' && address !== null ? address.port : 0);
-          });
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
-  return ports;
-}
-
 async function newAddresses(count: number, port: number): Promise<ReplicaAddress[]> {
   const ids = Array.from({ length: count }, (_, id) => id);
-  const free = port === 0 ? await freePorts(2 * count) : null;
+  // Claimed until this process ends: the replicas listen only later, and another cluster may start meanwhile.
+  const free = port === 0 ? (await claimPorts(2 * count)).ports : null;
   return ids.map((id) => ({
     id,
     client: devEndpoint(free?.[id] ?? port + id),
