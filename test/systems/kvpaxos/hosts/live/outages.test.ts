@@ -10,6 +10,32 @@ import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/i
 import { until } from './lab.ts';
 import { common, configOf, endings, pathTo } from './path.ts';
 
+/** A client and its path to a replica, which answers each question once `before` is done with it. */
+async function clientOfReplica(before?: (question: string) => Promise<void>) {
+  const replica = new ClientSocket({
+    ...common,
+    config: configOf(0),
+    onMessages: () => undefined,
+    onAsk: async (question) => {
+      await before?.(question);
+      return JSON.stringify({ question, answer: 'here' });
+    },
+  });
+  const path = await pathTo(await replica.listen());
+  const client = new Connection({
+    endpoint: path.endpoint,
+    cluster: '00000000000000ab',
+    format: NEWEST_FORMAT,
+    onReply: () => undefined,
+  });
+  endings.push(
+    () => replica.close(),
+    () => client.close(),
+  );
+  void replica.receive();
+  return { ...path, client };
+}
+
 describe('a connection that fell silent is made anew', () => {
   it('between replicas', async () => {
     const heard: number[] = [];
@@ -42,24 +68,7 @@ describe('a connection that fell silent is made anew', () => {
   });
 
   it('between a client and a replica', async () => {
-    const replica = new ClientSocket({
-      ...common,
-      config: configOf(0),
-      onMessages: () => undefined,
-      onAsk: (question) => JSON.stringify({ question, answer: 'here' }),
-    });
-    const { endpoint, silence } = await pathTo(await replica.listen());
-    const client = new Connection({
-      endpoint,
-      cluster: '00000000000000ab',
-      format: NEWEST_FORMAT,
-      onReply: () => undefined,
-    });
-    endings.push(
-      () => replica.close(),
-      () => client.close(),
-    );
-    void replica.receive();
+    const { client, silence } = await clientOfReplica();
     expect(await client.ask('hello', 20_000)).toBe('here');
     silence();
     const unheard = client.ask('status', 60_000);
@@ -71,28 +80,10 @@ describe('a connection that fell silent is made anew', () => {
 it('a client whose answer is slow asks whether the replica is there, and keeps its connection', async () => {
   let onHello = (): void => undefined;
   const greeted = new Promise<void>((resolve) => (onHello = resolve));
-  const replica = new ClientSocket({
-    ...common,
-    config: configOf(0),
-    onMessages: () => undefined,
-    onAsk: async (question) => {
-      if (question === 'hello') onHello();
-      await greeted;
-      return JSON.stringify({ question, answer: 'here' });
-    },
+  const { client, connections } = await clientOfReplica(async (question) => {
+    if (question === 'hello') onHello();
+    await greeted;
   });
-  const { endpoint, connections } = await pathTo(await replica.listen());
-  const client = new Connection({
-    endpoint,
-    cluster: '00000000000000ab',
-    format: NEWEST_FORMAT,
-    onReply: () => undefined,
-  });
-  endings.push(
-    () => replica.close(),
-    () => client.close(),
-  );
-  void replica.receive();
   expect(await client.ask('status', 20_000)).toBe('here');
   expect(connections()).toBe(1);
 });
