@@ -80,6 +80,18 @@ export class DenseMap<Key extends number, Value extends object | number> impleme
     return true;
   }
 
+  /** Page by page: most of what goes is never looked at. */
+  deleteBelow(key: Key): void {
+    const edge = firstOf(key);
+    for (const { first, size } of this.#pages.values()) {
+      if (first >= edge) continue;
+      this.#pages.delete(first);
+      this.#size -= size;
+    }
+    this.#last = undefined;
+    for (let below = edge; below < key; below++) this.delete(below as Key);
+  }
+
   clear(): void {
     this.#pages.clear();
     this.#last = undefined;
@@ -117,4 +129,10 @@ export class DenseMap<Key extends number, Value extends object | number> impleme
   forEach(take: (value: Value, key: Key, map: Map<Key, Value>) => void): void {
     for (const [key, value] of this) take(value, key, this);
   }
+}
+
+/** Deletes all keys below one from a map of either kind. */
+export function deleteBelow<Key extends number>(map: Map<Key, object>, key: Key): void {
+  if (map instanceof DenseMap) map.deleteBelow(key);
+  else for (const known of map.keys()) if (known < key) map.delete(known);
 }

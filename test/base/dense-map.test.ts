@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { DenseMap } from '../../src/base/dense-map.ts';
+import { deleteBelow, DenseMap } from '../../src/base/dense-map.ts';
 
 /** Around the ends of pages, near and far. */
 const key = fc
@@ -30,5 +30,23 @@ it('has the entries of a Map after the same changes, in the order of their keys'
       expect([...dense.values()]).toEqual(entries.map(([, value]) => value));
     }),
     { seed: 24, numRuns: 200 },
+  );
+});
+
+it('loses the keys below one and no others, and takes them again', () => {
+  fc.assert(
+    fc.property(fc.uniqueArray(key, { maxLength: 30, size: 'max' }), key, (keys, edge) => {
+      const left = keys.filter((at) => at >= edge);
+      for (const map of [new DenseMap<number, object>(), new Map<number, object>()]) {
+        for (const at of keys) map.set(at, {});
+        deleteBelow(map, edge);
+        // The last one first: its page was at hand.
+        expect(keys.toReversed().filter((at) => map.has(at))).toEqual(left.toReversed());
+        expect(map.size).toBe(left.length);
+        for (const at of keys) map.set(at, {});
+        expect(new Set(map.keys())).toEqual(new Set(keys));
+      }
+    }),
+    { seed: 24, numRuns: 300 },
   );
 });

@@ -2,6 +2,7 @@
 // before the answer may leave; waiting for the disk is replica/'s duty.
 
 import { assert } from '../../../base/assert.ts';
+import { deleteBelow } from '../../../base/dense-map.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import { compareBallots, NO_BALLOT, sameBallot } from '../protocol/ballot.ts';
 import type { Command } from '../protocol/command.ts';
@@ -233,7 +234,11 @@ function truncate(acceptor: Acceptor, last: Slot, upTo: Ballot | null): void {
 
 /** Forgets what was accepted below `base`: it is decided, and a snapshot holds what came of it. */
 export function forgetBelow(acceptor: Acceptor, base: Slot): void {
-  forgetWhere(acceptor, ({ slot }) => slot < base);
+  // Only what is lost or open is counted. To look at all the others, some ten thousand, would hold every request up.
+  const isCounted = acceptor.lost > 0 || base > acceptor.openFrom;
+  if (isCounted) forgetWhere(acceptor, ({ slot }) => slot < base);
+  else deleteBelow(acceptor.accepted, base);
+  acceptor.row = null;
   if (base > acceptor.base) acceptor.base = base;
 }
 

@@ -3,6 +3,7 @@
 // Below `base` the log is forgotten: a snapshot holds what came of it.
 
 import { assert } from '../../../base/assert.ts';
+import { deleteBelow } from '../../../base/dense-map.ts';
 import type { Command } from '../protocol/command.ts';
 import { sameCommand } from '../protocol/command.ts';
 import type { Slot } from '../protocol/ids.ts';
@@ -62,13 +63,13 @@ export function takeForApply(log: Log, slot: Slot): Command {
 
 /** Forgets the slots below `base`, all of which are executed. */
 export function forgetDecidedBelow(log: Log, base: Slot): void {
-  for (let slot = log.base; slot < base; slot = nextSlot(slot)) log.decided.delete(slot);
+  deleteBelow(log.decided, base);
   if (base > log.base) log.base = base;
 }
 
 /** Goes on from a snapshot in which all slots below `slot` are executed. */
 export function restartLog(log: Log, slot: Slot): void {
-  for (const known of log.decided.keys()) if (known < slot) log.decided.delete(known);
+  deleteBelow(log.decided, slot);
   log.base = slot > log.base ? slot : log.base;
   if (log.nextToApply < slot) log.nextToApply = slot;
   if (log.firstUndecided < slot) log.firstUndecided = slot;

@@ -35,7 +35,7 @@ async function formatted(): Promise<MemoryLayer> {
 }
 
 /** Resolves with how many records were reported. */
-async function work(layer: FaultyLayer): Promise<number> {
+async function work(layer: FaultyLayer, kept = RECORDS.slice(BASE, SLOTS)): Promise<number> {
   let durable = 0;
   try {
     const { disk, settled, close } = await openFiles(
@@ -49,7 +49,7 @@ async function work(layer: FaultyLayer): Promise<number> {
     }
     disk.write({ kind: 'save-snapshot', snapshot: snapshotOf(BASE, 1) });
     await settled();
-    disk.write({ kind: 'rewrite', records: [MARK, promise(2), ...RECORDS.slice(BASE, SLOTS)] });
+    disk.write({ kind: 'rewrite', records: [MARK, promise(2), ...kept] });
     disk.write({ kind: 'persist', records: RECORDS.slice(SLOTS), upTo: SLOTS + 1 });
     await close();
   } catch {
@@ -78,6 +78,17 @@ test('what is there already is not written again, and what has to go is gone', a
     promise(2),
     ...RECORDS.slice(SLOTS),
   ]);
+});
+
+test.each([
+  ['one is left out', RECORDS.slice(BASE, SLOTS - 1)],
+  ['one has another command', [...RECORDS.slice(BASE, SLOTS - 1), acceptance(SLOTS - 1, 'other')]],
+  ['one from below stays in the place of another', RECORDS.slice(BASE - 1, SLOTS - 1)],
+])('what is not the end of the log is written anew: %s', async (_, kept) => {
+  const memory = await formatted();
+  await work(faulty(memory), kept);
+  const { contents } = await reopened(memory);
+  expect(contents.records).toEqual([MARK, promise(2), ...kept, ...RECORDS.slice(SLOTS)]);
 });
 
 test('killed at any operation, it has all that was reported or says that it need not', async () => {

@@ -30,28 +30,25 @@ export class Places {
   }
 
   /**
-   * Forgets all but these records, and gives the first segment that is still needed, at most `last`. Null, and
-   * nothing is forgotten, where they are not the identity, promises, and all acceptances from the identity's slot on.
+   * Forgets what is below the identity's slot, and gives the first segment that is still needed, at most `last`. Null
+   * where the records are not the identity, promises, and all acceptances from that slot on: the log is then written
+   * anew, and has other places.
    */
   keepOnly(records: readonly RecoveredRecord[], last: number): number | null {
     const [identity] = records;
     if (identity?.kind !== 'identity') return null;
+    this.#records.deleteBelow(identity.base);
+    this.#segments.deleteBelow(identity.base);
     let first = last;
-    const kept = new Map<Slot, readonly [Acceptance, number]>();
+    const kept = new Set<Slot>();
     for (const record of records) {
       if (record.kind === 'identity' || record.kind === 'promise') continue;
       if (record.kind !== 'acceptance') return null;
       const segment = this.#segmentOf(record);
       if (segment === undefined) return null;
       first = Math.min(first, segment);
-      kept.set(record.slot, [record, segment]);
+      kept.add(record.slot);
     }
-    let count = 0;
-    for (const slot of this.#records.keys()) if (slot >= identity.base) count++;
-    if (count !== kept.size) return null;
-    this.#records.clear();
-    this.#segments.clear();
-    for (const [record, segment] of kept.values()) this.#put(record, segment);
-    return first;
+    return kept.size === this.#records.size ? first : null;
   }
 }

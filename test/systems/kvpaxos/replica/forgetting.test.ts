@@ -1,0 +1,37 @@
+// An acceptor that has forgotten the beginning of its log is as one that never had it.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { DenseMap } from '../../../../src/base/dense-map.ts';
+import {
+  closeBelow,
+  forgetBelow,
+  recoverAcceptor,
+} from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
+import { NO_BALLOT } from '../../../../src/systems/kvpaxos/protocol/ballot.ts';
+import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { RecoveredRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
+import { acceptance } from '../storage/arbitrary.ts';
+
+const SLOTS = 150;
+const slot = fc.nat(SLOTS).map(slotAt);
+
+it('keeps its counts of what is lost and open, in a map of either kind', () => {
+  const lostSlots = fc.array(slot, { maxLength: 2 });
+  fc.assert(
+    fc.property(slot, slot, lostSlots, fc.boolean(), (base, openFrom, lost, isDense) => {
+      const records = Array.from({ length: SLOTS }, (_, at): RecoveredRecord =>
+        lost.includes(slotAt(at))
+          ? { kind: 'lost-acceptance', slot: slotAt(at), ballot: NO_BALLOT }
+          : acceptance(at),
+      );
+      const [whole, end] = [recoverAcceptor(records), recoverAcceptor(records.slice(base))];
+      if (isDense) Object.assign(whole, { accepted: new DenseMap(whole.accepted) });
+      for (const acceptor of [whole, end]) closeBelow(acceptor, openFrom);
+      forgetBelow(whole, base);
+      expect([...whole.accepted.keys()]).toEqual([...end.accepted.keys()]);
+      expect(whole).toMatchObject({ base, lost: end.lost, openUnits: end.openUnits });
+    }),
+    { seed: 24, numRuns: 200 },
+  );
+});
