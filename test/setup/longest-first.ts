@@ -6,6 +6,8 @@ import { BaseSequencer } from 'vitest/node';
 
 /** From `.ci/run`, which lists the slowest files of each step; the longest last. */
 const LONGEST = [
+  'test/systems/process/unanswered.test.ts',
+  'test/systems/kvpaxos/hosts/live/outages.test.ts',
   'test/systems/process/clock.test.ts',
   'test/systems/process/system.test.ts',
   'test/cli/store/dev.test.ts',
