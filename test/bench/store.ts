@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { setup } from '../setup/programs.ts';
 import type { Rival } from './store/rival.ts';
+import { watchStolen } from './store/stolen.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -150,6 +151,7 @@ const etcdClients = await buildClients(tools);
 if (etcdClients === null) {
   console.log('without etcd: it needs etcd-server, golang-go and golang-etcd-server-dev of Debian');
 }
+const stolen = watchStolen();
 const measured: Measured = new Map();
 let names: readonly string[] = [];
 for (let round = 0; round < rounds; round++) {
@@ -172,7 +174,7 @@ for (let round = 0; round < rounds; round++) {
 }
 rmSync(tools, { recursive: true });
 removePrograms();
-const table = tableOf(measured, names);
+const table = tableOf(measured, names) + stolen();
 mkdirSync(dirname(flags.out), { recursive: true });
 writeFileSync(`${flags.out}.md`, table);
 writeFileSync(`${flags.out}.svg`, pictureOf(measured, names));
