@@ -4,6 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
+import { heapFlags } from './heap-flags.ts';
 
 /** A replica that died is started again after this. */
 const RESTART_MS = 300;
@@ -46,7 +47,7 @@ export class ReplicaProcess {
 
   #start(): ChildProcess {
     this.#startedMs = performance.now();
-    const program = [...process.execArgv, process.argv[1] ?? ''];
+    const program = [...heapFlags(process.env), ...process.execArgv, process.argv[1] ?? ''];
     const child = spawn(
       process.execPath,
       [

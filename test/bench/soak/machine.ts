@@ -18,6 +18,7 @@ import type {
   ReplicaAddress,
   ReplicaConfig,
 } from '../../../src/systems/kvpaxos/hosts/live/config.ts';
+import { heapFlags } from '../../../src/cli/store/heap-flags.ts';
 import { formatConfig } from '../../../src/schemas/kvpaxos-config.ts';
 import { ownProgram } from '../../setup/own-program.ts';
 import { addressOf, onHost, silence } from './network.ts';
@@ -91,7 +92,8 @@ export class Machine {
     if (this.#isFirst) argv.push('--bootstrap');
     this.#isFirst = false;
     const [command = '', ...before] = onHost(this.id);
-    const child = spawn(command, [...before, process.execPath, ...flags, file, ...argv], {
+    const node = [process.execPath, ...heapFlags(process.env), ...flags];
+    const child = spawn(command, [...before, ...node, file, ...argv], {
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     this.#child = child;

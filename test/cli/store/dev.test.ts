@@ -66,6 +66,13 @@ it('has ports that neither outgoing connections nor clusters that start beside i
   expect(await accepts(Math.min(...ports) - 1)).toBe(true);
 });
 
+it('gives its replicas the flags for Node that the unit for systemd has', () => {
+  const unit = readFileSync('examples/kvpaxos.service', 'utf8');
+  const [, flags = 'no flags'] = /^ExecStart=.* node (--.+) node_modules/m.exec(unit) ?? [];
+  const commands = dev.pids.map((pid) => readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8'));
+  expect(commands.filter((one) => one.replaceAll('\0', ' ').includes(flags))).toHaveLength(3);
+});
+
 describe('commands', () => {
   it('write and read', async () => {
     expect(await store.run('put', 'greeting', 'hello')).toStrictEqual({
