@@ -65,6 +65,19 @@ describe('a replay', () => {
     expect(answer.body).toContain('--system FILE.ts');
   });
 
+  it('comes to a result on a module that the server was given', async () => {
+    const system = resolve(import.meta.dirname, '../fixtures/simulated-only.ts');
+    const path = inReports(copyOf('own'), FOUND);
+    writeFileSync(path, readFileSync(path, 'utf8').replace('kvpaxos:no-dedup', 'simulated-only'));
+    const { url, port, stop } = await startServing(desk, 'reports', '--system', system);
+    endings.push(stop);
+    const word = await wordOn(`${url}campaign?name=own`);
+    await postForm(port, '/replay', { word, campaign: 'own', file: FOUND });
+    const page = async (): Promise<string> => (await fetch(`${url}replay?id=1`)).text();
+    await until(async () => !(await page()).includes('Executing findings/'));
+    expect(await page()).toContain('/replay/report?id=1');
+  });
+
   const order = (): Parameters<Replays['start']>[0] => ({
     ...{ campaign: 'no-dedup', file: FOUND, path: inReports('no-dedup', FOUND) },
     ...{ system: NEVER_ENDS, host: 'sim' },

@@ -21,6 +21,8 @@ export async function startServing(desk: Desk, ...argv: string[]): Promise<Serve
   const stop = new AbortController();
   const told = { stdout: '', stderr: '' };
   const changes = {
+    // Replays are processes, which load no module without it.
+    env: { [PROGRAMS]: process.env[PROGRAMS] },
     listenForInterrupt: () => stop.signal,
     stdout: desk.sink((text) => (told.stdout += text)),
     stderr: desk.sink((text) => (told.stderr += text)),
