@@ -36,6 +36,7 @@ same:
   'replica/reign.ts: if (message.decidedUpTo >= voice.decidedUpTo) voice.decidedUpTo = message.decidedUpTo;': 'A number is replaced by itself.'
   'replica/reign.ts: if (voice !== undefined) ;': 'A voter that accepts also answers the next heartbeat, which says that it is there.'
   'paxos/acceptor.ts: if (slot - openFrom < accepted.size) {': 'Both ways give the same sum.'
+  'paxos/acceptor.ts: if (isCounted) forgetWhere(acceptor, ({ slot }) => slot <= base);': 'Never reached: a sound replica forgets only what is decided, and nothing while something is lost.'
   'paxos/acceptor.ts: row.end >= decidedUpTo &&': 'A row that ends at the decided slots ends where a new one begins.'
   'replica/snapshots.ts: if (store.owedUnits >= SLICE_UNITS) payOff(store, store.owedUnits - SLICE_UNITS);': 'Nothing is worked out where nothing is too much.'
 
