@@ -17,9 +17,6 @@ const skipped = withoutBrowser("the server's pages");
 const NEVER_ENDS = resolve(import.meta.dirname, '../fixtures/never-ends.ts');
 const FOUND = 'findings/01-duplicated-append.json';
 
-/** In CI these tests yield the processors to others, and a campaign must find and shrink a bug meanwhile. */
-const PATIENCE_MS = 180_000;
-
 const desk = newDesk();
 let browser: Browser;
 let served: Served;
@@ -31,7 +28,7 @@ const inReports = (...path: string[]): string => join(desk.folder, 'reports', ..
 
 async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, ...options });
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(30_000);
   page.on('console', (message) => {
     if (['error', 'warning'].includes(message.type())) complaints.push(message.text());
   });
@@ -46,7 +43,7 @@ async function open(path: string, options: BrowserContextOptions = {}): Promise<
 
 /** Pages follow the server, and machines may be busy. */
 const eventually = <T>(look: () => Promise<T>) =>
-  expect.poll(look, { timeout: PATIENCE_MS, interval: 50 });
+  expect.poll(look, { timeout: 30_000, interval: 50 });
 
 /** A campaign that goes on until it is told to end. */
 function startCampaign(name: string): Spawned {
