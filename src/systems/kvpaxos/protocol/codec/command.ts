@@ -75,7 +75,10 @@ export function readOperation(reader: Reader): KvOperation {
   }
   const kind = KINDS_BY_CODE[code];
   if (kind === undefined) throw new DecodeError(`unknown operation ${String(code)}`, at);
-  return operationWith(kind, readString(reader), ({ is }) =>
+  const key = readString(reader);
+  // Logs keep puts by the ten thousand. V8 makes objects that last outside its nursery, but only from a literal.
+  if (kind === 'put') return { kind, key, value: readString(reader) };
+  return operationWith(kind, key, ({ is }) =>
     is === 'expected' ? readNullable(reader, readString) : readString(reader),
   );
 }
