@@ -2,31 +2,42 @@
 // what comes before can go, and nothing is written twice. Called by the disk.
 
 import { DenseMap } from '../../../../base/dense-map.ts';
+import type { Ballot } from '../../protocol/ballot.ts';
 import { sameBallot } from '../../protocol/ballot.ts';
+import type { Command } from '../../protocol/command.ts';
 import type { Slot } from '../../protocol/ids.ts';
 import type { DurableRecord, RecoveredRecord } from '../../protocol/record.ts';
 
 type Acceptance = DurableRecord & { readonly kind: 'acceptance' };
 
+/** Thousands of acceptances in a row have the same. */
+interface Place {
+  readonly ballot: Ballot;
+  readonly segment: number;
+}
+
 export class Places {
-  /** The last acceptance at each slot, and its segment. */
-  readonly #records = new DenseMap<Slot, Acceptance>();
-  readonly #segments = new DenseMap<Slot, number>();
+  /** The last acceptance at each slot, in two parts: its record would be one more object to keep for each. */
+  readonly #commands = new DenseMap<Slot, Command>();
+  readonly #places = new DenseMap<Slot, Place>();
+  #last: Place | undefined;
 
   /** These records stand in a segment now. */
   note(records: readonly RecoveredRecord[], segment: number): void {
     for (const record of records) if (record.kind === 'acceptance') this.#put(record, segment);
   }
 
-  #put(record: Acceptance, segment: number): void {
-    this.#records.set(record.slot, record);
-    this.#segments.set(record.slot, segment);
+  #put({ slot, ballot, command }: Acceptance, segment: number): void {
+    if (this.#last?.segment !== segment || !sameBallot(this.#last.ballot, ballot)) {
+      this.#last = { ballot, segment };
+    }
+    this.#commands.set(slot, command);
+    this.#places.set(slot, this.#last);
   }
 
   #segmentOf({ slot, ballot, command }: Acceptance): number | undefined {
-    const known = this.#records.get(slot);
-    const isSame = known?.command === command && sameBallot(known.ballot, ballot);
-    return isSame ? this.#segments.get(slot) : undefined;
+    const place = this.#commands.get(slot) === command ? this.#places.get(slot) : undefined;
+    return place !== undefined && sameBallot(place.ballot, ballot) ? place.segment : undefined;
   }
 
   /**
@@ -37,8 +48,8 @@ export class Places {
   keepOnly(records: readonly RecoveredRecord[], last: number): number | null {
     const [identity] = records;
     if (identity?.kind !== 'identity') return null;
-    this.#records.deleteBelow(identity.base);
-    this.#segments.deleteBelow(identity.base);
+    this.#commands.deleteBelow(identity.base);
+    this.#places.deleteBelow(identity.base);
     let first = last;
     const kept = new Set<Slot>();
     for (const record of records) {
@@ -49,6 +60,6 @@ export class Places {
       first = Math.min(first, segment);
       kept.add(record.slot);
     }
-    return kept.size === this.#records.size ? first : null;
+    return kept.size === this.#commands.size ? first : null;
   }
 }
