@@ -1,7 +1,7 @@
 // How fast the store is beside etcd, and beside what is physically left without any protocol: three processes on this
 // machine, on two disks before the answer, values of 100 bytes, eight connections. In turns, so that all suffer alike
 // from whatever else the machine does: only the ratios mean something. Writes a table and a picture.
-// Run: npm run bench:store -- [--rounds 3] [--seconds 3] [--out reports/store]
+// Run: npm run bench:store -- [--rounds 3] [--turns 3] [--seconds 3] [--out reports/store]
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,12 +14,14 @@ import { watchStolen } from './store/stolen.ts';
 const { values: flags } = parseArgs({
   options: {
     rounds: { type: 'string', default: '3' },
+    turns: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '3' },
     out: { type: 'string', default: 'reports/store' },
   },
 });
 const seconds = Number(flags.seconds);
 const rounds = Number(flags.rounds);
+const turns = Number(flags.turns);
 
 /** Node compiles for so long beside four busy processes on two processors; each store is given as much. */
 const WARM_SECONDS = 8;
@@ -33,7 +35,7 @@ const LOADS = [
   { kind: 'put', clients: 1 },
 ] as const;
 
-/** Of each row, what every store had in every round. */
+/** Of each row, what every store had in every round, or in every turn of one. */
 type Measured = Map<string, Map<string, number[]>>;
 
 function note(measured: Measured, row: string, store: string, value: number): void {
@@ -42,7 +44,7 @@ function note(measured: Measured, row: string, store: string, value: number): vo
   stores.set(store, [...(stores.get(store) ?? []), value]);
 }
 
-async function measureRound(rivals: readonly Rival[], measured: Measured): Promise<void> {
+async function measureTurn(rivals: readonly Rival[], measured: Measured): Promise<void> {
   for (const { kind, clients } of LOADS) {
     for (const rival of rivals) {
       const { rate, p50, p99 } = await rival.measure(kind, clients, seconds);
@@ -52,6 +54,22 @@ async function measureRound(rivals: readonly Rival[], measured: Measured): Promi
       if (kind === 'put' && clients === 64) note(measured, `${load}: p99 ms`, rival.name, p99);
       const figures = `${rate.toFixed(0)}/s, p50 ${p50.toFixed(2)} ms, p99 ${p99.toFixed(2)} ms`;
       console.log(`${load}: ${rival.name} ${figures}`);
+    }
+  }
+}
+
+/**
+ * The mean of several turns, every other one backwards. A shared machine changes its speed within seconds, and by more
+ * than keys cost; and who always comes after the same store pays for what that one has left to do.
+ */
+async function measureRound(rivals: readonly Rival[], measured: Measured): Promise<void> {
+  const round: Measured = new Map();
+  for (let turn = 0; turn < turns; turn++) {
+    await measureTurn(turn % 2 === 0 ? rivals : rivals.toReversed(), round);
+  }
+  for (const [row, stores] of round) {
+    for (const [store, values] of stores) {
+      note(measured, row, store, values.reduce((sum, value) => sum + value) / values.length);
     }
   }
 }
@@ -89,13 +107,15 @@ function ratioTo(own: readonly number[], others: readonly number[]): string {
 }
 
 function tableOf(measured: Measured, names: readonly string[]): string {
-  const heads = ['', ...names, 'kvpaxos / etcd'];
+  const heads = ['', ...names, 'kvpaxos / etcd', 'with keys / without'];
   const rows = [...measured].map(([row, stores]) => {
     const cells = names.map((name) => {
       const values = stores.get(name);
       return values === undefined ? '' : shown(median(values));
     });
-    return [row, ...cells, ratioTo(stores.get('kvpaxos') ?? [], stores.get('etcd') ?? [])];
+    const ratio = (own: string, other: string): string =>
+      ratioTo(stores.get(own) ?? [], stores.get(other) ?? []);
+    return [row, ...cells, ratio('kvpaxos', 'etcd'), ratio('kvpaxos with keys', 'kvpaxos')];
   });
   const lines = [heads, heads.map(() => '---'), ...rows];
   return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
