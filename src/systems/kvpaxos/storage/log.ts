@@ -44,6 +44,7 @@ export interface LogEnd {
 
 export interface FoundLog {
   readonly records: readonly RecoveredRecord[];
+  readonly segmentOf: ReadonlyMap<RecoveredRecord, number>;
   readonly findings: readonly Finding[];
   readonly lastSequence: number;
   /** Null where the last segment cannot be read. */
@@ -173,6 +174,7 @@ export function readLog(live: readonly LiveSegment[]): FoundLog {
   const { writes, base, syncedUpTo, lastSequence, end, ...material } = gather(live);
   const findings = [...material.findings];
   const records: RecoveredRecord[] = [];
+  const segmentOf = new Map<RecoveredRecord, number>();
   let next = base === null ? (writes[0]?.head.sequence ?? 1) : base + 1;
   for (const [nth, write] of writes.entries()) {
     const { head, segment } = write;
@@ -183,7 +185,7 @@ export function readLog(live: readonly LiveSegment[]): FoundLog {
     findings.push(...missing(next, head.sequence - 1, syncedUpTo));
     if (head.sequence > next && head.sequence - 1 > syncedUpTo) {
       findings.push(...hole(Math.max(next, syncedUpTo + 1), writes.slice(nth)));
-      return { records, findings, lastSequence, end };
+      return { records, segmentOf, findings, lastSequence, end };
     }
     if (firstUnsynced(write, syncedUpTo) !== null) {
       const { unreadableAt } = write;
@@ -193,13 +195,17 @@ export function readLog(live: readonly LiveSegment[]): FoundLog {
           : { kind: 'end-lost', segment, sector: unreadableAt },
       );
       findings.push(...hole(head.sequence, writes.slice(nth + 1)));
-      return { records, findings, lastSequence, end };
+      return { records, segmentOf, findings, lastSequence, end };
     }
-    for (const found of write.records) if (found !== null) records.push(found.record);
+    for (const found of write.records) {
+      if (found === null) continue;
+      records.push(found.record);
+      segmentOf.set(found.record, segment);
+    }
     findings.push(...aboutWrite(write, syncedUpTo), ...missingIn(write));
     next = lastOf(write) + 1;
   }
   findings.push(...missing(next, syncedUpTo, syncedUpTo));
   if (material.tail !== null) findings.push(material.tail);
-  return { records, findings, lastSequence, end };
+  return { records, segmentOf, findings, lastSequence, end };
 }

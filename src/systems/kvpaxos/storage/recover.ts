@@ -30,6 +30,8 @@ export interface ImageRecovery extends Recovery {
   readonly manifest: Manifest | null;
   /** The snapshots worth keeping, newest first: the one that was read, and one before it. */
   readonly snapshots: readonly SnapshotName[];
+  /** In which segment each record was found. */
+  readonly segmentOf: ReadonlyMap<RecoveredRecord, number>;
   /** The greatest sequence that was ever given. */
   readonly lastSequence: number;
   /** Where the log can go on as it is; null unless everything is as it was written. */
@@ -109,6 +111,7 @@ export function recoverImage(image: DiskImage): ImageRecovery {
     findings,
     manifest,
     snapshots: found.names,
+    segmentOf: log.segmentOf,
     lastSequence: log.lastSequence,
     end: findings.length === 0 ? log.end : null,
   };

@@ -107,3 +107,35 @@ test('killed at any operation, it has all that was reported or says that it need
     expect(missing).toBeLessThan(Math.min(base, contents.compactedTo));
   }
 });
+
+test('a log stays short although its replica starts again before each compaction', async () => {
+  const memory = await formatted();
+  const open = () => openFiles('/disk', () => undefined, optionsFor(memory));
+  const counts: number[] = [];
+  for (let from = 0; from < 5 * SLOTS; from += SLOTS) {
+    const written = Array.from({ length: SLOTS }, (_, nth) =>
+      acceptance(from + nth, 'x'.repeat(900)),
+    );
+    const before = await open();
+    for (const [nth, record] of written.entries()) {
+      before.disk.write({ kind: 'persist', records: [record], upTo: nth + 1 });
+      await before.settled();
+    }
+    before.disk.write({ kind: 'save-snapshot', snapshot: snapshotOf(from + BASE, 1) });
+    await before.close();
+
+    const { disk, recovery, close } = await open();
+    const mark = { ...IDENTITY, base: slotAt(from + BASE) };
+    const kept = recovery.contents.records
+      .filter((one) => one.kind === 'acceptance')
+      .slice(BASE - SLOTS);
+    disk.write({ kind: 'rewrite', records: [mark, promise(2), ...kept] });
+    await close();
+    counts.push(memory.names().filter((name) => name.startsWith('segment-')).length);
+    const { contents, findings } = await reopened(memory);
+    expect(findings).toEqual([]);
+    expect(contents.records.filter((one) => 'slot' in one)).toEqual(written.slice(BASE));
+  }
+  // Three segments' worth, which may begin in the middle of one and leave no room for the identity.
+  expect(Math.max(...counts), counts.join()).toBeLessThanOrEqual(5);
+});

@@ -52,8 +52,8 @@ export interface Ground {
   readonly directory: Directory;
   readonly manifest: Manifest;
   readonly segment: Segment;
-  /** What is in the log. */
-  readonly records: readonly RecoveredRecord[];
+  /** Of what is in the log. */
+  readonly places: Places;
   readonly lastSequence: number;
   /** The greatest number of a snapshot. */
   readonly lastSnapshot: number;
@@ -67,7 +67,7 @@ export class FileDisk implements Disk {
   /** Settles when no change of the manifest is under way. */
   #manifestFree: Promise<void> = Promise.resolve();
   #segment: Segment;
-  #places = new Places();
+  #places: Places;
   #spare: Promise<Spare | Error | null> | null = null;
   #lastSequence: number;
   #lastSnapshot: number;
@@ -94,7 +94,7 @@ export class FileDisk implements Disk {
     this.#lastSequence = ground.lastSequence;
     this.#lastSnapshot = ground.lastSnapshot;
     this.#format = ground.format;
-    this.#places.note(ground.records, ground.manifest.first);
+    this.#places = ground.places;
     this.#report = report;
     this.#prepareSpare();
   }

@@ -40,6 +40,7 @@ import type { Release } from './lock.ts';
 import { lockDirectory } from './lock.ts';
 import { NODE_LAYER } from './node-layer.ts';
 import { refuseForeign } from './owner.ts';
+import { Places } from './places.ts';
 
 export interface FilesOptions {
   /** Whose disk it must be; anybody's unless given. */
@@ -218,6 +219,15 @@ async function resumedLog(
   return { segment, lastSequence: lastSequence + records.length, first: id };
 }
 
+/** Records stand where they were found, unless the log was begun anew in a later segment. */
+function placesOf({ contents, segmentOf }: ImageRecovery, first: number): Places {
+  const places = new Places();
+  for (const record of contents.records) {
+    places.note([record], Math.max(first, segmentOf.get(record) ?? first));
+  }
+  return places;
+}
+
 /** Makes a directory ready to be written to. */
 async function readied(
   directory: Directory,
@@ -243,7 +253,7 @@ async function readied(
   return {
     directory,
     manifest,
-    records: found.contents.records,
+    places: placesOf(found, first),
     ...log,
     lastSnapshot: Math.max(0, ...snapshotIds(names)),
     format,
