@@ -50,7 +50,7 @@ const OF_PROCESSES = [
   // It ends the esbuild of its process.
   'test/systems/kvpaxos/hosts/esbuild.',
   ...['contract', 'hosts/zeromq'].map((room) => `test/systems/kvpaxos/${room}/`),
-  ...['test/cli/queue/', 'checker/test/cli/'],
+  ...['test/cli/queue/', 'checker/test/cli/', 'test/cli/serve/browser.long.'],
   ...['processes', 'streams', 'terminal', 'until', 'watch'].map((name) => `test/cli/${name}.`),
 ];
 
