@@ -20,7 +20,7 @@ import type { Replica } from '../../replica/replica.ts';
 import { newReplica } from '../../replica/replica.ts';
 import type { Request } from '../../replica/step.ts';
 import { step, stepRequests } from '../../replica/step.ts';
-import type { DiskEvent } from '../../storage/disk.ts';
+import type { DiskEvent, Recovery } from '../../storage/disk.ts';
 import { isDamage, showFinding } from '../../storage/finding.ts';
 import type { FilesOptions, OpenFiles } from '../files/files.ts';
 import { openFiles } from '../files/files.ts';
@@ -63,6 +63,9 @@ export interface Listening {
   readonly client: string;
 }
 
+/** Without what was found in them: a whole snapshot and log, which must not outlive their successors. */
+type Files = Omit<OpenFiles, 'recovery'>;
+
 /** Until a configuration is known, everyone can read this. */
 const OLDEST_FORMAT: Format = 1;
 
@@ -94,7 +97,7 @@ export class ReplicaServer {
   readonly #gate: Gate | null;
   readonly #timers = new Timers<TimerName>((timer) => this.#take({ kind: 'timer', timer }));
   readonly #startedMs = nowMs();
-  #files: OpenFiles | null = null;
+  #files: Files | null = null;
   #isFirstVoter = false;
   #format: Format = OLDEST_FORMAT;
   #willFlush = false;
@@ -169,30 +172,31 @@ export class ReplicaServer {
     };
     const { dir, cluster, replica } = this.#config;
     const options = { ...this.#options.files, rules: this.#options.rules };
-    const files = await openFiles(dir, report, ownedBy(this.#config, options));
+    const { recovery, ...files } = await openFiles(dir, report, ownedBy(this.#config, options));
     this.#files = files;
     if (files.isAdopted) {
       const whose = `replica ${String(replica)} of cluster ${cluster}`;
       const told = `${dir} did not say whose it is; from now on it is the folder of ${whose}`;
       this.#tell(told, 'warn');
     }
-    for (const finding of files.recovery.findings) {
+    for (const finding of recovery.findings) {
       this.#tell(`disk: ${showFinding(finding)}`, isDamage(finding) ? 'warn' : 'info');
     }
     for (const [id, change] of files.heard) this.#peers.heard.set(id, change);
-    this.#isFirstVoter = isVoterIn(files.recovery.contents, replica);
+    this.#isFirstVoter = isVoterIn(recovery.contents, replica);
     if (isExposed(this.#config)) this.#tell(EXPOSED, 'warn');
     await this.#gate?.open();
     const listening = { peer: await this.#peers.listen(), client: await this.#clients.listen() };
-    for (const running of [this.#peers.receive(), this.#clients.receive(), this.#begin(files)]) {
+    const receiving = [this.#peers.receive(), this.#clients.receive()];
+    for (const running of [...receiving, this.#begin(files, recovery)]) {
       running.catch((error: unknown) => this.#end({ kind: 'crashed', error }));
     }
     return listening;
   }
 
   /** Starts the replica, as another acceptor if its folder is an old copy. */
-  async #begin(files: OpenFiles): Promise<void> {
-    const { contents } = files.recovery;
+  async #begin(files: Files, recovery: Recovery): Promise<void> {
+    const { contents } = recovery;
     if (beginsAlone(contents, this.#config.replica)) {
       const voter = await this.#witnesses.voter((late) => this.#onVoter(late));
       if (voter !== null) return this.#onVoter(voter);
@@ -207,7 +211,7 @@ export class ReplicaServer {
       );
     }
     const disk = isOld ? { ...contents, isDoubtful: true } : contents;
-    const life = await freshLife(files.recovery);
+    const life = await freshLife(recovery);
     if (this.#hasEnded) return;
     this.#hasStarted = true;
     this.#take({ kind: 'start', disk, freshLife: life, namesAfter: freshNames() });

@@ -5,8 +5,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect as dial } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { Dealer, Push } from 'zeromq';
 import type { KvClient } from 'linlab/client';
@@ -29,6 +27,7 @@ import { decodeMessage } from '../../../../../src/systems/kvpaxos/protocol/codec
 import { SAMPLE_MESSAGES } from '../../protocol/samples.ts';
 import { freePort } from '../../../../cli/queue/redis.ts';
 import { until } from './lab.ts';
+import { bytesUsed } from './bytes-used.ts';
 
 /** Real time passes: a busy machine takes many times as long as an idle one. */
 vi.setConfig({ testTimeout: 400_000 });
@@ -96,18 +95,6 @@ function malformed(below: Below, door: Door): Buffer {
     default:
       return whole;
   }
-}
-
-const collect = ((): (() => void) => {
-  setFlagsFromString('--expose-gc');
-  return runInNewContext('gc') as () => void;
-})();
-
-/** Bytes in use by this process, in which the replicas run, too. */
-function bytesUsed(): number {
-  collect();
-  const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));

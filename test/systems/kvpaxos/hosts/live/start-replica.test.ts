@@ -9,6 +9,7 @@ import { connect } from 'linlab/client';
 import type { ReplicaConfig, RunningReplica } from 'linlab/replica';
 import { metricsOf, startReplica } from 'linlab/replica';
 import { freePort } from '../../../../cli/queue/redis.ts';
+import { bytesUsed } from './bytes-used.ts';
 import { until } from './lab.ts';
 
 let folder: string;
@@ -56,6 +57,27 @@ it('serves clients, and has all that it had when it is started again', async () 
   const again = await connect({ endpoints: [second.client] });
   expect(await again.get('x')).toBeNull();
   expect(await again.get('y')).toBe('2');
+  await again.close();
+});
+
+it('frees the memory of what it found in its folder, once that is deleted', async () => {
+  const keys = Array.from({ length: 128 }, (_, nth) => String(nth));
+  const value = 'x'.repeat(1 << 19);
+  const eager = { ...config, settings: { snapshotEverySlots: keys.length, keepSlots: 1 } };
+  const first = await start(eager);
+  const store = await connect({ endpoints: [first.client] });
+  for (const key of keys) await store.put(key, value);
+  await store.close();
+  await first.stop();
+  const before = bytesUsed();
+  const again = await connect({ endpoints: [(await start(eager)).client] });
+  const half = (keys.length * value.length) / 2;
+  expect(await again.get('0')).toBe(value);
+  expect(bytesUsed() - before).toBeGreaterThan(half);
+  await until('a snapshot has taken the place of the values', async () => {
+    await Promise.all(keys.map((key) => again.delete(key)));
+    return bytesUsed() - before < half;
+  });
   await again.close();
 });
 
