@@ -1,7 +1,7 @@
 // A soak of the live store: real processes on machines of their own, in a network of its own, with clients that ask
 // at a steady rate, and one fault after the other: kills, pauses, cuts, silent outages, full disks. At
 // the end all replicas are killed at once, and every acknowledged write is read back. Ends with 1 if one is lost,
-// a history is not linearizable or memory grows, with 2 if that is not known of a history.
+// a history is not linearizable, a replica ends without a fault or memory grows; with 2 if a history has no verdict.
 // Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 300] [--dead]
 // --dead: in place of all faults one replica is gone for the whole time.
 
@@ -16,7 +16,7 @@ import { connect } from '../../src/systems/kvpaxos/hosts/live/client/connect.ts'
 import { setup } from '../setup/programs.ts';
 import { Load } from './soak/load.ts';
 import { endpointsOf, Machine } from './soak/machine.ts';
-import { growthOf, watchMemory } from './soak/memory.ts';
+import { courseOf, growthOf, watchMemory } from './soak/memory.ts';
 import { makeNetwork } from './soak/network.ts';
 import type { Felt } from './soak/ordeal.ts';
 import { endure, FAULTS, HEADINGS, summaryOf } from './soak/ordeal.ts';
@@ -77,18 +77,21 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   say(
     `${String(linearizable + violations + undecided)} histories, ${String(violations)} not linearizable, ${String(undecided)} not known`,
   );
+  const failures = machines.reduce((sum, machine) => sum + machine.failures, 0);
+  say(`replicas ended ${String(failures)} times without a fault`);
   let isFlat = true;
   for (const [id, samples] of memory.samples.entries()) {
     const peak = Math.max(0, ...samples.map(({ mib }) => mib));
     const growth = growthOf(samples);
-    say(`r${String(id)}: ${peak.toFixed(0)} MiB at most`);
+    const course = courseOf(samples).map((mib) => mib.toFixed(0));
+    say(`r${String(id)}: ${peak.toFixed(0)} MiB at most; over time ${course.join(' ')}`);
     if (growth === null || (id < REPLICAS - 1 && !flags.dead)) continue;
     isFlat &&= growth.isFlat;
     say(
       `${growth.firstMib.toFixed(0)} MiB at first, ${growth.lastMib.toFixed(0)} MiB at last: ${growth.isFlat ? 'flat' : 'it grows'}`,
     );
   }
-  if (tally.lost + violations > 0 || !isFlat) return 1;
+  if (tally.lost + violations + failures > 0 || !isFlat) return 1;
   return undecided > 0 ? 2 : 0;
 }
 

@@ -42,6 +42,8 @@ export const endpointsOf = (count: number): string[] =>
 
 export class Machine {
   readonly id: number;
+  /** How often its process ended although it was not killed and its disk was not filled. */
+  failures = 0;
   readonly #folder: string;
   readonly #hasSmallDisk: boolean;
   readonly #tell: (line: string) => void;
@@ -49,6 +51,8 @@ export class Machine {
   #restart: NodeJS.Timeout | undefined;
   #isWanted = false;
   #isFirst = true;
+  #isFull = false;
+  #mayEnd = false;
 
   /** With a disk of its own that can be filled, or a folder on that of this machine. */
   constructor(
@@ -87,6 +91,7 @@ export class Machine {
   /** Resolves when it serves for the first time. */
   start(): Promise<void> {
     this.#isWanted = true;
+    this.#mayEnd = this.#isFull;
     const { flags, file } = ownProgram('kvpaxos');
     const argv = ['serve', '--config', join(this.#folder, 'config.yaml'), '--with-parent'];
     if (this.#isFirst) argv.push('--bootstrap');
@@ -100,12 +105,15 @@ export class Machine {
     createInterface(child.stderr).on('line', this.#tell);
     child.once('close', () => {
       this.#child = null;
-      if (this.#isWanted) this.#restart = setTimeout(() => void this.start(), RESTART_MS);
+      if (!this.#isWanted) return;
+      if (!this.#mayEnd) this.failures++;
+      this.#restart = setTimeout(() => void this.start(), RESTART_MS);
     });
     return new Promise((serves) => child.stdout.once('data', () => serves()));
   }
 
   kill(): void {
+    this.#mayEnd = true;
     this.#child?.kill('SIGKILL');
   }
 
@@ -119,6 +127,8 @@ export class Machine {
 
   /** Leaves no byte on its small disk, or gives back what was taken. */
   fill(isFull: boolean): void {
+    this.#isFull = isFull;
+    this.#mayEnd ||= isFull;
     const ballast = join(this.#folder, 'ballast');
     if (!isFull) {
       rmSync(ballast);

@@ -35,6 +35,15 @@ export function growthOf(samples: readonly Sample[]): Growth | null {
   return { firstMib, lastMib, isFlat: lastMib <= firstMib * GROWTH_MAX };
 }
 
+/** The median of each tenth of the time: a leak rises through all of them, the collector goes up and down. */
+export function courseOf(samples: readonly Sample[]): number[] {
+  const size = Math.ceil(samples.length / 10);
+  const course: number[] = [];
+  for (let at = 0; at < samples.length; at += size)
+    course.push(median(samples.slice(at, at + size)));
+  return course;
+}
+
 /** Follows the memory of every replica until `stop`. */
 export function watchMemory(machines: readonly Machine[]): {
   readonly samples: readonly (readonly Sample[])[];
