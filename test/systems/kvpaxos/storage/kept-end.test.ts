@@ -139,3 +139,26 @@ test('a log stays short although its replica starts again before each compaction
   // Three segments' worth, which may begin in the middle of one and leave no room for the identity.
   expect(Math.max(...counts), counts.join()).toBeLessThanOrEqual(5);
 });
+
+test('a log that was written anew after damage keeps its end when it is compacted', async () => {
+  const memory = await formatted();
+  await work(faulty(memory));
+  await memory.remove('/disk/snapshot-00000002');
+  const { disk, recovery, settled, close } = await openFiles(
+    '/disk',
+    () => undefined,
+    optionsFor(memory),
+  );
+  expect(recovery.findings).toMatchObject([{ kind: 'snapshot-damaged' }]);
+  const found = recovery.contents.records.filter((one) => one.kind === 'acceptance');
+  const later = RECORDS.map((_, nth) => acceptance(RECORDS.length + nth, 'x'.repeat(900)));
+  disk.write({ kind: 'persist', records: later, upTo: later.length });
+  disk.write({ kind: 'save-snapshot', snapshot: snapshotOf(SLOTS, 1) });
+  await settled();
+  const kept = [...found.slice(-1), ...later];
+  disk.write({ kind: 'rewrite', records: [{ ...MARK, base: slotAt(SLOTS) }, promise(2), ...kept] });
+  await close();
+  const { contents, findings } = await reopened(memory);
+  expect(findings).toEqual([]);
+  expect(contents.records.filter((one) => 'slot' in one)).toEqual(kept);
+});
