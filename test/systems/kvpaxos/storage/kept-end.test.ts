@@ -156,7 +156,8 @@ test('a log that was written anew after damage keeps its end when it is compacte
   disk.write({ kind: 'save-snapshot', snapshot: snapshotOf(SLOTS, 1) });
   await settled();
   const kept = [...found.slice(-1), ...later];
-  disk.write({ kind: 'rewrite', records: [{ ...MARK, base: slotAt(SLOTS) }, promise(2), ...kept] });
+  const mark = { ...IDENTITY, base: slotAt(SLOTS) };
+  disk.write({ kind: 'rewrite', records: [mark, promise(2), ...kept] });
   await close();
   const { contents, findings } = await reopened(memory);
   expect(findings).toEqual([]);
