@@ -4,7 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
-import { heapFlags } from './heap-flags.ts';
+import { heapEnvironment, heapFlags } from './heap-flags.ts';
 
 /** A replica that died is started again after this. */
 const RESTART_MS = 300;
@@ -60,7 +60,7 @@ export class ReplicaProcess {
         this.#logLevel,
       ],
       // In a group of its own: Ctrl-C reaches the parent alone, which then ends them in order.
-      { stdio: ['pipe', 'ignore', 'pipe'], detached: true },
+      { stdio: ['pipe', 'ignore', 'pipe'], detached: true, env: heapEnvironment(process.env) },
     );
     this.#child = child;
     child.stdin?.on('error', () => undefined);

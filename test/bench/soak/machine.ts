@@ -18,7 +18,7 @@ import type {
   ReplicaAddress,
   ReplicaConfig,
 } from '../../../src/systems/kvpaxos/hosts/live/config.ts';
-import { heapFlags } from '../../../src/cli/store/heap-flags.ts';
+import { heapEnvironment, heapFlags } from '../../../src/cli/store/heap-flags.ts';
 import { formatConfig } from '../../../src/schemas/kvpaxos-config.ts';
 import { ownProgram } from '../../setup/own-program.ts';
 import { addressOf, onHost, silence } from './network.ts';
@@ -100,6 +100,7 @@ export class Machine {
     const node = [process.execPath, ...heapFlags(process.env), ...flags];
     const child = spawn(command, [...before, ...node, file, ...argv], {
       stdio: ['pipe', 'pipe', 'pipe'],
+      env: heapEnvironment(process.env),
     });
     this.#child = child;
     createInterface(child.stderr).on('line', this.#tell);

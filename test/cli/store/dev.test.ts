@@ -73,6 +73,13 @@ it('gives its replicas the flags for Node that the unit for systemd has', () => 
   expect(commands.filter((one) => one.replaceAll('\0', ' ').includes(flags))).toHaveLength(3);
 });
 
+it('gives its replicas the environment that the unit has', () => {
+  const unit = readFileSync('examples/kvpaxos.service', 'utf8');
+  const [, setting = 'none'] = /^Environment=(.+)$/m.exec(unit) ?? [];
+  const given = dev.pids.map((pid) => readFileSync(`/proc/${String(pid)}/environ`, 'utf8'));
+  expect(given.map((one) => one.split('\0').includes(setting))).toEqual([true, true, true]);
+});
+
 describe('commands', () => {
   it('write and read', async () => {
     expect(await store.run('put', 'greeting', 'hello')).toStrictEqual({
