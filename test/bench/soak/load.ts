@@ -90,7 +90,9 @@ export class Load {
 
   async #ask(nth: number, dueMs: number): Promise<void> {
     const isLong = nth % LONG_EVERY === 0;
-    const page = Math.floor(nth / (OPEN_PAGES * PAGE_REQUESTS)) * OPEN_PAGES + (nth % OPEN_PAGES);
+    // Long puts take no page's turn: it would never be full.
+    const turn = nth - Math.ceil(nth / LONG_EVERY);
+    const page = Math.floor(turn / (OPEN_PAGES * PAGE_REQUESTS)) * OPEN_PAGES + (turn % OPEN_PAGES);
     const key = isLong ? `long-${String((nth / LONG_EVERY) % LONG_KEYS)}` : `page-${String(page)}`;
     const subject = this.#subject(key, isLong);
     const value = `<${String(nth)}>`;
