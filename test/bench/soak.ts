@@ -2,8 +2,9 @@
 // at a steady rate, and one fault after the other: kills, pauses, cuts, silent outages, full disks. At
 // the end all replicas are killed at once, and every acknowledged write is read back. Ends with 1 if one is lost,
 // a history is not linearizable, a replica ends without a fault or memory grows; with 2 if a history has no verdict.
-// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 300] [--dead]
+// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 300] [--dead] [--pages N]
 // --dead: in place of all faults one replica is gone for the whole time.
+// --pages: only so many full keys stay stored, so that growing data is no reason for growing memory.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,6 +36,7 @@ const { values: flags } = parseArgs({
     minutes: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
     dead: { type: 'boolean', default: false },
+    pages: { type: 'string', default: 'Infinity' },
     // The log is in memory up to a snapshot: at this rate the first one is taken before memory is compared.
     rate: { type: 'string', default: '300' },
   },
@@ -44,7 +46,7 @@ const tell = (line: string): void => console.error(line);
 
 async function soak(machines: readonly Machine[], clients: readonly KvClient[]): Promise<number> {
   const connection = await findCluster(endpointsOf(REPLICAS), TIMEOUT_MS);
-  const load = new Load(clients, tell);
+  const load = new Load(clients, tell, Number(flags.pages));
   const memory = watchMemory(machines);
   const running = load.run(Number(flags.rate));
   const totalMs = Number(flags.minutes) * 60_000;
@@ -73,6 +75,7 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   const { tally } = load;
   say(`${String(tally.requests)} requests, ${String(tally.unanswered)} without an answer`);
   say(`${String(tally.acknowledged)} acknowledged writes, ${String(tally.lost)} lost`);
+  say(`${String(load.keys)} keys at the end`);
   const { linearizable, violations, undecided } = tally;
   say(
     `${String(linearizable + violations + undecided)} histories, ${String(violations)} not linearizable, ${String(undecided)} not known`,

@@ -52,9 +52,13 @@ export class Load {
   /** What must be found at the end, by key. */
   readonly #written = new Map<string, readonly string[]>();
   readonly #pending = new Set<Promise<void>>();
+  /** Full pages that are still stored, oldest first. */
+  readonly #pages: string[] = [];
+  readonly #pagesMax: number;
   #isOver = false;
 
-  constructor(clients: readonly KvClient[], tell: (line: string) => void) {
+  constructor(clients: readonly KvClient[], tell: (line: string) => void, pagesMax = Infinity) {
+    this.#pagesMax = pagesMax;
     this.#clients = clients;
     this.#tell = tell;
   }
@@ -107,7 +111,19 @@ export class Load {
     await subject.ask(client, isRead ? { kind: 'get' } : write, this.#onError);
     asked.endedMs = performance.now();
     const isFull = !isLong && subject.asked >= PAGE_REQUESTS;
-    if (isFull && subject.open === 0) await this.#close(subject);
+    if (!isFull || subject.open > 0) return;
+    await this.#close(subject);
+    this.#pages.push(key);
+    await this.#makeRoom();
+  }
+
+  /** A page too many is read back now instead of at the end, and deleted. */
+  async #makeRoom(): Promise<void> {
+    const key = this.#pages.length > this.#pagesMax ? this.#pages.shift() : undefined;
+    if (key === undefined) return;
+    await this.#countLost(key);
+    this.#written.delete(key);
+    await this.#client(0).delete(key).catch(this.#onError);
   }
 
   /** Reads a key to which nobody writes any more, and judges its history. */
@@ -145,16 +161,23 @@ export class Load {
     for (const subject of this.#subjects.values()) await this.#close(subject);
   }
 
+  /** How many keys were written and not deleted, after `finish`. */
+  get keys(): number {
+    return this.#written.size;
+  }
+
   /** Reads every acknowledged write again. */
   async readBack(): Promise<void> {
-    for (const [key, writes] of this.#written) {
-      const value = await this.#client(0).get(key).catch(String);
-      const lost = writes.filter((write) => value?.includes(write) !== true);
-      this.tally.lost += lost.length;
-      if (lost.length > 0)
-        this.#tell(
-          `${key} lacks ${lost.join(', ').slice(0, 200)}: ${(value ?? 'absent').slice(0, 200)}`,
-        );
-    }
+    for (const key of this.#written.keys()) await this.#countLost(key);
+  }
+
+  async #countLost(key: string): Promise<void> {
+    const value = await this.#client(0).get(key).catch(String);
+    const lost = (this.#written.get(key) ?? []).filter((write) => value?.includes(write) !== true);
+    this.tally.lost += lost.length;
+    if (lost.length > 0)
+      this.#tell(
+        `${key} lacks ${lost.join(', ').slice(0, 200)}: ${(value ?? 'absent').slice(0, 200)}`,
+      );
   }
 }

@@ -38,3 +38,13 @@ test.runIf(mayUnshare)('a short soak loses nothing', async () => {
   expect(stdout).toMatch(/^\d+ acknowledged writes, 0 lost$/m);
   expect(stdout).toMatch(/^\d+ histories, 0 not linearizable, 0 not known$/m);
 });
+
+test.runIf(mayUnshare)('the data of a soak with --pages stops growing', async () => {
+  const flags = ['--minutes', '0.05', '--rate', '1000', '--dead', '--pages', '2'];
+  const { stdout } = await run('npm', ['run', '-s', 'soak', '--', ...flags]);
+  const count = (of: string) => Number(new RegExp(`^(\\d+) ${of}`, 'm').exec(stdout)?.[1]);
+  // Sixteen keys have long values, and four pages are still being written.
+  const most = 16 + 4 + 2;
+  expect(count('histories')).toBeGreaterThan(most);
+  expect(count('keys at the end')).toBeLessThanOrEqual(most);
+});
