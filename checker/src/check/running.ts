@@ -20,6 +20,7 @@ import type { Step } from '../search/search.ts';
 import type { Part, Timeline } from '../timeline.ts';
 import { isOverOf } from './budget.ts';
 import type { Budget } from './budget.ts';
+import { searchedModel } from './stand-ins.ts';
 
 export interface Check<S, I, O> {
   readonly model: Model<S, I, O>;
@@ -56,7 +57,8 @@ export function startGeneral<S, I, O>(
   ) {
     return undefined;
   }
-  const search = startSearch(model, operations, timeline, part);
+  const searched = searchedModel(model, operations, callsOf(timeline, part));
+  const search = startSearch(searched, operations, timeline, part);
   return {
     entered: () => search.entered,
     run: (enteredMax) => runSearch(search, enteredMax),

@@ -9,6 +9,7 @@
  */
 
 import { item } from '../base/ints.ts';
+import { searchedModel } from '../check/stand-ins.ts';
 import type { Operation } from '../history.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model, PartitionKey } from '../model.ts';
@@ -64,7 +65,11 @@ export function findOrder<S, I, O>(
   sessionOf: GuaranteeOptions['sessionOf'],
   purse: Purse,
 ): Found {
-  const walk = newWalk(model, operations, sessionOf);
+  const walk = newWalk(
+    searchedModel(model, operations, [...operations.keys()]),
+    operations,
+    sessionOf,
+  );
   const known = new Set<string>();
   const forks: Fork[] = [];
   for (;;) {

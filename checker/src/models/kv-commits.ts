@@ -7,18 +7,12 @@ import { hashData } from '../base/hash-data.ts';
 import { sameData } from '../base/same-data.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
-import type { KvInput, KvOutput } from './kv-operations.ts';
+import { withStandIn } from '../monitors/monitored.ts';
+import type { KvCommit, KvInput, KvOutput, KvValues } from './kv-operations.ts';
+import { valuesStandIn } from './kv-unseen.ts';
 import { kvModel } from './kv.ts';
 
-/** Values by key; null: absent. */
-export type KvValues = Readonly<Record<string, string | null>>;
-
-/** If every key of `if` has the value that it names, every key of `set` gets one; else nothing happens. */
-export interface KvCommit {
-  readonly kind: 'commit';
-  readonly if: KvValues;
-  readonly set: KvValues;
-}
+export type { KvCommit, KvValues } from './kv-operations.ts';
 
 export type KvCommitsInput = KvInput | KvCommit;
 
@@ -33,8 +27,7 @@ export type KvCommitsModel = Model<KvValues, KvCommitsInput, KvCommitsOutput>;
 
 type Answer = KvCommitsOutput | typeof UNKNOWN;
 
-/** Keys begin absent. */
-export const kvCommits: KvCommitsModel = {
+const model: KvCommitsModel = {
   name: 'kv-commits',
   init: () => ({}),
   step(state, input, output) {
@@ -58,6 +51,9 @@ export const kvCommits: KvCommitsModel = {
   },
   describeState: (state) => JSON.stringify(state),
 };
+
+/** Keys begin absent. */
+export const kvCommits: KvCommitsModel = withStandIn(model, valuesStandIn);
 
 function commit(state: KvValues, input: KvCommit, output: Answer): KvValues | typeof ILLEGAL {
   const holds = Object.entries(input.if).every(([key, value]) => valueOf(state, key) === value);

@@ -7,8 +7,10 @@ import { hashData } from '../base/hash-data.ts';
 import { sameData } from '../base/same-data.ts';
 import { ILLEGAL } from '../model.ts';
 import type { Model, UNKNOWN } from '../model.ts';
+import { withStandIn } from '../monitors/monitored.ts';
 import { kvCommits } from './kv-commits.ts';
 import type { KvCommit, KvCommitsInput, KvCommitsOutput, KvValues } from './kv-commits.ts';
+import { valuesStandIn } from './kv-unseen.ts';
 import { nondeterministic } from './nondeterministic.ts';
 
 /** A commit whose keys end where it says for how long they stay. */
@@ -22,12 +24,7 @@ export interface KvEndingState {
 
 export type KvEndingModel = Model<readonly KvEndingState[], KvEndingInput, KvCommitsOutput>;
 
-/** Keys begin absent. */
-export const kvEnding: KvEndingModel = nondeterministic<
-  KvEndingState,
-  KvEndingInput,
-  KvCommitsOutput
->({
+const model = nondeterministic<KvEndingState, KvEndingInput, KvCommitsOutput>({
   name: 'kv-ending',
   init: () => [{ values: {}, ending: [] }],
   step: (state, input, output) =>
@@ -38,17 +35,38 @@ export const kvEnding: KvEndingModel = nondeterministic<
   describeState: ({ values }) => JSON.stringify(values),
 });
 
+/** Keys begin absent. */
+export const kvEnding: KvEndingModel = withStandIn(model, (operations) => {
+  const standIn = valuesStandIn(operations);
+  return (states) =>
+    earliest(states.map(({ values, ending }) => ({ values: standIn(values), ending })));
+});
+
+/** Each state once, and none that another one can become by itself: that one can do all that it can. */
+function earliest(states: readonly KvEndingState[]): readonly KvEndingState[] {
+  let kept: KvEndingState[] = [];
+  for (const state of states) {
+    if (kept.some((other) => canBecome(other, state))) continue;
+    kept = [...kept.filter((other) => !canBecome(state, other)), state];
+  }
+  return kept;
+}
+
+function canBecome(state: KvEndingState, later: KvEndingState): boolean {
+  const gone = state.ending.filter((key) => !later.ending.includes(key));
+  return sameData(gone.reduce(ended, state), later);
+}
+
+function ended({ values, ending }: KvEndingState, key: string): KvEndingState {
+  const { [key]: _, ...left } = values;
+  return { values: left, ending: ending.filter((one) => one !== key) };
+}
+
 /** Every way in which some of these keys have ended by now. Of the others nobody knows yet. */
 function endings(state: KvEndingState, keys: readonly string[]): readonly KvEndingState[] {
   let all = [state];
   for (const key of state.ending.filter((one) => keys.includes(one))) {
-    all = all.flatMap(({ values, ending }) => {
-      const { [key]: _, ...left } = values;
-      return [
-        { values, ending },
-        { values: left, ending: ending.filter((one) => one !== key) },
-      ];
-    });
+    all = all.flatMap((one) => [one, ended(one, key)]);
   }
   return all;
 }

@@ -37,3 +37,13 @@ export interface VersionedOutput {
   readonly value: KvOutput;
   readonly version: number;
 }
+
+/** Values by key; null: absent. */
+export type KvValues = Readonly<Record<string, string | null>>;
+
+/** If every key of `if` has the value that it names, every key of `set` gets one; else nothing happens. */
+export interface KvCommit {
+  readonly kind: 'commit';
+  readonly if: KvValues;
+  readonly set: KvValues;
+}

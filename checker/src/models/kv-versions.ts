@@ -11,6 +11,7 @@ import type { Model } from '../model.ts';
 import { monitored } from '../monitors/monitored.ts';
 import { versionsMonitor } from '../monitors/kv-versions.ts';
 import type { KvInput, KvOutput, Versioned, VersionedOutput } from './kv-operations.ts';
+import { valueStandIn } from './kv-unseen.ts';
 
 export type { Versioned, VersionedOutput } from './kv-operations.ts';
 
@@ -36,7 +37,13 @@ export function versionedKv(options: { readonly initial: string | null }): Versi
       describeOperation,
       describeState: ({ value, version }) => `${show(value)} at version ${version}`,
     },
-    versionsMonitor(options.initial),
+    {
+      ...versionsMonitor(options.initial),
+      standIn(operations) {
+        const standIn = valueStandIn(operations);
+        return ({ value, version }: Versioned) => ({ value: standIn(value), version });
+      },
+    },
   );
 }
 

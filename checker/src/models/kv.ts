@@ -10,6 +10,7 @@ import type { Model } from '../model.ts';
 import { monitored } from '../monitors/monitored.ts';
 import { kvMonitor } from '../monitors/kv.ts';
 import type { KvInput, KvOutput, KvState } from './kv-operations.ts';
+import { valueStandIn } from './kv-unseen.ts';
 
 export type { KvInput, KvOutput, KvState } from './kv-operations.ts';
 
@@ -37,6 +38,11 @@ export function kv(options: { readonly initial: string | null }): KvModel {
     {
       ...kvMonitor(options.initial),
       explore: (part) => exploreKey(part, options.initial),
+      // Without appends a key has no more values than there are operations.
+      standIn: (operations) =>
+        operations.some(({ input }) => input.kind === 'append')
+          ? valueStandIn(operations)
+          : undefined,
       headStart: 32,
     },
   );

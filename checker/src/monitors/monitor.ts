@@ -67,6 +67,11 @@ export interface Monitor<I, O> {
   explore?(part: PartView<I, O>): Exploration | undefined;
   /** How many states for each operation the general search has before that. Default: 0. */
   readonly headStart?: number;
+  /**
+   * For the general searches: maps a state of the model to one from which the same orders of these operations
+   * are legal. The fewer states it maps to, the shorter the search. Undefined: it would not pay here.
+   */
+  standIn?(operations: readonly Operation<I, O>[]): ((state: never) => unknown) | undefined;
   /** The rules that its certificates use; written apart from `check`, in proof/. */
   rules(claim: Claim<I, O>): Justify;
   /** Functions of the model that it knows by heart; a model with others does without it. */

@@ -2,6 +2,7 @@
  * Ties a fast path to the model that it was written for. Called by the models of the package.
  */
 
+import type { Operation } from '../history.ts';
 import type { Model, PartitionKey } from '../model.ts';
 import type { Monitor } from './monitor.ts';
 
@@ -12,6 +13,14 @@ import type { Monitor } from './monitor.ts';
 export function monitored<S, I, O>(model: Model<S, I, O>, monitor: Monitor<I, O>): Model<S, I, O> {
   const { init, step, partition } = model;
   return { ...model, monitor: { ...monitor, madeFor: { init, step, partition } } };
+}
+
+/** A model whose fast path decides nothing itself, and only shortens the search. */
+export function withStandIn<S, I, O>(
+  model: Model<S, I, O>,
+  standIn: (operations: readonly Operation<I, O>[]) => (state: S) => S,
+): Model<S, I, O> {
+  return monitored(model, { standIn, rules: () => () => `${model.name} has no rules` });
 }
 
 /** The fast path of a model, unless the model is no longer what it was made for. */

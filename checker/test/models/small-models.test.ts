@@ -28,6 +28,7 @@ import { mutexInputs } from '../inputs.ts';
 import type { Below } from '../inputs.ts';
 import { agreeOn } from '../monitors/queue-set-agree.ts';
 import { runs } from '../trust/runs.ts';
+import { sequentialCommits } from './maps.ts';
 
 type Cells = Readonly<Record<string, Scalar | null>>;
 
@@ -44,35 +45,6 @@ const transactions: Sequential<Cells, MultiRegisterInput, MultiRegisterOutput> =
   accepts: (answer, seen, { keys = [] }) =>
     answer === null ||
     (seen !== null && keys.every((key) => (answer[key] ?? null) === (seen[key] ?? null))),
-  key: (cells) => ['x', 'y'].map((key) => String(cells[key] ?? null)).join(),
-};
-
-const commits: Sequential<KvValues, KvCommitsInput, KvCommitsOutput> = {
-  initial: {},
-  apply(cells, input) {
-    const valueOf = (key: string): string | null => cells[key] ?? null;
-    switch (input.kind) {
-      case 'get':
-        return [cells, valueOf(input.key)];
-      case 'cas': {
-        const isSo = valueOf(input.key) === input.from;
-        return [isSo ? { ...cells, [input.key]: input.to } : cells, isSo];
-      }
-      case 'commit': {
-        const seen = Object.fromEntries(Object.keys(input.if).map((key) => [key, valueOf(key)]));
-        const isSo = JSON.stringify(seen) === JSON.stringify(input.if);
-        return isSo ? [{ ...cells, ...input.set }, true] : [cells, seen];
-      }
-      case 'put':
-        return [{ ...cells, [input.key]: input.value }, null];
-      case 'append':
-      case 'delete':
-        throw new Error('not asked');
-    }
-  },
-  accepts: (answer, seen, { kind }) =>
-    JSON.stringify(answer) === JSON.stringify(seen) ||
-    (kind === 'commit' && answer === false && seen !== true),
   key: (cells) => ['x', 'y'].map((key) => String(cells[key] ?? null)).join(),
 };
 
@@ -109,7 +81,7 @@ describe('models', () => {
     const tally = agreeOn(
       {
         model: kvCommits,
-        spec: commits,
+        spec: sequentialCommits,
         input(below): KvCommitsInput {
           const key = below(2) === 0 ? 'x' : 'y';
           if (below(2) === 0) return { kind: 'commit', if: few(below), set: few(below) };

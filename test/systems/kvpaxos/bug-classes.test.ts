@@ -43,6 +43,7 @@ const FOUND: Readonly<Record<string, string>> = {
 
 /** Findings that no rule of the store has again, and why. */
 const NO_RULE: Readonly<Record<string, string>> = {
+  'a-dozen-appends': 'the store was right: the checker gave up',
   'always-one-behind':
     'a rule says which proposals are sent again, each by its age, and none what goes along with them',
   'configuration-forgotten':
