@@ -72,6 +72,9 @@ const OLDEST_FORMAT: Format = 1;
 /** How long a stopping replica waits for what it said last to leave. */
 const LAST_WORDS_MS = 50;
 
+/** An election can wait for fresh news; a heartbeat that is late would cause one. */
+const TURNS_MAX: Readonly<Record<TimerName, number>> = { election: 8, heartbeat: 1, snapshot: 1 };
+
 const isForLeader = (message: ClientMessage): message is Request =>
   message.kind === 'request' || (message.kind === 'read' && message.mode === 'leader');
 
@@ -313,7 +316,7 @@ export class ReplicaServer {
         this.#flushSoon();
         return;
       case 'timer':
-        this.#timers.set(effect.timer, effect.afterMs, effect.jitterMs);
+        this.#timers.set(effect.timer, effect.afterMs, effect.jitterMs, TURNS_MAX[effect.timer]);
         return;
       case 'halt':
         this.#end({ kind: 'halted', reason: effect.reason });

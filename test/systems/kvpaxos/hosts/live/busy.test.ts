@@ -4,6 +4,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
 import { formatReplica } from '../../../../../src/systems/kvpaxos/hosts/live/beginning.ts';
 import { Connection } from '../../../../../src/systems/kvpaxos/hosts/live/client/connection.ts';
@@ -12,6 +13,7 @@ import { newCounters } from '../../../../../src/systems/kvpaxos/hosts/live/count
 import { PeerSockets } from '../../../../../src/systems/kvpaxos/hosts/live/peer-sockets.ts';
 import { ReplicaServer } from '../../../../../src/systems/kvpaxos/hosts/live/replica-server.ts';
 import type { ReplicaStatus } from '../../../../../src/systems/kvpaxos/hosts/live/status.ts';
+import { Timers } from '../../../../../src/systems/kvpaxos/hosts/live/timers.ts';
 import { SOUND_RULES } from '../../../../../src/systems/kvpaxos/paxos/rules.ts';
 import { NEWEST_FORMAT } from '../../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
@@ -73,4 +75,21 @@ it('stands for no election while the leader is heard', async () => {
     blockFor(3 * ELECTION_MS);
     expect((await status()).marks.canvassed).toBe(marks.canvassed);
   }
+  // The second of these falls between the look at the sockets and the timer that became due in the first.
+  for (let time = 0; time < 2; time++) {
+    await nextTurn();
+    beat();
+    blockFor(3 * ELECTION_MS);
+  }
+  expect((await status()).marks.canvassed).toBe(marks.canvassed);
+});
+
+it('a timer fires in the end, though every turn is long', async () => {
+  const fired: string[] = [];
+  new Timers((name) => fired.push(name)).set('election', 2, 0, 3);
+  for (let turn = 0; turn < 6; turn++) {
+    await nextTurn();
+    blockFor(5);
+  }
+  expect(fired).toEqual(['election']);
 });
