@@ -75,7 +75,7 @@ async function soak(machines: readonly Machine[], clients: readonly KvClient[]):
   const { tally } = load;
   say(`${String(tally.requests)} requests, ${String(tally.unanswered)} without an answer`);
   say(`${String(tally.acknowledged)} acknowledged writes, ${String(tally.lost)} lost`);
-  say(`${String(load.keys)} keys at the end`);
+  say(`${String(await load.countKeys())} keys at the end`);
   const { linearizable, violations, undecided } = tally;
   say(
     `${String(linearizable + violations + undecided)} histories, ${String(violations)} not linearizable, ${String(undecided)} not known`,

@@ -161,9 +161,11 @@ export class Load {
     for (const subject of this.#subjects.values()) await this.#close(subject);
   }
 
-  /** How many keys were written and not deleted, after `finish`. */
-  get keys(): number {
-    return this.#written.size;
+  /** How many keys the store has. */
+  async countKeys(): Promise<number> {
+    let count = 0;
+    for await (const _ of this.#client(0).entries()) count++;
+    return count;
   }
 
   /** Reads every acknowledged write again. */
