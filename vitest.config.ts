@@ -58,9 +58,14 @@ const isIn = (rooms: readonly string[], file: string): boolean =>
   rooms.some((start) => file.startsWith(start));
 const isInRealTime = (file: string): boolean => isIn(IN_REAL_TIME, file);
 const isOfProcesses = (file: string): boolean => isIn(OF_PROCESSES, file) && !isInRealTime(file);
+const isSharing = (file: string): boolean => !isOfProcesses(file) && !isInRealTime(file);
 const isOnlyLong = (file: string): boolean => file.endsWith('.long.test.ts');
 const isLong = (file: string): boolean =>
   isOnlyLong(file) || /trust\/runs\.ts'/.test(readFileSync(file, 'utf8'));
+
+/** A page must answer within seconds, so CI must not run it at the low priority of tests that only compute. */
+const isLongInBrowser = (file: string): boolean =>
+  isOnlyLong(file) && /\/chromium\.ts'/.test(readFileSync(file, 'utf8'));
 
 /** What many tests look at is made once, by campaigns and browsers: as long as a test may take. */
 const PATIENCE = {
@@ -73,7 +78,12 @@ const LONG_PATIENCE = { ...PATIENCE, testTimeout: 1_800_000 };
 
 /** Who has the processors when. Files of one process share what they load: it is most of what short ones take. */
 const TURNS = [
-  { name: '', has: (file: string) => !isOfProcesses(file) && !isInRealTime(file), isolate: false },
+  { name: '', has: (file: string) => isSharing(file) && !isLongInBrowser(file), isolate: false },
+  {
+    name: '-browser',
+    has: (file: string) => isSharing(file) && isLongInBrowser(file),
+    isolate: false,
+  },
   { name: '-processes', has: isOfProcesses },
   { name: '-real-time', has: isInRealTime, maxWorkers: 3 },
 ];
@@ -98,7 +108,7 @@ function projectsOf(
       sequence: { groupOrder: (kind === 'unit' ? 0 : TURNS.length) + nth },
       include: TESTS.filter((file) => has(file) && isNext(file)),
     },
-  }));
+  })).filter(({ test }) => test.include.length > 0);
 }
 
 const ALL_CASES = { env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' } };
