@@ -69,6 +69,14 @@ export interface FaultPeriod {
   readonly replica?: number | null;
 }
 
+/** A fault that the host injected and then found to have had no effect. */
+export interface IneffectiveFault {
+  /** Index of the fault in the scenario. */
+  readonly fault: number;
+  /** The observation and the remedy, on one line without a final period. */
+  readonly reason: string;
+}
+
 export interface RunOutcome extends RunLog {
   /**
    * Of a system with operations of its own they are what it says; the type speaks of the store's, as
@@ -102,6 +110,8 @@ export interface RunOutcome extends RunLog {
   readonly faultsBegun: number;
   /** Every fault that began, in order. */
   readonly faultPeriods: readonly FaultPeriod[];
+  /** Faults that had no effect. A campaign does not count them as evidence. */
+  readonly ineffectiveFaults?: readonly IneffectiveFault[];
   /** Abstract states of the cluster (world/abstract-state.ts); null where the host sees none. */
   readonly states: ReadonlySet<string> | null;
   /** Present when asked for, unless the run took more than 500,000 steps. */
