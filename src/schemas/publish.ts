@@ -1,6 +1,5 @@
 // JSON Schemas (draft 2020-12) of all files, for editors and for programs in other languages. They
-// are made from the schemas that the readers use, and kept beside this file: `npm run schemas` writes
-// them, a test fails where they are stale.
+// are generated from the schemas that the readers use. The build writes them to dist/schemas.
 
 import * as z from 'zod';
 import { storeScenarioSchema } from '../systems/kvpaxos/scenario-schema.ts';

@@ -1,4 +1,4 @@
-// `npm run schemas`: writes the published JSON Schemas next to this file.
+// A step of the build: writes the published JSON Schemas next to this file.
 
 import { writeFileSync } from 'node:fs';
 import { publishedSchemas } from './publish.ts';

@@ -1,21 +1,14 @@
 // The published JSON Schemas are those that the readers use.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { publishedSchemas } from '../../src/schemas/publish.ts';
 
-const ROOM = new URL('../../src/schemas/', import.meta.url);
-
 describe('published schemas', () => {
-  it.each([...publishedSchemas()])('%s is fresh: if not, npm run schemas', (name, text) => {
-    expect(readFileSync(new URL(name, ROOM), 'utf8')).toBe(text);
-  });
+  const ajv = new Ajv2020({ strict: false });
 
-  it('are all there are', () => {
-    const kept = readdirSync(ROOM).filter((name) => name.endsWith('.json'));
-    expect(kept.sort((left, right) => left.localeCompare(right))).toStrictEqual(
-      [...publishedSchemas().keys()].sort((left, right) => left.localeCompare(right)),
-    );
+  it.each([...publishedSchemas()])('%s is a valid JSON Schema', (_name, text) => {
+    expect(ajv.validateSchema(JSON.parse(text) as object)).toBe(true);
   });
 
   it('say what is what, and what may be left out', () => {
