@@ -1,10 +1,10 @@
 /**
  * Benchmark of the checker: warm medians, verdict and verified witness or certificate included, each
- * class in a process of its own. Run by `npm run bench -w checker`. `HISTORIES=DIR` adds recorded histories; `PORCUPINE=DIR`,
+ * class in a process of its own. Run by `npm run bench -- checker`. `HISTORIES=DIR` adds recorded histories; `PORCUPINE=DIR`,
  * `KNOSSOS=DIR` and `POLYLIN=DIR`, checkouts of the peers, are asked in turn with ours, in the same rounds;
  * so is `EARLIER=DIR`, a checkout of this repository.
  *
- *   npm run bench -w checker -- [PATTERN] [--rounds N] [--limit SECONDS] [--times N] [--json FILE]
+ *   npm run bench -- checker [PATTERN] [--rounds N] [--limit SECONDS] [--times N] [--json FILE]
  *
  * `--times N` measures everything N times, in new processes: what a compiler makes of a program differs.
  */

@@ -1,6 +1,6 @@
 /**
  * What one cold check takes of memory and time, in a process of its own for every size. Run by
- * `npm run bench:memory -w checker`.
+ * `npm run bench -- memory`.
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * How soon races are found, what they shrink to, what runs cost, and whether mended objects pass.
  *
- *   npm run bench:races -w checker -- [SEEDS] [RUNS] [NAME...]
+ *   npm run bench -- races [SEEDS] [RUNS] [NAME...]
  */
 
 import { RaceError } from '../src/race/index.ts';

@@ -2,7 +2,7 @@
  * Whether a failure is the same whenever it is run again: each one is, TIMES times, and all of their words come
  * to one hash, which is the same on every version of Node.
  *
- *   npm run bench:repeats -w checker -- [TIMES]
+ *   npm run bench -- repeats [TIMES]
  */
 
 import { createHash } from 'node:crypto';

@@ -2,7 +2,7 @@
  * Would it pay to spread the partitions of one history over threads? What the check costs, what it costs
  * to hand the operations to another thread before it can begin, and the most that threads could then gain:
  * all partitions in parallel, perfectly even, threads started already. Run by
- * `npm run bench:threads -w checker`.
+ * `npm run bench -- threads`.
  */
 
 import { deserialize, serialize } from 'node:v8';

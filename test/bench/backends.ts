@@ -1,7 +1,7 @@
 // One campaign, by worker processes of this machine and by as many workers on a Redis of its own, in
 // turns, so that both meet the same machine. Counts cases a second once all workers are warm. Exits
 // with 1 where the two do not come to the same.
-// Run: npm run bench:backends -- [cases] [workers] [rounds]
+// Run: npm run bench -- backends [cases] [workers] [rounds]
 
 import { tmpdir } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';

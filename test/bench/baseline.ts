@@ -1,7 +1,7 @@
 // Writes the zoo's baseline anew. Grades and cases come from the searches that are kept in
 // strategies.jsonl, thirty for each planted bug: three trials would grade by luck, and what they miss
 // could never get worse. What was found and what it shrank to is that of the baseline as it was, and of
-// what `linlab zoo --out` has written since. Run: npm run bench:baseline -- [FILE …]
+// what `linlab zoo --out` has written since. Run: npm run bench -- baseline [FILE …]
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ZooRow } from '../../src/lab/zoo/zoo.ts';

@@ -1,6 +1,6 @@
 // What two replicas keep while the third is dead for ever: slots and records in memory, records and
 // bytes of the log on disk, over 100,000 puts through real steps and simulated disks. Counts, so the
-// figures are the same on every machine: `npm run bench:bounded`. Ends with 1 unless they stay flat.
+// figures are the same on every machine: `npm run bench -- bounded`. Ends with 1 unless they stay flat.
 
 import { assert } from '../../src/base/assert.ts';
 import { SOUND_RULES } from '../../src/systems/kvpaxos/paxos/rules.ts';

@@ -1,4 +1,4 @@
-// One of the processes beside which `bench:values` measures the store: told so, it writes and syncs bytes in a file
+// One of the processes beside which `npm run bench -- values` measures the store: told so, it writes and syncs bytes in a file
 // of its own, or has them sent over a connection of its own.
 
 import { once } from 'node:events';

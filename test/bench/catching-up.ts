@@ -2,7 +2,7 @@
 // replica is cut off, in turn, and it is counted how many parts of snapshots arrive for each operation.
 // Snapshots are frequent (of 24 slots, in parts of 2 entries, as the simulator has them), so that newer
 // ones are made while one is sent.
-// Run: npm run bench:catch-up -- [operations]
+// Run: npm run bench -- catch-up [operations]
 
 import type { Fault } from '../../src/lab/faults/fault.ts';
 import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';

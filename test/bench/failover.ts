@@ -1,6 +1,6 @@
 // How long writers feel that a leader is killed: the median latency of each second, before and after, of a client
 // that writes at a steady rate and never waits for its answers. The killed replica is started again by `dev`.
-// Run: npm run bench:failover -- [puts a second,…]
+// Run: npm run bench -- failover [puts a second,…]
 
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

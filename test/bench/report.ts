@@ -2,7 +2,7 @@
 // it can be zoomed into, and how many frames a second pan and zoom give in headless Chromium. Ends with 1
 // where that is beyond the limits of report-limits.ts: a time or a rate only where a second try was beyond
 // them as well.
-// Run: npm run bench:report -- [operations] [clients]
+// Run: npm run bench -- report [operations] [clients]
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 // Rate of the simulator as campaigns use it: generation, execution, invariants and checking included.
 // With `hash` each run gets its trace hash as well, which campaigns make of findings alone.
-// Run: npm run bench:sim -- [cases] [replicas] [system] [hash]
+// Run: npm run bench -- sim [cases] [replicas] [system] [hash]
 
 import { FAULT_KINDS } from '../../src/systems/kvpaxos/faults.ts';
 import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';

@@ -2,7 +2,7 @@
 // at a steady rate, and one fault after the other: kills, pauses, cuts, silent outages, full disks. At
 // the end all replicas are killed at once, and every acknowledged write is read back. Ends with 1 if one is lost,
 // a history is not linearizable, a replica ends without a fault or memory grows; with 2 if a history has no verdict.
-// Run: npm run soak -- [--minutes 10] [--seed 1] [--rate 300] [--dead] [--pages N]
+// Run: npm run bench -- soak [--minutes 10] [--seed 1] [--rate 300] [--dead] [--pages N]
 // --dead: in place of all faults one replica is gone for the whole time.
 // --pages: only so many full keys stay stored, so that growing data is no reason for growing memory.
 

@@ -1,7 +1,7 @@
 // How fast the store is beside etcd, and beside what is physically left without any protocol: three processes on this
 // machine, on two disks before the answer, values of 100 bytes, eight connections. In turns, so that all suffer alike
 // from whatever else the machine does: only the ratios mean something. Writes a table and a picture.
-// Run: npm run bench:store -- [--rounds 3] [--turns 3] [--seconds 3] [--out reports/store]
+// Run: npm run bench -- store [--rounds 3] [--turns 3] [--seconds 3] [--out reports/store]
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

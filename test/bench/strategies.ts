@@ -1,7 +1,7 @@
 // How much sooner other strategies find the planted bugs that the zoo calls hard: cases to the
 // first finding of many searches each, with other seeds than the strategies were made with. Takes
 // hours; every search is a line of FILE as soon as it has ended, and what is there is not done again.
-// Run: npm run bench:strategies -- FILE [trials] [cases] [mutant,…] [way,…]
+// Run: npm run bench -- strategies FILE [trials] [cases] [mutant,…] [way,…]
 
 import { appendFileSync, readFileSync } from 'node:fs';
 import { searchCases } from '../../src/lab/campaign/search.ts';

@@ -1,6 +1,6 @@
 // What the lab does for real systems, by its command line: how soon it finds what each is known to get wrong, how
 // small that gets and how often it comes again; and that it finds nothing in sound ones. It needs etcd and Redis.
-// Run: npm run bench:systems -- [broken | healthy | sound | part of a name] [--seed 1] [--cases 2000]
+// Run: npm run bench -- systems [broken | healthy | sound | part of a name] [--seed 1] [--cases 2000]
 
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

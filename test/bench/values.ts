@@ -1,7 +1,7 @@
 // How fast the store takes long values, beside what has to carry them: a disk on which three processes write and sync
 // the same bytes in a file each, and the loopback that brings them to three processes. In turns, so that all suffer
 // alike from whatever else the machine does.
-// Run: npm run bench:values -- [--rounds 5] [--values 200] [--writers 16]
+// Run: npm run bench -- values [--rounds 5] [--values 200] [--writers 16]
 
 import type { ChildProcess } from 'node:child_process';
 import { fork, spawn } from 'node:child_process';

@@ -1,7 +1,7 @@
 // What sharing a campaign among worker processes costs: as many parts of it, each a process that knows
 // nothing of the others, execute the same cases in turns with it. Time is that of whole processes, as
 // both have some to start. Exits with 1 where the two do not come to the same number of cases.
-// Run: npm run bench:workers -- [cases] [workers] [rounds]
+// Run: npm run bench -- workers [cases] [workers] [rounds]
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

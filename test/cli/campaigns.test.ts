@@ -11,6 +11,7 @@ import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/schemas/run.ts';
 import type { Ended } from './captured.ts';
 import { newDesk, onlyObject } from './captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 afterAll(desk.clear);
@@ -203,7 +204,7 @@ describe('what ends a campaign', () => {
     expect(people.stderr).toContain('replacing the campaign on kvpaxos with seed 1 in full');
   });
 
-  it.skipIf(!existsSync('/proc'))('is a place that takes no folders', async () => {
+  it.skipIf(missing('proc'))('is a place that takes no folders', async () => {
     const ended = await desk.run('run', ...SIM, '--time', '600', '--out', '/proc/nowhere');
     expect(ended.code).toBe(254);
     expect(ended.stderr).toContain('cannot make the folder /proc/nowhere');

@@ -8,7 +8,8 @@ import { newDesk } from './captured.ts';
 import type { Spawned } from './spawned.ts';
 import { spawnLinlab, until } from './spawned.ts';
 import type { OnTerminal, Seen } from './terminal.ts';
-import { CTRL_C, HAS_TERMINAL, linlabOnTerminal } from './terminal.ts';
+import { CTRL_C, linlabOnTerminal } from './terminal.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 const running = new Set<Pick<Spawned | OnTerminal, 'isRunning' | 'ended'> & { end: () => void }>();
@@ -50,7 +51,7 @@ async function untilSeen(terminal: OnTerminal, text: RegExp): Promise<void> {
   expect(textOf(terminal.seen())).toMatch(text);
 }
 
-describe.skipIf(!HAS_TERMINAL)('on a terminal', () => {
+describe.skipIf(missing('util-linux'))('on a terminal', () => {
   it('watch draws the progress of a campaign in one place, and ends with it', async () => {
     const watched = await campaign('run', 1500);
     const terminal = onTerminal('watch', 'run');

@@ -1,15 +1,10 @@
 // A real terminal for tests: `script` of util-linux gives the program a pseudo-terminal, and what it
 // writes there is put on a screen as a terminal would, so that tests see what a person sees.
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { StringDecoder } from 'node:string_decoder';
 import { quoted } from '../../src/cli/words.ts';
 import { linlabArgv } from './spawned.ts';
-
-/** Whether there is a `script` that tells how the program ended; others take other options. */
-export const HAS_TERMINAL = spawnSync('script', ['--version'], {
-  encoding: 'utf8',
-}).stdout.includes('util-linux');
 
 export const CTRL_C = '\u0003';
 

@@ -9,12 +9,13 @@ import { runView } from '../../src/report/view/build.ts';
 import { HIDDEN_AT_FIRST } from '../../src/report/view/message-filter.ts';
 import type { MessageView } from '../../src/report/view/run-view.ts';
 import type { Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { unfold } from './drawers.ts';
 import { LOST_WRITE, record, STALE_READ, stormy, undecided } from './records.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('reports');
+const skipped = missing('chromium');
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
 
 const rendered = once((found: RunRecord) => renderRunReport(found, EXTRA));

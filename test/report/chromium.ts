@@ -1,30 +1,24 @@
-// Debian's Chromium without windows, which nobody would see, for tests of pages: opens texts and files
-// from a folder of its own, and collects what pages complain about or ask the network for. Without it
-// such tests are skipped by name; where CI is set they fail instead, so that they cannot go missing.
+// Opens pages in headless Chromium, and collects their console errors and network requests.
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { chromium } from 'playwright-core';
+import { findChromium } from '../setup/prerequisites.ts';
 
-const CHROMIUM = '/usr/bin/chromium-headless-shell';
 const FLAGS = [
-  ...['--no-sandbox', '--disable-gpu', '--no-first-run', '--disable-sync'],
+  '--disable-gpu',
   // One process less for each picture to pass through.
   '--in-process-gpu',
 ];
 
-/** Whether tests in a browser are left out here; says so, once for each file of tests. */
-export function withoutBrowser(what: string): boolean {
-  const skipped = !existsSync(CHROMIUM) && (process.env['CI'] ?? '') === '';
-  if (skipped) console.warn(`skipped: ${what} in a browser (${CHROMIUM} is not installed)`);
-  return skipped;
-}
-
 export function launchChromium(): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
+  const executablePath = findChromium();
+  if (executablePath === undefined)
+    throw new Error('Chromium was not found. Add it to PATH or set LINLAB_CHROMIUM.');
+  return chromium.launch({ executablePath, args: FLAGS });
 }
 
 let shared: Promise<Browser> | undefined;

@@ -5,11 +5,12 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderRunReport } from '../../src/report/report.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { record, STALE_READ } from './records.ts';
 import { watchedExtra } from './watched.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('hands');
+const skipped = missing('chromium');
 
 let pages: Pages;
 

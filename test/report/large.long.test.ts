@@ -8,13 +8,14 @@ import { renderRunReport } from '../../src/report/report.ts';
 import { largeRun } from '../bench/large-run.ts';
 import { breaches } from './axe.ts';
 import type { Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { unfold } from './drawers.ts';
 import { looksOtherwise, PICTURED } from './pictures.ts';
 import { record, STALE_READ, stormy, undecided } from './records.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
-const skipped = withoutBrowser('large and damaged reports');
+const skipped = missing('chromium');
 
 /** A long run; three operations in its middle are said to be in conflict. */
 function longRun(operations: number): RunRecord {

@@ -8,14 +8,15 @@ import { renderRunReport } from '../../src/report/report.ts';
 import { runView } from '../../src/report/view/build.ts';
 import { largeRun } from '../bench/large-run.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { record, STALE_READ, stormy } from './records.ts';
 import { watchedExtra } from './watched.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const rendered = once((found: RunRecord) => renderRunReport(found, EXTRA));
-const skipped = withoutBrowser('links');
+const skipped = missing('chromium');
 
 let pages: Pages;
 

@@ -11,14 +11,15 @@ import { HIDDEN_AT_FIRST } from '../../src/report/view/message-filter.ts';
 import type { MessageView } from '../../src/report/view/run-view.ts';
 import { breaches } from './axe.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { unfold } from './drawers.ts';
 import { record, stormy } from './records.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const rendered = once((found: RunRecord) => renderRunReport(found, EXTRA));
-const skipped = withoutBrowser('filters of messages');
+const skipped = missing('chromium');
 
 const storm = record(stormy(4, 10), null);
 const { messages } = runView(storm);

@@ -21,11 +21,12 @@ import { campaignOf, NASTY, nastyCampaign, pageWithFindings } from './campaigns.
 import { damaged, LOST_WRITE, record, STALE_READ, stormy, undecided } from './records.ts';
 import { breaches, breachesByScheme } from './axe.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { watchedExtra } from './watched.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('pages');
+const skipped = missing('chromium');
 
 const EXTRA = { command: 'npx linlab run --seed 1', version: '0.1.0' };
 const ZOO_FILE = new URL('../bench/zoo.json', import.meta.url);

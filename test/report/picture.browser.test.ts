@@ -7,12 +7,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { renderRunReport } from '../../src/report/report.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { record } from './records.ts';
 import { watchedExtra } from './watched.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('pictures');
+const skipped = missing('chromium');
 
 let pages: Pages;
 

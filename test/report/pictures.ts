@@ -39,7 +39,8 @@ async function pictureOf(page: Page): Promise<Buffer> {
 /** What is wrong with a picture, and what to do about it; null where it is as it should be. */
 function problemWith(name: string, picture: Buffer): string | null {
   const reference = join(FOLDER, `${name}.png`);
-  if (!existsSync(reference)) return `${reference} does not exist: make it with npm run references`;
+  if (!existsSync(reference))
+    return `${reference} does not exist: make it with npm run tool -- references`;
   const [mine, right] = [PNG.sync.read(picture), PNG.sync.read(readFileSync(reference))];
   const { width, height } = right;
   if (mine.width !== width || mine.height !== height) return `${name} has another size`;
@@ -54,7 +55,7 @@ function problemWith(name: string, picture: Buffer): string | null {
 of ${String(WINDOW)} are another colour, ${String(PIXELS_MAX)} may be. Look at
   ${join(folder, `${name}.png`)}
   ${join(folder, `${name}.diff.png`)}
-If it is meant to look so: npm run references, look at the pictures, commit them. If no page looks
+If it is meant to look so: npm run tool -- references, look at the pictures, commit them. If no page looks
 as its reference, this Chromium or its fonts are others than Debian's
 chromium-headless-shell with fonts-dejavu-core.`;
 }

@@ -9,12 +9,13 @@ import { parseZoo } from '../../src/schemas/zoo.ts';
 import { breaches } from './axe.ts';
 import { campaignOf, pageWithFindings } from './campaigns.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { damaged, LOST_WRITE, record, STALE_READ, stormy, undecided } from './records.ts';
 import { watchedExtra } from './watched.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('paper');
+const skipped = missing('chromium');
 const EXTRA = { command: 'npx linlab run --seed 1', version: '0.1.0' };
 /** A4 less the margins of the pages' style, in CSS pixels. */
 const PAPER_WIDTH = Math.floor(((210 - 2 * 12) / 25.4) * 96);

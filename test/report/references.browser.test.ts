@@ -2,11 +2,12 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { looksOtherwise, PICTURED } from './pictures.ts';
 import { REFERENCE_PAGES } from './reference-pages.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('reference pictures');
+const skipped = missing('chromium');
 
 let pages: Pages;
 

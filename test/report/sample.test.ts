@@ -1,4 +1,4 @@
-// The README's picture is what the program draws today; `npm run sample` makes it anew.
+// The README's picture is what the program draws today; `npm run tool -- sample` makes it anew.
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -9,14 +9,15 @@ import { runView } from '../../src/report/view/build.ts';
 import type { OperationView } from '../../src/report/view/run-view.ts';
 import { breaches } from './axe.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
 import { unfold } from './drawers.ts';
 import { record, STALE_READ, stormy } from './records.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const rendered = once((found: RunRecord) => renderRunReport(found, EXTRA));
-const skipped = withoutBrowser('search');
+const skipped = missing('chromium');
 
 /** The store's clients never know that something failed; those of other stores do. */
 function withFailures(found: RunRecord): RunRecord {

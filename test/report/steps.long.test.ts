@@ -10,10 +10,11 @@ import { brokenTwice, LOST_WRITE, record, STALE_READ } from './records.ts';
 import { travels, watchedExtra } from './watched.ts';
 import { breachesByScheme } from './axe.ts';
 import type { Look, Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { once } from './once.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser('steps');
+const skipped = missing('chromium');
 
 let pages: Pages;
 

@@ -10,13 +10,14 @@ import { runView } from '../../src/report/view/build.ts';
 import { HIDDEN_AT_FIRST, isLost } from '../../src/report/view/message-filter.ts';
 import { breaches } from './axe.ts';
 import type { Pages } from './chromium.ts';
-import { newPages, withoutBrowser } from './chromium.ts';
+import { newPages } from './chromium.ts';
 import { unfold } from './drawers.ts';
 import { once } from './once.ts';
 import { record, stormy } from './records.ts';
 import { sticksOut } from './sticks-out.ts';
+import { missing } from '../setup/prerequisites.ts';
 
-const skipped = withoutBrowser("everyday tasks on a run's page");
+const skipped = missing('chromium');
 const storm = record(stormy(4, 10), null);
 const { operations, messages } = runView(storm);
 const rendered = once(() => renderRunReport(storm, { command: 'linlab replay x', version: '1' }));

@@ -9,7 +9,8 @@ import type { OwnProgram } from '../../src/cli/own-program.ts';
 /** Names the folder of the programs, to processes that tests start as well. */
 export const PROGRAMS = 'LINLAB_TEST_PROGRAMS';
 
-function programs(): string {
+/** Returns the temporary folder that all processes of this test run share. */
+export function runFolder(): string {
   const folder = process.env[PROGRAMS];
   if (folder === undefined)
     throw new Error(`${PROGRAMS} is not set: test/setup/programs.ts sets it`);
@@ -33,7 +34,7 @@ export function ownProgram(name: string): OwnProgram {
   return {
     // Source maps take a fifth of a start: NODE_OPTIONS=--enable-source-maps has them read.
     flags: [...(isShort ? short : []), '-C', '@linlab/source'],
-    file: join(programs(), `${name}.js`),
+    file: join(runFolder(), `${name}.js`),
   };
 }
 
@@ -41,7 +42,7 @@ export function ownProgram(name: string): OwnProgram {
 const MADE = fileURLToPath(new URL('../../', import.meta.url));
 
 export function ownModule(path: string): string {
-  const name = relative(resolve(programs(), '../../..'), path).replace(/\.ts$/, '.js');
-  const folder = existsSync(join(MADE, 'src/index.js')) ? MADE : programs();
+  const name = relative(resolve(runFolder(), '../../..'), path).replace(/\.ts$/, '.js');
+  const folder = existsSync(join(MADE, 'src/index.js')) ? MADE : runFolder();
   return pathToFileURL(join(folder, name)).href;
 }

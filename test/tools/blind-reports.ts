@@ -1,4 +1,4 @@
-// npm run blind -- [--out FOLDER] [--text] [--screen] [--rule] [mutant …]
+// npm run tool -- blind [--out FOLDER] [--text] [--screen] [--rule] [mutant …]
 // Writes a report for each planted bug that does not say which one it is: FOLDER/01.html and so on, or
 // what a reader sees of it as text, or a picture of its first screen; with --rule also the question that the bug answers wrongly. Which is which stands beside the folder, in FOLDER-key.json.
 

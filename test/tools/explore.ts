@@ -1,4 +1,4 @@
-// npm run explore -- [--config NAME] [--system kvpaxos:MUTANT] [--max STATES] [--all-orders]
+// npm run tool -- explore [--config NAME] [--system kvpaxos:MUTANT] [--max STATES] [--all-orders]
 // Explores every configuration, or one, and prints how many worlds there are and how a violation
 // comes about. Exit code 1 for a violation, 2 where the maximum was reached first.
 

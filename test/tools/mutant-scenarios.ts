@@ -1,8 +1,8 @@
 // Writes scenarios/mutants/ anew: for each mutant the plainest of the shrunk first findings of many
 // campaigns, or of given scenarios that fail on it. Needed after a change of the protocol or its
 // time-outs, when the old ones no longer fail. Run:
-//   npm run scenarios -- [campaigns [cases [mutant …]]]
-//   npm run scenarios -- from mutant file …
+//   npm run tool -- scenarios [campaigns [cases [mutant …]]]
+//   npm run tool -- scenarios from mutant file …
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';

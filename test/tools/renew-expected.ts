@@ -1,6 +1,6 @@
 // Renews the trace hashes that the files under scenarios/ expect, after a change of PROTOCOL_VERSION.
 // A file whose run has another verdict or signature now is named and left alone: that is for somebody
-// to look at (`linlab replay FILE --update` accepts it). Run: npm run expected
+// to look at (`linlab replay FILE --update` accepts it). Run: npm run tool -- expected
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { differences, expectationOf, recordOf } from '../../src/cli/execute.ts';

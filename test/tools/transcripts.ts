@@ -1,5 +1,5 @@
 // Writes the transcripts of test/systems/kvpaxos/interaction/ anew after a deliberate change of behaviour:
-// `npm run transcripts`. What changed is then a diff to be read before it is committed.
+// `npm run tool -- transcripts`. What changed is then a diff to be read before it is committed.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { render } from '../systems/kvpaxos/interaction/transcript.ts';

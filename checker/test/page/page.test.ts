@@ -1,14 +1,10 @@
-/**
- * The page of a checked history: what stands in its text, and how it behaves in Debian's Chromium.
- * Without Chromium those tests are skipped by name; where CI is set they fail instead.
- */
+/** Tests the text of a history's page, and its behavior in Chromium. */
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
-import { chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generate } from '../../src/generate/index.ts';
 import { checkOperations, kvModel, models, registerModel } from '../../src/index.ts';
@@ -16,10 +12,10 @@ import type { KvInput, KvOutput, Operation } from '../../src/index.ts';
 import { corePicture, renderPage } from '../../src/page/index.ts';
 import { clientSource } from '../../tools/page.mjs';
 import { parseKv } from '../notation.ts';
+import { missing } from '../../../test/setup/prerequisites.ts';
+import { launchChromium } from '../../../test/report/chromium.ts';
 
-const CHROMIUM = '/usr/bin/chromium-headless-shell';
-const skipped = !existsSync(CHROMIUM) && (process.env['CI'] ?? '') === '';
-if (skipped) console.warn(`skipped: pages in a browser (${CHROMIUM} is not installed)`);
+const skipped = missing('chromium');
 
 const STALE = parseKv('a: put x 1 [0,1]; a: put x 2 [2,3]; b: get x -> 1 [4,5]; c: put y 3 [0,9]');
 
@@ -74,7 +70,7 @@ describe.skipIf(skipped)('a page in a browser', () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'porcupine-page-'));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
+    browser = await launchChromium();
   });
 
   afterAll(async () => {

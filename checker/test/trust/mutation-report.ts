@@ -1,6 +1,6 @@
 /**
- * Writes MUTATION.md from what Stryker found, one report a room: `npm run mutate:report` after
- * `ROOM=... npm run mutate`. Survivors are told by what mutation-notes.ts says of their function or line;
+ * Writes MUTATION.md from what Stryker found, one report a room: `npm run tool -- mutation-report` after
+ * `ROOM=... npm run tool -- mutate`. Survivors are told by what mutation-notes.ts says of their function or line;
  * those that share a reason stand together. One without a note asks for a test. Of a room that has no
  * report here, the page keeps what it says.
  */
@@ -54,11 +54,11 @@ const SOURCES = 'checker/src/';
 const HEAD = [
   '# Mutation testing',
   '',
-  'Written by `npm run mutate:report` from the last `ROOM=... npm run mutate` of every room; the reasons are',
+  'Written by `npm run tool -- mutation-report` from the last `ROOM=... npm run tool -- mutate` of every room; the reasons are',
   'in `mutation-notes.ts`. Mutants meet the tests that `stryker.config.mjs` names for their room, with a',
   'tenth of their random histories, so the scores are lower bounds. Texts are not mutated, and code that',
   'runs only when a module is loaded is left out, but for models. A room that says so was not mutated as a',
-  'whole: the functions of its sample are the same every time, and `SAMPLE=... ROOM=... npm run mutate`',
+  'whole: the functions of its sample are the same every time, and `SAMPLE=... ROOM=... npm run tool -- mutate`',
   'brings them back; without `SAMPLE` a room is mutated as a whole.',
   '',
   'Some code survives by nature. What only saves work (pruning, hooks such as `isReadOnly`, tables that',

@@ -1,4 +1,4 @@
-// The clients of etcd in `bench:store`: one load, given as JSON, and its figures, as JSON.
+// The clients of etcd in `npm run bench -- store`: one load, given as JSON, and its figures, as JSON.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The clients of kvpaxos in `bench:store`: a process of their own, told by messages what to do.
+// The clients of kvpaxos in `npm run bench -- store`: a process of their own, told by messages what to do.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { KvClient } from '../../../src/systems/kvpaxos/hosts/live/client/connect.ts';

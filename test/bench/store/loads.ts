@@ -1,4 +1,4 @@
-// What `bench:store` does to a store, and what it measures of it.
+// What `npm run bench -- store` does to a store, and what it measures of it.
 
 export type Load =
   /** As many clients at once as it says, each of which does one operation after the other. */

@@ -1,4 +1,4 @@
-// One of the stores that `bench:store` measures in turns.
+// One of the stores that `npm run bench -- store` measures in turns.
 
 import type { ChildProcess } from 'node:child_process';
 import { fork } from 'node:child_process';

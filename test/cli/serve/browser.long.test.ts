@@ -6,14 +6,15 @@ import { join, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { closePages, sharedChromium, withoutBrowser } from '../../report/chromium.ts';
+import { closePages, sharedChromium } from '../../report/chromium.ts';
 import { newDesk } from '../captured.ts';
 import type { Spawned } from '../spawned.ts';
 import { spawnLinlab } from '../spawned.ts';
 import type { Served } from './serving.ts';
 import { addFailedCampaign, startServing, wordOn } from './serving.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-const skipped = withoutBrowser("the server's pages");
+const skipped = missing('chromium');
 const NEVER_ENDS = resolve(import.meta.dirname, '../fixtures/never-ends.ts');
 const FOUND = 'findings/01-duplicated-append.json';
 

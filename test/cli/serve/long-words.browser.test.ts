@@ -1,7 +1,7 @@
 // What others have written stands on the server's pages: names, reasons, commands. A word without a place to
 // break, as paths and messages of errors have them, stays on a phone's screen wherever it stands.
 
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Campaign } from '../../../src/cli/serve/campaigns.ts';
 import { campaignPage, deletePage } from '../../../src/cli/serve/pages/campaign-page.ts';
 import type { Page } from '../../../src/cli/serve/pages/frame.ts';
@@ -10,8 +10,9 @@ import { listPage } from '../../../src/cli/serve/pages/list-page.ts';
 import { messagePage, replayPage } from '../../../src/cli/serve/pages/replay-page.ts';
 import type { ReplayState } from '../../../src/cli/serve/replays.ts';
 import type { LiveOutput } from '../../../src/schemas/live.ts';
-import { newPages, withoutBrowser } from '../../report/chromium.ts';
+import { newPages } from '../../report/chromium.ts';
 import { sticksOut } from '../../report/sticks-out.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const LONG = 'x'.repeat(80);
 const at = new Date(0);
@@ -54,13 +55,16 @@ const PAGES: readonly (readonly [string, Page])[] = [
   ['a refusal', messagePage(LONG, LONG)],
 ];
 
-describe.skipIf(withoutBrowser('long words on the pages of the server'))('a long word', () => {
-  const pages = newPages();
-  afterAll(async () => (await pages).close());
+describe.skipIf(missing('chromium'))('a long word', () => {
+  let pages: Awaited<ReturnType<typeof newPages>>;
+  beforeAll(async () => {
+    pages = await newPages();
+  });
+  afterAll(() => pages.close());
 
   it.each(PAGES)('stays on a phone: %s', async (_name, shown) => {
     const { text } = await framed(shown);
-    const page = await (await pages).open(text, '', { width: 360, atFirst: true });
+    const page = await pages.open(text, '', { width: 360, atFirst: true });
     expect(await sticksOut(page)).toEqual([]);
   });
 });

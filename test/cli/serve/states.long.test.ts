@@ -6,15 +6,16 @@ import { join, resolve } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { breachesByScheme } from '../../report/axe.ts';
-import { closePages, sharedChromium, withoutBrowser } from '../../report/chromium.ts';
+import { closePages, sharedChromium } from '../../report/chromium.ts';
 import { sticksOut } from '../../report/sticks-out.ts';
 import { newDesk } from '../captured.ts';
 import type { Spawned } from '../spawned.ts';
 import { spawnLinlab, until } from '../spawned.ts';
 import type { Served } from './serving.ts';
 import { addFailedCampaign, postForm, startServing, wordOn } from './serving.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-const skipped = withoutBrowser("states of the server's pages");
+const skipped = missing('chromium');
 const NEVER_ENDS = resolve(import.meta.dirname, '../fixtures/never-ends.ts');
 const FOUND = 'findings/01-duplicated-append.json';
 /** A name as long as people make them. */

@@ -6,8 +6,8 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { without } from './able.ts';
 import { get, scenario, STORE } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const SERVER = `${import.meta.dirname}/fixtures/clock-server.mjs`;
 
@@ -44,7 +44,7 @@ async function told(fault: Fault): Promise<readonly number[]> {
   return aheadS;
 }
 
-describe.skipIf(without('faketime', ['-f', '+1', 'true'], 'wrong clocks'))('a wrong clock', () => {
+describe.skipIf(missing('faketime'))('a wrong clock', () => {
   it.each([60, -10])('jumps by %i s, and is right again', async (seconds) => {
     expect(await told({ ...MINUTE, byMs: seconds * 1000 })).toEqual([0, seconds, 0]);
   });

@@ -7,8 +7,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { without } from './able.ts';
 import { get, judged, put, scenario, STORE } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 // On some machines the folder for such things is reached by a link.
 const scratch = mkdtempSync(join(tmpdir(), 'linlab-disks-'));
@@ -31,9 +31,7 @@ const FULL: Fault = { kind: 'disk-full', target: 0, atMs: 500, forMs: 1500 };
 /** More than fits into what is left of a file's last page. */
 const LARGE = 'x'.repeat(9000);
 
-const MOUNT = ['--user', '--map-root-user', '--mount', 'mount', '-t', 'tmpfs', 'linlab', '/tmp'];
-
-describe.skipIf(without('unshare', MOUNT, 'full disks'))('a full disk', () => {
+describe.skipIf(missing('namespaces'))('a full disk', () => {
   it('takes no write, keeps what it has, and works again', async () => {
     running = await processSystem(STORE).start('live');
     const asked = [put('1'), { ...put(LARGE), afterMs: 1000 }, { ...put('2', 'y'), afterMs: 2000 }];

@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
-import { without } from './able.ts';
 import { STORE } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const NODES: ProcessDefinition = {
   ...{ ...STORE, nodes: 3, network: 'namespaces' },
@@ -15,11 +15,7 @@ const NODES: ProcessDefinition = {
   ],
 };
 
-const isMissing = without(
-  'unshare',
-  ['-Urn', '/usr/sbin/nft', 'list ruleset'],
-  'network namespaces',
-);
+const isMissing = missing('nftables');
 
 describe.skipIf(isMissing)('nodes in namespaces', () => {
   let cluster: Cluster;

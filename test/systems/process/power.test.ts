@@ -11,10 +11,10 @@ import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { Content } from '../../../src/systems/process/power/content.ts';
 import { PoweredDisks } from '../../../src/systems/process/power/disks.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { without } from './able.ts';
 import { command, get, judged, put, scenario, STORE } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-const isImpossible = without('unshare', ['-Urm', 'test', '-w', '/dev/fuse'], 'power cuts');
+const isImpossible = missing('fuse');
 
 describe.skipIf(isImpossible)('a program that loses its power', () => {
   let running: RunningSystem | null = null;

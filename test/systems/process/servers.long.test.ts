@@ -4,8 +4,8 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { without } from './able.ts';
 import { judged, planned, scenario } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 let running: RunningSystem | null = null;
 afterEach(async () => {
@@ -32,9 +32,9 @@ const redlock = () => import('../../../examples/redlock.ts');
 const etcd = () => import('../../../examples/etcd.ts');
 const postgres = () => import('../../../examples/postgres.ts');
 
-const withRedis = it.skipIf(without('redis-server', ['--version'], 'Redis under test'));
-const withEtcd = it.skipIf(without('etcd', ['--version'], 'etcd under test'));
-const withPostgres = it.skipIf(without('psql', ['--version'], 'PostgreSQL under test'));
+const withRedis = it.skipIf(missing('redis'));
+const withEtcd = it.skipIf(missing('etcd'));
+const withPostgres = it.skipIf(missing('postgres'));
 
 const isolate: Fault = {
   ...{ kind: 'partition', shape: { kind: 'isolate', target: 'leader' } },

@@ -1,5 +1,5 @@
 // The claim that everything else rests on: what the simulator says of a generated scenario is what
-// separate processes do over ZeroMQ. `npm run bench:equal` does 500 cases and more.
+// separate processes do over ZeroMQ. `npm run bench -- equal` does 500 cases and more.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';

@@ -1,6 +1,6 @@
 // Whose a directory is, and who uses it: one replica of one cluster, in one process at a time.
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +10,13 @@ import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/fi
 import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { FirstContents } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { IDENTITY } from './arbitrary.ts';
+import { missing } from '../../../setup/prerequisites.ts';
 
 const FIRST: FirstContents = { records: [IDENTITY], snapshot: null };
 const SMALL = { segmentBytes: 8192 };
 const ignore = (): void => undefined;
 /** Processes in there do not see those out here. */
 const CONTAINER = ['--user', '--map-root-user', '--pid', '--fork', '--mount-proc'];
-const mayUnshare = spawnSync('unshare', [...CONTAINER, 'true']).status === 0;
 const OPENER = [
   ...['--import', 'tsx', '-C', '@linlab/source'],
   fileURLToPath(new URL('fixtures/opener.ts', import.meta.url)),
@@ -124,7 +124,7 @@ describe('a directory', () => {
     await (await openFiles(path, ignore, SMALL)).close();
   });
 
-  test.runIf(mayUnshare)('is held from another container', async () => {
+  test.skipIf(missing('pid-namespaces'))('is held from another container', async () => {
     const path = await temporary();
     await formatFiles(path, FIRST);
     // This process stands still meanwhile, and holds it all the same.

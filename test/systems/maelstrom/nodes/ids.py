@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Unique ids and echo. `--name`: ids begin with a name drawn at the start; `--time`: they are what the
 clock shows. `--bug clock`: they are a count alone."""
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """lin-kv: the first node holds all keys, and the others ask it. It remembers its answers, since questions may come
 twice. `--bug repeats`: it does not."""
 import json

@@ -1,5 +1,5 @@
 // What a command costs: messages, bytes on the way and on the disk, counted while three replicas are fed as the
-// replica server feeds them. Times are another matter: `npm run bench:store`.
+// replica server feeds them. Times are another matter: `npm run bench -- store`.
 
 import { expect, it } from 'vitest';
 import { clientId, sessionAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';

@@ -1,0 +1,32 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import { runFolder } from './own-program.ts';
+
+/**
+ * Builds a folder once per test run and returns its path. The first caller runs `build`, and callers
+ * in other processes wait for it. Tests must not modify the folder.
+ */
+export async function sharedFixture(
+  name: string,
+  build: (folder: string) => unknown,
+): Promise<string> {
+  const folder = join(runFolder(), `fixture-${name}`);
+  const statusFile = `${folder}.status`;
+  // A recursive mkdir returns undefined if the folder exists, so exactly one caller builds it.
+  if (mkdirSync(folder, { recursive: true }) !== undefined) {
+    let status = '';
+    try {
+      await build(folder);
+    } catch (error) {
+      status = inspect(error);
+    }
+    writeFileSync(`${statusFile}.tmp`, status);
+    renameSync(`${statusFile}.tmp`, statusFile);
+  }
+  while (!existsSync(statusFile)) await wait(50);
+  const failure = readFileSync(statusFile, 'utf8');
+  if (failure !== '') throw new Error(`Building the fixture "${name}" failed: ${failure}`);
+  return folder;
+}

@@ -1,0 +1,70 @@
+// Implements `npm run bench -- NAME` and `npm run tool -- NAME`. Without a name, it lists the choices.
+
+import { spawnSync } from 'node:child_process';
+
+const TSX = ['tsx', '-C', '@linlab/source'];
+const bench = (file) => [...TSX, `test/bench/${file}.ts`];
+const simulatorBench = (file) => [...TSX, '--max-semi-space-size=64', `test/bench/${file}.ts`];
+const checkerBench = (file) => ['node', 'checker/tools/bench.mjs', `${file}.ts`];
+const tool = (file) => [...TSX, `test/tools/${file}.ts`];
+const sampleReport = `${TSX.join(' ')} src/cli/linlab.ts report scenarios/mutants/local-reads.json`;
+
+const COMMANDS = {
+  bench: {
+    backends: bench('backends'),
+    baseline: bench('baseline'),
+    bounded: bench('bounded'),
+    'catch-up': bench('catching-up'),
+    checker: checkerBench('bench'),
+    equal: bench('equality'),
+    failover: bench('failover'),
+    forms: simulatorBench('forms'),
+    memory: checkerBench('memory'),
+    'protocol-mutants': bench('protocol-mutants'),
+    races: checkerBench('races'),
+    repeats: checkerBench('repeats'),
+    report: bench('report'),
+    sim: simulatorBench('simulator'),
+    soak: ['unshare', '--map-root-user', '--net', '--mount', '--', ...bench('soak')],
+    store: bench('store'),
+    strategies: simulatorBench('strategies'),
+    systems: bench('systems'),
+    threads: checkerBench('threads'),
+    twice: simulatorBench('twice'),
+    values: bench('values'),
+    workers: bench('workers'),
+  },
+  tool: {
+    blind: tool('blind-reports'),
+    expected: tool('renew-expected'),
+    explore: tool('explore'),
+    mutate: ['stryker', 'run', 'checker/stryker.config.mjs'],
+    'mutation-report': [...TSX, 'checker/test/trust/mutation-report.ts'],
+    references: [
+      'sh',
+      '-c',
+      "LINLAB_REFERENCES=renew vitest run report/references report/large -t 'looks? as'",
+    ],
+    sample: [
+      'sh',
+      '-c',
+      `${sampleReport} --out reports/sample/report.html && ${sampleReport} --svg reports/sample/story.svg`,
+    ],
+    scenarios: tool('mutant-scenarios'),
+    transcripts: tool('transcripts'),
+  },
+};
+
+const [group, name, ...args] = process.argv.slice(2);
+const commands = COMMANDS[group];
+if (Object.hasOwn(commands, name)) {
+  const [program, ...argv] = commands[name];
+  const { status, error } = spawnSync(program, [...argv, ...args], { stdio: 'inherit' });
+  if (error) throw error;
+  process.exitCode = status ?? 1;
+} else {
+  if (name !== undefined) console.error(`Unknown name "${name}".`);
+  console.error(`Usage: npm run ${group} -- NAME [arguments]`);
+  console.error(`Names: ${Object.keys(commands).join(', ')}`);
+  process.exitCode = 1;
+}
