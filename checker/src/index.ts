@@ -50,6 +50,8 @@ export type {
   PairedOperation,
   PendingOperation,
 } from './history.ts';
+export { EvidenceCounter, describeEvidence, evidenceGaps } from './check/evidence.ts';
+export type { Evidence, EvidenceGap, ObservedCall } from './check/evidence.ts';
 export { HistoryError } from './history-error.ts';
 export { ILLEGAL, isOfPartition, UNKNOWN } from './model.ts';
 export type { Model, PartitionKey } from './model.ts';
