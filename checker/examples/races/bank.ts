@@ -4,7 +4,7 @@
  * The race: two transfers read the same balance, and the later one writes over the earlier.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

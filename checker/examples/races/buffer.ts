@@ -4,7 +4,7 @@
  * The race: what comes in while the buffer is being written is thrown away with it.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

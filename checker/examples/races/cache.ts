@@ -5,7 +5,7 @@
  * everybody who asks afterwards gets it.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

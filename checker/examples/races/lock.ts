@@ -5,7 +5,7 @@
  * The race: whoever is late still writes, and then releases the lock of the next one.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

@@ -4,7 +4,7 @@
  * The race: two requests with one key find nothing, and both charge the card.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

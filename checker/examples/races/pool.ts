@@ -4,7 +4,7 @@
  * The race: a connection is counted once it is open, so that many who ask at once all open one.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

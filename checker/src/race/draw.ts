@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { tell } from './data.ts';
 import type { Dice } from './dice.ts';
 import { dice, pick } from './dice.ts';
@@ -33,6 +33,7 @@ const LATERS = [2, 3, Infinity] as const;
 export class Cases {
   readonly #calls: Arguments;
   readonly #then: Arguments;
+  #shrinkSamples: Samples | undefined;
 
   constructor(calls: Arguments, then: Arguments) {
     this.#calls = calls;
@@ -40,15 +41,10 @@ export class Cases {
   }
 
   /** The same ones for a seed. */
-  draw({ clients, each }: Size, seed: number, count: number): readonly Plan[] {
+  async draw({ clients, each }: Size, seed: number, count: number): Promise<readonly Plan[]> {
     // Not the numbers that choose the order of the first run.
     const roll = dice(~seed);
-    const known = new Map<Arbitrary, Values>();
-    const valuesOf = (one: Arbitrary): Values => {
-      const its = known.get(one) ?? values(one, seed);
-      known.set(one, its);
-      return its;
-    };
+    const valuesOf = await this.#sample(seed);
     const methods = Object.keys(this.#calls);
     return Array.from({ length: count }, (): Plan => {
       const few = new Few(roll, valuesOf);
@@ -67,21 +63,32 @@ export class Cases {
   }
 
   /** The same calls with a plainer argument in one of them, and wherever else it is given; or there alone. */
-  *plainer(calls: readonly Planned[], at: number): Iterable<readonly Planned[]> {
+  async *plainer(calls: readonly Planned[], at: number): AsyncIterable<readonly Planned[]> {
     const chosen = calls[at];
     if (chosen === undefined) return;
+    const samples = (this.#shrinkSamples ??= await this.#sample(0));
     const [method, ...args] = chosen.call;
     for (const [nth, value] of args.entries()) {
-      for (const plain of plainerThan(this.#arbitraryOf(method, nth), value)) {
-        yield calls.map((one) => ({ ...one, call: this.#with(one.call, value, plain) }));
+      for (const plain of plainerThan(this.#arbitraryOf(method, nth), value, samples)) {
+        yield calls.map((one) => ({ ...one, call: this.#with(one.call, value, plain, samples) }));
         yield calls.with(at, { ...chosen, call: [method, ...args.with(nth, plain)] });
       }
     }
   }
 
-  #with([method, ...args]: Call, value: unknown, plain: unknown): Call {
+  async #sample(seed: number): Promise<Samples> {
+    const samples = new Map<Arbitrary, Values>();
+    const lists = [...Object.values(this.#calls), ...Object.values(this.#then)];
+    for (const arbitrary of new Set(lists.flatMap((list) => list ?? [])))
+      samples.set(arbitrary, await values(arbitrary, seed));
+    return (arbitrary) => samples.get(arbitrary) ?? { all: [], distinct: [] };
+  }
+
+  #with([method, ...args]: Call, value: unknown, plain: unknown, samples: Samples): Call {
     const changed = args.map((one, nth) =>
-      isDeepStrictEqual(one, value) && gives(this.#arbitraryOf(method, nth), plain) ? plain : one,
+      isDeepStrictEqual(one, value) && gives(this.#arbitraryOf(method, nth), plain, samples)
+        ? plain
+        : one,
     );
     return [method, ...changed];
   }
@@ -94,10 +101,10 @@ export class Cases {
 /** The values of one case. */
 class Few {
   readonly #roll: Dice;
-  readonly #valuesOf: (of: Arbitrary) => Values;
+  readonly #valuesOf: Samples;
   readonly #windows: Window[] = [];
 
-  constructor(roll: Dice, valuesOf: (of: Arbitrary) => Values) {
+  constructor(roll: Dice, valuesOf: Samples) {
     this.#roll = roll;
     this.#valuesOf = valuesOf;
   }
@@ -130,21 +137,23 @@ interface Values {
   readonly distinct: readonly unknown[];
 }
 
-function values(of: Arbitrary, seed: number): Values {
-  const all = fc.sample(of, { seed, numRuns: VALUES });
+type Samples = (of: Arbitrary) => Values;
+
+async function values(of: Arbitrary, seed: number): Promise<Values> {
+  // `sample` returns an array in fast-check 4 and a promise in fast-check 5.
+  const all = await Promise.resolve(fc.sample(of, { seed, numRuns: VALUES }));
   return { all, distinct: [...new Set(all)] };
 }
 
 /** The plainest first. What is made of other values has no way to become plainer but to be drawn anew. */
-function plainerThan(of: Arbitrary, value: unknown): Iterable<unknown> {
+function plainerThan(of: Arbitrary, value: unknown, samples: Samples): Iterable<unknown> {
   if (of.canShrinkWithoutContext(value)) return of.shrink(value, undefined).map((one) => one.value);
   const size = tell(value).length;
   const byLength = (a: unknown, b: unknown): number => tell(a).length - tell(b).length;
-  return values(of, 0)
+  return samples(of)
     .distinct.filter((one) => tell(one).length < size)
     .sort(byLength);
 }
 
-const gives = (of: Arbitrary, value: unknown): boolean =>
-  of.canShrinkWithoutContext(value) ||
-  values(of, 0).all.some((one) => isDeepStrictEqual(one, value));
+const gives = (of: Arbitrary, value: unknown, samples: Samples): boolean =>
+  of.canShrinkWithoutContext(value) || samples(of).all.some((one) => isDeepStrictEqual(one, value));

@@ -132,7 +132,7 @@ class Search {
     const isLate = (): boolean =>
       this.#test.runs === undefined && performance.now() - since > RUNS_MS;
     for (let from = 0; from < runs; from += DRAWN) {
-      const plans = this.#cases.draw(size, this.#seed + from, Math.min(DRAWN, runs - from));
+      const plans = await this.#cases.draw(size, this.#seed + from, Math.min(DRAWN, runs - from));
       for (const [at, plan] of plans.entries()) {
         const tried = await this.#attempt(plan, this.#chance(this.#seed + from + at));
         if (tried.fault !== null) await this.#found(tried as Failed, from + at + 1);
@@ -152,7 +152,7 @@ class Search {
     const { runs: runsMax = RUNS_OF_EVERY } = this.#test;
     const plans =
       calls === null
-        ? this.#cases.draw(SMALL, this.#seed, SMALL_CASES)
+        ? await this.#cases.draw(SMALL, this.#seed, SMALL_CASES)
         : [{ calls, last: [], order: [] }];
     let runs = 0;
     for (const plan of plans) {

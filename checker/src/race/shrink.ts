@@ -24,7 +24,7 @@ export interface Failed {
 export interface Lab {
   attempt(plan: Plan, schedule?: Schedule): Promise<Tried>;
   /** The same calls with plainer arguments for one of them, the plainest first. */
-  plainer(calls: readonly Planned[], at: number): Iterable<readonly Planned[]>;
+  plainer(calls: readonly Planned[], at: number): AsyncIterable<readonly Planned[]>;
   /** The `nth` order by chance. */
   chance(nth: number): Schedule;
 }
@@ -144,7 +144,7 @@ class Shrinking {
 
   async #plainerCall(at: number): Promise<boolean> {
     const { calls, last } = this.#plan;
-    for (const all of this.#lab.plainer([...calls, ...last], at)) {
+    for await (const all of this.#lab.plainer([...calls, ...last], at)) {
       if (await this.#keep(this.#with(all), undefined, true)) return true;
     }
     return false;

@@ -2,7 +2,7 @@
  * What a race says that passes although it could hardly have found anything.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import type { Race } from '../../src/race/index.ts';

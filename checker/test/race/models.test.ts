@@ -3,7 +3,7 @@
  * right where its store does both at once.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bank, job, lease, reentrantMutex, semaphore, swapRegister } from '../../src/index.ts';
 import { race } from '../../src/race/index.ts';

@@ -6,7 +6,7 @@
 import { Mutex } from 'async-mutex';
 import { createCache } from 'cache-manager';
 import DataLoader from 'dataloader';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import genericPool from 'generic-pool';
 import { LRUCache } from 'lru-cache';
 import pMemoize from 'p-memoize';

@@ -2,7 +2,7 @@
  * Mistakes that a compiler finds: `npm run typecheck` fails where one of these lines has no error.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kvModel } from '../../src/index.ts';
 import { race } from '../../src/race/index.ts';
 import { CachedStore } from '../example/cached-store.ts';

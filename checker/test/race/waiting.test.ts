@@ -2,7 +2,7 @@
  * Objects that wait for a timer, for a clock, or for each other for ever.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import type { Slow } from '../../src/race/index.ts';

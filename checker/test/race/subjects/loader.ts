@@ -1,6 +1,6 @@
 /** A loader that asks once for all who ask at the same time; who asks after a write joins an older question. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

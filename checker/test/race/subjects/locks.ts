@@ -1,6 +1,6 @@
 /** Transfers that lock both accounts; in opposite directions they wait for each other for ever. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

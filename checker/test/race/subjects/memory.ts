@@ -1,6 +1,6 @@
 /** A repository in memory, asynchronous because others are: it waits between reading and writing. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

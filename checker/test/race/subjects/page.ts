@@ -3,7 +3,7 @@
  * ends at once, so that one choice is after the other.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 

@@ -1,6 +1,6 @@
 /** Waits for a key: it looks, and then listens; what is written in between wakes nobody. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { race } from 'porcupine-ts/race';
 import type { Race } from 'porcupine-ts/race';
 
