@@ -1,6 +1,14 @@
 // What each release has left here, and its folders unpacked where tests may write.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { unzipSync } from 'fflate';
@@ -8,7 +16,9 @@ import { afterAll } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
 
 /** The oldest first. */
-export const RELEASES = readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name));
+export const RELEASES = readdirSync(import.meta.dirname).filter((name) =>
+  existsSync(pathIn(name, 'files')),
+);
 
 export function pathIn(release: string, name: string): string {
   return join(import.meta.dirname, release, name);

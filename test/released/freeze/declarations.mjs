@@ -1,10 +1,11 @@
-// node declarations.mjs CHECKOUT OUT: the declarations of every entry of a built checkout, each rolled up into
-// one file without comments. Needs `npm install --no-save rollup rollup-plugin-dts`.
+// Usage: node declarations.mjs CHECKOUT OUT
+// Bundles the public declarations of a built checkout, without comments. Types that several entry
+// points use go to shared/. Needs `npm install --no-save rollup rollup-plugin-dts`.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { ENTRIES, fileOf } from './entries.mjs';
+import { declarationFiles, entryPoints, fileOf } from './entries.mjs';
 
 const [checkout = '', out = ''] = process.argv.slice(2);
 const { rollup } = await import(['rollup'].join(''));
@@ -15,6 +16,8 @@ const SYMBOLS = new Map([
   ['ILLEGAL', "typeof import('porcupine-ts').ILLEGAL"],
   ['UNKNOWN', "typeof import('porcupine-ts').UNKNOWN"],
   ['FREE', "Extract<import('porcupine-ts').MutexState, symbol>"],
+  ['READY', "Extract<import('porcupine-ts').JobState, symbol>"],
+  ['DONE', "Extract<import('porcupine-ts').JobState, symbol>"],
 ]);
 
 /** Numbers and texts with a name, which no program can make by itself: compared with nothing. */
@@ -36,6 +39,17 @@ function isOverloaded({ name, parent }) {
 
 const changed = (context) => (file) => {
   const visit = (node) => {
+    // The bundle contains the augmented module, so the interfaces merge at the top level.
+    if (ts.isModuleDeclaration(node) && node.name.text.startsWith('.')) {
+      return node.body.statements.map(visit);
+    }
+    // A private member would make the class incompatible with every other class.
+    if (ts.isPropertyDeclaration(node) && ts.isPrivateIdentifier(node.name)) return undefined;
+    // The value of a numeric constant, such as a version or a default limit, may change.
+    if (ts.isVariableDeclaration(node) && node.initializer?.kind === ts.SyntaxKind.NumericLiteral) {
+      const number = ts.factory.createKeywordTypeNode(ts.SyntaxKind.NumberKeyword);
+      return ts.factory.createVariableDeclaration(node.name, undefined, number);
+    }
     if (ts.isMethodSignature(node) && !isOverloaded(node)) {
       return methodAsProperty(ts.visitEachChild(node, visit, context));
     }
@@ -61,16 +75,26 @@ const changed = (context) => (file) => {
   return ts.visitNode(file, visit);
 };
 
-mkdirSync(out, { recursive: true });
-for (const [entry, path] of Object.entries(ENTRIES)) {
-  const bundle = await rollup({
-    input: join(checkout, path),
-    external: /^[^./]/,
-    plugins: [dts()],
-  });
-  const { output } = await bundle.generate({ format: 'es' });
-  const file = ts.createSourceFile('it.ts', output[0].code, ts.ScriptTarget.Latest, true);
+const files = declarationFiles(checkout);
+const bundle = await rollup({
+  input: Object.fromEntries(
+    [...entryPoints(checkout)].map(([entry, path]) => [fileOf(entry), path]),
+  ),
+  // An import of our own packages must resolve to the release. Left external, it would resolve to
+  // the current code, and the type would be compared with itself.
+  external: (id) => /^[^./]/.test(id) && !files.has(id),
+  plugins: [{ name: 'own-packages', resolveId: (id) => files.get(id) }, dts()],
+});
+const { output } = await bundle.generate({
+  format: 'es',
+  entryFileNames: '[name].d.ts',
+  chunkFileNames: ({ name }) => `shared/${name.replace(/\.d$/, '')}.d.ts`,
+  minifyInternalExports: false,
+  hoistTransitiveImports: false,
+});
+mkdirSync(join(out, 'shared'), { recursive: true });
+for (const { fileName, code } of output) {
+  const file = ts.createSourceFile('bundle.ts', code, ts.ScriptTarget.Latest, true);
   const [result] = ts.transform(file, [changed]).transformed;
-  const text = ts.createPrinter({ removeComments: true }).printFile(result);
-  writeFileSync(join(out, `${fileOf(entry)}.d.ts`), text);
+  writeFileSync(join(out, fileName), ts.createPrinter({ removeComments: true }).printFile(result));
 }

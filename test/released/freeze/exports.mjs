@@ -1,15 +1,14 @@
-// node exports.mjs CHECKOUT OUT: for every entry of a built checkout a module that compiles for as long as each
-// exported name is there and can stand for what it was.
+// Usage: node exports.mjs CHECKOUT OUT
+// Writes one module per entry point of a built checkout. The module compiles as long as every
+// exported name exists and is compatible with its released type.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { ENTRIES, fileOf } from './entries.mjs';
+import { entryPoints, fileOf } from './entries.mjs';
 
 const [checkout = '', out = ''] = process.argv.slice(2);
-const paths = new Map(
-  Object.entries(ENTRIES).map(([entry, path]) => [entry, join(checkout, path)]),
-);
+const paths = entryPoints(checkout);
 const program = ts.createProgram([...paths.values()], {
   module: ts.ModuleKind.NodeNext,
   target: ts.ScriptTarget.ES2023,
@@ -86,34 +85,41 @@ function argumentsOf(symbol) {
   return given.length === 0 ? '' : `<${given.join(', ')}>`;
 }
 
+/** Users can implement, wrap or mock any function type and any interface that has a method. */
+function isImplementable(type) {
+  const isCallable = (member) => member.getNonNullableType().getCallSignatures().length > 0;
+  const members = checker.getPropertiesOfType(type).filter(isOurs);
+  return [type, ...members.map((member) => checker.getTypeOfSymbol(member))].some(isCallable);
+}
+
 function lineOf({ name, symbol }) {
   const isClass = (symbol.flags & ts.SymbolFlags.Class) !== 0;
   if (isValue(symbol)) {
     const value = `export const ${name}: typeof then.${name} = now.${name};`;
     if (!isClass) return value;
-    const made = `Made<ConstructorParameters<typeof then.${name}>, ConstructorParameters<typeof now.${name}>>`;
-    return `${value}\nexport type ${name} = [Given<now.${name}, then.${name}>, ${made}];`;
+    const made = `Input<ConstructorParameters<typeof then.${name}>, ConstructorParameters<typeof now.${name}>>`;
+    return `${value}\nexport type ${name} = [Output<then.${name}, now.${name}>, ${made}];`;
   }
   const rest = argumentsOf(symbol);
   const [old, today] = [`then.${name}${rest}`, `now.${name}${rest}`];
   const { isGiven, isMade } = uses.get(symbol) ?? { isGiven: true, isMade: true };
-  const both = [isGiven && `Given<${today}, ${old}>`, isMade && `Made<${old}, ${today}>`];
-  return `export type ${name} = [${both.filter(Boolean).join(', ')}];`;
+  const isBoth = (isGiven && isMade) || isImplementable(checker.getDeclaredTypeOfSymbol(symbol));
+  const check = isBoth ? 'Both' : isGiven ? 'Output' : 'Input';
+  return `export type ${name} = ${check}<${old}, ${today}>;`;
 }
 
 mkdirSync(out, { recursive: true });
 for (const { entry, names } of modules) {
   const sorted = names.toSorted((left, right) => (left.name < right.name ? -1 : 1));
   const lines = sorted.map(lineOf);
-  const helpers = ['Given', 'Made'].filter((helper) =>
-    lines.some((line) => line.includes(`${helper}<`)),
+  const helpers = ['Both', 'Input', 'Output'].filter((helper) =>
+    lines.some((line) => new RegExp(`[ []${helper}<`).test(line)),
   );
-  const text = `// Every name of \`${entry}\`: what it is now must be able to stand for what it was. ../../README.md says what to do
-// where that is not meant to hold any more.
+  const text = `// Checks every export of \`${entry}\` against its released type. See ../../README.md.
 
 import * as now from '${entry}';
 import type * as then from '../declarations/${fileOf(entry)}.d.ts';
-${helpers.length === 0 ? '' : `import type { ${helpers.join(', ')} } from '../../stands-for.ts';\n`}
+${helpers.length === 0 ? '' : `import type { ${helpers.join(', ')} } from '../../compatible.ts';\n`}
 ${lines.join('\n')}
 `;
   writeFileSync(join(out, `${fileOf(entry)}.ts`), text);

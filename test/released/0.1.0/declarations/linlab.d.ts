@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
-import fc__default from 'fast-check';
-import { History } from 'porcupine-ts';
+import { History } from './porcupine-ts.js';
 import * as z from 'zod';
 interface Link {
   readonly from: number;
@@ -415,7 +414,7 @@ interface DraftLimits {
   readonly operationsMax: number;
   readonly faultsMax: number;
 }
-declare function draftArbitrary(limits: DraftLimits): fc__default.Arbitrary<Draft>;
+declare function draftArbitrary(limits: DraftLimits): fc.Arbitrary<Draft>;
 declare const STRATEGIES: readonly [
   'random-walk',
   'triggers',
@@ -447,11 +446,11 @@ interface GeneratorSettings extends SearchLimits {
 declare const DEFAULT_LIMITS: SearchLimits;
 interface Generator$1 {
   readonly settings: GeneratorSettings;
-  readonly arbitrary: fc__default.Arbitrary<Draft>;
+  readonly arbitrary: fc.Arbitrary<Draft>;
 }
 declare function newGenerator(settings: GeneratorSettings): Generator$1;
 interface Drawn {
-  readonly arbitrary: fc__default.Arbitrary<Draft>;
+  readonly arbitrary: fc.Arbitrary<Draft>;
   readonly draft: Draft;
   readonly strategy: Strategy;
   readonly arm: Arm;

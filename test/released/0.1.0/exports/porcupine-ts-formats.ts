@@ -1,97 +1,63 @@
-// Every name of `porcupine-ts/formats`: what it is now must be able to stand for what it was. ../../README.md says what to do
-// where that is not meant to hold any more.
+// Checks every export of `porcupine-ts/formats` against its released type. See ../../README.md.
 
 import * as now from 'porcupine-ts/formats';
 import type * as then from '../declarations/porcupine-ts-formats.d.ts';
-import type { Given, Made } from '../../stands-for.ts';
+import type { Both, Input, Output } from '../../compatible.ts';
 
-export type Checkable = [Given<now.Checkable, then.Checkable>];
+export type Checkable = Output<then.Checkable, now.Checkable>;
 export const FORMATS: typeof then.FORMATS = now.FORMATS;
 export const FormatError: typeof then.FormatError = now.FormatError;
 export type FormatError = [
-  Given<now.FormatError, then.FormatError>,
-  Made<
+  Output<then.FormatError, now.FormatError>,
+  Input<
     ConstructorParameters<typeof then.FormatError>,
     ConstructorParameters<typeof now.FormatError>
   >,
 ];
-export type FormatName = Made<
+export type FormatName = Input<
   'jepsen-edn' | 'maelstrom' | 'etcd-log' | 'kv-text' | 'lin-hist' | 'etcd-report' | 'linlab',
   now.FormatName
 >;
-export type HistoryFile = [
-  Given<now.HistoryFile, then.HistoryFile>,
-  Made<then.HistoryFile, now.HistoryFile>,
-];
-export type HistoryOf = [
-  Given<
-    now.HistoryOf<
-      | 'set'
-      | 'register'
-      | 'kv'
-      | 'cas-register'
-      | 'counter'
-      | 'setall'
-      | 'queue'
-      | 'stack'
-      | 'pqueue'
-      | 'mutex'
-      | 'multi-register'
-    >,
-    then.HistoryOf<
-      | 'set'
-      | 'register'
-      | 'kv'
-      | 'cas-register'
-      | 'counter'
-      | 'setall'
-      | 'queue'
-      | 'stack'
-      | 'pqueue'
-      | 'mutex'
-      | 'multi-register'
-    >
+export type HistoryFile = Both<then.HistoryFile, now.HistoryFile>;
+export type HistoryOf = Both<
+  then.HistoryOf<
+    | 'set'
+    | 'register'
+    | 'kv'
+    | 'cas-register'
+    | 'counter'
+    | 'setall'
+    | 'queue'
+    | 'stack'
+    | 'pqueue'
+    | 'mutex'
+    | 'multi-register'
   >,
-  Made<
-    then.HistoryOf<
-      | 'set'
-      | 'register'
-      | 'kv'
-      | 'cas-register'
-      | 'counter'
-      | 'setall'
-      | 'queue'
-      | 'stack'
-      | 'pqueue'
-      | 'mutex'
-      | 'multi-register'
-    >,
-    now.HistoryOf<
-      | 'set'
-      | 'register'
-      | 'kv'
-      | 'cas-register'
-      | 'counter'
-      | 'setall'
-      | 'queue'
-      | 'stack'
-      | 'pqueue'
-      | 'mutex'
-      | 'multi-register'
-    >
-  >,
-];
+  now.HistoryOf<
+    | 'set'
+    | 'register'
+    | 'kv'
+    | 'cas-register'
+    | 'counter'
+    | 'setall'
+    | 'queue'
+    | 'stack'
+    | 'pqueue'
+    | 'mutex'
+    | 'multi-register'
+  >
+>;
 export const InitialError: typeof then.InitialError = now.InitialError;
 export type InitialError = [
-  Given<now.InitialError, then.InitialError>,
-  Made<
+  Output<then.InitialError, now.InitialError>,
+  Input<
     ConstructorParameters<typeof then.InitialError>,
     ConstructorParameters<typeof now.InitialError>
   >,
 ];
 export const MODEL_NAMES: typeof then.MODEL_NAMES = now.MODEL_NAMES;
 // Models are added: none may leave.
-export type ModelName = Made<
+export type ModelName = Input<
   | 'register'
   | 'cas-register'
   | 'kv'
@@ -105,17 +71,14 @@ export type ModelName = Made<
   | 'multi-register',
   now.ModelName
 >;
-export type Note = [Given<now.Note, then.Note>, Made<then.Note, now.Note>];
-export type Place = [Given<now.Place, then.Place>, Made<then.Place, now.Place>];
-export type Plain = [Given<now.Plain, then.Plain>, Made<then.Plain, now.Plain>];
-export type ReadOptions = [Made<then.ReadOptions, now.ReadOptions>];
-export type Shapes = [Given<now.Shapes, then.Shapes>, Made<then.Shapes, now.Shapes>];
-export type Source = [Made<then.Source, now.Source>];
+export type Note = Both<then.Note, now.Note>;
+export type Place = Both<then.Place, now.Place>;
+export type Plain = Both<then.Plain, now.Plain>;
+export type ReadOptions = Input<then.ReadOptions, now.ReadOptions>;
+export type Shapes = Both<then.Shapes, now.Shapes>;
+export type Source = Input<then.Source, now.Source>;
 export const WRITTEN_FORMATS: typeof then.WRITTEN_FORMATS = now.WRITTEN_FORMATS;
-export type WrittenFormat = [
-  Given<now.WrittenFormat, then.WrittenFormat>,
-  Made<then.WrittenFormat, now.WrittenFormat>,
-];
+export type WrittenFormat = Both<then.WrittenFormat, now.WrittenFormat>;
 export const checkable: typeof then.checkable = now.checkable;
 export const detectFormat: typeof then.detectFormat = now.detectFormat;
 export const placeAt: typeof then.placeAt = now.placeAt;

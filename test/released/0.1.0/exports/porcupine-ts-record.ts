@@ -1,12 +1,13 @@
-// Every name of `porcupine-ts/record`: what it is now must be able to stand for what it was. ../../README.md says what to do
-// where that is not meant to hold any more.
+// Checks every export of `porcupine-ts/record` against its released type. See ../../README.md.
 
 import * as now from 'porcupine-ts/record';
 import type * as then from '../declarations/porcupine-ts-record.d.ts';
-import type { Given, Made } from '../../stands-for.ts';
+import type { Both, Output } from '../../compatible.ts';
 
-export type RecordOptions = [Made<then.RecordOptions, now.RecordOptions>];
-export type Recorder = [
-  Given<now.Recorder<string, string, string>, then.Recorder<string, string, string>>,
-];
+export type RecordOptions = Both<then.RecordOptions, now.RecordOptions>;
+// Known break: 0.2.0 changed the signature of `call`, which affects implementations but no callers.
+export type Recorder = Output<
+  then.Recorder<string, string, string>,
+  now.Recorder<string, string, string>
+>;
 export const record: typeof then.record = now.record;
