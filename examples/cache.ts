@@ -1,7 +1,6 @@
 // A cache in front of a database, with a race: an answer that is older than a write fills it afterwards.
 
-import fc from 'fast-check';
-import { defineSystem, fresh } from 'linlab';
+import { defineSystem, fc, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 class Database {

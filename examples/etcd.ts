@@ -2,9 +2,8 @@
 // that is asked, which may be behind: the lab finds stale reads within seconds. With NAMESPACES=1 nftables drops
 // the packets between members.
 
-import fc from 'fast-check';
 import type { AskedNode } from 'linlab';
-import { defineSystem, fresh } from 'linlab';
+import { defineSystem, fc, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 interface Answer {

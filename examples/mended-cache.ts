@@ -1,7 +1,6 @@
 // The cache of cache.ts without its race: whoever comes waits until the one before has ended.
 
-import fc from 'fast-check';
-import { defineSystem, fresh } from 'linlab';
+import { defineSystem, fc, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 class Database {

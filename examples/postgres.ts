@@ -3,9 +3,8 @@
 // at once read the same balance and money gets lost or appears: the lab finds it within seconds. Transactions
 // that are serializable keep the books right. With REGISTER=1 clients swap the value of one row in the same way.
 
-import fc from 'fast-check';
 import type { AskedNode } from 'linlab';
-import { defineSystem, fresh, Refused } from 'linlab';
+import { defineSystem, fc, fresh, Refused } from 'linlab';
 import { bank, swapRegister } from 'linlab/porcupine';
 import { Client } from 'pg';
 

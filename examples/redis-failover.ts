@@ -2,10 +2,9 @@
 // primary has acknowledged meanwhile is lost: the lab finds it in its first case. `redis-server` must be on the PATH,
 // and `npm install ioredis`.
 
-import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import type { AskedNode } from 'linlab';
-import { defineSystem, fresh, Refused } from 'linlab';
+import { defineSystem, fc, fresh, Refused } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 const key = fc.constantFrom('x', 'y');

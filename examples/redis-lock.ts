@@ -6,10 +6,9 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
-import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import type { AskedNode } from 'linlab';
-import { defineSystem, Refused } from 'linlab';
+import { defineSystem, fc, Refused } from 'linlab';
 import { counter } from 'linlab/porcupine';
 
 const isFenced = process.env['FENCED'] === '1';

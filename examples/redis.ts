@@ -4,10 +4,9 @@
 // `npm install ioredis`.
 
 import { writeFileSync } from 'node:fs';
-import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import type { AskedNode, ProcessNode } from 'linlab';
-import { defineSystem, fresh, Refused } from 'linlab';
+import { defineSystem, fc, fresh, Refused } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 const isAlone = process.env['ALONE'] === '1';

@@ -5,10 +5,9 @@
 // `redis-server` must be on the PATH, and `npm install ioredis`.
 
 import { randomUUID } from 'node:crypto';
-import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import type { AskedNode, ProcessNode } from 'linlab';
-import { defineSystem, Refused } from 'linlab';
+import { defineSystem, fc, Refused } from 'linlab';
 import { mutex } from 'linlab/porcupine';
 
 const isSynced = process.env['SYNCED'] === '1';

@@ -41,6 +41,8 @@ export { checkSystem } from './systems/check.ts';
 export { defineSystem } from './systems/define.ts';
 export type { ProgramDefinition } from './systems/define.ts';
 export { fresh } from './systems/operations.ts';
+/** The lab's copy of fast-check 4, for projects that do not install fast-check themselves. */
+export * as fc from 'fast-check';
 export { httpSystem } from './systems/http.ts';
 export type { HttpDefinition, HttpOperation } from './systems/http.ts';
 export { Refused } from './systems/process/definition.ts';
