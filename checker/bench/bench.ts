@@ -1,8 +1,8 @@
 /**
  * Benchmark of the checker: warm medians, verdict and verified witness or certificate included, each
- * class in a process of its own. Run by `npm run bench -- checker`. `HISTORIES=DIR` adds recorded histories; `PORCUPINE=DIR`,
- * `KNOSSOS=DIR` and `POLYLIN=DIR`, checkouts of the peers, are asked in turn with ours, in the same rounds;
- * so is `EARLIER=DIR`, a checkout of this repository.
+ * class in a process of its own. `HISTORIES=DIR` adds recorded histories. `PORCUPINE`, `KNOSSOS` and
+ * `POLYLIN` are commands that run the peers, and `EARLIER` is another checkout of this repository. Each one
+ * that is set is measured in the same rounds as our checker.
  *
  *   npm run bench -- checker [PATTERN] [--rounds N] [--limit SECONDS] [--times N] [--json FILE]
  *
@@ -21,7 +21,7 @@ import { knossosText, linHistText, polylinText } from './peer-files.ts';
 import type { Own } from './own.ts';
 import { OWN_ARGUMENT, serveOwn, startOwn } from './own.ts';
 import type { Peer } from './peers.ts';
-import { buildPolylin, startKnossos, startPorcupine } from './peers.ts';
+import { startKnossos, startPolylin, startPorcupine } from './peers.ts';
 import { EARLIER, printEarlier, printRow, printSummary } from './table.ts';
 import type { PeerTimes, Row } from './table.ts';
 
@@ -136,7 +136,7 @@ async function main(): Promise<void> {
   const peers: Peers = {
     porcupine: PORCUPINE === undefined ? null : startPorcupine(PORCUPINE),
     knossos: KNOSSOS === undefined ? null : startKnossos(KNOSSOS),
-    polylin: POLYLIN === undefined ? null : buildPolylin(POLYLIN),
+    polylin: POLYLIN === undefined ? null : startPolylin(POLYLIN),
     folder,
   };
   const rows: Row[] = [];

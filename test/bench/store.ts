@@ -155,7 +155,7 @@ const removePrograms = await setup();
 // They know where the programs are from when they are loaded on.
 const { startKvpaxos } = await import('./store/kvpaxos.ts');
 const { startCeiling } = await import('./store/ceiling.ts');
-const { buildClients, startEtcd } = await import('./store/etcd.ts');
+const { startEtcd } = await import('./store/etcd.ts');
 
 async function startAll(dir: string, etcdClients: string | null): Promise<Rival[]> {
   return [
@@ -166,10 +166,11 @@ async function startAll(dir: string, etcdClients: string | null): Promise<Rival[
   ];
 }
 
-const tools = mkdtempSync(join(tmpdir(), 'bench-store-tools-'));
-const etcdClients = await buildClients(tools);
+const etcdClients = process.env['ETCD_LOAD'] ?? null;
 if (etcdClients === null) {
-  console.log('without etcd: it needs etcd-server, golang-go and golang-etcd-server-dev of Debian');
+  console.log(
+    'Skipping etcd. To measure it, set ETCD_LOAD to an executable of store/load-etcd.go.',
+  );
 }
 const stolen = watchStolen();
 const measured: Measured = new Map();
@@ -192,7 +193,6 @@ for (let round = 0; round < rounds; round++) {
     rmSync(dir, { recursive: true });
   }
 }
-rmSync(tools, { recursive: true });
 removePrograms();
 const table = tableOf(measured, names) + stolen();
 mkdirSync(dirname(flags.out), { recursive: true });

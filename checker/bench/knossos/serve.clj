@@ -1,5 +1,5 @@
-; Knossos as a process that answers questions, for measuring it side by side with porcupine-ts. Run by
-; bench/peers.ts with a checkout of Knossos at hand.
+; A driver that exposes Knossos to the benchmark, which takes the command that runs it from the
+; environment variable KNOSSOS.
 ;
 ; Standard input, one JSON-like line each:
 ;

@@ -1,5 +1,5 @@
-// Porcupine as a process that answers questions, for measuring it side by side with porcupine-ts and for
-// comparing verdicts. Run by bench/peers.ts and by a test, both with a checkout of Porcupine at hand.
+// A driver that exposes Porcupine to the benchmark and to the tests that compare verdicts. They take the
+// command that runs it from the environment variable PORCUPINE.
 //
 // Standard input, one JSON a line:
 //

@@ -1,10 +1,9 @@
 /**
  * Verdicts against Porcupine's, on random histories written to files: another checker, another language,
- * models written by others. PORCUPINE=DIR is a checkout of it; needs Go. An operation without an answer
+ * models written by others. PORCUPINE is the command that runs it. An operation without an answer
  * gets the latest possible return there and an answer that fits everything.
  */
 
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,22 +17,14 @@ import type { DrawInput } from '../inputs.ts';
 import { damaged, drawHistory, drawRun, seeded } from './random.ts';
 import { subjects } from './subjects.ts';
 import type { Kinded, Subject } from './subjects.ts';
+import { missing } from '../../../test/setup/prerequisites.ts';
 
-const checkout = process.env['PORCUPINE'];
+const command = process.env['PORCUPINE'] ?? '';
 
 /** Porcupine's limit for one history; what takes longer is not compared. */
 const LIMIT_MS = 2000;
 const SMALL = 500;
 const MIDDLE = 100;
-
-function hasGo(): boolean {
-  try {
-    execFileSync('go', ['version']);
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 interface Bout {
   readonly subject: string;
@@ -125,33 +116,27 @@ async function compare<S, T, I extends Kinded, O>(
   return tally;
 }
 
-if (checkout === undefined || !hasGo()) {
-  describe('the same verdicts as Porcupine', () => {
-    it.skip('skipped: no PORCUPINE=DIR, or no Go', () => undefined);
+describe.skipIf(missing('porcupine'))('the same verdicts as Porcupine', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'porcupine-verdicts-'));
+  let porcupine: Peer | undefined;
+  beforeAll(() => {
+    porcupine = startPorcupine(command);
   });
-} else {
-  describe('the same verdicts as Porcupine', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'porcupine-verdicts-'));
-    let porcupine: Peer | undefined;
-    beforeAll(() => {
-      porcupine = startPorcupine(checkout);
-    }, 120_000);
-    afterAll(() => {
-      porcupine?.end();
-      rmSync(folder, { recursive: true, force: true });
-    });
+  afterAll(() => {
+    porcupine?.end();
+    rmSync(folder, { recursive: true, force: true });
+  });
 
-    it.each(bouts)('$subject', async (bout) => {
-      const subject = subjects.find(({ name }) => name === bout.subject);
-      if (subject === undefined || porcupine === undefined) throw new Error('nothing to compare');
-      const peer = porcupine;
-      const file = join(folder, 'history.jsonl');
-      const tally = await subject.meet((one) => compare(one, bout, peer, file));
-      console.log(`${bout.subject}: ${JSON.stringify(tally)}`);
-      expect(tally.ok).toBeGreaterThan(SMALL * 0.2);
-      expect(tally.illegal).toBeGreaterThan(SMALL * 0.1);
-      expect(tally.pending).toBeGreaterThan(SMALL * 0.3);
-      expect(tally.unknown).toBeLessThan(MIDDLE * 0.2);
-    });
+  it.each(bouts)('$subject', async (bout) => {
+    const subject = subjects.find(({ name }) => name === bout.subject);
+    if (subject === undefined || porcupine === undefined) throw new Error('nothing to compare');
+    const peer = porcupine;
+    const file = join(folder, 'history.jsonl');
+    const tally = await subject.meet((one) => compare(one, bout, peer, file));
+    console.log(`${bout.subject}: ${JSON.stringify(tally)}`);
+    expect(tally.ok).toBeGreaterThan(SMALL * 0.2);
+    expect(tally.illegal).toBeGreaterThan(SMALL * 0.1);
+    expect(tally.pending).toBeGreaterThan(SMALL * 0.3);
+    expect(tally.unknown).toBeLessThan(MIDDLE * 0.2);
   });
-}
+});

@@ -1,13 +1,10 @@
-// etcd as Debian packs it, three members on this machine, and its own client in Go.
-// Needs the packages etcd-server, golang-go and golang-etcd-server-dev.
+// Runs a three-member etcd cluster on this machine, and loads it with the executable in ETCD_LOAD.
 
 import type { ChildProcess } from 'node:child_process';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { LIVE_SETTINGS } from '../../../src/systems/kvpaxos/hosts/live/config.ts';
 import type { Figures } from './loads.ts';
@@ -17,34 +14,10 @@ import { freePorts } from './rival.ts';
 
 const run = promisify(execFile);
 
-/** Where Debian keeps the sources that Go programs import. */
-const LIBRARIES = '/usr/share/gocode';
-
 interface Member {
   readonly name: string;
   readonly client: string;
   readonly peer: string;
-}
-
-/** Its clients' program; null where etcd, or what they are made of, is not installed. */
-export async function buildClients(dir: string): Promise<string | null> {
-  const source = join(dir, 'clients');
-  mkdirSync(source, { recursive: true });
-  copyFileSync(fileURLToPath(new URL('load-etcd.go', import.meta.url)), join(source, 'main.go'));
-  const env = {
-    ...process.env,
-    GO111MODULE: 'off',
-    GOPATH: `${join(dir, 'go')}:${LIBRARIES}`,
-    GOCACHE: join(dir, 'cache'),
-  };
-  const program = join(dir, 'load-etcd');
-  try {
-    await run('etcd', ['--version']);
-    await run('go', ['build', '-o', program, '.'], { cwd: source, env });
-    return program;
-  } catch {
-    return null;
-  }
 }
 
 /** etcd's own timers, or those of kvpaxos, which decide how soon a dead leader is missed. */

@@ -1,5 +1,5 @@
-// Verdicts of campaigns against Porcupine's: another checker, another language. PORCUPINE=DIR is a
-// checkout of it; needs Go. Its map knows get, put and append, and an absent key is "" there, so only
+// Verdicts of campaigns against Porcupine's: another checker, another language. PORCUPINE is the
+// command that runs it. Its map knows get, put and append, and an absent key is "" there, so only
 // histories of these are compared; linlab's mixes leave the others out often enough.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,8 +12,9 @@ import type { Peer } from '../../../checker/bench/peers.ts';
 import { startPorcupine } from '../../../checker/bench/peers.ts';
 import type { KvHistory } from './sampled-histories.ts';
 import { historiesOf, VISIBLE } from './sampled-histories.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-const checkout = process.env['PORCUPINE'];
+const command = process.env['PORCUPINE'] ?? '';
 const LIMIT_MS = 2000;
 const CASES = 2000;
 const SAID = { linearizable: 'ok', violation: 'illegal', unknown: 'unknown' } as const;
@@ -30,39 +31,33 @@ function translated(operations: KvHistory): KvHistory | null {
   );
 }
 
-if (checkout === undefined) {
-  describe('Porcupine says the same', () => {
-    it.skip('skipped: no PORCUPINE=DIR', () => undefined);
+describe.skipIf(missing('porcupine'))('Porcupine says the same', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'campaigns-porcupine-'));
+  const file = join(folder, 'history.jsonl');
+  let porcupine: Peer | undefined;
+  beforeAll(() => {
+    porcupine = startPorcupine(command);
   });
-} else {
-  describe('Porcupine says the same', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'campaigns-porcupine-'));
-    const file = join(folder, 'history.jsonl');
-    let porcupine: Peer | undefined;
-    beforeAll(() => {
-      porcupine = startPorcupine(checkout);
-    }, 120_000);
-    afterAll(() => {
-      porcupine?.end();
-      rmSync(folder, { recursive: true, force: true });
-    });
+  afterAll(() => {
+    porcupine?.end();
+    rmSync(folder, { recursive: true, force: true });
+  });
 
-    it.each(['kvpaxos', ...VISIBLE])('of %s', async (name) => {
-      const tally = { ok: 0, illegal: 0, unknown: 0 };
-      for (const operations of historiesOf(name, CASES, 73)) {
-        const history = translated(operations);
-        if (history === null) continue;
-        writeFileSync(file, linHistText('kv', history));
-        await porcupine?.load(file);
-        const answer = await porcupine?.check(LIMIT_MS);
-        const verdict = answer?.verdict ?? 'unknown';
-        tally[verdict]++;
-        if (verdict === 'unknown') continue;
-        expect(SAID[checkOperations(kvModel, operations).verdict]).toBe(verdict);
-      }
-      console.log(`${name}: ${JSON.stringify(tally)}`);
-      expect(tally.ok).toBeGreaterThan(CASES / 100);
-      if (name === 'kvpaxos') expect(tally.illegal).toBe(0);
-    });
+  it.each(['kvpaxos', ...VISIBLE])('of %s', async (name) => {
+    const tally = { ok: 0, illegal: 0, unknown: 0 };
+    for (const operations of historiesOf(name, CASES, 73)) {
+      const history = translated(operations);
+      if (history === null) continue;
+      writeFileSync(file, linHistText('kv', history));
+      await porcupine?.load(file);
+      const answer = await porcupine?.check(LIMIT_MS);
+      const verdict = answer?.verdict ?? 'unknown';
+      tally[verdict]++;
+      if (verdict === 'unknown') continue;
+      expect(SAID[checkOperations(kvModel, operations).verdict]).toBe(verdict);
+    }
+    console.log(`${name}: ${JSON.stringify(tally)}`);
+    expect(tally.ok).toBeGreaterThan(CASES / 100);
+    if (name === 'kvpaxos') expect(tally.illegal).toBe(0);
   });
-}
+});
