@@ -1,5 +1,5 @@
 // Mutation testing of the checker, room by room: `ROOM=rules npm run tool -- mutate`, then `npm run tool -- mutation-report`
-// writes checker/test/trust/MUTATION.md from all rooms that have run. `SAMPLE=20` mutates a fifth of the
+// writes reports/mutation/MUTATION.md from all rooms that have run. `SAMPLE=20` mutates a fifth of the
 // functions, the same ones every time. Run from the root of the repository.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
 // them, shrunk as a campaign does. Counts and sizes do not depend on the machine; times do.
 // Run: npm run bench -- forms SEARCHES [originals of each] [mutant,… or all] [known or alone] [folder]
 // `alone`: without the scenarios of the planted bugs as known ones. Into the folder go `known.jsonl` or
-// `alone.jsonl`, a line for each original (test/bench/forms/ has those of which forms.test.ts speaks), and
+// `alone.jsonl`, a line for each original, and
 // what is smaller than the scenarios that are kept: `npm run tool -- scenarios from MUTANT FILE` keeps it.
 
 import { appendFileSync, writeFileSync } from 'node:fs';

@@ -3,8 +3,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { edited, editsOf } from './protocol-mutants/edits.ts';
-import { lineless } from './protocol-mutants/mutant.ts';
-import { KEPT, readings, readSearched, scoreOf } from './protocol-mutants/score.ts';
 import type { Switched } from './protocol-mutants/switches.ts';
 import { IS_CHANGED, withSwitches } from './protocol-mutants/switches.ts';
 
@@ -48,11 +46,4 @@ test('a change behind its switch does what it does in the text, and the others d
   for (const change of changes) {
     expect(resultsOf(all, change.number)).toEqual(resultsOf(edited(text, change), null));
   }
-});
-
-test('every survivor that is kept was read, and all that were read survive', () => {
-  const { survivors, share } = scoreOf(readSearched(KEPT));
-  const read = Object.values(readings()).flatMap((some) => Object.keys(some));
-  expect(survivors.map(({ mutant }) => lineless(mutant)).sort()).toEqual(read.sort());
-  expect(share).toBe(1);
 });

@@ -5,10 +5,11 @@
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { lineless, sampleOf } from './protocol-mutants/mutant.ts';
-import { KEPT, readSearched, scoreOf } from './protocol-mutants/score.ts';
+import { readSearched, scoreOf } from './protocol-mutants/score.ts';
 import { searched } from './protocol-mutants/searcher.ts';
 
-const [file = KEPT, changes = '200', cases = '4000'] = process.argv.slice(2);
+const [file = 'reports/protocol-mutants.jsonl', changes = '200', cases = '4000'] =
+  process.argv.slice(2);
 
 const done = new Map(
   (existsSync(file) ? readSearched(file) : [])

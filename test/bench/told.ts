@@ -1,7 +1,4 @@
-// What originals of planted bugs were shrunk to, one a line of a file: written by forms.ts, held to the
-// code by forms.test.ts.
-
-import { readFileSync } from 'node:fs';
+// The line format in which the shrinking benchmark writes its results.
 
 export interface Told {
   readonly mutant: string;
@@ -26,9 +23,4 @@ export function lineOf(one: Told): string {
     ...{ mutant, seed, case: one.case, signature, parts, overrides, form, runs, ms, finished },
   };
   return `${JSON.stringify(told)}\n`;
-}
-
-export function toldIn(file: string): Told[] {
-  const lines = readFileSync(file, 'utf8').split('\n');
-  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Told);
 }

@@ -1,5 +1,8 @@
 // Campaigns for the tests of reports, with everything in them that a page shows.
 
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
 import type { StateSeen } from '../../src/lab/campaign/discovery.ts';
 import { runCampaign } from '../../src/lab/campaign/campaign.ts';
 import { summaryOf } from '../../src/lab/campaign/summary.ts';
@@ -10,14 +13,22 @@ import { renderCampaignReport } from '../../src/report/report.ts';
 import { SOUND_STORE } from '../../src/systems/kvpaxos/registry.ts';
 import { LOST_WRITE, record, STALE_READ } from './records.ts';
 import { watchedExtra } from './watched.ts';
+import { sharedFixture } from '../setup/shared-fixture.ts';
 
 /** What breaks out of HTML, SVG, CSV and Markdown where somebody forgot about it. */
 export const NASTY = `=1+1 </td></text><img src=x onerror="document.title='broken'"> "a",'b' \`c\` | [d](e)`;
 
 const SIMULATED: SystemUnderTest = { ...SOUND_STORE, hosts: ['sim'] };
 
-/** Some cases of the sound store. */
+/** Returns a passing campaign. Each combination of arguments runs only once per test run. */
 export async function campaignOf(casesMax: number, seed: number): Promise<CampaignSummary> {
+  const folder = await sharedFixture(`campaign-${casesMax}-${seed}`, async (target) => {
+    writeFileSync(join(target, 'summary'), serialize(await runAndSummarize(casesMax, seed)));
+  });
+  return deserialize(readFileSync(join(folder, 'summary'))) as CampaignSummary;
+}
+
+async function runAndSummarize(casesMax: number, seed: number): Promise<CampaignSummary> {
   const result = await runCampaign({
     ...{ system: SIMULATED, host: 'sim', seed, casesMax, secondsMax: null },
     ...{ plateauCases: null, plateauChance: null },

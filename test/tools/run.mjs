@@ -12,7 +12,6 @@ const sampleReport = `${TSX.join(' ')} src/cli/linlab.ts report scenarios/mutant
 const COMMANDS = {
   bench: {
     backends: bench('backends'),
-    baseline: bench('baseline'),
     bounded: bench('bounded'),
     'catch-up': bench('catching-up'),
     checker: checkerBench('bench'),

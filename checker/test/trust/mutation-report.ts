@@ -1,11 +1,9 @@
 /**
- * Writes MUTATION.md from what Stryker found, one report a room: `npm run tool -- mutation-report` after
- * `ROOM=... npm run tool -- mutate`. Survivors are told by what mutation-notes.ts says of their function or line;
- * those that share a reason stand together. One without a note asks for a test. Of a room that has no
- * report here, the page keeps what it says.
+ * Summarizes Stryker's reports in reports/mutation/MUTATION.md. Surviving mutants are grouped by the reason
+ * that mutation-notes.ts gives for them. A survivor without a reason needs a test.
  */
 
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { noteOn } from './mutation-notes.ts';
 
 interface Mutant {
@@ -66,7 +64,7 @@ const HEAD = [
   '',
 ];
 
-const PAGE = new URL('MUTATION.md', import.meta.url);
+const PAGE = `${FOLDER}/MUTATION.md`;
 
 const reported = readdirSync(FOLDER)
   .filter((file) => /^[a-z]+\.json$/.test(file))
@@ -74,11 +72,8 @@ const reported = readdirSync(FOLDER)
     const report = JSON.parse(readFileSync(`${FOLDER}/${file}`, 'utf8')) as Report;
     return chapterOf(file.replace('.json', ''), report);
   });
-const kept = (existsSync(PAGE) ? chaptersIn(readFileSync(PAGE, 'utf8')) : []).filter(
-  (old) => !reported.some(({ room }) => room === old.room),
-);
 
-writeFileSync(PAGE, page([...reported, ...kept].toSorted((a, b) => a.room.localeCompare(b.room))));
+writeFileSync(PAGE, page(reported.toSorted((a, b) => a.room.localeCompare(b.room))));
 
 function page(chapters: readonly Chapter[]): string {
   const all: Counts = { caught: 0, missed: 0, explained: 0 };
@@ -111,29 +106,6 @@ function chapterOf(room: string, report: Report): Chapter {
     if (told.length > 0) sections.push([`### ${file}`, '', ...grouped(told), ''].join('\n'));
   }
   return { room, sum, rows: [row(`**${room}**${partOf(report)}`, sum), ...rows], sections };
-}
-
-/** The chapters of a page that was written before. */
-function chaptersIn(text: string): Chapter[] {
-  const [head = '', details = ''] = text.split('\n## Survivors\n');
-  const sections = details.split(/^(?=### )/m);
-  const rows = head.split('\n').filter((line) => /^\| (\*\*|`)/.test(line));
-  const begins = [...rows.keys()].filter((index) => rows[index]?.startsWith('| **'));
-  // The last one is the sum of all.
-  return begins.slice(0, -1).map((begin, index) => {
-    const own = rows.slice(begin, begins[index + 1]);
-    const [first = ''] = own;
-    const [caught = 0, missed = 0, explained = 0] = first.split('|').slice(2).map(Number);
-    const files = own.flatMap((line) => /^\| `(.+?)`/.exec(line)?.[1] ?? []);
-    return {
-      room: /\*\*(\w+)\*\*/.exec(first)?.[1] ?? '',
-      sum: { caught, missed, explained },
-      rows: own,
-      sections: sections.filter((one) =>
-        files.some((file) => one.startsWith(`### ${SOURCES}${file}\n`)),
-      ),
-    };
-  });
 }
 
 function partOf({ config }: Report): string {

@@ -5,8 +5,6 @@ import { parse } from 'yaml';
 import { lineless } from './mutant.ts';
 import type { Searched } from './searcher.ts';
 
-export const KEPT = new URL('../protocol-mutants.jsonl', import.meta.url).pathname;
-
 /** By kind of survivors and by their names, why. */
 type Readings = Readonly<Record<string, Readonly<Record<string, string>>>>;
 

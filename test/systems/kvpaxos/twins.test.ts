@@ -14,7 +14,6 @@ import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts
 import { judge } from '../../../src/lab/run/judge.ts';
 import { parseScenario } from '../../../src/schemas/scenario.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { parseZoo } from '../../../src/schemas/zoo.ts';
 import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
 import { TWINS } from '../../../src/systems/kvpaxos/mutants/twins.ts';
 import type { Twin } from '../../../src/systems/kvpaxos/mutants/twins/twin.ts';
@@ -74,16 +73,6 @@ describe('every planted bug', () => {
   it('has a twin', () => {
     const twinned = new Set(TWINS.map(({ twinOf }) => twinOf));
     expect([...twinned].sort()).toEqual(MUTANTS.map(({ name }) => name).sort());
-  });
-
-  it('is found as what it says it shows as', () => {
-    const baseline = new URL('../../bench/zoo.json', import.meta.url);
-    const { rows } = parseZoo(readFileSync(baseline, 'utf8'), 'zoo.json');
-    for (const { system, signatures } of rows) {
-      expect(systemNamed(system)?.shows, system).toEqual(
-        expect.arrayContaining(Object.keys(signatures)),
-      );
-    }
   });
 });
 

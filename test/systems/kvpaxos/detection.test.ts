@@ -1,0 +1,110 @@
+// Checks that generated cases catch each mutant, and that the shrinker makes such failures small.
+
+import { expect, test } from 'vitest';
+import { drawnOf, scenarioFrom } from '../../../src/lab/generate/generate.ts';
+import { judge } from '../../../src/lab/run/judge.ts';
+import { partsOf } from '../../../src/lab/shrink/parts.ts';
+import type { ShrinkRequest } from '../../../src/lab/shrink/shrink.ts';
+import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
+import { systemNamed } from '../../../src/systems/kvpaxos/registry.ts';
+import { shrink } from '../../../src/systems/kvpaxos/shrink/shrinking.ts';
+import { generatorFor, PORTFOLIO_WAY } from '../../bench/searches.ts';
+
+const MAX_CASES = 20_000;
+
+/**
+ * The seed and case at which the search starts, for mutants that otherwise need many cases. These only
+ * save time: if a change to the generator moves the failure, the search continues from there.
+ */
+const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: number]>> = {
+  'accept-beyond-gap': [800023, 52],
+  'amnesiac-voter': [800015, 8],
+  'another-result': [800012, 5],
+  'answer-by-slot': [800004, 6],
+  'any-folder': [800003, 68],
+  'cas-when-proposed': [800004, 0],
+  'commit-compares-one': [800000, 70],
+  'commit-in-parts': [800002, 70],
+  'credits-another': [800011, 1],
+  'damage-is-the-end': [800024, 90],
+  'dedup-lost-at-failover': [800001, 22],
+  'disjoint-quorums': [800021, 10],
+  'early-in-vain': [800007, 46],
+  'eviction-by-chance': [800023, 0],
+  'execute-without-session': [800021, 9],
+  'expired-is-failed': [800021, 19],
+  'first-accepted': [800024, 5],
+  'gap-unnoticed': [800006, 9],
+  'late-transfer': [800018, 93],
+  'leads-only-once': [800011, 2],
+  'leads-though-overtaken': [800024, 12],
+  'lease-forgotten': [800021, 23],
+  'lease-not-honoured': [800024, 0],
+  'lease-outlives-clock': [800003, 1],
+  'lease-outlives-transfer': [800009, 7],
+  'lease-unpromised': [800021, 23],
+  'local-reads': [800021, 0],
+  'lock-trusts-pid': [800000, 68],
+  'lost-is-nothing': [800024, 90],
+  'no-dedup': [800012, 0],
+  'old-acceptance-counts': [800007, 383],
+  'old-life-counts': [800029, 10],
+  'promise-cut-short': [800011, 4],
+  'promise-what-is-gone': [800005, 11],
+  'read-before-noop': [800021, 0],
+  'read-by-old-round': [800005, 69],
+  'read-here-at-once': [800003, 0],
+  'read-without-quorum': [800003, 1],
+  'reads-wait-for-ever': [800008, 1],
+  'refused-without-news': [800006, 9],
+  'reign-outlives-configuration': [800009, 4],
+  'removed-serves': [800017, 1],
+  'rounds-start-anew': [800006, 50],
+  'short-read-is-whole': [800029, 4],
+  'silence-is-failed': [800000, 0],
+  'snapshot-of-proposed-configuration': [800000, 1],
+  'truncates-beyond': [800021, 11],
+  'void-configuration-awaited': [800006, 9],
+  'volatile-promise': [800024, 5],
+  'waits-beyond-its-reign': [800017, 27],
+};
+
+function firstFailure(name: string) {
+  const system = systemNamed(`kvpaxos:${name}`);
+  if (system === undefined) throw new Error(`Unknown mutant ${name}`);
+  const generator = generatorFor(system, PORTFOLIO_WAY);
+  const [seed, start] = STARTING_POINTS[name] ?? [1, 0];
+  for (let index = start; index < start + MAX_CASES; index++) {
+    const drawn = drawnOf(generator, seed, index);
+    const scenario = scenarioFrom(drawn, { seed, case: index });
+    const { signature } = judge(simulate(scenario, system.code, { hash: false }));
+    if (signature === null) continue;
+    if (index - start > 200)
+      console.warn(`Update the starting point: '${name}': [${seed}, ${index}]`);
+    return { system, drawn, scenario, signature };
+  }
+  throw new Error(`${name} passed ${MAX_CASES} generated cases`);
+}
+
+test.each(MUTANTS.map(({ name }) => name))('a generated case catches the mutant %s', (name) => {
+  const { system, signature } = firstFailure(name);
+  expect(system.shows).toContain(signature);
+});
+
+test.each(['local-reads', 'no-dedup'])(
+  'a failure of %s shrinks to a small fixed point without known scenarios',
+  async (name) => {
+    const { system, drawn, scenario: original, signature } = firstFailure(name);
+    const request: Omit<ShrinkRequest, 'scenario'> = {
+      signature,
+      faults: system.faults,
+      execute: (scenario, options) => Promise.resolve(simulate(scenario, system.code, options)),
+    };
+    const { scenario } = await shrink({ ...request, drawn, scenario: original });
+    expect(judge(simulate(scenario, system.code)).signature).toBe(signature);
+    expect(partsOf(scenario).length).toBeLessThanOrEqual(6);
+    const again = await shrink({ ...request, scenario });
+    expect(partsOf(again.scenario)).toHaveLength(partsOf(scenario).length);
+  },
+);
