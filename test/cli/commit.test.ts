@@ -8,6 +8,7 @@ import { parseCompare } from '../../src/schemas/compare.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/schemas/run.ts';
 import { newDesk } from './captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 const other = newDesk();
@@ -33,44 +34,50 @@ function recordIn({ folder, read }: typeof desk): ReturnType<typeof parseRun> {
   return parseRun(read(`found/runs/${file}`), file);
 }
 
-it('is in the record of a finding and at the top of its page, with what had changed', async () => {
-  git('init', '-q');
-  desk.write('system.txt', 'one');
-  git('add', 'system.txt');
-  git('commit', '-qm', 'first');
-  desk.write('system.txt', 'two');
-  const name = `${git('rev-parse', '--short=12', 'HEAD')}-dirty`;
-  expect((await desk.run(...CAMPAIGN, ...SIZE)).code).toBe(1);
-  expect(recordIn(desk).commit).toBe(name);
-  const fact = new RegExp(`<dt>Commit</dt>\\s*<dd>${name}</dd>`);
-  expect(desk.read('found/report.html')).toMatch(fact);
-  await desk.run('report', SCENARIO, '--out', 'one.html');
-  expect(desk.read('one.html')).toMatch(fact);
-  await desk.run('replay', SCENARIO, '--report', 'two.html');
-  expect(desk.read('two.html')).toMatch(fact);
-});
+it.skipIf(missing('git'))(
+  'is in the record of a finding and at the top of its page, with what had changed',
+  async () => {
+    git('init', '-q');
+    desk.write('system.txt', 'one');
+    git('add', 'system.txt');
+    git('commit', '-qm', 'first');
+    desk.write('system.txt', 'two');
+    const name = `${git('rev-parse', '--short=12', 'HEAD')}-dirty`;
+    expect((await desk.run(...CAMPAIGN, ...SIZE)).code).toBe(1);
+    expect(recordIn(desk).commit).toBe(name);
+    const fact = new RegExp(`<dt>Commit</dt>\\s*<dd>${name}</dd>`);
+    expect(desk.read('found/report.html')).toMatch(fact);
+    await desk.run('report', SCENARIO, '--out', 'one.html');
+    expect(desk.read('one.html')).toMatch(fact);
+    await desk.run('replay', SCENARIO, '--report', 'two.html');
+    expect(desk.read('two.html')).toMatch(fact);
+  },
+);
 
 const commitIn = (page: string): string | undefined =>
   /<dl[^>]*>.*?<dt>Commits?<\/dt>\s*<dd>(.*?)<\/dd>/s.exec(page)?.[1];
 
-it('is in the summary of a campaign, which says it on pages that are made later', async () => {
-  const small = ['run', '--host', 'sim', '--workers', '1', '--seed', '1', '--cases', '3'];
-  await desk.run(...small, '--out', 'before');
-  const executed = git('describe', '--always', '--dirty', '--abbrev=12');
-  expect(commitIn(desk.read('before/report.html'))).toBe(executed);
-  const path = 'before/campaign.json';
-  // As if what is there now were of a later commit.
-  desk.write(path, desk.read(path).replace(executed, EARLIER));
-  await desk.run('report', 'before');
-  expect(commitIn(desk.read('before/report.html'))).toBe(EARLIER);
-  const compared = await desk.run('compare', 'before', 'before', '--out', 'two.html');
-  expect(compared.stdout).toContain(`seed 1, at ${EARLIER}`);
-  expect(commitIn(desk.read('two.html'))).toBe(EARLIER);
-  const json = await desk.run('compare', 'before', 'before', '--json');
-  expect(parseCompare(json.stdout, 'stdout').second.commits).toEqual([EARLIER]);
-});
+it.skipIf(missing('git'))(
+  'is in the summary of a campaign, which says it on pages that are made later',
+  async () => {
+    const small = ['run', '--host', 'sim', '--workers', '1', '--seed', '1', '--cases', '3'];
+    await desk.run(...small, '--out', 'before');
+    const executed = git('describe', '--always', '--dirty', '--abbrev=12');
+    expect(commitIn(desk.read('before/report.html'))).toBe(executed);
+    const path = 'before/campaign.json';
+    // As if what is there now were of a later commit.
+    desk.write(path, desk.read(path).replace(executed, EARLIER));
+    await desk.run('report', 'before');
+    expect(commitIn(desk.read('before/report.html'))).toBe(EARLIER);
+    const compared = await desk.run('compare', 'before', 'before', '--out', 'two.html');
+    expect(compared.stdout).toContain(`seed 1, at ${EARLIER}`);
+    expect(commitIn(desk.read('two.html'))).toBe(EARLIER);
+    const json = await desk.run('compare', 'before', 'before', '--json');
+    expect(parseCompare(json.stdout, 'stdout').second.commits).toEqual([EARLIER]);
+  },
+);
 
-it('is of every part of a campaign that is put together', async () => {
+it.skipIf(missing('git'))('is of every part of a campaign that is put together', async () => {
   for (const part of [1, 2]) {
     const asked = ['--seed', '1', '--cases', '4', '--shard', `${String(part)}/2`];
     await desk.run(
@@ -93,22 +100,25 @@ it('is of every part of a campaign that is put together', async () => {
   expect(commitIn(desk.read('whole/report.html'))).toBe(both.join(', '));
 });
 
-it('is of both commits where a campaign went on at another one', async () => {
-  const stop = new AbortController();
-  const stderr = desk.sink((text) => {
-    if (text.includes('found')) stop.abort();
-  });
-  const changes = { listenForInterrupt: () => stop.signal, stderr };
-  await desk.runWith(changes, ...CAMPAIGN, '--cases', '85', '--seed', '1', '--out', 'cut');
-  const path = 'cut/campaign.json';
-  const { commits = [] } = parseCampaign(desk.read(path), path);
-  const state = 'cut/progress.json';
-  desk.write(state, desk.read(state).replace(commits[0] ?? '', EARLIER));
-  await desk.run('run', '--resume', 'cut');
-  expect(parseCampaign(desk.read(path), path).commits).toEqual([EARLIER, ...commits]);
-});
+it.skipIf(missing('git'))(
+  'is of both commits where a campaign went on at another one',
+  async () => {
+    const stop = new AbortController();
+    const stderr = desk.sink((text) => {
+      if (text.includes('found')) stop.abort();
+    });
+    const changes = { listenForInterrupt: () => stop.signal, stderr };
+    await desk.runWith(changes, ...CAMPAIGN, '--cases', '85', '--seed', '1', '--out', 'cut');
+    const path = 'cut/campaign.json';
+    const { commits = [] } = parseCampaign(desk.read(path), path);
+    const state = 'cut/progress.json';
+    desk.write(state, desk.read(state).replace(commits[0] ?? '', EARLIER));
+    await desk.run('run', '--resume', 'cut');
+    expect(parseCampaign(desk.read(path), path).commits).toEqual([EARLIER, ...commits]);
+  },
+);
 
-it('may be missing, as in summaries of earlier versions', async () => {
+it.skipIf(missing('git'))('may be missing, as in summaries of earlier versions', async () => {
   const path = 'before/campaign.json';
   const { commits: _commits, ...earlier } = parseCampaign(desk.read(path), path);
   desk.write(path, JSON.stringify(earlier));
@@ -116,7 +126,7 @@ it('may be missing, as in summaries of earlier versions', async () => {
   expect(commitIn(desk.read('before/report.html'))).toBeUndefined();
 });
 
-it('is left out where there is no repository', async () => {
+it.skipIf(missing('git'))('is left out where there is no repository', async () => {
   expect((await other.run(...CAMPAIGN, ...SIZE)).code).toBe(1);
   expect(recordIn(other).commit).toBeUndefined();
   expect(other.read('found/report.html')).not.toContain('<dt>Commit</dt>');

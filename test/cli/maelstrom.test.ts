@@ -2,6 +2,7 @@
 
 import { afterAll, expect, it } from 'vitest';
 import { newDesk } from './captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 afterAll(desk.clear);
@@ -18,7 +19,7 @@ async function campaign(workers: number) {
   return { code, operations, verdicts, virtualSeconds };
 }
 
-it('executes the same cases with two workers as with one', async () => {
+it.skipIf(missing('proc'))('executes the same cases with two workers as with one', async () => {
   const alone = await campaign(1);
   expect(alone).toMatchObject({ code: 0, verdicts: { linearizable: 12 } });
   expect(await campaign(2)).toEqual(alone);

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kvpaxos } from '../../src/systems/kvpaxos/system.ts';
 import { newDesk, onlyObject } from './captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 afterAll(desk.clear);
@@ -50,7 +51,7 @@ function typed(command: string): string[] {
 const verdictOf = async (command: string): Promise<unknown> =>
   onlyObject(await desk.run(...typed(command), ...SIM, '--json'))['verdict'];
 
-describe('the page of a run offers what gives its verdict', () => {
+describe.skipIf(missing('bash'))('the page of a run offers what gives its verdict', () => {
   it.each([
     ['linearizable', ['report', SCENARIO, '--system', 'kvpaxos']],
     ['violation', ['report', SCENARIO]],
@@ -66,16 +67,19 @@ describe('the page of a run offers what gives its verdict', () => {
   });
 });
 
-it('a run that passes does not tell what its scenario was written to show', async () => {
-  await desk.run('report', SCENARIO, '--system', 'kvpaxos', '--out', 'page.html');
-  expect(desk.read('page.html')).toMatch(
-    /class="about">Written of a run on kvpaxos:local-reads that ended otherwise \(violation, stale-read\): /,
-  );
-  const { stdout } = await desk.run('replay', SCENARIO, ...SIM);
-  expect(stdout).toMatch(/^A leader that was replaced/);
-});
+it.skipIf(missing('bash'))(
+  'a run that passes does not tell what its scenario was written to show',
+  async () => {
+    await desk.run('report', SCENARIO, '--system', 'kvpaxos', '--out', 'page.html');
+    expect(desk.read('page.html')).toMatch(
+      /class="about">Written of a run on kvpaxos:local-reads that ended otherwise \(violation, stale-read\): /,
+    );
+    const { stdout } = await desk.run('replay', SCENARIO, ...SIM);
+    expect(stdout).toMatch(/^A leader that was replaced/);
+  },
+);
 
-describe('a campaign', () => {
+describe.skipIf(missing('bash'))('a campaign', () => {
   const OUT = `${ODD}/campaign`;
   const own = ['--system', `${ODD}/own.mjs`];
   let printed = '';

@@ -11,6 +11,7 @@ import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { newDesk } from './captured.ts';
 import { childrenOf, essence, proc, ROOT, spawnLinlab, until } from './spawned.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 afterAll(desk.clear);
@@ -44,7 +45,7 @@ const wholeCampaign = (): Promise<unknown> =>
 
 const inFolder = (path: string): string => join(desk.folder, path);
 
-describe('a campaign that processes share', () => {
+describe.skipIf(missing('proc'))('a campaign that processes share', () => {
   it('finds what one process finds, in the same cases', async () => {
     const alone = await wholeCampaign();
     const shared = await campaign('shared', ...OF_PLANTED, '--workers', '2');

@@ -10,6 +10,7 @@ import { parseCampaign } from '../../src/schemas/output.ts';
 import type { Ended } from './captured.ts';
 import { linlabArgv, linlabFromSources } from './spawned.ts';
 import { startProgram } from './store/captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const PLANTED = join(import.meta.dirname, 'fixtures/simulated-only.ts');
 const folder = mkdtempSync(join(tmpdir(), 'linlab-process-'));
@@ -32,7 +33,7 @@ const linlab = (...argv: string[]): Promise<Ended> => ended(start(linlabArgv(...
 
 const ESCAPE = '\u001b';
 
-describe('the program linlab', () => {
+describe.skipIf(missing('bash'))('the program linlab', () => {
   it('writes no colours where nobody watches, and results to stdout alone', async () => {
     const argv = ['--host', 'sim', '--cases', '3', '--seed', '1', '--out', 'plain'];
     const { code, stdout, stderr } = await linlab('run', ...argv);

@@ -11,6 +11,7 @@ import { newDesk } from './captured.ts';
 import type { Spawned } from './spawned.ts';
 import { spawnLinlab, until } from './spawned.ts';
 import { startRedis } from './queue/redis.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const desk = newDesk();
 const running = new Set<Spawned>();
@@ -40,7 +41,7 @@ const lines = (text: string): WatchOutput[] =>
     .slice(0, -1)
     .map((line) => parseWatch(line, 'stdout'));
 
-describe('live.json', () => {
+describe.skipIf(missing('proc'))('live.json', () => {
   it('says how far a campaign is, and is gone with its end', async () => {
     const campaign = start(...PLANTED, '--cases', '40', '--workers', '1', '--out', 'short');
     await until(() => isThere('short') || !campaign.isRunning());

@@ -14,7 +14,7 @@ import { timelineOf } from '../../src/timeline.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
 import { damaged, drawHistory, drawRun, seeded, smaller } from '../trust/random.ts';
-import { ALL_CASES, runs } from '../trust/runs.ts';
+import { runs } from '../trust/runs.ts';
 import { subjects } from '../trust/subjects.ts';
 import type { Kinded, Subject } from '../trust/subjects.ts';
 
@@ -111,13 +111,11 @@ describe.each(names)('%s with values that repeat', (name) => {
     expect(decided).toBeGreaterThan(0.95 * LONGER);
   });
 
-  // The sizes below are fixed: `npm test` goes through all of them, and the long tests do not repeat that.
-  if (ALL_CASES) return;
   it.each([
     { operations: 1000, clients: 4, unknownPercent: 2 },
     { operations: 1000, clients: 8, unknownPercent: 0 },
-    { operations: 10_000, clients: 4, unknownPercent: 0 },
-    { operations: 10_000, clients: 4, unknownPercent: 2 },
+    { operations: runs(20_000), clients: 4, unknownPercent: 0 },
+    { operations: runs(20_000), clients: 4, unknownPercent: 2 },
   ])('$operations operations of $clients clients, $unknownPercent % unknown', (size) => {
     const model = models[name] as unknown as Model<unknown, unknown, unknown>;
     for (const verdict of ['linearizable', 'violation'] as const) {

@@ -8,6 +8,7 @@ import { parseBisect } from '../../../src/schemas/output.ts';
 import type { Ended } from '../captured.ts';
 import { newDesk } from '../captured.ts';
 import { newRepository } from './repository.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const SCENARIO = join(ROOT, 'scenarios/mutants/no-dedup.json');
@@ -33,7 +34,7 @@ export const system = kvpaxos({
 const checkouts = (): string[] =>
   readdirSync(tmpdir()).filter((name) => name.startsWith('linlab-bisect-'));
 
-describe("bisect in a user's repository", () => {
+describe.skipIf(missing('git'))("bisect in a user's repository", () => {
   const repository = newRepository();
   afterAll(repository.clear);
   const { write, commit, git } = repository;
@@ -163,7 +164,7 @@ describe("bisect in a user's repository", () => {
   });
 });
 
-describe('bisect in the repository of linlab', () => {
+describe.skipIf(missing('git'))('bisect in the repository of linlab', () => {
   const repository = newRepository();
   afterAll(repository.clear);
 

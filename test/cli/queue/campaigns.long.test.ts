@@ -12,8 +12,9 @@ import {
   redis,
   startWorker,
 } from './campaign.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-describe('a campaign on Redis', () => {
+describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('finds what one process finds, and what two on this machine find', async () => {
     const shared = await desk.run(...OF_PLANTED, '--workers', '2', '--out', 'shared');
     expect(essenceOf(shared)).toEqual(alone);
@@ -39,7 +40,7 @@ describe('a campaign on Redis', () => {
   });
 });
 
-describe('nobody has to interrupt', () => {
+describe.skipIf(missing('redis'))('nobody has to interrupt', () => {
   it('a worker that may go when there is nothing to do', async () => {
     const argv = ['worker', '--backend', redis.url, '--workers', '1', '--idle', '0.1'];
     const ended = await desk.run(...argv);

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { spawnLinlab, until } from '../spawned.ts';
 import { alone, desk, essenceOf, OF_PLANTED, redis, startWorker } from './campaign.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-describe('a campaign on Redis', () => {
+describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('loses no case and counts none twice when workers are killed', async () => {
     const running = desk.run(...OF_PLANTED, '--backend', redis.url, '--out', 'killed');
     const before = await redis.done();
@@ -48,7 +49,7 @@ describe('a campaign on Redis', () => {
   });
 });
 
-describe('an interrupt', () => {
+describe.skipIf(missing('redis'))('an interrupt', () => {
   it('of the one who asks takes back what nobody has begun', async () => {
     const stop = new AbortController();
     const interrupt = { listenForInterrupt: () => stop.signal };

@@ -10,6 +10,7 @@ import type { Spawned } from '../spawned.ts';
 import { spawnLinlab, until } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const NEVER_ENDS = resolve(import.meta.dirname, '../fixtures/never-ends-for-others.ts');
 /** Many times what it takes, and far from for ever. */
@@ -42,7 +43,7 @@ afterEach(async () => {
   desk.clear();
 });
 
-describe('a worker whose Redis is gone', () => {
+describe.skipIf(missing('redis'))('a worker whose Redis is gone', () => {
   it('gives up when it does not come back', async () => {
     const said: string[] = [];
     const working = workOnQueue({

@@ -16,6 +16,7 @@ import { onlyObject, newDesk } from '../captured.ts';
 import { ROOT, until } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { freePort, startRedis } from './redis.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const desk = newDesk();
 const elsewhere = newDesk();
@@ -45,7 +46,7 @@ function textsUnder(folder: string): string {
   return files.map((one) => readFileSync(join(one.parentPath, one.name), 'utf8')).join('\n');
 }
 
-describe('the address of a Redis', () => {
+describe.skipIf(missing('redis'))('the address of a Redis', () => {
   it.each([
     ['redis://h', 'redis://h'],
     ['redis://h:1/2', 'redis://h:1/2'],
@@ -84,7 +85,7 @@ describe('the address of a Redis', () => {
   });
 });
 
-describe('a Redis that is not there', () => {
+describe.skipIf(missing('redis'))('a Redis that is not there', () => {
   it('is told of before anything is begun', async () => {
     const url = `redis://:secret@127.0.0.1:${String(await freePort())}`;
     for (const argv of [[...RUN, '--out', 'never'], ['worker']]) {
@@ -139,7 +140,7 @@ describe('a Redis that is not there', () => {
   });
 });
 
-describe('a Redis that goes away', () => {
+describe.skipIf(missing('redis'))('a Redis that goes away', () => {
   const job: Omit<BatchJob, 'cases' | 'plans'> = {
     ...{ system: 'kvpaxos', seed: 1, replicas: 3, limits: DEFAULT_LIMITS },
     ...{ campaign: '0123456789abcdef', version: '0', fingerprint: 'f', guarantees: LINEARIZABLE },
@@ -174,7 +175,7 @@ describe('a Redis that goes away', () => {
   });
 });
 
-describe('a worker that cannot take part', () => {
+describe.skipIf(missing('redis'))('a worker that cannot take part', () => {
   it('says why and leaves its batches to others', async () => {
     const module = (rule: string): string =>
       `import { kvpaxos } from '${SOURCES}';
@@ -220,7 +221,7 @@ describe('a worker that cannot take part', () => {
   });
 });
 
-describe('cases that end their processes', () => {
+describe.skipIf(missing('redis'))('cases that end their processes', () => {
   it('end the campaign, not the worker', async () => {
     const argv = [...RUN, '--system', LETHAL, '--backend', redis.url, '--out', 'lethal'];
     const stop = new AbortController();

@@ -12,6 +12,7 @@ import { essence, spawnLinlab, until } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { workerOf } from './workers.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const PLANTED = resolve(import.meta.dirname, '../fixtures/simulated-only.ts');
 const KILL_EVERY_MS = 5_000;
@@ -29,7 +30,7 @@ afterEach(async () => {
   desk.clear();
 });
 
-describe('a campaign on Redis', () => {
+describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('is the undisturbed one although a worker is killed every five seconds', async () => {
     const argv = ['run', '--system', 'kvpaxos:minority-quorum', '--host', 'sim', '--json'];
     const campaign = [...argv, '--seed', '3', '--cases', '5000'];

@@ -6,6 +6,7 @@ import { spawnLinlab, until } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { workerOf } from './workers.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const desk = newDesk();
 let redis: TestRedis;
@@ -15,7 +16,7 @@ beforeEach(async () => {
 });
 afterAll(desk.clear);
 
-describe('a campaign on Redis', () => {
+describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('keeps what was found when the Redis does not come back', async () => {
     const argv = ['run', '--host', 'sim', '--cases', '20000', '--seed', '3', '--out', 'lost'];
     const running = spawnLinlab(desk.folder, ...argv, '--backend', redis.url);

@@ -11,6 +11,7 @@ import { newDesk } from '../captured.ts';
 import { until } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const desk = newDesk();
 const started: TestRedis[] = [];
@@ -33,7 +34,7 @@ async function configured(redis: TestRedis, ...words: string[]): Promise<void> {
   client.disconnect();
 }
 
-describe('from the start', () => {
+describe.skipIf(missing('redis'))('from the start', () => {
   it.each([
     ['full', ['--maxmemory', '1', '--maxmemory-policy', 'noeviction'], /its memory is full .*OOM/],
     ['a replica', ['--replicaof', '127.0.0.1', '1'], /it is a replica .*READONLY/],
@@ -48,41 +49,47 @@ describe('from the start', () => {
   });
 });
 
-it('a cluster that keeps the keys of linlab on one node takes campaigns', async () => {
-  const redis = await redisWith('--cluster-enabled', 'yes');
-  await configured(redis, 'CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
-  const client = new Redis(redis.port);
-  await until(async () => (await client.cluster('INFO')).includes('cluster_state:ok'));
-  client.disconnect();
-  const worker = desk.run(...['worker', '--workers', '1', '--backend', redis.url, '--idle', '4']);
-  const ended = await desk.run(...RUN, '--backend', redis.url);
-  expect(ended.stderr).not.toContain('CROSSSLOT');
-  expect(ended.code).toBe(0);
-  await worker;
-});
+it.skipIf(missing('redis'))(
+  'a cluster that keeps the keys of linlab on one node takes campaigns',
+  async () => {
+    const redis = await redisWith('--cluster-enabled', 'yes');
+    await configured(redis, 'CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    const client = new Redis(redis.port);
+    await until(async () => (await client.cluster('INFO')).includes('cluster_state:ok'));
+    client.disconnect();
+    const worker = desk.run(...['worker', '--workers', '1', '--backend', redis.url, '--idle', '4']);
+    const ended = await desk.run(...RUN, '--backend', redis.url);
+    expect(ended.stderr).not.toContain('CROSSSLOT');
+    expect(ended.code).toBe(0);
+    await worker;
+  },
+);
 
-it('one that fills up ends the campaign and its workers, each after a line or two', async () => {
-  const redis = await redisWith();
-  const address = { ...redisAddress(redis.url), patienceMs: 2500 };
-  const said: string[] = [];
-  const say = (text: string): void => void said.push(text);
-  const signal = new AbortController().signal;
-  const rest = { processes: 1, cwd: desk.folder, idleMs: null, signal, onBatch: () => undefined };
-  const worker = workOnQueue({ address, say, ...rest }).catch((error: unknown) => error);
-  await until(() => said.some((text) => text.startsWith('waiting for cases')));
-  await configured(redis, 'CONFIG', 'SET', 'maxmemory', '1');
-  expect(String(await worker)).toMatch(/takes no work for 3 s: its memory is full/);
-  expect(said.length).toBeLessThan(5);
+it.skipIf(missing('redis'))(
+  'one that fills up ends the campaign and its workers, each after a line or two',
+  async () => {
+    const redis = await redisWith();
+    const address = { ...redisAddress(redis.url), patienceMs: 2500 };
+    const said: string[] = [];
+    const say = (text: string): void => void said.push(text);
+    const signal = new AbortController().signal;
+    const rest = { processes: 1, cwd: desk.folder, idleMs: null, signal, onBatch: () => undefined };
+    const worker = workOnQueue({ address, say, ...rest }).catch((error: unknown) => error);
+    await until(() => said.some((text) => text.startsWith('waiting for cases')));
+    await configured(redis, 'CONFIG', 'SET', 'maxmemory', '1');
+    expect(String(await worker)).toMatch(/takes no work for 3 s: its memory is full/);
+    expect(said.length).toBeLessThan(5);
 
-  await configured(redis, 'CONFIG', 'SET', 'maxmemory', '0');
-  const task = {
-    ...{ system: 'kvpaxos', seed: 1, replicas: 3, limits: DEFAULT_LIMITS, statesMax: null },
-    ...{ guarantees: LINEARIZABLE, campaign: 'c', version: '0', fingerprint: 'f' },
-  };
-  const backend = await redisBackend(address, task, say);
-  await configured(redis, 'CONFIG', 'SET', 'maxmemory', '1');
-  const run = backend.run([1], null).catch((error: unknown) => error);
-  expect(String(await run)).toMatch(/takes no work for 3 s: its memory is full/);
-  await backend.stop();
-  expect(said.length).toBeLessThan(10);
-});
+    await configured(redis, 'CONFIG', 'SET', 'maxmemory', '0');
+    const task = {
+      ...{ system: 'kvpaxos', seed: 1, replicas: 3, limits: DEFAULT_LIMITS, statesMax: null },
+      ...{ guarantees: LINEARIZABLE, campaign: 'c', version: '0', fingerprint: 'f' },
+    };
+    const backend = await redisBackend(address, task, say);
+    await configured(redis, 'CONFIG', 'SET', 'maxmemory', '1');
+    const run = backend.run([1], null).catch((error: unknown) => error);
+    expect(String(await run)).toMatch(/takes no work for 3 s: its memory is full/);
+    await backend.stop();
+    expect(said.length).toBeLessThan(10);
+  },
+);

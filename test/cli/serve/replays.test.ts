@@ -11,6 +11,7 @@ import { newDesk, onlyObject } from '../captured.ts';
 import { childrenOf, proc, spawnLinlab, until } from '../spawned.ts';
 import type { Served } from './serving.ts';
 import { addFailedCampaign, postForm, request, startServing, wordOn } from './serving.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const desk = newDesk();
 const NEVER_ENDS = resolve(import.meta.dirname, '../fixtures/never-ends.ts');
@@ -112,7 +113,7 @@ describe('a replay', () => {
   });
 });
 
-describe('the server', () => {
+describe.skipIf(missing('proc'))('the server', () => {
   it('does not start where the port is taken', async () => {
     const ended = await desk.run('serve', 'reports', '--port', String(served.port), '--json');
     expect(ended.code).toBe(254);

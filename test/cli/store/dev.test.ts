@@ -17,6 +17,7 @@ import { freePort } from '../queue/redis.ts';
 import { until } from '../../systems/kvpaxos/hosts/live/lab.ts';
 import type { Dev } from './captured.ts';
 import { newStore, startDev } from './captured.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const store = newStore();
 let dev: Dev;
@@ -66,14 +67,17 @@ it('has ports that neither outgoing connections nor clusters that start beside i
   expect(await accepts(Math.min(...ports) - 1)).toBe(true);
 });
 
-it('gives its replicas the flags for Node that the unit for systemd has', () => {
-  const unit = readFileSync('examples/kvpaxos.service', 'utf8');
-  const [, flags = 'no flags'] = /^ExecStart=.* node (--.+) node_modules/m.exec(unit) ?? [];
-  const commands = dev.pids.map((pid) => readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8'));
-  expect(commands.filter((one) => one.replaceAll('\0', ' ').includes(flags))).toHaveLength(3);
-});
+it.skipIf(missing('proc'))(
+  'gives its replicas the flags for Node that the unit for systemd has',
+  () => {
+    const unit = readFileSync('examples/kvpaxos.service', 'utf8');
+    const [, flags = 'no flags'] = /^ExecStart=.* node (--.+) node_modules/m.exec(unit) ?? [];
+    const commands = dev.pids.map((pid) => readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8'));
+    expect(commands.filter((one) => one.replaceAll('\0', ' ').includes(flags))).toHaveLength(3);
+  },
+);
 
-it('gives its replicas the environment that the unit has', () => {
+it.skipIf(missing('proc'))('gives its replicas the environment that the unit has', () => {
   const unit = readFileSync('examples/kvpaxos.service', 'utf8');
   const [, setting = 'none'] = /^Environment=(.+)$/m.exec(unit) ?? [];
   const given = dev.pids.map((pid) => readFileSync(`/proc/${String(pid)}/environ`, 'utf8'));

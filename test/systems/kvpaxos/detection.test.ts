@@ -81,7 +81,7 @@ function firstFailure(name: string) {
     const { signature } = judge(simulate(scenario, system.code, { hash: false }));
     if (signature === null) continue;
     if (index - start > 200)
-      console.warn(`Update the starting point: '${name}': [${seed}, ${index}]`);
+      process.stderr.write(`Update the starting point: '${name}': [${seed}, ${index}]\n`);
     return { system, drawn, scenario, signature };
   }
   throw new Error(`${name} passed ${MAX_CASES} generated cases`);

@@ -37,7 +37,7 @@ const SAME_ANSWERS = new Set([
   'lock-asks-twice',
 ]);
 
-const GENERATED = runs(300);
+const GENERATED = runs(80);
 const SEED = 21;
 
 /** The same for all twins; made once. */

@@ -10,6 +10,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { Sleeper, tellsSleep } from '../../../src/systems/maelstrom/asleep.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 /** Two threads that work in turns: one of them always has something to do. */
 const IN_TURNS = `
@@ -32,26 +33,29 @@ const IN_TURNS = `
   });
 `;
 
-it.runIf(tellsSleep)('does not take threads that wake each other for asleep', async () => {
-  // All on one processor, so that who is woken waits for it.
-  const start = (...script: string[]) =>
-    spawn('taskset', ['-c', '0', process.execPath, '-e', ...script], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-  const busy = start('for (;;);');
-  const child = start(IN_TURNS, IN_TURNS);
-  const sleeper = new Sleeper(child.pid as number);
-  try {
-    await once(child.stdout, 'data');
-    let asleep = 0;
-    for (let nth = 0; nth < runs(300_000); nth++) if (sleeper.look(0) !== null) asleep++;
-    expect(asleep).toBe(0);
-  } finally {
-    sleeper.close();
-    child.kill('SIGKILL');
-    busy.kill('SIGKILL');
-  }
-});
+it.skipIf(missing('proc', 'util-linux') || !tellsSleep)(
+  'does not take threads that wake each other for asleep',
+  async () => {
+    // All on one processor, so that who is woken waits for it.
+    const start = (...script: string[]) =>
+      spawn('taskset', ['-c', '0', process.execPath, '-e', ...script], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+    const busy = start('for (;;);');
+    const child = start(IN_TURNS, IN_TURNS);
+    const sleeper = new Sleeper(child.pid as number);
+    try {
+      await once(child.stdout, 'data');
+      let asleep = 0;
+      for (let nth = 0; nth < runs(300_000); nth++) if (sleeper.look(0) !== null) asleep++;
+      expect(asleep).toBe(0);
+    } finally {
+      sleeper.close();
+      child.kill('SIGKILL');
+      busy.kill('SIGKILL');
+    }
+  },
+);
 
 /** For each line it leaves work to a thread or a process, sleeps, and says so when that is done. */
 const LEAVES_WORK = `
@@ -64,7 +68,7 @@ const LEAVES_WORK = `
   require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => deeds[line]());
 `;
 
-it.runIf(tellsSleep)(
+it.skipIf(missing('proc', 'util-linux') || !tellsSleep)(
   'sees what a thread that has worked alone so far leaves to others',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));
@@ -97,7 +101,7 @@ it.runIf(tellsSleep)(
   },
 );
 
-it.runIf(tellsSleep)(
+it.skipIf(missing('proc', 'util-linux') || !tellsSleep)(
   'does not take a program for asleep that is starting its threads',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'linlab-test-'));

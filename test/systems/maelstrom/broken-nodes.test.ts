@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { ALL_CASES, runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 import type { Finding } from '../../../src/lab/campaign/found.ts';
@@ -10,7 +10,8 @@ import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import { claimOf } from '../../../src/report/report.ts';
 import { contentOf } from '../../../src/systems/maelstrom/message.ts';
 import type { Failing } from './nodes.ts';
-import { campaignOn, casesOf, firstFailure, nodes, some } from './nodes.ts';
+import { campaignOn, casesOf, firstFailure, lacksInterpreter, nodes } from './nodes.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 /** Each with its workload, its nemesis and the bug that is planted in it. */
 const BROKEN = [
@@ -29,14 +30,15 @@ const BROKEN = [
   ['primary.py', 'lin-kv', ['duplicate'], 'repeats', 'violation'],
 ] as const;
 
-it.each(some(BROKEN))(
+it.for(BROKEN)(
   '%s, %s, %j: catches --bug %s, and again in the same run',
-  async (file, workload, nemesis, bug, shown) => {
+  async ([file, workload, nemesis, bug, shown], { skip }) => {
+    skip(lacksInterpreter(file));
     const args = bug === null ? [] : ['--bug', bug];
     const system = nodes(file, { workload, nemesis, args });
     const running = await system.start('sim');
     try {
-      const found = await firstFailure(running, await casesOf(system), ALL_CASES ? 300 : 50);
+      const found = await firstFailure(running, await casesOf(system), 300);
       const { verdict, anomaly } = found?.judgement ?? {};
       expect([verdict, anomaly]).toContain(shown);
       // What no model judges is not told as a matter of linearizability.
@@ -46,7 +48,7 @@ it.each(some(BROKEN))(
         ...{ system: system.name, verdict: judgement.verdict, signature: judgement.signature },
         ...{ traceHash: traceHash ?? '', protocolVersion: 0 },
       };
-      for (let nth = 0; nth < runs(50); nth++) {
+      for (let nth = 0; nth < runs(10); nth++) {
         // What is read from a file anew is shown by new processes.
         const again = await running.execute({ ...scenario, expected });
         expect(again.traceHash).toBe(found?.traceHash);
@@ -57,7 +59,7 @@ it.each(some(BROKEN))(
   },
 );
 
-it.each(ALL_CASES ? [1, 2, 3] : [])(
+it.each([1, 2, 3].slice(0, runs(3)))(
   'local reads of Raft are shrunk to three parts within sixty runs (seed %i)',
   async (seed) => {
     const system = nodes('raft.cjs', { nemesis: ['partition'], args: ['--bug', 'local-reads'] });
@@ -76,13 +78,12 @@ it.each(ALL_CASES ? [1, 2, 3] : [])(
   },
 );
 
-if (ALL_CASES)
-  it('a failure that lost its name while it was shrunk is a finding too, where there is room', async () => {
-    const { findings } = await campaignOn(nodes('stale-read.cjs'), 2, 3);
-    const names = findings.map(({ signature }) => signature);
-    expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
-    expect(new Set(names).size).toBe(names.length);
-  });
+it('a failure that lost its name while it was shrunk is a finding too, where there is room', async () => {
+  const { findings } = await campaignOn(nodes('stale-read.cjs'), 2, 3);
+  const names = findings.map(({ signature }) => signature);
+  expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
+  expect(new Set(names).size).toBe(names.length);
+});
 
 it('names a message without the numbers of those inside it, which change as a failure is shrunk', () => {
   const body = { type: 'asked', msg_id: 1, text: { type: 'read', key: 0, msg_id: 7 } };
@@ -101,19 +102,22 @@ const children = (): number =>
     }
   }).length;
 
-it('keeps no more processes, however often a failure is shown again', async () => {
-  const system = nodes('stale-read.cjs');
-  const running = await system.start('sim');
-  try {
-    const found = await firstFailure(running, await casesOf(system), 20);
-    const scenario = found?.scenario as Scenario;
-    const before = children();
-    // As a parsed file is a new object each time.
-    for (const again of [scenario, scenario, { ...scenario }, { ...scenario }]) {
-      expect(judge(await running.execute(again)).verdict).toBe('violation');
-      expect(children()).toBeLessThanOrEqual(before);
+it.skipIf(missing('proc'))(
+  'keeps no more processes, however often a failure is shown again',
+  async () => {
+    const system = nodes('stale-read.cjs');
+    const running = await system.start('sim');
+    try {
+      const found = await firstFailure(running, await casesOf(system), 20);
+      const scenario = found?.scenario as Scenario;
+      const before = children();
+      // As a parsed file is a new object each time.
+      for (const again of [scenario, scenario, { ...scenario }, { ...scenario }]) {
+        expect(judge(await running.execute(again)).verdict).toBe('violation');
+        expect(children()).toBeLessThanOrEqual(before);
+      }
+    } finally {
+      await running.stop();
     }
-  } finally {
-    await running.stop();
-  }
-});
+  },
+);

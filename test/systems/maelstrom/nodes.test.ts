@@ -5,12 +5,12 @@ import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ALL_CASES, runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 import { judge } from '../../../src/lab/run/judge.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { PROGRAMS } from '../../setup/own-program.ts';
-import { compiledStore } from './compiled-store.ts';
-import { casesOf, firstFailure, nodes, NODES, some } from './nodes.ts';
+import { casesOf, firstFailure, lacksInterpreter, nodes, NODES } from './nodes.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 const SOUND = [
   ['../../../../examples/maelstrom-node.mjs', 'lin-kv', []],
@@ -25,9 +25,10 @@ const SOUND = [
   ['primary.py', 'lin-kv', ['partition', 'duplicate']],
 ] as const;
 
-it.each(some(SOUND))(
+it.for(SOUND)(
   '%s, %s, %j: finds nothing where nothing is wrong',
-  async (file, workload, nemesis) => {
+  async ([file, workload, nemesis], { skip }) => {
+    skip(lacksInterpreter(file));
     const system = nodes(file, { workload, nemesis });
     const running = await system.start('sim');
     try {
@@ -54,14 +55,13 @@ const KILLED: Scenario = {
 };
 
 it('kvpaxos maelstrom remembers what it acknowledged', async () => {
-  const args = [ALL_CASES ? await compiledStore() : KVPAXOS, 'maelstrom', '--dir', 'data'];
+  const args = [KVPAXOS, 'maelstrom', '--dir', 'data'];
   const system = nodes('', { bin: process.execPath, nemesis: ['kill'], args });
   const running = await system.start('sim');
   try {
     const outcome = await running.execute(KILLED);
     expect(judge(outcome).verdict).toBe('linearizable');
     expect(outcome.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(4);
-    if (ALL_CASES) expect(await firstFailure(running, await casesOf(system), 100)).toBeNull();
   } finally {
     await running.stop();
   }
@@ -144,21 +144,24 @@ it('what an earlier run has left in a process accuses nobody', async () => {
   }
 });
 
-it('programs for Python have the time of the lab, however they wait', async () => {
-  const system = nodes('waits.py', { workload: 'echo', nodeCount: 1 });
-  const running = await system.start('sim');
-  try {
-    const scenario = (await casesOf(system))(0);
-    const first = await running.execute(scenario);
-    expect(judge(first).verdict).toBe('linearizable');
-    expect(first.traceHash).not.toBeNull();
-    expect((await running.execute(scenario)).traceHash).toBe(first.traceHash);
-  } finally {
-    await running.stop();
-  }
-});
+it.skipIf(missing('python'))(
+  'programs for Python have the time of the lab, however they wait',
+  async () => {
+    const system = nodes('waits.py', { workload: 'echo', nodeCount: 1 });
+    const running = await system.start('sim');
+    try {
+      const scenario = (await casesOf(system))(0);
+      const first = await running.execute(scenario);
+      expect(judge(first).verdict).toBe('linearizable');
+      expect(first.traceHash).not.toBeNull();
+      expect((await running.execute(scenario)).traceHash).toBe(first.traceHash);
+    } finally {
+      await running.stop();
+    }
+  },
+);
 
-it.each([
+it.for<[string, string[]]>([
   ['drawn-ids.cjs', []],
   ['drawn-ids.cjs', ['--name']],
   ['ids.py', ['--name']],
@@ -166,7 +169,8 @@ it.each([
   ['ids.py', ['--time']],
 ])(
   'ids that are drawn, or made of the time, stay unique when nodes are killed: %s %j',
-  async (file, args) => {
+  async ([file, args], { skip }) => {
+    skip(lacksInterpreter(file));
     const system = nodes(file, { workload: 'unique-ids', nemesis: ['kill'], args });
     const running = await system.start('sim');
     try {

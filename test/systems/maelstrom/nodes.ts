@@ -1,6 +1,5 @@
 // Nodes under test, by the files in nodes/, and what cases of theirs come to.
 
-import { ALL_CASES } from '../../../checker/test/trust/runs.ts';
 import type { CampaignResult } from '../../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS, newGenerator, scenarioOf } from '../../../src/lab/generate/generate.ts';
@@ -11,10 +10,10 @@ import { drawnFor } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Nodes } from '../../../src/systems/maelstrom/command-line.ts';
 import { systemOf } from '../../../src/systems/maelstrom/command-line.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
-/** In short one of three: each starts processes in every run. */
-export const some = <T>(all: readonly T[]): readonly T[] =>
-  all.filter((_, nth) => ALL_CASES || nth % 3 === 0);
+export const lacksInterpreter = (file: string): boolean =>
+  file.endsWith('.py') && missing('python');
 
 export const NODES = `${import.meta.dirname}/nodes`;
 

@@ -7,6 +7,7 @@ import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { judged, planned, scenario } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
 
 /** Two clients that ask what comes, and a kill. */
 function drawn({ operations }: SystemUnderTest, seed: number, atMs: number): Scenario {
@@ -20,7 +21,7 @@ function drawn({ operations }: SystemUnderTest, seed: number, atMs: number): Sce
   return scenario(clients, [{ kind: 'crash', target: 0, atMs, forMs: 0 }]);
 }
 
-it('the hasty server is caught, and caught again', async () => {
+it.skipIf(missing('proc'))('the hasty server is caught, and caught again', async () => {
   const running = await hasty.start('live');
   try {
     for (let seed = 0; ; seed++) {
@@ -35,7 +36,7 @@ it('the hasty server is caught, and caught again', async () => {
   }
 });
 
-it('the server that writes first keeps its promises', async () => {
+it.skipIf(missing('proc'))('the server that writes first keeps its promises', async () => {
   const running = await sound.start('live');
   try {
     for (let seed = 0; seed < runs(50); seed++) {

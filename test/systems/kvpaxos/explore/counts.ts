@@ -9,6 +9,7 @@ import {
 import type { Explored, Options } from '../../../../src/systems/kvpaxos/explore/explore.ts';
 import { explore } from '../../../../src/systems/kvpaxos/explore/explore.ts';
 import type { Code, Configuration } from '../../../../src/systems/kvpaxos/explore/terms.ts';
+import { MUTANTS } from '../../../../src/systems/kvpaxos/mutants/mutants.ts';
 
 export interface Counts {
   readonly states: number;
@@ -79,3 +80,16 @@ export const LARGE: Readonly<Record<string, Counts>> = {
   replace: of(906146, 5540301, 25, 61),
   expiry: of(227993, 911159, 19, 1324),
 };
+
+/** Whether the configuration is small enough for `npm test`. The deep tier explores the others. */
+export const isQuick = (name: string): boolean =>
+  ((SMALL[name] ?? LARGE[name])?.states ?? Infinity) < 30_000;
+
+export function mutantNamed(name: string): Code {
+  const mutant = MUTANTS.find((one) => one.name === name);
+  if (mutant === undefined) throw new Error(`there is no mutant ${name}`);
+  return {
+    rules: { ...SOUND.rules, ...mutant.rules },
+    sessionRules: { ...SOUND.sessionRules, ...mutant.sessionRules },
+  };
+}

@@ -1,11 +1,13 @@
-// Worlds that take seconds each, and that reduction loses none of the small ones. Their counts are asserted
-// with every commit: a change of the protocol or of the bounds should be meant.
+// Explores the configurations that take several seconds each.
 
 import { expect, test } from 'vitest';
 import { SOUND } from '../../../../src/systems/kvpaxos/explore/configurations.ts';
-import { expectCounts, explored, LARGE, SMALL } from './counts.ts';
+import { expectCounts, explored, isQuick, LARGE, mutantNamed, SMALL } from './counts.ts';
+import { CATCHES } from './mutants.ts';
 
-test.each(Object.entries(LARGE))('the sound store has all its worlds in %s', expectCounts);
+test.each(
+  Object.entries({ ...SMALL, ...LARGE }).filter(([name]) => name in LARGE || !isQuick(name)),
+)('the sound store has all its worlds in %s', expectCounts);
 
 test.each(Object.keys(SMALL))('reduction keeps every last world of %s', (name) => {
   const reduced = explored(name, SOUND, { gathers: true });
@@ -13,3 +15,10 @@ test.each(Object.keys(SMALL))('reduction keeps every last world of %s', (name) =
   expect(reduced.endTexts).toEqual(whole.endTexts);
   expect(reduced.ends).toBe(whole.ends);
 });
+
+test.each(CATCHES.filter(({ configuration }) => !isQuick(configuration)))(
+  '$mutant breaks $broken in $configuration',
+  ({ configuration, mutant, broken }) => {
+    expect(explored(configuration, mutantNamed(mutant)).finding?.broken.id).toBe(broken);
+  },
+);

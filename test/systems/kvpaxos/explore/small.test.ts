@@ -2,28 +2,21 @@ import { describe, expect, test } from 'vitest';
 import { CONFIGURATIONS, SOUND } from '../../../../src/systems/kvpaxos/explore/configurations.ts';
 import { explore } from '../../../../src/systems/kvpaxos/explore/explore.ts';
 import { tellPath } from '../../../../src/systems/kvpaxos/explore/tell.ts';
-import type { Code, Configuration } from '../../../../src/systems/kvpaxos/explore/terms.ts';
+import type { Configuration } from '../../../../src/systems/kvpaxos/explore/terms.ts';
 import { MUTANTS } from '../../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { ALL_CASES } from '../../../../checker/test/trust/runs.ts';
-import { configurationOf, expectCounts, explored, LARGE, SMALL } from './counts.ts';
+import {
+  configurationOf,
+  expectCounts,
+  explored,
+  isQuick,
+  LARGE,
+  mutantNamed,
+  SMALL,
+} from './counts.ts';
 import { CATCHES, NEEDS_NO_MUTANT, OUT_OF_REACH } from './mutants.ts';
 
-function mutantNamed(name: string): Code {
-  const mutant = MUTANTS.find((one) => one.name === name);
-  if (mutant === undefined) throw new Error(`there is no mutant ${name}`);
-  return {
-    rules: { ...SOUND.rules, ...mutant.rules },
-    sessionRules: { ...SOUND.sessionRules, ...mutant.sessionRules },
-  };
-}
-
-/** What has fewer worlds is gone through in short, all else in long. */
-const WORLDS_MAX = 30_000;
-const isDue = (name: string): boolean =>
-  ((SMALL[name] ?? LARGE[name])?.states ?? Infinity) >= WORLDS_MAX === ALL_CASES;
-
 describe('the sound store', () => {
-  test.each(Object.entries(SMALL).filter(([name]) => isDue(name)))(
+  test.each(Object.entries(SMALL).filter(([name]) => isQuick(name)))(
     'has all its worlds in %s',
     expectCounts,
   );
@@ -46,7 +39,7 @@ describe('mutants', () => {
     expect([...covered].sort()).toEqual(Object.keys(SOUND.rules).sort());
   });
 
-  test.each(CATCHES.filter(({ configuration }) => isDue(configuration)))(
+  test.each(CATCHES.filter(({ configuration }) => isQuick(configuration)))(
     '$mutant breaks $broken in $configuration',
     (one) => {
       const { finding } = explored(one.configuration, mutantNamed(one.mutant));

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildAnyway } from '../../../../src/systems/kvpaxos/hosts/esbuild.ts';
+import { missing } from '../../../setup/prerequisites.ts';
 
 const textOf = (path: string): string => readFileSync(path, 'utf8');
 
@@ -19,13 +20,16 @@ async function bundled(): Promise<string | undefined> {
   return outputFiles[0]?.text;
 }
 
-test('a build after the end of esbuild is made by another one', async () => {
-  const text = await bundled();
-  expect(text).toContain('console.log');
-  const services = childrenOf().filter((id) =>
-    textOf(`/proc/${String(id)}/cmdline`).includes('esbuild'),
-  );
-  expect(services).toHaveLength(1);
-  for (const id of services) process.kill(id, 'SIGKILL');
-  expect(await bundled()).toBe(text);
-});
+test.skipIf(missing('proc'))(
+  'a build after the end of esbuild is made by another one',
+  async () => {
+    const text = await bundled();
+    expect(text).toContain('console.log');
+    const services = childrenOf().filter((id) =>
+      textOf(`/proc/${String(id)}/cmdline`).includes('esbuild'),
+    );
+    expect(services).toHaveLength(1);
+    for (const id of services) process.kill(id, 'SIGKILL');
+    expect(await bundled()).toBe(text);
+  },
+);

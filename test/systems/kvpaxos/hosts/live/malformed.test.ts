@@ -1,5 +1,5 @@
 // Frames that nobody sends who speaks the protocol, at the sockets of running replicas: each is refused, and nothing
-// else comes of it. `npm run test:long` sends a million.
+// else comes of it. `RUNS_SHARE=5` sends a million.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect as dial } from 'node:net';
@@ -10,7 +10,7 @@ import { Dealer, Push } from 'zeromq';
 import type { KvClient } from 'linlab/client';
 import { connect } from 'linlab/client';
 import { seeded } from '../../../../../checker/test/trust/random.ts';
-import { ALL_CASES } from '../../../../../checker/test/trust/runs.ts';
+import { runs } from '../../../../../checker/test/trust/runs.ts';
 import { encodeFrame, NOBODY } from '../../../../../src/systems/kvpaxos/hosts/live/frame.ts';
 import type { KeyPair } from '../../../../../src/systems/kvpaxos/hosts/live/keys.ts';
 import { clientCurve, newKeyPair } from '../../../../../src/systems/kvpaxos/hosts/live/keys.ts';
@@ -33,7 +33,7 @@ import { bytesUsed } from './bytes-used.ts';
 vi.setConfig({ testTimeout: 400_000 });
 
 /** A quarter goes to each socket of a replica with keys and of one without. */
-const FRAMES = (ALL_CASES ? 1_000_000 : 20_000) / 4;
+const FRAMES = runs(200_000) / 4;
 
 const CLUSTER = '00000000000000ab';
 type Door = 'peer' | 'client';

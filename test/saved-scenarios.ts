@@ -1,0 +1,40 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { expect } from 'vitest';
+import { judge } from '../src/lab/run/judge.ts';
+import type { Scenario } from '../src/lab/scenario/scenario.ts';
+import { parseScenario } from '../src/schemas/scenario.ts';
+import { simulate } from '../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { systemNamed } from '../src/systems/kvpaxos/registry.ts';
+
+export const folder = new URL('../scenarios/', import.meta.url);
+
+export function scenariosIn(subfolder: string): [string, Scenario][] {
+  if (!existsSync(new URL(subfolder, folder))) return [];
+  return readdirSync(new URL(subfolder, folder))
+    .filter((name) => /\.(json|ya?ml)$/.test(name))
+    .map((name) => {
+      const text = readFileSync(new URL(`${subfolder}/${name}`, folder), 'utf8');
+      return [`${subfolder}/${name}`, parseScenario(text, name)];
+    });
+}
+
+/** Expects real replica processes to produce the same trace and result as the simulator. */
+export async function expectSameOverZeromq(
+  name: string,
+  scenarios: readonly Scenario[],
+): Promise<void> {
+  const system = systemNamed(name);
+  if (system === undefined) throw new Error(`Unknown system ${name}`);
+  const zeromq = await system.start('zeromq');
+  try {
+    for (const scenario of scenarios) {
+      const simulated = simulate(scenario, system.code);
+      const { verdict, signature } = judge(simulated);
+      const real = await zeromq.execute(scenario);
+      expect(judge(real)).toMatchObject({ verdict, signature });
+      expect(real.traceHash).toBe(simulated.traceHash);
+    }
+  } finally {
+    await zeromq.stop();
+  }
+}

@@ -1,0 +1,26 @@
+import type { TestModule } from 'vitest/node';
+import { DefaultReporter } from 'vitest/node';
+import { missingInThisRun } from './prerequisites.ts';
+
+const PROGRESS_INTERVAL_MS = 30_000;
+
+/** Prints progress, failures, totals and missing prerequisites, but no line for a file that passed. */
+export class SummaryReporter extends DefaultReporter {
+  #finishedFiles = 0;
+  #lastProgressMs = performance.now();
+
+  protected override printTestModule(module: TestModule): void {
+    if (module.state() === 'failed') super.printTestModule(module);
+    this.#finishedFiles++;
+    // On a terminal, the base class draws the progress in place.
+    if (this.isTTY || performance.now() - this.#lastProgressMs < PROGRESS_INTERVAL_MS) return;
+    this.#lastProgressMs = performance.now();
+    this.log(` ${this.#finishedFiles} test files finished`);
+  }
+
+  override onTestRunEnd(...args: Parameters<DefaultReporter['onTestRunEnd']>): void {
+    super.onTestRunEnd(...args);
+    if (this.#finishedFiles === 0) return;
+    for (const name of missingInThisRun()) this.log(` Skipped the tests that need ${name}.`);
+  }
+}
