@@ -10,7 +10,7 @@ export class SummaryReporter extends DefaultReporter {
   #lastProgressMs = performance.now();
 
   protected override printTestModule(module: TestModule): void {
-    if (module.state() === 'failed') super.printTestModule(module);
+    if (module.state() === 'failed') this.log(` Failed: ${module.relativeModuleId}`);
     this.#finishedFiles++;
     // On a terminal, the base class draws the progress in place.
     if (this.isTTY || performance.now() - this.#lastProgressMs < PROGRESS_INTERVAL_MS) return;

@@ -7,7 +7,7 @@ import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkRequest } from '../../../src/lab/shrink/shrink.ts';
 import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
 import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { systemNamed } from '../../../src/systems/kvpaxos/registry.ts';
+import { SOUND_STORE, systemNamed } from '../../../src/systems/kvpaxos/registry.ts';
 import { shrink } from '../../../src/systems/kvpaxos/shrink/shrinking.ts';
 import { generatorFor, PORTFOLIO_WAY } from '../../bench/searches.ts';
 
@@ -88,8 +88,9 @@ function firstFailure(name: string) {
 }
 
 test.each(MUTANTS.map(({ name }) => name))('a generated case catches the mutant %s', (name) => {
-  const { system, signature } = firstFailure(name);
-  expect(system.shows).toContain(signature);
+  const { scenario } = firstFailure(name);
+  // The correct store passes the same case, so the mutant caused the failure.
+  expect(judge(simulate(scenario, SOUND_STORE.code, { hash: false })).verdict).toBe('linearizable');
 });
 
 test.each(['local-reads', 'no-dedup'])(

@@ -1,5 +1,5 @@
 // Campaigns on Redis end with exactly what one process gives that runs them in one go: whoever executes
-// their cases. Who dies or is interrupted meanwhile: deaths.long.test.ts.
+// their cases. Who dies or is interrupted meanwhile: deaths.integration.test.ts.
 
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,4 +1,4 @@
-// What fails in some of its runs, on real processes: chance.test.ts has the rest.
+// What fails in some of its runs, on real processes: chance-in-process.realtime.test.ts has the rest.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -39,7 +39,7 @@ const SHRUNK = join(ROOT, 'scenarios/mutants/no-dedup.json');
 
 const ON_MUTANT = join(home, 'mutant.test.ts');
 const ON_OWN = join(home, 'mine.test.ts');
-const ON_BUSY = join(home, 'busy.test.ts');
+const ON_BUSY = join(home, 'busy.realtime.test.ts');
 
 describe('a scenario as a test', () => {
   it('is written for a mutant and for a system of the user', async () => {
