@@ -3,6 +3,7 @@
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
+import { JsonReporter } from 'vitest/node';
 import { LongestFirst } from './test/setup/longest-first.ts';
 import { ONE_THREAD, SHORT_LIVED } from './test/setup/own-program.ts';
 import { madeSources } from './test/setup/sources.ts';
@@ -73,13 +74,15 @@ function project(settings: InlineConfig, groupOrder: number): TestProjectInlineC
   };
 }
 
+const outputFile = process.env['LINLAB_TEST_RESULTS'];
+
 export const config = defineConfig({
   ...source,
   test: {
     globalSetup: `${SETUP}/programs.ts`,
     sequence: { sequencer: LongestFirst },
     silent: 'passed-only',
-    reporters: [new SummaryReporter()],
+    reporters: [new SummaryReporter(), ...(outputFile ? [new JsonReporter({ outputFile })] : [])],
     projects: PROJECTS.map(project),
   },
 });

@@ -25,6 +25,8 @@ export async function setup(project?: TestProject): Promise<() => void> {
   // Where a machine names further certificates, each process reads them for longer than it takes to start; tests
   // speak to this machine alone.
   delete process.env['NODE_EXTRA_CA_CERTS'];
+  // A nested vitest must not overwrite the results of this run.
+  delete process.env['LINLAB_TEST_RESULTS'];
   // Tests that run vitest give it what was made for them.
   if (process.env[PROGRAMS] !== undefined) return () => undefined;
   mkdirSync(CACHE, { recursive: true });
