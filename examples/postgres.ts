@@ -63,9 +63,11 @@ const server = {
   expected: level === 'serializable' ? 'linearizable' : 'violation',
   command: `
     PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)"  # where Debian has it
-    test -f {dir}/data/PG_VERSION || ${user} initdb --no-sync -U lab -A trust {dir}/data || exit
+    test -f {dir}/data/PG_VERSION || ${user} initdb -U lab -A trust {dir}/data || exit
     exec ${user} postgres -D {dir}/data -h {host} -p {port} -k "" -c deadlock_timeout=100ms \\
       -c dynamic_shared_memory_type=mmap  # what it shares lies in its folder, and goes with it`,
+  // initdb writes and syncs about a thousand files.
+  readyWithinMs: 120_000,
   ready: (node: AskedNode) =>
     ask(node, (db) =>
       db.query(

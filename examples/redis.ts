@@ -3,7 +3,7 @@
 // seconds. With ALONE=1 it is one server that syncs every write. `redis-server` must be on the PATH, and
 // `npm install ioredis`.
 
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import type { AskedNode, ProcessNode } from 'linlab';
 import { defineSystem, fc, fresh, Refused } from 'linlab';
@@ -49,15 +49,24 @@ function info(node: AskedNode, port: number | undefined, section: string): Promi
   return ask(node, redis, () => redis.info(section));
 }
 
-/** A server that follows the first one until a Sentinel says otherwise. Others know it by its door. */
-function serve({ id, dir, host, port, ports, nodes }: ProcessNode): string {
-  const server = `redis-server --port ${String(port)} --bind ${host} --dir ${dir} --save "" --appendonly yes`;
-  if (isAlone) return `exec ${server} --appendfsync always`;
+/** Redis and Sentinel store their roles and epochs in their configuration files, so a restart must keep those. */
+function configure(file: string, lines: readonly string[]): string {
+  if (!existsSync(file)) writeFileSync(file, `${lines.join('\n')}\n`, { flush: true });
+  return file;
+}
+
+/** Starts a server and its Sentinel. Node 0 is the first primary. Peers connect through the lab's proxies. */
+function serve({ id, dir, host, port, ports, nodes }: ProcessNode): string[] {
+  const common = [`bind ${host}`, `dir ${JSON.stringify(dir)}`];
+  const settings = [...common, `port ${String(port)}`, 'save ""', 'appendonly yes'];
+  if (isAlone)
+    return ['redis-server', configure(`${dir}/redis.conf`, [...settings, 'appendfsync always'])];
   const door = (node: number, name: string): string => String(nodes[node]?.ports[name]);
   const name = (node: number): string => String(node).padStart(40, '0');
   const others = nodes.filter((node) => node.id !== id);
-  const rules = [
-    ...[`port ${String(ports['sentinel'])}`, `bind ${host}`, `dir ${dir}`],
+  const sentinel = configure(`${dir}/sentinel.conf`, [
+    ...common,
+    `port ${String(ports['sentinel'])}`,
     ...[`sentinel announce-ip ${host}`, `sentinel announce-port ${door(id, 'sentinel')}`],
     `sentinel monitor store ${host} ${door(0, 'redis')} 2`,
     'sentinel down-after-milliseconds store 500',
@@ -68,11 +77,21 @@ function serve({ id, dir, host, port, ports, nodes }: ProcessNode): string {
     ...others.map((node) => {
       return `sentinel known-sentinel store ${host} ${door(node.id, 'sentinel')} ${name(node.id)}`;
     }),
+  ]);
+  const server = configure(`${dir}/redis.conf`, [
+    ...settings,
+    `replica-announce-ip ${host}`,
+    `replica-announce-port ${door(id, 'redis')}`,
+    id === 0 ? '' : `replicaof ${host} ${door(0, 'redis')}`,
+  ]);
+  return [
+    'sh',
+    '-c',
+    'redis-server "$1" & exec redis-server "$2" --sentinel',
+    'sh',
+    server,
+    sentinel,
   ];
-  writeFileSync(`${dir}/sentinel.conf`, `${rules.join('\n')}\n`);
-  const known = `--replica-announce-ip ${host} --replica-announce-port ${door(id, 'redis')}`;
-  const follows = id === 0 ? '' : `--replicaof ${host} ${door(0, 'redis')}`;
-  return `${server} ${known} ${follows} & exec redis-server ${dir}/sentinel.conf --sentinel`;
 }
 
 export const system = defineSystem({
