@@ -5,6 +5,9 @@ const PAGE = 4096;
 /** A disk writes a sector whole or not at all. */
 const SECTOR = 512;
 
+/** Stands for every allocated page that has not been written. A write replaces it with a copy. */
+const RESERVED = Buffer.alloc(PAGE);
+
 /** A number from 0 up to `below`, exclusive. */
 export type Draw = (below: number) => number;
 
@@ -27,6 +30,22 @@ export class Content {
       if (!this.#pages.has(at / PAGE)) count++;
     }
     return count;
+  }
+
+  /** Allocates the pages of a range, so that writing them needs no more space. */
+  reserve(offset: number, length: number): void {
+    for (let [nth] = placeOf(offset); nth * PAGE < offset + length; nth++) {
+      if (!this.#pages.has(nth)) this.#pages.set(nth, RESERVED);
+    }
+  }
+
+  /** Zeroes a range without changing the size. Its pages stay allocated. */
+  zero(offset: number, length: number): void {
+    for (const [nth, page] of this.#pages) {
+      const from = Math.max(0, offset - nth * PAGE);
+      const to = Math.min(PAGE, offset + length - nth * PAGE);
+      if (from < to && page !== RESERVED) this.#changing(nth).fill(0, from, to);
+    }
   }
 
   read(offset: number, length: number): Buffer {
@@ -101,7 +120,11 @@ export class Content {
     // Nothing but its size tells of a file that was made longer and not written to.
     if (losesAll) end = this.#syncedSize;
     this.size = Math.min(this.size, Math.max(end, this.#syncedSize));
-    for (const nth of this.#pages.keys()) if (nth * PAGE >= this.size) this.#pages.delete(nth);
+    for (const [nth, page] of this.#pages) {
+      if (nth * PAGE < this.size) continue;
+      if (page === RESERVED || this.#old.get(nth) === RESERVED) this.#pages.set(nth, RESERVED);
+      else this.#pages.delete(nth);
+    }
     this.#clearEnd();
     this.sync();
   }

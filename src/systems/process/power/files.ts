@@ -1,7 +1,6 @@
 // A disk in memory as the kernel asks for it, of which a power cut leaves no more than of a real one. Beside the
 // folder of a node it has one file, ORDERS, in which the lab writes what is to happen to it.
 
-import { constants } from 'node:os';
 import {
   answerTo,
   ASKED,
@@ -11,13 +10,16 @@ import {
   MINOR,
   nameOf,
   namesAt,
+  NOTHING,
   numberAt,
   numbers,
+  Refusal,
 } from './messages.ts';
 import type { Question } from './messages.ts';
 import type { Draw } from './content.ts';
 import type { Inode } from './tree.ts';
 import { KIND, Tree } from './tree.ts';
+import { answerXattr } from './xattrs.ts';
 
 /** In the top folder of each disk. `cut SEED`, `fill` or `free`. */
 export const ORDERS = 'orders';
@@ -36,20 +38,12 @@ const SET = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32, now: 128 |
 
 /** Of renameat2. */
 const NO_REPLACE = 1;
+const EXCHANGE = 2;
 
 /** Of fallocate. */
 const KEEP_SIZE = 1;
-
-const NOTHING = Buffer.alloc(0);
-
-class Refusal extends Error {
-  readonly errno: number;
-
-  constructor(name: keyof typeof constants.errno) {
-    super(name);
-    this.errno = constants.errno[name];
-  }
-}
+const PUNCH_HOLE = 2;
+const ZERO_RANGE = 16;
 
 export class Files {
   readonly #tree = new Tree();
@@ -157,8 +151,13 @@ export class Files {
       case ASKED.write:
         return this.#write(inode, numberAt(body, 8), body.subarray(40, 40 + body.readUInt32LE(16)));
       case ASKED.fallocate:
-        this.#allocate(inode, numberAt(body, 8) + numberAt(body, 16), body.readUInt32LE(24));
+        this.#allocate(inode, numberAt(body, 8), numberAt(body, 16), body.readUInt32LE(24));
         return NOTHING;
+      case ASKED.setxattr:
+      case ASKED.getxattr:
+      case ASKED.listxattr:
+      case ASKED.removexattr:
+        return answerXattr((inode.xattrs ??= new Map()), question);
       case ASKED.fsync:
       case ASKED.fsyncdir:
         this.#tree.sync(inode);
@@ -192,6 +191,13 @@ export class Files {
       case ASKED.create: {
         const made = this.#make(folder, question, body.readUInt32LE(4), namesAt(body, 16)[0]);
         return Buffer.concat([entryOf(made), numbers(0n, 0, 0)]);
+      }
+      case ASKED.tmpfile: {
+        if (this.#isFull) throw new Refusal('ENOSPC');
+        const file = this.#tree.make(body.readUInt32LE(4), question.uid, question.gid);
+        file.lookups++;
+        // The kernel subtracts one link from a new temporary file.
+        return Buffer.concat([entryOf({ ...file, links: 1 }), numbers(0n, 0, 0)]);
       }
       case ASKED.symlink: {
         const [name, target = ''] = namesAt(body, 0);
@@ -244,9 +250,10 @@ export class Files {
   }
 
   #rename(from: Inode, toId: number, [name = '', newName = '']: string[], flags: number): void {
-    if ((flags & ~NO_REPLACE) !== 0) throw new Refusal('EINVAL');
+    if ((flags & ~(NO_REPLACE | EXCHANGE)) !== 0) throw new Refusal('EINVAL');
     const to = this.#inode(toId);
     this.#entry(from, name);
+    if (flags === EXCHANGE) return this.#tree.exchange(from, name, to, newName);
     const replaced = to.entries.get(newName);
     if (replaced !== undefined && flags === NO_REPLACE) throw new Refusal('EEXIST');
     if (replaced !== undefined && replaced.entries.size > 0) throw new Refusal('ENOTEMPTY');
@@ -287,10 +294,18 @@ export class Files {
     return this.#pagesMost <= this.#pagesMax;
   }
 
-  #allocate(inode: Inode, end: number, mode: number): void {
-    if ((mode & ~KEEP_SIZE) !== 0) throw new Refusal('EOPNOTSUPP');
-    if (this.#isFull) throw new Refusal('ENOSPC');
-    if (mode === 0 && end > inode.content.size) this.#tree.resize(inode, end);
+  #allocate(inode: Inode, offset: number, length: number, mode: number): void {
+    if ((mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) !== 0) throw new Refusal('EOPNOTSUPP');
+    const { content } = inode;
+    if (!(mode & PUNCH_HOLE)) {
+      const fits =
+        length <= this.#pagesMax * PAGE && this.#hasRoom(content.missing(offset, length));
+      if (!fits) throw new Refusal('ENOSPC');
+      content.reserve(offset, length);
+    }
+    if (mode & (PUNCH_HOLE | ZERO_RANGE)) content.zero(offset, length);
+    if (!(mode & KEEP_SIZE) && offset + length > content.size)
+      this.#tree.resize(inode, offset + length);
   }
 
   #list(handle: number, from: number, bytesMax: number): Buffer {

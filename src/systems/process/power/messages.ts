@@ -1,5 +1,6 @@
 // What the kernel asks a file system for and is answered, as bytes: the structures of <linux/fuse.h>, protocol 7.31.
 
+import { constants } from 'node:os';
 import type { Inode } from './tree.ts';
 
 export const MAJOR = 7;
@@ -25,6 +26,10 @@ export const ASKED = {
   statfs: 17,
   release: 18,
   fsync: 20,
+  setxattr: 21,
+  getxattr: 22,
+  listxattr: 23,
+  removexattr: 24,
   flush: 25,
   init: 26,
   opendir: 27,
@@ -36,10 +41,22 @@ export const ASKED = {
   batchForget: 42,
   fallocate: 43,
   rename2: 45,
+  tmpfile: 51,
 } as const;
 
 const HEADER = 40;
 const ANSWER_HEADER = 16;
+
+export const NOTHING = Buffer.alloc(0);
+
+export class Refusal extends Error {
+  readonly errno: number;
+
+  constructor(name: keyof typeof constants.errno) {
+    super(name);
+    this.errno = constants.errno[name];
+  }
+}
 
 export interface Question {
   readonly asked: number;

@@ -21,6 +21,8 @@ export interface Inode {
   modifiedMs: number;
   changedMs: number;
   content: Content;
+  /** Extended attributes. Like modes and owners, they are durable at once. */
+  xattrs?: Map<string, Buffer>;
   /** Of a folder. */
   readonly entries: Map<string, Inode>;
   parent: Inode | null;
@@ -79,6 +81,17 @@ export class Tree {
       place(from, name, moved);
     });
     if (before !== null) this.#dropUnused(before);
+  }
+
+  /** Swaps two entries atomically. */
+  exchange(from: Inode, name: string, to: Inode, otherName: string): void {
+    const swap = (): void => {
+      const first = from.entries.get(name) ?? null;
+      place(from, name, to.entries.get(otherName) ?? null);
+      place(to, otherName, first);
+    };
+    swap();
+    this.#undo.push(swap);
   }
 
   resize(inode: Inode, size: number): void {
