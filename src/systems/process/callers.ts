@@ -1,49 +1,35 @@
 // Who opened a connection: the node that owns the socket, as Linux tells its owner in /proc. All nodes may
 // know a node by one address then, from which some derive who it is.
 
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { listProc, readProc, socketsOf } from './proc.ts';
 
 /** A node and the process that leads its group. */
 export interface Caller {
   readonly node: number;
   readonly group: number;
+  /** Other known processes of the node. A daemon is no longer a child of any of them. */
+  readonly pids?: readonly number[];
 }
 
-/** What is gone by now has nothing to tell. */
-function unlessGone<T>(read: () => readonly T[]): readonly T[] {
-  try {
-    return read();
-  } catch {
-    return [];
+function withDescendants(roots: readonly number[]): number[] {
+  const pids = new Set(roots);
+  for (const pid of pids) {
+    for (const thread of listProc(`${String(pid)}/task`)) {
+      const children = readProc(`${String(pid)}/task/${thread}/children`).match(/\d+/g) ?? [];
+      for (const child of children) pids.add(Number(child));
+    }
   }
-}
-
-/** A process and all that it has started. */
-function family(pid: string): string[] {
-  const children = unlessGone(() => readdirSync(`/proc/${pid}/task`)).flatMap((thread) =>
-    unlessGone(() =>
-      readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').split(' ').filter(Boolean),
-    ),
-  );
-  return [pid, ...children.flatMap(family)];
-}
-
-function socketsOf(pid: string): readonly string[] {
-  const folder = `/proc/${pid}/fd`;
-  return unlessGone(() => readdirSync(folder)).flatMap((fd) =>
-    unlessGone(() => {
-      const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`${folder}/${fd}`))?.[1];
-      return inode === undefined ? [] : [inode];
-    }),
-  );
+  return [...pids];
 }
 
 /** The nodes by the inodes of their sockets. */
 function ownersOf(callers: readonly Caller[]): ReadonlyMap<string, number> {
   return new Map(
-    callers.flatMap(({ node, group }) =>
-      family(String(group)).flatMap((pid) => socketsOf(pid).map((inode) => [inode, node] as const)),
+    callers.flatMap(({ node, group, pids = [] }) =>
+      withDescendants([group, ...pids])
+        .flatMap((pid) => socketsOf(pid) ?? [])
+        .map((inode) => [inode, node] as const),
     ),
   );
 }
@@ -77,4 +63,23 @@ export async function callsOf(
     }
   }
   return calls;
+}
+
+/** The local address and the inode of a listening socket (state 0A). */
+const LISTENING = /^ *\d+: (\S+) \S+ 0A +(?:\S+ +){5}(\d+)/gm;
+
+/** Returns true only if /proc proves that the listener on a port is none of these processes. */
+export async function hasForeignListener(pids: readonly number[], port: number): Promise<boolean> {
+  const sockets = pids.map(socketsOf);
+  if (pids.length === 0 || sockets.includes(null)) return false;
+  let hasListener = false;
+  for (const name of ['tcp', 'tcp6']) {
+    const table = await readFile(`/proc/${String(pids[0])}/net/${name}`, 'utf8').catch(() => '');
+    for (const [, local = '', inode = ''] of table.matchAll(LISTENING)) {
+      if (portOf(local) !== port) continue;
+      if (sockets.flat().includes(inode)) return false;
+      hasListener = true;
+    }
+  }
+  return hasListener;
 }

@@ -10,6 +10,7 @@ import type { Cluster } from './cluster.ts';
 import { pause } from './cluster.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
+import { abortOf } from './timeouts.ts';
 import type { Turns } from './turns.ts';
 
 export type Seen = HistoryEvent<Operation, unknown>;
@@ -31,16 +32,6 @@ function isUnsent(error: unknown): boolean {
   if ('code' in error && error.code === 'ECONNREFUSED') return true;
   if (error instanceof AggregateError) return error.errors.every(isUnsent);
   return isUnsent(error.cause);
-}
-
-/** For adapters that do not listen to their signal: rejects when it is aborted. */
-function abortOf(signal: AbortSignal): Promise<never> {
-  const abort = new Promise<never>((_, reject) => {
-    signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-  });
-  // Nobody waits for it any more where the operation has ended.
-  abort.catch(() => undefined);
-  return abort;
 }
 
 /** With the reason that `fetch` hides in the cause. */
@@ -124,13 +115,14 @@ export class Clients {
   async visit(operations: readonly Operation[]): Promise<string | null> {
     const unanswered: string[] = [];
     const settledMs = this.nowMs() + UNSETTLED.forMs;
+    const withinMs = Math.max(HEALED_WITHIN_MS, this.#definition.timeoutMs ?? 0);
     const visits = this.#cluster.nodes.map(async (_, place) => {
       const process = FIRST_VISITOR + place;
       for (const operation of operations) {
         let last: Seen | undefined;
         do {
           if (last !== undefined) await pause(UNSETTLED.againMs);
-          await this.#ask(process, place, operation, HEALED_WITHIN_MS);
+          await this.#ask(process, place, operation, withinMs);
           last = this.history.findLast((event) => event.process === process);
         } while (last?.type === 'fail' && this.nowMs() < settledMs);
         if (last?.type === 'ok') continue;

@@ -2,27 +2,17 @@
 // day, and adds what a file says. How long something takes stays true, and so do timers.
 
 import { renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { outputOf } from '../../doctor/programs.ts';
 import type { Faults } from '../../lab/faults/fault.ts';
 
 /** How often a clock that drifts is a little more wrong. */
 const DRIFT_EVERY_MS = 10;
 
-/** What makes programs ask libfaketime. Rejects where it is not there. */
-export async function askingFaketime(): Promise<NodeJS.ProcessEnv> {
-  const library = await outputOf('faketime', '-m', '-f', '+0', 'printenv', 'LD_PRELOAD');
-  return {
-    // An allocator of the program's own, such as jemalloc, may ask for the time before libfaketime is ready.
-    LD_PRELOAD: `${library.trim()} libc.so.6`,
-    ...{ FAKETIME_NO_CACHE: '1', FAKETIME_DONT_FAKE_MONOTONIC: '1' },
-    ...{ NO_FAKE_STAT: '1', FAKETIME_DISABLE_SHM: '1' },
-  };
-}
-
 export class Clock {
   readonly #file: string;
   #aheadMs = 0;
   #isGone = false;
+  /** The number of earlier offsets that the program has read. */
+  #offsetsRead = 0;
 
   constructor(file: string) {
     this.#file = file;
@@ -41,20 +31,32 @@ export class Clock {
     // In some languages fractions have a comma, exponents are the same in all.
     writeFileSync(next, `${this.#aheadMs < 0 ? '-' : '+'}${String(Math.abs(this.#aheadMs))}e-3\n`);
     utimesSync(next, 0, new Date());
+    if (this.isAsked) this.#offsetsRead++;
     renameSync(next, this.#file);
   }
 
   /** Whether the program has asked for the time since it was turned. */
   get isAsked(): boolean {
-    return statSync(this.#file).atimeMs > 0;
+    return (statSync(this.#file, { throwIfNoEntry: false })?.atimeMs ?? 0) > 0;
   }
 
-  /** Begins a fault. Returns what sets the clock right again. */
-  hurt({ byMs, drifts, forMs }: Faults['clock']): () => void {
+  /** Starts a fault. The returned function ends it, and returns whether the program read the clock meanwhile. */
+  hurt(fault: Faults['clock']): () => boolean {
+    const restore = this.#skew(fault);
+    const offsetsRead = this.#offsetsRead;
+    return () => {
+      restore();
+      return this.#offsetsRead > offsetsRead;
+    };
+  }
+
+  #skew({ byMs, drifts, forMs }: Faults['clock']): () => void {
     if (drifts !== true) {
       this.turn(byMs);
       return () => this.turn(-byMs);
     }
+    // Reads from before the fault must not count.
+    this.turn(0);
     const begunMs = performance.now();
     let doneMs = 0;
     const timer = setInterval(() => {

@@ -1,7 +1,7 @@
 // The processes of a system, each with its folder and ports. They serve many runs; everything that is
 // started here ends here, whatever happened.
 
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RunLog } from '../../lab/run/log.ts';
@@ -14,11 +14,15 @@ import type {
   ProcessNode,
 } from './definition.ts';
 import { FAILOVER_MS } from './definition.ts';
+import { within } from './timeouts.ts';
 import type { Caller } from './callers.ts';
+import { hasForeignListener } from './callers.ts';
 import { Clock } from './clock.ts';
 import type { Disks } from './disks.ts';
+import { fallbackFolder } from './faketime.ts';
 import { Keeper } from './keeper.ts';
 import { Links } from './links.ts';
+import { linkFolder } from './mount-namespace.ts';
 import { Namespaces } from './namespaces/network.ts';
 import type { Network } from './network.ts';
 import type { ClaimedPorts } from './ports.ts';
@@ -26,7 +30,7 @@ import { claimPorts } from './ports.ts';
 import type { Preparation } from './preparation.ts';
 import { prepare, refusal } from './preparation.ts';
 import { Program } from './program.ts';
-import { fill } from './template.ts';
+import { encodeForShell, fill } from './template.ts';
 
 const READY_WITHIN_MS = 20_000;
 const LOOK_AGAIN_MS = 10;
@@ -45,6 +49,8 @@ export interface RunningNode {
   readonly program: Program;
   /** Null where it was not prepared for faults of its clock. */
   readonly clock: Clock | null;
+  /** True if a process outside the program's tree serves the node's port, so that signals miss the server. */
+  hasForeignServer: boolean;
 }
 
 export function pause(ms: number): Promise<void> {
@@ -70,7 +76,7 @@ export class Cluster {
     claimed: ClaimedPorts,
     folder: string,
     keeper: Keeper,
-    { faketime, disks }: Preparation,
+    { faketime, disks, prefix }: Preparation,
   ) {
     this.#definition = definition;
     this.#claimed = claimed;
@@ -89,11 +95,11 @@ export class Cluster {
         : new Links(layout, () => this.#callers());
     const { addresses, doors } = this.links;
     this.nodes = addresses.map((address) => {
-      const dir = disks?.folderOf(address.id) ?? join(folder, `n${String(address.id)}`);
-      const clock = faketime && new Clock(join(folder, `clock${String(address.id)}`));
-      const environment = { ...faketime, ...clock?.environment };
-      const program = this.#programOf({ ...address, dir, nodes: doors }, environment);
-      return { address, dir, program, clock };
+      const dir = disks ? linkFolder(disks, address.id) : join(folder, `n${String(address.id)}`);
+      const clock = faketime && new Clock(join(faketime.folder, `clock${String(address.id)}`));
+      const environment = { ...faketime?.environment, ...clock?.environment };
+      const program = this.#programOf({ ...address, dir, nodes: doors }, environment, prefix);
+      return { address, dir, program, clock, hasForeignServer: false };
     });
   }
 
@@ -105,22 +111,36 @@ export class Cluster {
     definition: ProcessDefinition,
     prepared: ReadonlySet<PreparedFault> = new Set(),
   ): Promise<Cluster> {
-    const { nodes = 1, ports = ['port'] } = definition;
+    const { nodes = 1, ports = ['port'], cwd, name } = definition;
+    if (cwd && !existsSync(cwd)) {
+      throw new HostError(
+        'process-died',
+        `${name}: \`cwd\` must be an existing folder, but is ${cwd}`,
+      );
+    }
     const listening = nodes * ports.length;
     const claimed = await claimPorts(nodes === 1 ? listening : 2 * listening);
     const folder = mkdtempSync(join(tmpdir(), 'linlab-process-'));
-    const keeper = new Keeper(folder);
-    const preparation = await prepare(prepared, folder, nodes).catch(async (error: unknown) => {
-      await keeper.finish();
-      await claimed.release();
-      throw error;
-    });
+    const keeper = new Keeper(folder, fallbackFolder(folder));
+    const preparation = await prepare(prepared, folder, definition).catch(
+      async (error: unknown) => {
+        await keeper.finish();
+        await claimed.release();
+        throw error;
+      },
+    );
     const cluster = new Cluster(definition, claimed, folder, keeper, preparation);
     try {
       await cluster.links.open();
       for (const node of cluster.nodes) cluster.launch(node);
       await Promise.all(cluster.nodes.map((node) => cluster.untilReady(node)));
       await Promise.all(cluster.nodes.map((node) => cluster.#untilClockAsked(node)));
+      for (const node of cluster.nodes) {
+        node.hasForeignServer = await hasForeignListener(
+          node.program.tree?.scan() ?? [],
+          node.address.port,
+        );
+      }
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -128,40 +148,43 @@ export class Cluster {
     return cluster;
   }
 
-  #programOf(node: ProcessNode, environment: NodeJS.ProcessEnv): Program {
+  #programOf(
+    node: ProcessNode,
+    environment: NodeJS.ProcessEnv,
+    prefix: readonly string[],
+  ): Program {
     const { command, cwd } = this.#definition;
     const { ports, url, host, port, id, dir } = node;
     return new Program({
       command: () =>
         typeof command === 'string'
-          ? fill(command, { ...ports, url, host, port, id, dir })
+          ? fill(command, { ...ports, url, host, port, id, dir }, encodeForShell)
           : command(node),
       ...{ cwd, environment },
-      entrance: this.links.entrance(id),
+      entrance: [...this.links.entrance(id), ...prefix],
       onChange: () => this.#onChange(id),
     });
   }
 
   #callers(): Caller[] {
-    return this.nodes.flatMap(({ address: { id }, program: { group } }) =>
-      group === null ? [] : [{ node: id, group }],
+    return this.nodes.flatMap(({ address: { id }, program: { group, tree } }) =>
+      group === null ? [] : [{ node: id, group, pids: tree?.pids ?? [] }],
     );
   }
 
   #onChange(id: number): void {
     if (this.nodes[id]?.program.group === null) this.links.ended?.(id);
-    this.#keeper.keep(this.#callers().map(({ group }) => group));
+    else this.links.started?.(id);
+    this.#keeper.keep(
+      this.#callers().map(({ group }) => group),
+      this.nodes.map(({ program }) => program.tag),
+    );
   }
 
   /** Starts a node's program on its folder. */
-  launch({ dir, program }: RunningNode): void {
-    mkdirSync(dir, { recursive: true });
+  launch({ address, dir, program }: RunningNode): void {
+    mkdirSync(this.disks?.folderOf(address.id) ?? dir, { recursive: true });
     program.start();
-  }
-
-  /** Deletes what a node that does not run has on its disk. */
-  wipe({ dir }: RunningNode): void {
-    rmSync(dir, { recursive: true, force: true });
   }
 
   /** Resolves when a node can be asked; rejects with HostError. */
@@ -182,8 +205,16 @@ export class Cluster {
           program,
         );
       }
-      whyNot = await this.#whyNotReady(address, program);
-      if (whyNot === null) return;
+      whyNot = await within(
+        readyWithinMs + ANSWER_WITHIN_MS,
+        '`ready`',
+        this.#whyNotReady(address, program),
+      ).catch(({ message }: Error) => message);
+      if (whyNot === null) {
+        // A daemon has detached by now. The proxies need its pid to attribute its connections.
+        program.tree?.scan();
+        return;
+      }
     } while (performance.now() < deadline);
     const text = `${name}: node ${String(address.id)} was not ready within ${String(readyWithinMs)} ms: ${whyNot}`;
     throw this.#notStarted('timeout', text, program);
@@ -211,7 +242,9 @@ export class Cluster {
     const read = asked.find((operation) => operations.isReadOnly(operation));
     const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
     if (read === undefined) return;
-    await Promise.resolve(perform({ ...address, signal }, read)).catch(() => undefined);
+    await within(ANSWER_WITHIN_MS, '`perform`', perform({ ...address, signal }, read)).catch(
+      () => undefined,
+    );
   }
 
   #notStarted(code: string, what: string, program: Program): HostError {
@@ -254,7 +287,7 @@ export class Cluster {
    * Before a run: whoever leads now is the first node in its scenario, and the others follow, so that a
    * scenario means the same whenever it is executed. Rejects with HostError where nobody does in time.
    */
-  async beginWithLeader(withinMs = LEADER_WITHIN_MS): Promise<void> {
+  async beginWithLeader(withinMs?: number): Promise<void> {
     this.#first = await this.#leaderId(withinMs);
   }
 
@@ -281,15 +314,24 @@ export class Cluster {
   }
 
   /** Who leads, as soon as somebody does; rejects with HostError where that takes too long. */
-  async #leaderId(withinMs = LEADER_WITHIN_MS): Promise<number> {
+  async #leaderId(
+    withinMs = Math.max(LEADER_WITHIN_MS, 2 * (this.#definition.failoverMs ?? 0)),
+  ): Promise<number> {
     const { leader, name } = this.#definition;
     if (leader === undefined) return 0;
     const deadline = performance.now() + withinMs;
     let why: unknown = 'nobody does';
     while (performance.now() < deadline) {
       try {
-        const found = await leader(this.asked(ANSWER_WITHIN_MS));
-        if (found !== null) return found;
+        const found = await within(
+          withinMs + ANSWER_WITHIN_MS,
+          '`leader`',
+          leader(this.asked(ANSWER_WITHIN_MS)),
+        );
+        if (found !== null) {
+          if (this.nodes[found] !== undefined) return found;
+          why = `\`leader\` must return null or a node id below ${String(this.nodes.length)}, but returned ${String(found)}`;
+        }
       } catch (error) {
         why = error;
       }
@@ -348,7 +390,8 @@ export class Cluster {
   /** Ends all processes and deletes the folder. Safe to call twice. */
   async stop(): Promise<void> {
     for (const { clock } of this.nodes) clock?.end();
-    await Promise.all(this.nodes.map(({ program }) => program.kill()));
+    await Promise.all(this.nodes.map(({ program }) => program.dispose()));
+    this.#keeper.keep([]);
     await this.disks?.unmount();
     await this.links.close();
     await this.#keeper.finish();

@@ -6,11 +6,12 @@ import { saltedUnit } from '../../base/hash.ts';
 import type { Fault, FaultKind, Target } from '../../lab/faults/fault.ts';
 import { targetOf } from '../../lab/faults/fault.ts';
 import { separates } from '../../lab/faults/separates.ts';
-import type { FaultPeriod } from '../../lab/run/outcome.ts';
+import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Cluster, RunningNode } from './cluster.ts';
 import type { ProcessFault } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
+import { hasFiles, wipe } from './folder.ts';
 import type { Turns } from './turns.ts';
 
 type Inflicted = Extract<Fault, { readonly kind: ProcessFault }>;
@@ -38,6 +39,8 @@ export function inflictable(faults: readonly Fault[]): readonly Inflicted[] {
 /** A node's program is killed by them. */
 const CRASHES: readonly ProcessFault[] = ['crash', 'wipe', 'tear'];
 
+const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full'];
+
 /** Whether a fault keeps the node that led at first from most of its cluster. */
 function takesLeader(fault: Inflicted, hit: number, size: number): boolean {
   if (fault.kind !== 'partition') return hit === 0 && [...CRASHES, 'pause'].includes(fault.kind);
@@ -49,6 +52,17 @@ function takesLeader(fault: Inflicted, hit: number, size: number): boolean {
 /** After the last question a fault lasts no longer than this. */
 const LAST_MS = 3000;
 
+/** The reasons why a fault can have no effect, each with its remedy. */
+const NO_EFFECT = {
+  signal:
+    "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
+  disk: "the node's folder is empty; store its data in {dir}, or leave this fault out",
+  clock:
+    'the node did not read the wall clock during the fault; run more cases, or leave this fault out',
+  network:
+    'no traffic between nodes passed through the lab; give each node the peer addresses from `nodes` in `command`, or leave this fault out',
+} as const;
+
 /** What several faults at once do to one node. */
 class Sufferer {
   readonly #cluster: Cluster;
@@ -56,6 +70,8 @@ class Sufferer {
   #crashes = 0;
   #pauses = 0;
   #fulls = 0;
+  /** Pauses and resumptions, in order. They do not wait for a restart. */
+  #signals: Promise<void> = Promise.resolve();
   /** Kills and starts, one after the other. */
   #life: Promise<void> = Promise.resolve();
 
@@ -75,6 +91,12 @@ class Sufferer {
     this.#crashes++;
     return this.#inTurn(async () => {
       await this.#node.program.kill();
+      const { address } = this.#node;
+      if (await this.#cluster.links.accepts(address.id)) {
+        throw new Error(
+          `node ${String(address.id)} still accepts connections after it was killed: ${NO_EFFECT.signal}`,
+        );
+      }
       await lose();
     });
   }
@@ -89,9 +111,11 @@ class Sufferer {
     return this.#inTurn(async () => {
       const { program } = this.#node;
       if (this.#crashes > 0 || this.#fulls > 0 || program.group !== null) return;
+      // A program that exited by itself may have left processes that are still dying.
+      await program.kill();
       this.#cluster.launch(this.#node);
       await this.#cluster.untilReady(this.#node);
-      if (this.#pauses > 0) program.pause();
+      if (this.#pauses > 0) await this.#applyPauses();
     });
   }
 
@@ -104,18 +128,33 @@ class Sufferer {
 
   async freeDisk(): Promise<void> {
     if (--this.#fulls > 0) return;
-    await this.#cluster.disks?.free(this.#node.address.id);
-    this.#node.program.mayEnd = false;
+    const { address, program } = this.#node;
+    await this.#cluster.disks?.free(address.id);
+    // A program that is exiting because of the full disk closes its port before the lab learns of the exit.
+    await this.#inTurn(async () => {
+      if (this.#pauses === 0 && !(await this.#cluster.links.accepts(address.id)))
+        await program.kill();
+    });
+    program.mayEnd = this.#fulls > 0;
     await this.#start();
   }
 
-  pause(): void {
+  pause(): Promise<void> {
     this.#pauses++;
-    this.#node.program.pause();
+    return this.#applyPauses();
   }
 
-  resume(): void {
-    if (--this.#pauses === 0) this.#node.program.resume();
+  resume(): Promise<void> {
+    this.#pauses--;
+    return this.#applyPauses();
+  }
+
+  #applyPauses(): Promise<void> {
+    const { program } = this.#node;
+    this.#signals = this.#signals.then(() =>
+      this.#pauses > 0 ? program.pause() : program.resume(),
+    );
+    return this.#signals;
   }
 }
 
@@ -129,6 +168,9 @@ export class Faults {
   readonly #seed: number;
   readonly #nowMs: () => number;
   readonly #turns: Turns;
+  readonly #ineffective: IneffectiveFault[] = [];
+  /** The disk faults that found the node's folder empty, by index. */
+  readonly #emptyFolders = new Map<number, RunningNode>();
   #leader: number | null = null;
   #oldLeader: number | null = null;
 
@@ -140,6 +182,12 @@ export class Faults {
     this.#sufferers = cluster.nodes.map((_, place) => new Sufferer(cluster, cluster.nodeAt(place)));
     // Every fault listens.
     setMaxListeners(0, this.#over.signal);
+  }
+
+  /** Lists the faults that had no effect. Call it after the run: a node may create its first file late. */
+  ineffective(): IneffectiveFault[] {
+    const unused = [...this.#emptyFolders].filter(([, node]) => !hasFiles(node.dir));
+    return [...this.#ineffective, ...unused.map(([fault]) => ({ fault, reason: NO_EFFECT.disk }))];
   }
 
   /** Resolves when all have been and everything is well again. */
@@ -231,38 +279,52 @@ export class Faults {
   async #begin(fault: Inflicted, index: number, hit: number): Promise<() => Promise<void> | void> {
     const { links, nodes } = this.#cluster;
     const sufferer = this.#sufferers[hit] as Sufferer;
+    const node = this.#cluster.nodeAt(hit);
+    const reportNoEffect = (reason: string): void =>
+      void this.#ineffective.push({ fault: index, reason });
+    const heal = (): Promise<void> | void => {
+      if (!links.sawTraffic(index)) reportNoEffect(NO_EFFECT.network);
+      return links.heal(index);
+    };
+    if (DISK_FAULTS.includes(fault.kind) && !hasFiles(node.dir))
+      this.#emptyFolders.set(index, node);
     switch (fault.kind) {
       case 'crash':
         await sufferer.crash(() => undefined);
         return () => sufferer.restart();
       case 'wipe':
-        await sufferer.crash(() => this.#cluster.wipe(this.#cluster.nodeAt(hit)));
+        await sufferer.crash(() => wipe(node.dir));
         return () => sufferer.restart();
       case 'tear': {
-        const { id } = this.#cluster.nodeAt(hit).address;
+        const { id } = node.address;
         // As hard in each smaller scenario that a failure is reduced to.
         await sufferer.crash(() => this.#cluster.disks?.cutPower?.(id, this.#seed));
         return () => sufferer.restart();
       }
       case 'pause':
-        sufferer.pause();
+        await sufferer.pause();
+        if (node.hasForeignServer) reportNoEffect(NO_EFFECT.signal);
         return () => sufferer.resume();
       case 'disk-full':
         await sufferer.fillDisk();
         return () => sufferer.freeDisk();
-      case 'clock':
-        return this.#cluster.nodeAt(hit).clock?.hurt(fault) ?? (() => undefined);
+      case 'clock': {
+        const restore = node.clock?.hurt(fault);
+        return () => {
+          if (restore?.() !== true) reportNoEffect(NO_EFFECT.clock);
+        };
+      }
       case 'partition':
         // Both happen out there: packets that vanish, connections that are reset.
         await links.cut(index, {
           isCut: separates(fault.shape, hit, nodes.length),
           breaksOff: saltedUnit(this.#seed, index) < 0.5,
         });
-        return () => links.heal(index);
+        return heal;
       case 'drop':
       case 'delay':
         await links.hurt(index, fault, hit, this.#seed);
-        return () => links.heal(index);
+        return heal;
     }
   }
 }

@@ -5,8 +5,8 @@ import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 
 /**
- * Each line names all process groups that run now. What is dying may still write into the folder. Of whoever was
- * killed libfaketime leaves its shared memory behind.
+ * Each line lists the running process groups, a colon, and the tags of process trees (process-tree.ts). A dying
+ * process may still fork or write to a folder, so both steps retry. A killed libfaketime leaves shared memory behind.
  */
 const SCRIPT = `
 tidy() {
@@ -17,13 +17,21 @@ tidy() {
     done
   done
 }
-while read -r line; do tidy "$line"; groups=$line; done
+groups= tags=
+while IFS=: read -r line rest; do tidy "$line"; groups=$line; tags=$rest; done
 for group in $groups; do kill -s KILL -- "-$group"; done
+for tag in $tags; do
+  for attempt in 1 2 3; do
+    pids=$(grep -ls "^Max file locks  *$tag " /proc/[0-9]*/limits | cut -d / -f 3)
+    [ -n "$pids" ] && [ /proc/self -ef "/proc/$$" ] || break
+    kill -s KILL $pids
+  done
+done
 tidy ''
-rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }`;
+rm -rf -- "$@" || { sleep 1; rm -rf -- "$@"; }`;
 
-function spawnShell(folder: string) {
-  return spawn('/bin/sh', ['-c', SCRIPT, 'linlab-keeper', folder], {
+function spawnShell(folders: readonly string[]) {
+  return spawn('/bin/sh', ['-c', SCRIPT, 'linlab-keeper', ...folders], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C reaches the lab's group alone.
     detached: true,
@@ -34,8 +42,8 @@ export class Keeper {
   readonly #shell: ReturnType<typeof spawnShell>;
   readonly #ended: Promise<void>;
 
-  constructor(folder: string) {
-    this.#shell = spawnShell(folder);
+  constructor(...folders: readonly string[]) {
+    this.#shell = spawnShell(folders);
     this.#ended = new Promise((ended) => {
       this.#shell.once('error', () => ended());
       this.#shell.once('exit', () => ended());
@@ -46,8 +54,8 @@ export class Keeper {
   }
 
   /** Call it whenever a process group was started or has ended. */
-  keep(groups: readonly number[]): void {
-    this.#shell.stdin.write(`${groups.join(' ')}\n`);
+  keep(groups: readonly number[], tags: readonly number[] = []): void {
+    this.#shell.stdin.write(`${groups.join(' ')}:${tags.join(' ')}\n`);
   }
 
   /** Resolves when nothing is left. */

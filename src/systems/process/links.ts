@@ -1,6 +1,7 @@
 // The connections between nodes, all of which pass through here: a proxy stands before every port. They
 // are streams, so nothing is lost, doubled or overtaken in them; what a network loses, TCP sends again.
 
+import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -90,7 +91,11 @@ class Stream {
       this.#waitingBytes -= next.bytes.length;
       if (this.#sink.writable) this.#sink.write(next.bytes);
     }
-    if (this.#waiting.length === 0 && this.#source.readableEnded) this.#sink.end();
+    // The end of a stream follows its data, and does not cross a partition either.
+    if (this.#waiting.length === 0 && !isCut) {
+      if (this.#source.destroyed) this.#sink.destroySoon();
+      else if (this.#source.readableEnded) this.#sink.end();
+    }
     if (this.#waitingBytes > WAITING_BYTES_MAX) this.#source.pause();
     else this.#source.resume();
   }
@@ -117,10 +122,12 @@ export class Links implements Network {
   readonly doors: readonly NodeAddress[];
   readonly #layout: Layout;
   readonly #callers: () => readonly Caller[];
-  readonly #servers: Server[] = [];
+  readonly #servers = new Map<Door, Server>();
   readonly #passages = new Set<Passage>();
   readonly #cuts = new Map<number, Cut>();
   readonly #hurts = new Map<number, Hurt>();
+  /** The active faults that have applied to a connection between two nodes. */
+  readonly #effective = new Set<number>();
   #looked: Promise<void> = Promise.resolve();
   /** After a new connection was broken off. */
   #rest: Promise<void> | null = null;
@@ -152,10 +159,23 @@ export class Links implements Network {
     // What one end has finished sending says nothing of the other.
     const server = createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true });
     server.on('connection', (near) => this.#onConnection(door, near));
-    this.#servers.push(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(door.port, HOST, resolve);
-    });
+    this.#servers.set(door, server);
+    await once(server.listen(door.port, HOST), 'listening');
+    // If reopening fails, the node stays unreachable for its peers until its next restart.
+    server.on('error', ({ message }) =>
+      process.emitWarning(`proxy of node ${String(door.node)}: ${message}`),
+    );
+  }
+
+  started(node: number): void {
+    for (const [door, server] of this.#servers) {
+      if (door.node === node && !server.listening) server.listen(door.port, HOST);
+    }
+  }
+
+  /** Peers of a node that is down get ECONNREFUSED, as they would without a proxy. */
+  ended(node: number): void {
+    for (const [door, server] of this.#servers) if (door.node === node) server.close();
   }
 
   #onConnection(door: Door, near: Socket): void {
@@ -163,9 +183,25 @@ export class Links implements Network {
     const passage: Passage = { door, near, far, caller: null, isLookedUp: false, streams: [] };
     this.#passages.add(passage);
     for (const socket of [near, far]) {
-      socket.on('error', () => this.#close(passage)).on('close', () => this.#close(passage));
+      socket.on('error', () => undefined).on('close', () => this.#onSocketClose(passage));
     }
     far.once('connect', () => void this.#join(passage));
+  }
+
+  /** Data that a closed socket has already sent is still delivered. */
+  #onSocketClose(passage: Passage): void {
+    const { near, far, streams } = passage;
+    if (near.destroyed && far.destroyed) this.#close(passage);
+    else if (streams.length === 0) this.#reset(passage);
+    else for (const stream of streams) stream.flow();
+  }
+
+  /** A reset leaves no entry in the kernel's connection table, which would take ever longer to read. */
+  #reset(passage: Passage): void {
+    for (const socket of [passage.near, passage.far]) {
+      if (socket.readyState === 'open') socket.resetAndDestroy();
+    }
+    this.#close(passage);
   }
 
   async #join(passage: Passage): Promise<void> {
@@ -257,10 +293,27 @@ export class Links implements Network {
     const draw = drawsFor(mixInt(seed, index));
     this.#hurts.set(index, { fault, hit, draw, left: fault.most ?? Infinity });
     await this.#identify();
+    this.#refresh();
+  }
+
+  sawTraffic(fault: number): boolean {
+    return this.#effective.has(fault);
+  }
+
+  #recordEffects({ caller, door }: Passage): void {
+    if (caller === null || caller === door.node) return;
+    const [from, to] = [this.#layout.placeOf(caller), this.#layout.placeOf(door.node)];
+    for (const [index, { isCut }] of this.#cuts) {
+      if (isCut(from, to) || isCut(to, from)) this.#effective.add(index);
+    }
+    for (const [index, { fault, hit }] of this.#hurts) {
+      if (isOn(fault, hit, from, to) || isOn(fault, hit, to, from)) this.#effective.add(index);
+    }
   }
 
   /** A fault is over. */
   heal(fault: number): void {
+    this.#effective.delete(fault);
     this.#hurts.delete(fault);
     if (this.#cuts.delete(fault)) this.#refresh();
   }
@@ -269,19 +322,16 @@ export class Links implements Network {
     for (const passage of this.#passages) {
       const { caller, door } = passage;
       const cuts = [...this.#cutsOn([caller, door.node]), ...this.#cutsOn([door.node, caller])];
-      const isBroken = cuts.some(({ breaksOff }) => breaksOff);
-      if (!isBroken) for (const stream of passage.streams) stream.flow();
-      else {
-        // One that is reset leaves nothing in the table of connections, which would take ever longer to read.
-        for (const socket of [passage.near, passage.far])
-          if (socket.readyState === 'open') socket.resetAndDestroy();
-        this.#close(passage);
-      }
+      this.#recordEffects(passage);
+      if (cuts.some(({ breaksOff }) => breaksOff)) this.#reset(passage);
+      else for (const stream of passage.streams) stream.flow();
     }
   }
 
   async close(): Promise<void> {
     for (const passage of this.#passages) this.#close(passage);
-    await Promise.all(this.#servers.map((server) => new Promise((closed) => server.close(closed))));
+    await Promise.all(
+      [...this.#servers.values()].map((server) => new Promise((closed) => server.close(closed))),
+    );
   }
 }

@@ -26,6 +26,8 @@ export interface Network {
   entrance(node: number): readonly string[];
   /** Whether a node accepts connections on its first port; clients reach it from then on. */
   accepts(node: number): Promise<boolean>;
+  /** The program of a node has been spawned. */
+  started?(node: number): void;
   /** The program of a node has ended. */
   ended?(node: number): void;
   /** Before a run with faults: does now what would make them late. */
@@ -33,6 +35,8 @@ export interface Network {
   cut(fault: number, cut: Cut): Promise<void>;
   /** `hit`: the node that the fault aims at, if it aims at one. */
   hurt(index: number, fault: Hurting, hit: number, seed: number): Promise<void>;
+  /** Returns whether nodes have used the network under an active fault. Call it before `heal`. */
+  sawTraffic(fault: number): boolean;
   heal(fault: number): Promise<void> | void;
   close(): Promise<void>;
 }

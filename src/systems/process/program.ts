@@ -1,15 +1,18 @@
-// The program of one node: a process group that can be killed, stopped and started again.
+// The program of one node: a process tree that can be killed, stopped and started again.
 
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { quoted } from '../../base/shell.ts';
 import { lastLinesOf, signalGroup } from './group.ts';
 import { Printed } from './printed.ts';
+import { createTag, ProcessTree, tagPrefix } from './process-tree.ts';
+import type { Segment } from './shared-memory.ts';
+import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 
 /** Characters of its output that are kept, from its last start on. */
 const OUTPUT_MAX = 64_000;
 
-/** What has left the group and keeps the output open is waited for no longer than this. */
+/** The longest wait for a process outside the tree to close the program's output. */
 const STRAGGLERS_MS = 1000;
 
 export interface ProgramOptions {
@@ -24,11 +27,30 @@ export interface ProgramOptions {
   readonly onChange: () => void;
 }
 
+function describeExit(code: number | null, signal: NodeJS.Signals | null): string {
+  if (signal !== null) return `by ${signal}`;
+  return `with exit code ${String(code)}${code === 127 ? ' (ENOENT: command not found)' : ''}`;
+}
+
+function expectNoSurvivors(pids: readonly number[], signal: NodeJS.Signals): void {
+  if (pids.length === 0) return;
+  throw new Error(
+    `${signal} had no effect on process ${pids.join(', ')}; run the server as the same user as the lab`,
+  );
+}
+
 export class Program {
   readonly #options: ProgramOptions;
   #command: string | readonly string[] = '';
   #child: ChildProcess | null = null;
   #closed: Promise<void> = Promise.resolve();
+  #tree: ProcessTree | null = null;
+  /** Resolves to the processes that survived the last kill. */
+  #killed: Promise<readonly number[]> = Promise.resolve([]);
+  #startedAtMs = 0;
+  readonly #segments: Segment[] = [];
+  /** Marks the processes of every start of this program. */
+  readonly tag = createTag();
   /** What it printed since its last start. */
   output = '';
   readonly printed = new Printed();
@@ -46,6 +68,11 @@ export class Program {
     return this.#child?.pid ?? null;
   }
 
+  /** Null while the program does not run. */
+  get tree(): ProcessTree | null {
+    return this.#tree;
+  }
+
   /** As one would type it. */
   get commandLine(): string {
     const command = this.#command;
@@ -58,13 +85,15 @@ export class Program {
     const command = this.#options.command();
     this.#command = command;
     const words = typeof command === 'string' ? ['/bin/sh', '-c', command] : command;
-    const [file = '', ...args] = [...entrance, ...words];
+    const [file = '', ...args] = [...tagPrefix(this.tag), ...entrance, ...words];
+    this.#startedAtMs = Date.now();
     const child = spawn(file, args, {
       ...{ cwd, env: { ...process.env, ...environment } },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });
     this.#child = child;
+    this.#tree = new ProcessTree(child, this.tag);
     this.output = '';
     this.death = null;
     for (const stream of [child.stdout, child.stderr]) {
@@ -79,7 +108,7 @@ export class Program {
         closed();
       });
       child.once('exit', (code, signal) => {
-        this.#onEnd(child, signal === null ? `with exit code ${String(code)}` : `by ${signal}`);
+        this.#onEnd(child, describeExit(code, signal));
         setTimeout(closed, STRAGGLERS_MS).unref();
       });
       child.once('close', () => closed());
@@ -89,27 +118,44 @@ export class Program {
 
   #onEnd(child: ChildProcess, how: string): void {
     if (child !== this.#child) return;
-    signalGroup(this.group, 'SIGKILL');
-    this.#child = null;
+    const { group } = this;
+    this.#killTree();
+    // The tree no longer signals the group of a reaped root, but its id cannot have been reused this soon.
+    signalGroup(group, 'SIGKILL');
     if (!this.mayEnd) this.death = how;
     this.#options.onChange();
   }
 
-  /** SIGKILL. Resolves when all of the group is gone. */
+  #killTree(): void {
+    const tree = this.#tree;
+    if (tree === null) return;
+    const { pids } = tree;
+    this.#killed = tree.kill();
+    this.#segments.push(...segmentsCreatedBy([...pids, ...tree.pids], this.#startedAtMs));
+    this.#child = this.#tree = null;
+  }
+
+  /** Resolves when all processes have exited. Rejects if one survives SIGKILL. */
   async kill(): Promise<void> {
-    signalGroup(this.group, 'SIGKILL');
-    // From here on its end is nobody's surprise.
-    this.#child = null;
+    this.#killTree();
+    expectNoSurvivors(await this.#killed, 'SIGKILL');
     await this.#closed;
     this.#options.onChange();
   }
 
-  pause(): void {
-    signalGroup(this.group, 'SIGSTOP');
+  /** Kills the program for the last time, and removes its shared memory. Never rejects. */
+  async dispose(): Promise<void> {
+    await this.kill().catch(({ message }: Error) => process.emitWarning(message));
+    await removeSegments(this.#segments.splice(0));
+  }
+
+  /** Resolves when all processes have stopped. Rejects if one keeps running. */
+  async pause(): Promise<void> {
+    expectNoSurvivors((await this.#tree?.pause()) ?? [], 'SIGSTOP');
   }
 
   resume(): void {
-    signalGroup(this.group, 'SIGCONT');
+    this.#tree?.resume();
   }
 
   /** The end of its output, for people. */

@@ -13,6 +13,7 @@ import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { Faults, inflictable } from './faults.ts';
+import { validateOptions } from './options.ts';
 import { refusal } from './preparation.ts';
 import { Turns } from './turns.ts';
 
@@ -161,6 +162,7 @@ class RunningProcesses implements RunningSystem {
       marks: new Map(),
       faultsBegun: faults.periods.length,
       faultPeriods: faults.periods,
+      ineffectiveFaults: faults.ineffective(),
       ...cluster.log((ms) => clients.msAt(ms)),
       states: null,
       trace: null,
@@ -227,8 +229,14 @@ async function impossibleOf(
   kinds: readonly FaultKind[],
 ): Promise<readonly Impossible[]> {
   const impossible: Impossible[] = [];
-  if (definition.network === 'namespaces' && kinds.includes('delay')) {
-    impossible.push({ fault: 'delay', why: "the fault delay needs network: 'proxies'" });
+  const possible = inflictableOn(definition);
+  for (const fault of PROCESS_FAULTS.filter(
+    (kind) => kinds.includes(kind) && !possible.includes(kind),
+  )) {
+    const need = possible.includes('partition')
+      ? "network: 'proxies'"
+      : 'Linux and `nodes` of 2 or more';
+    impossible.push({ fault, why: `the fault ${fault} needs ${need}` });
   }
   for (const fault of preparedIn(kinds)) {
     try {
@@ -252,12 +260,7 @@ async function impossibleOf(
 /** A program that opens sockets, as a system under test. */
 export function processSystem(definition: ProcessDefinition): SystemUnderTest {
   const { name, description = name, expected = 'linearizable', operations, model } = definition;
-  const { network = 'proxies' } = definition;
-  if (!['proxies', 'namespaces'].includes(network)) {
-    throw new TypeError(
-      `${name}: \`network\` is proxies or namespaces, not ${JSON.stringify(network)}`,
-    );
-  }
+  validateOptions(definition);
   const inflictable = inflictableOn(definition);
   const hasLeader = definition.leader !== undefined || definition.failover !== undefined;
   let prepared: ReadonlySet<PreparedFault> = new Set();
@@ -265,7 +268,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     ...{ name, description, expected, operations, model },
     hosts: ['live'],
     nodes: definition.nodes ?? 1,
-    failoverMs: hasLeader ? (definition.failoverMs ?? FAILOVER_MS) : 0,
+    failoverMs: definition.failoverMs ?? (hasLeader ? FAILOVER_MS : 0),
     faults: definition.faults ?? inflictable.filter(isUsual),
     otherFaults: inflictable,
     async impossible(kinds) {

@@ -1,12 +1,17 @@
 // A program whose clock is wrong for a while, and programs that no clock can fool.
 
-import { existsSync } from 'node:fs';
-import { afterEach, describe, expect, it } from 'vitest';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
+import { Clock } from '../../../src/systems/process/clock.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
+import { fallbackFolder, prepareFaketime } from '../../../src/systems/process/faketime.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { get, scenario, STORE } from './store.ts';
+import { during, get, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
 const SERVER = `${import.meta.dirname}/fixtures/clock-server.mjs`;
@@ -32,7 +37,7 @@ afterEach(async () => {
   running = null;
 });
 
-const MINUTE: Fault = { kind: 'clock', target: 0, byMs: 60_000, atMs: 1000, forMs: 1500 };
+const MINUTE: Fault = { kind: 'clock', target: 0, byMs: 60_000, atMs: 2, forMs: 4 };
 
 /** What its clients were told before the fault, while it lasted, and afterwards. */
 async function told(fault: Fault): Promise<readonly number[]> {
@@ -40,19 +45,29 @@ async function told(fault: Fault): Promise<readonly number[]> {
   expect(await system.impossible?.(['clock'])).toEqual([]);
   running = await system.start('live');
   aheadS.length = 0;
-  await running.execute(scenario([[get(), { ...get(), afterMs: 1800 }]], [fault]));
+  const reads = [
+    during(0, 1, get()),
+    during(3, 4, get()),
+    { ...during(4, 5, get()), afterMs: fault.forMs / 10 },
+  ];
+  const { ineffectiveFaults } = await running.execute(scenario([reads], [fault]));
+  expect(ineffectiveFaults).toEqual([]);
   return aheadS;
 }
 
 describe.skipIf(missing('faketime'))('a wrong clock', () => {
   it.each([60, -10])('jumps by %i s, and is right again', async (seconds) => {
-    expect(await told({ ...MINUTE, byMs: seconds * 1000 })).toEqual([0, seconds, 0]);
+    expect(await told({ ...MINUTE, byMs: seconds * 1000 })).toEqual([0, seconds, seconds, 0]);
   });
 
   it('drifts away little by little', async () => {
-    const [before = 0, between = 0, after = 0] = await told({ ...MINUTE, drifts: true });
+    const [before = 0, , between = 0, after = 0] = await told({
+      ...MINUTE,
+      drifts: true,
+      forMs: 1500,
+    });
     expect([before, after]).toEqual([0, 0]);
-    expect(between).toBeGreaterThan(5);
+    expect(between).toBeGreaterThan(2);
     expect(between).toBeLessThan(60);
   });
 
@@ -63,6 +78,32 @@ describe.skipIf(missing('faketime'))('a wrong clock', () => {
     await running?.stop();
     expect(existsSync(shared)).toBe(false);
   });
+
+  it.skipIf(missing('python')).each(['linlab-clock-', 'linlab clock-'])(
+    'lets Python sleep, and notices reads, in the folder %j',
+    async (prefix) => {
+      const folder = mkdtempSync(join(tmpdir(), prefix));
+      onTestFinished(() => {
+        for (const path of [folder, fallbackFolder(folder)])
+          rmSync(path, { recursive: true, force: true });
+      });
+      // Where the file system supports this attribute, it has the effect of a noatime mount.
+      spawnSync('chattr', ['+A', folder]);
+      const faketime = await prepareFaketime(folder);
+      const clock = new Clock(join(faketime.folder, 'clock'));
+      const fault = { ...MINUTE, byMs: 86_400_000 };
+      expect(clock.hurt(fault)()).toBe(false);
+      const restore = clock.hurt(fault);
+      const env = { ...process.env, ...faketime.environment, ...clock.environment };
+      const seconds = execFileSync(
+        'python3',
+        ['-c', 'import time; time.sleep(0.001); print(time.time())'],
+        { env },
+      );
+      expect(Math.round((Number(seconds) - Date.now() / 1000) / 3600)).toBe(24);
+      expect(restore()).toBe(true);
+    },
+  );
 
   it('is impossible for a program that does not ask libc, and that is said', async () => {
     const command = `exec env -u LD_PRELOAD node '${SERVER}' {port}`;

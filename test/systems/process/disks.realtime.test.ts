@@ -1,17 +1,18 @@
 // Programs whose disk is full for a while.
 
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
+import { Cluster } from '../../../src/systems/process/cluster.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { get, judged, put, scenario, STORE } from './store.ts';
+import { during, get, judged, put, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
 // On some machines the folder for such things is reached by a link.
-const scratch = mkdtempSync(join(tmpdir(), 'linlab-disks-'));
+const scratch = mkdtempSync(join(tmpdir(), 'linlab disks-'));
 beforeAll(() => {
   symlinkSync(scratch, join(scratch, 'link'));
   vi.stubEnv('TMPDIR', join(scratch, 'link'));
@@ -27,25 +28,31 @@ afterEach(async () => {
   running = null;
 });
 
-const FULL: Fault = { kind: 'disk-full', target: 0, atMs: 500, forMs: 1500 };
+const FULL: Fault = { kind: 'disk-full', target: 0, atMs: 10, forMs: 10 };
 /** More than fits into what is left of a file's last page. */
 const LARGE = 'x'.repeat(9000);
 
 describe.skipIf(missing('namespaces'))('a full disk', () => {
   it('takes no write, keeps what it has, and works again', async () => {
     running = await processSystem(STORE).start('live');
-    const asked = [put('1'), { ...put(LARGE), afterMs: 1000 }, { ...put('2', 'y'), afterMs: 2000 }];
+    const asked = [
+      during(0, 1, put('1')),
+      during(11, 12, put(LARGE)),
+      // This read waits until the failed write has taken the server down.
+      during(13, 14, get()),
+      during(21, 22, put('2', 'y')),
+    ];
     const { outcome, judgement } = await judged(running, scenario([asked], [FULL]));
     const ends = outcome.history.filter(({ type }) => type !== 'invoke');
-    expect(ends.map(({ type }) => type)).toEqual(['ok', 'info', 'ok', 'ok', 'ok']);
-    expect(ends.slice(3)).toMatchObject([{ output: '1' }, { output: '2' }]);
+    expect(ends.map(({ type }) => type)).toEqual(['ok', 'info', 'fail', 'ok', 'ok', 'ok']);
+    expect(ends.slice(4)).toMatchObject([{ output: '1' }, { output: '2' }]);
     expect(judgement.verdict).toBe('linearizable');
   });
 
   it('keeps a program that was killed from starting until there is room', async () => {
     running = await processSystem(STORE).start('live');
-    const crash: Fault = { kind: 'crash', target: 0, atMs: 700, forMs: 100 };
-    const asked = [put('1'), { ...get(), afterMs: 2500 }];
+    const crash: Fault = { kind: 'crash', target: 0, atMs: 12, forMs: 2 };
+    const asked = [during(0, 1, put('1')), during(21, 22, get())];
     const { outcome, judgement } = await judged(running, scenario([asked], [FULL, crash]));
     const [full, killed] = outcome.faultPeriods;
     expect(killed?.toMs).toBeLessThan(full?.toMs ?? 0);
@@ -59,3 +66,29 @@ describe.skipIf(missing('namespaces'))('a full disk', () => {
     await expect(running.execute(failing)).rejects.toThrow('have no errors (io)');
   });
 });
+
+it.skipIf(missing('fuse')).each(['disk-full', 'tear'] as const)(
+  'a node under %s can resolve its folder, and keeps its working directory and user',
+  async (fault) => {
+    const script = `
+      console.log(fs.readFileSync(fs.realpathSync.native(process.argv[1]), 'utf8'), process.cwd(), String(process.getuid()));
+      net.createServer().listen(process.argv[2], '127.0.0.1');`;
+    const cwd = import.meta.dirname;
+    const cluster = await Cluster.start(
+      {
+        ...STORE,
+        cwd,
+        ready: /\n/,
+        command({ dir, port }) {
+          writeFileSync(`${dir}/config`, 'settings');
+          return [process.execPath, '-e', script, `${dir}/config`, String(port)];
+        },
+      },
+      new Set([fault]),
+    );
+    onTestFinished(() => cluster.stop());
+    expect(cluster.nodeAt(0).program.output).toBe(
+      `settings ${cwd} ${String(process.getuid?.())}\n`,
+    );
+  },
+);

@@ -1,8 +1,13 @@
 // Links between the processes of a cluster: who calls is known, and only those are cut that should be.
 
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { IsCut } from '../../../src/systems/process/network.ts';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
+import { Links } from '../../../src/systems/process/links.ts';
+import { claimPorts, HOST } from '../../../src/systems/process/ports.ts';
 import type { Program } from '../../../src/systems/process/program.ts';
 import { STORE } from './store.ts';
 
@@ -12,9 +17,9 @@ beforeAll(async () => {
   cluster = await Cluster.start({
     ...STORE,
     nodes: 3,
-    // A shell in between: it is one of the node's processes that calls.
+    // The server is a daemon, so its connections belong to no child of the command.
     command: ({ port, nodes }) => [
-      ...['/bin/sh', '-c', 'node "$@"; true', 'sh', program, String(port)],
+      ...['/bin/sh', '-c', 'setsid --fork node "$@"; sleep 300', 'sh', program, String(port)],
       ...nodes.map(({ url }) => url),
     ],
   });
@@ -35,6 +40,7 @@ it.each([true, false])(
     await cluster.links.cut(7, { isCut: isolated, breaksOff });
     const heard = await Promise.all([hears(0, 1), hears(1, 0), hears(1, 2), hears(2, 1)]);
     expect(heard).toStrictEqual(['silence', 'silence', 'here', 'here']);
+    expect(cluster.links.sawTraffic(7)).toBe(true);
     await cluster.links.heal(7);
     expect(await hears(0, 1)).toBe('here');
   },
@@ -46,6 +52,7 @@ it('take longer while they are slow', async () => {
   const begun = performance.now();
   expect(await hears(0, 1)).toBe('here');
   expect(performance.now() - begun).toBeGreaterThan(600);
+  expect(cluster.links.sawTraffic(1)).toBe(true);
   await cluster.links.heal(1);
 });
 
@@ -61,4 +68,39 @@ it('do not keep the lab looking who calls while a node that is cut off tries aga
   looks.mockRestore();
   await cluster.links.heal(8);
   expect(await hears(0, 1)).toBe('here');
+});
+
+it('refuse connections to a node while it is down', async () => {
+  const node = cluster.nodeAt(1);
+  await node.program.kill();
+  await expect(once(connect(cluster.links.doors[1]?.port ?? 0, HOST), 'connect')).rejects.toThrow(
+    'ECONNREFUSED',
+  );
+  cluster.launch(node);
+  await cluster.untilReady(node);
+  expect(await hears(0, 1)).toBe('here');
+});
+
+it('deliver a delayed reply on a half-closed connection', async () => {
+  const claimed = await claimPorts(4);
+  const { ports } = claimed;
+  const links = new Links({ size: 2, names: ['port'], ports, placeOf: (id) => id }, () => [
+    { node: 0, group: process.pid },
+  ]);
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    socket.resume().once('end', () => socket.end('reply'));
+  }).listen(ports[1], HOST);
+  onTestFinished(async () => {
+    server.close();
+    await links.close();
+    await claimed.release();
+  });
+  await links.open();
+  await links.hurt(
+    0,
+    { kind: 'delay', atMs: 0, forMs: 0, perMille: 1000, maxMs: 100, steady: true },
+    0,
+    1,
+  );
+  expect(await text(connect(ports[3] ?? 0, HOST).end('request'))).toBe('reply');
 });

@@ -33,6 +33,7 @@ describe.skipIf(isMissing)('nodes in namespaces', () => {
     await cluster.links.cut(0, { isCut: (from, to) => from === 0 && to === 1, breaksOff });
     const heard = [calls('udp', 0, 1), calls('tcp', 0, 1), calls('udp', 0, 2), calls('tcp', 2, 1)];
     expect(await Promise.all(heard)).toEqual(['0', connecting, '100', 'connect']);
+    expect(cluster.links.sawTraffic(0)).toBe(true);
     await cluster.links.heal(0);
     expect(await Promise.all([calls('udp', 0, 1), calls('tcp', 0, 1)])).toEqual(['100', 'connect']);
   });

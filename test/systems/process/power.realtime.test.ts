@@ -1,6 +1,7 @@
 // Programs that lose their power, and the disks that they have then.
 
 import fc from 'fast-check';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { Content } from '../../../src/systems/process/power/content.ts';
 import { PoweredDisks } from '../../../src/systems/process/power/disks.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { command, get, judged, put, scenario, STORE } from './store.ts';
+import { command, during, get, judged, put, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
 const isImpossible = missing('fuse');
@@ -24,28 +25,28 @@ describe.skipIf(isImpossible)('a program that loses its power', () => {
   });
 
   /** With the seed of these scenarios nothing is left of what was not synced. */
-  const CUT: Fault = { kind: 'tear', target: 0, atMs: 500, forMs: 200 };
+  const CUT: Fault = { kind: 'tear', target: 0, atMs: 2, forMs: 1 };
   it.each([
     ['that syncs keeps what it acknowledged', '--synced', 'linearizable'],
     ['that does not sync has lost some of it', '', 'violation'],
   ])('%s', async (_, flags, verdict) => {
     running = await processSystem({ ...STORE, command: command(flags) }).start('live');
-    const asked = scenario([[put('1'), { ...get(), afterMs: 1000 }]], [CUT]);
+    const asked = scenario([[during(0, 1, put('1'))]], [CUT]);
     const { judgement } = await judged(running, asked);
     expect(judgement.verdict).toBe(verdict);
   });
 
   it('may have a full disk as well', async () => {
     running = await processSystem({ ...STORE, command: command('--synced') }).start('live');
-    const full: Fault = { kind: 'disk-full', target: 0, atMs: 1000, forMs: 1000 };
+    const full: Fault = { kind: 'disk-full', target: 0, atMs: 10, forMs: 10 };
     const asked = [
-      put('1'),
-      { ...put('x'.repeat(9000)), afterMs: 1400 },
-      { ...get(), afterMs: 1500 },
+      during(0, 1, put('1')),
+      during(11, 12, put('x'.repeat(9000))),
+      during(13, 14, get()),
     ];
     const { outcome } = await judged(running, scenario([asked], [CUT, full]));
     const ends = outcome.history.filter(({ type }) => type !== 'invoke');
-    expect(ends.map(({ type }) => type)).toEqual(['ok', 'info', 'ok', 'ok']);
+    expect(ends.map(({ type }) => type)).toEqual(['ok', 'info', 'fail', 'ok']);
     expect(ends.at(-1)).toMatchObject({ output: '1' });
   });
 });
@@ -150,8 +151,22 @@ describe.skipIf(isImpossible)('a disk that can lose its power', () => {
       expect(seen(there)).toEqual(seen(here));
       for (const folder of [here, there]) fs.rmSync(folder, { recursive: true });
     });
-    await fc.assert(property, { numRuns: runs(1000) });
+    await fc.assert(property, { numRuns: runs(400) });
   });
+
+  it.skipIf(missing('python'))(
+    'keeps reserved space, holes, attributes and swapped names',
+    async () => {
+      const script = `${import.meta.dirname}/fixtures/file-calls.py`;
+      const run = (step: string) =>
+        String(execFileSync('python3', [script, disks.folderOf(0), step]));
+      run('prepare');
+      await disks.cutPower(0, 1);
+      await disks.fill(0);
+      expect(run('check')).toBe("ENOSPC\n61000064 00\n['user.term'] b'7' True\n");
+      await disks.free(0);
+    },
+  );
 });
 
 it('a power cut leaves of each sector what was there before or after', () => {

@@ -41,6 +41,12 @@ export const planned = (operation: Operation): Planned => ({
 export const put = (value: string, key = 'x'): Planned => planned({ kind: 'put', key, value });
 export const get = (key = 'x'): Planned => planned({ kind: 'get', key });
 
+/** Orders an operation relative to faults and other operations, however slow the machine is. */
+export const during = (fromMs: number, toMs: number, operation: Planned) => ({
+  ...operation,
+  span: { fromMs, toMs },
+});
+
 export function scenario(
   clients: readonly (readonly Planned[])[],
   faults: Scenario['faults'] = [],

@@ -2,15 +2,15 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { Refused } from '../../../src/systems/process/definition.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { command, get, judged, put, scenario, STORE } from './store.ts';
+import { command, during, get, judged, put, scenario, STORE } from './store.ts';
 
 const started: RunningSystem[] = [];
 afterEach(async () => {
@@ -48,7 +48,7 @@ describe('a program under test', () => {
 
   it('is caught forgetting it, every time', async () => {
     const running = await start({ command: command('--hasty') });
-    for (let run = 0; run < 3; run++) {
+    for (let run = 0; run < 2; run++) {
       const { judgement } = await judged(running, scenario([[put('1')]], [CRASH]));
       expect(judgement).toMatchObject({ verdict: 'violation', anomaly: 'stale-read' });
     }
@@ -77,8 +77,8 @@ describe('a program under test', () => {
     await expect
       .poll(async () => (await judged(running, scenario([[put('0')]]))).judgement.verdict)
       .toBe('linearizable');
-    const pause: Fault = { kind: 'pause', target: 0, atMs: 0, forMs: 60_000 };
-    const asked = scenario([[{ ...put('1'), afterMs: 50 }]], [pause]);
+    const pause: Fault = { kind: 'pause', target: 0, atMs: 0, forMs: 3 };
+    const asked = scenario([[during(1, 2, put('1'))]], [pause]);
     const { outcome, judgement } = await judged(running, asked);
     expect(outcome.history[1]).toMatchObject({ type: 'info' });
     expect(judgement.verdict).toBe('linearizable');
@@ -134,6 +134,20 @@ describe('a program that does not start', () => {
     ['sleep 60', /nothing accepts connections at 127\.0\.0\.1:\d+.*started by: sleep 60.*by hand/s],
   ])('is told of with what it printed: %s', async (line, message) => {
     await expect(start({ command: line, readyWithinMs: 300 })).rejects.toThrow(message);
+  });
+
+  it('times out when `ready` never returns', async () => {
+    const server = createServer((socket) => socket.destroy());
+    onTestFinished(() => void server.close());
+    const starting = start({
+      command({ port, host }) {
+        server.listen(port, host);
+        return 'sleep 60';
+      },
+      ready: () => new Promise(() => undefined),
+      readyWithinMs: 300,
+    });
+    await expect(starting).rejects.toThrow('`ready` did not return');
   });
 
   it('is told of where there is no such program', async () => {

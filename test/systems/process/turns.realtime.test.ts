@@ -5,18 +5,13 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { get, judged, put, scenario, STORE } from './store.ts';
+import { during, get, judged, put, scenario, STORE } from './store.ts';
 
 async function start(changes: Partial<ProcessDefinition>) {
   const running = await processSystem({ ...STORE, timeoutMs: 20_000, ...changes }).start('live');
   onTestFinished(() => running.stop());
   return running;
 }
-
-const during = (fromMs: number, toMs: number, planned: ReturnType<typeof get>) => ({
-  ...planned,
-  span: { fromMs, toMs },
-});
 
 it('a write that is slower than it was still comes before the crash, and the read after the restart', async () => {
   const running = await start({

@@ -4,15 +4,15 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
-import { judged, put, scenario, STORE } from './store.ts';
+import { during, judged, put, scenario, STORE } from './store.ts';
 
-const CRASH: Fault = { kind: 'crash', target: 0, atMs: 0, forMs: 60_000 };
+const CRASH: Fault = { kind: 'crash', target: 0, atMs: 0, forMs: 3 };
 
 /** The first case of a system, whose only put meets a node that is down. */
 async function firstCase(perform: ProcessDefinition['perform']) {
   const running = await processSystem({ ...STORE, timeoutMs: 3000, perform }).start('live');
   onTestFinished(() => running.stop());
-  return judged(running, scenario([[{ ...put('1'), afterMs: 300 }]], [CRASH]));
+  return judged(running, scenario([[during(1, 2, put('1'))]], [CRASH]));
 }
 
 it('a sound system passes its first case although a crash takes every write', async () => {

@@ -20,6 +20,8 @@ export class Namespaces implements Network {
   readonly #router: Router;
   /** Of each fault that is under way. */
   readonly #rules = new Map<number, readonly string[]>();
+  /** The router's packet count at the start of each active fault. */
+  readonly #packetsBefore = new Map<number, number>();
   /** Where clients connect to nodes that listen. One that is down has none: that refuses them, as it would itself. */
   readonly #gates = new Map<number, readonly Server[]>();
   /** Changes of the rules, one after the other. */
@@ -74,7 +76,12 @@ export class Namespaces implements Network {
     await this.#add(index, (from, to) => isOn(fault, hit, from, to), [`${some}drop`]);
   }
 
+  sawTraffic(fault: number): boolean {
+    return this.#router.peerPackets !== this.#packetsBefore.get(fault);
+  }
+
   heal(fault: number): Promise<void> {
+    this.#packetsBefore.delete(fault);
     this.#rules.delete(fault);
     return this.#apply();
   }
@@ -86,6 +93,7 @@ export class Namespaces implements Network {
         .filter((to) => to !== from && isHit(placeOf(from.id), placeOf(to.id)))
         .map((to) => `add rule ip linlab links ip saddr ${from.host} ip daddr ${to.host}`),
     );
+    this.#packetsBefore.set(fault, this.#router.peerPackets);
     this.#rules.set(
       fault,
       links.flatMap((link) => deeds.map((deed) => `${link} ${deed}`)),

@@ -5,6 +5,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { readProc } from '../proc.ts';
 
 const PROGRAM = new URL('../../../../src/systems/process/namespaces/router.cjs', import.meta.url);
 
@@ -83,6 +84,14 @@ export class Router {
   entrance(node: number): readonly string[] {
     const { pid = 0 } = this.#process;
     return [...asUserOf(pid), `--net=/proc/${String(pid)}/root/run/netns/${hostOf(node)}`, '--'];
+  }
+
+  /** Counts the packets between nodes, including dropped ones. Replies to clients end at the router. */
+  get peerPackets(): number {
+    const lines = readProc(`${String(this.#process.pid)}/net/snmp`).split('\n');
+    const [names = [], values = []] = lines.map((line) => line.split(' '));
+    const counter = (name: string): number => Number(values[names.indexOf(name)]);
+    return counter('InReceives') - counter('InDelivers');
   }
 
   /** Resolves to what went wrong, or to null. */

@@ -1,0 +1,82 @@
+// Prepares libfaketime, which changes the wall clock of programs that get the time from libc.
+
+import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { outputOf } from '../../doctor/programs.ts';
+
+export interface Faketime {
+  readonly environment: NodeJS.ProcessEnv;
+  /** The folder for the files that hold the clock offsets. */
+  readonly folder: string;
+}
+
+/** The folder that replaces a cluster's folder if that does not record access times. */
+export const fallbackFolder = (folder: string): string => join('/dev/shm', basename(folder));
+
+function recordsAccessTimes(folder: string): boolean {
+  const file = join(folder, 'atime-probe');
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  writeFileSync(file, 'probe');
+  utimesSync(file, 0, new Date());
+  readFileSync(file);
+  return statSync(file).atimeMs > 0;
+}
+
+/** Returns the path of the libfaketime that a command prefix loads. */
+async function loadedLibrary(program: string, ...argv: string[]): Promise<string | undefined> {
+  const maps = await outputOf(program, ...argv, 'cat', '/proc/self/maps');
+  return / r-xp [^/\n]*(\/.*libfaketime.*)/.exec(maps)?.[1];
+}
+
+/**
+ * Before 0.9.11, libfaketime treats a monotonic deadline of `clock_nanosleep` as a wall-clock time, so Python's
+ * `time.sleep` fails with EINVAL. In a private copy with that symbol renamed, programs get libc's function instead.
+ * Returns the variables that load the copy, or null if the copy is unnecessary or cannot be loaded (noexec).
+ */
+async function withoutBrokenSleep(
+  library: string,
+  folder: string,
+): Promise<Record<string, string> | null> {
+  if (!/\b0\.9\.(?:\d|10)\b/.test(await outputOf('faketime', '--version'))) return null;
+  const name = 'libfaketime-linlab.so';
+  const copy = join(folder, name);
+  // The first occurrence is in the table of dynamic symbol names.
+  const bytes = readFileSync(library, 'latin1').replace(
+    '\0clock_nanosleep\0',
+    '\0Clock_nanosleep\0',
+  );
+  writeFileSync(copy, bytes, 'latin1');
+  // LD_PRELOAD cannot hold a path with spaces.
+  const searchPath = [folder, process.env['LD_LIBRARY_PATH']].filter(Boolean).join(':');
+  const variables = /\s/.test(copy)
+    ? { LD_PRELOAD: name, LD_LIBRARY_PATH: searchPath }
+    : { LD_PRELOAD: copy };
+  const assignments = Object.entries(variables).map((entry) => entry.join('='));
+  return (await loadedLibrary('env', ...assignments)) === undefined ? null : variables;
+}
+
+/** Rejects with the cause and the remedy if this machine cannot change clocks. */
+export async function prepareFaketime(clusterFolder: string): Promise<Faketime> {
+  const library = await loadedLibrary('faketime', '-m', '-f', '+0').catch((cause: Error) => {
+    throw new Error(`${cause.message}; install faketime`, { cause });
+  });
+  if (library === undefined) throw new Error('faketime did not load libfaketime; install faketime');
+  // The access time of an offset file shows whether a program has read its clock.
+  const folder = [clusterFolder, fallbackFolder(clusterFolder)].find(recordsAccessTimes);
+  if (folder === undefined) {
+    throw new Error(
+      'TMPDIR and /dev/shm are mounted with noatime; set TMPDIR to a folder that records access times',
+    );
+  }
+  const variables = await withoutBrokenSleep(library, clusterFolder);
+  const environment = {
+    ...variables,
+    // An allocator of the program's own, such as jemalloc, may read the time before libfaketime is ready.
+    LD_PRELOAD: `${variables?.['LD_PRELOAD'] ?? library} libc.so.6`,
+    FAKETIME_NO_CACHE: '1',
+    FAKETIME_DONT_FAKE_MONOTONIC: '1',
+    NO_FAKE_STAT: '1',
+    FAKETIME_DISABLE_SHM: '1',
+  };
+  return { environment, folder };
+}

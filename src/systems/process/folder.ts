@@ -1,0 +1,15 @@
+// Inspects and empties the folder of a node. The folder may be a symbolic link, and a power cut may have removed it.
+
+import { closeSync, existsSync, fsyncSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+export const hasFiles = (dir: string): boolean => existsSync(dir) && readdirSync(dir).length > 0;
+
+/** Deletes the contents durably, so that a later power cut cannot restore them. */
+export function wipe(dir: string): void {
+  if (!hasFiles(dir)) return;
+  for (const name of readdirSync(dir)) rmSync(join(dir, name), { recursive: true, force: true });
+  const descriptor = openSync(dir, 'r');
+  fsyncSync(descriptor);
+  closeSync(descriptor);
+}

@@ -1,0 +1,50 @@
+// Runs nodes inside the mount namespace of their disks. From outside, a disk is only reachable through /proc,
+// and that path fails for programs that resolve symbolic links (SQLite) or change their user (PostgreSQL).
+
+import { realpathSync, symlinkSync } from 'node:fs';
+import { outputOf } from '../../doctor/programs.ts';
+import type { ProcessDefinition } from './definition.ts';
+import type { Disks } from './disks.ts';
+
+const rootOf = ({ pid }: Disks): string => `/proc/${String(pid)}/root`;
+
+/**
+ * Returns one path to a node's folder that works for both the node and the lab. For the lab it is a symbolic link
+ * through /proc. For the node, the mounted disk hides that link.
+ */
+export function linkFolder(disks: Disks, id: number): string {
+  const path = disks.folderOf(id).slice(rootOf(disks).length);
+  symlinkSync(disks.folderOf(id), path);
+  return path;
+}
+
+/** Returns the command prefix that enters the namespace. The node keeps the lab's user id where possible. */
+export async function mountPrefix(
+  disks: Disks,
+  { cwd = '.', network }: ProcessDefinition,
+): Promise<readonly string[]> {
+  const mount = [
+    `--target=${String(disks.pid)}`,
+    '--mount',
+    `--wd=${rootOf(disks)}${realpathSync(cwd)}`,
+    '--',
+  ];
+  // A node in a network namespace has already entered the user namespace of the disks.
+  if (network === 'namespaces') return ['nsenter', ...mount];
+  const asRoot = ['--preserve-credentials', '--user', ...mount];
+  const ids = [
+    `--map-user=${String(process.getuid?.())}`,
+    `--map-group=${String(process.getgid?.())}`,
+  ];
+  let failure: unknown;
+  // The first form needs privileges, and the second needs an `unshare` that has --map-user.
+  for (const options of [mount, [...asRoot, 'unshare', ...ids, '--'], asRoot]) {
+    try {
+      await outputOf('nsenter', ...options, 'true');
+      return ['nsenter', ...options];
+    } catch (error) {
+      failure = error;
+    }
+  }
+  throw failure;
+}

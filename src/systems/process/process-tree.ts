@@ -1,0 +1,161 @@
+// Finds and signals every process that descends from one child of the lab. A process group is not enough:
+// `timeout`, PostgreSQL's backends and daemons all leave it. Without /proc, only the group is signalled.
+
+import type { ChildProcess } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { setTimeout as wait } from 'node:timers/promises';
+import { signalGroup } from './group.ts';
+import { listProc, readProc } from './proc.ts';
+
+const SIGNAL_TIMEOUT_MS = 10_000;
+const POLL_MS = 2;
+
+/** Thread states from proc(5). A thread in uninterruptible sleep (D) stops before it runs user code again. */
+const EXITED = 'ZX';
+const STOPPED = `TtD${EXITED}`;
+
+interface ProcessStatus {
+  readonly pid: number;
+  readonly state: string;
+  readonly parent: number;
+  readonly session: number;
+  /** Clock ticks since boot. Together with the pid, this identifies a process although pids are reused. */
+  readonly startTime: number;
+}
+
+/** Reads the status of a process or thread. The result is empty if it no longer exists. */
+function readStatus(path: string): ProcessStatus[] {
+  const text = readProc(`${path}/stat`);
+  if (text === '') return [];
+  // The command name may itself contain spaces and parentheses.
+  const [state = '', ...fields] = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const [parent = 0, , session = 0] = fields.map(Number);
+  return [{ pid: parseInt(text, 10), state, parent, session, startTime: Number(fields[18]) }];
+}
+
+function allThreadsAre(states: string, pid: number): boolean {
+  const folder = `${String(pid)}/task`;
+  return listProc(folder)
+    .flatMap((thread) => readStatus(`${folder}/${thread}`))
+    .every(({ state }) => states.includes(state));
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(pid, signal);
+  } catch {
+    // The process has exited or belongs to another user. Its state shows whether the signal arrived.
+  }
+}
+
+/**
+ * Returns a random number that marks the descendants of one command. They inherit it as their soft RLIMIT_LOCKS,
+ * which Linux has not enforced since 2.4. A daemon keeps that limit when it leaves its parent and its session,
+ * closes its files and overwrites its environment, as Redis does.
+ */
+export const createTag = (): number => 2 ** 48 + randomInt(2 ** 48 - 1);
+
+let canTag: boolean | undefined;
+
+/** Returns the command prefix that applies a tag. It is empty if `prlimit` does not work on this machine. */
+export function tagPrefix(tag: number): readonly string[] {
+  const options = [`--locks=${String(tag)}:`, '--'];
+  canTag ??= spawnSync('prlimit', [...options, 'true'], { stdio: 'ignore' }).status === 0;
+  return canTag ? ['prlimit', ...options] : [];
+}
+
+export class ProcessTree {
+  readonly #root: ChildProcess;
+  readonly #tag: number | undefined;
+  readonly #startTime: number;
+  /** Start times by pid, as of the last scan. */
+  #members = new Map<number, number>();
+
+  /** `root` must just have been spawned with `detached: true`, so that it leads a new session. */
+  constructor(root: ChildProcess, tag?: number) {
+    this.#root = root;
+    this.#tag = tag;
+    // The pids in a /proc that was mounted for another PID namespace would name other processes.
+    const isOwnProc = readStatus('self')[0]?.pid === process.pid;
+    const [status] = isOwnProc ? readStatus(String(root.pid)) : [];
+    this.#startTime = status?.startTime ?? Infinity;
+  }
+
+  /** Null once the root has been reaped, because an unrelated process may then get its pid. */
+  get #rootPid(): number | null {
+    const { pid = null, exitCode, signalCode } = this.#root;
+    return exitCode === null && signalCode === null ? pid : null;
+  }
+
+  /** The members that the last scan found. */
+  get pids(): number[] {
+    return [...this.#members.keys()];
+  }
+
+  /** Finds the current members, oldest first. */
+  scan(): number[] {
+    const candidates = listProc('')
+      .filter((name) => /^\d+$/.test(name))
+      .flatMap(readStatus)
+      .filter(({ startTime }) => startTime >= this.#startTime)
+      .sort((left, right) => left.startTime - right.startTime);
+    const members = new Set(candidates.filter((status) => this.#isMember(status)));
+    // The iteration also visits the children that it adds.
+    for (const { pid, startTime } of members) {
+      for (const child of candidates) {
+        if (child.parent === pid && child.startTime >= startTime) members.add(child);
+      }
+    }
+    const ordered = candidates.filter((status) => members.has(status));
+    this.#members = new Map(ordered.map(({ pid, startTime }) => [pid, startTime]));
+    return this.pids;
+  }
+
+  /** Each condition proves descent from the root. Names, ports and open files prove nothing. */
+  #isMember({ pid, session, startTime }: ProcessStatus): boolean {
+    if (session === this.#rootPid || this.#members.get(pid) === startTime) return true;
+    const limit = /^Max file locks +(\d+) /m.exec(readProc(`${String(pid)}/limits`))?.[1];
+    return Number(limit) === this.#tag;
+  }
+
+  /** Stops all members. Resolves to the pids that still run after a timeout. */
+  pause(): Promise<number[]> {
+    return this.#repeatUntil(STOPPED, () => this.#stop());
+  }
+
+  resume(): void {
+    // Children continue first, because a parent such as `su` stops itself when it sees a stopped child.
+    for (const pid of this.scan().reverse()) send(pid, 'SIGCONT');
+    signalGroup(this.#rootPid, 'SIGCONT');
+  }
+
+  /** Kills all members. Resolves to the pids that still exist after a timeout. */
+  kill(): Promise<number[]> {
+    return this.#repeatUntil(EXITED, () => {
+      // A stopped process cannot react to the death of another, for example by flushing its data.
+      this.#stop();
+      for (const pid of this.scan().reverse()) send(pid, 'SIGKILL');
+      signalGroup(this.#rootPid, 'SIGKILL');
+    });
+  }
+
+  #stop(): void {
+    signalGroup(this.#rootPid, 'SIGSTOP');
+    for (const pid of this.scan()) send(pid, 'SIGSTOP');
+  }
+
+  /** Repeats the signal, because a member may fork between a scan and the signal. */
+  async #repeatUntil(states: string, signalAll: () => void): Promise<number[]> {
+    const deadline = performance.now() + SIGNAL_TIMEOUT_MS;
+    for (let delayMs = POLL_MS; ; delayMs *= 1.5) {
+      signalAll();
+      const signalled = this.#members;
+      await wait(delayMs);
+      const pending = this.scan().filter(
+        (pid) => !signalled.has(pid) || !allThreadsAre(states, pid),
+      );
+      if (pending.length === 0 || performance.now() > deadline) return pending;
+    }
+  }
+}

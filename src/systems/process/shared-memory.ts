@@ -1,0 +1,36 @@
+// Removes the System V shared memory that killed programs, such as PostgreSQL, leave behind.
+
+import { outputOf } from '../../doctor/programs.ts';
+import { readProc } from './proc.ts';
+
+export interface Segment {
+  readonly id: number;
+  readonly creator: number;
+  readonly attachments: number;
+  /** Seconds since the epoch. */
+  readonly changedAt: number;
+}
+
+function listSegments(): Segment[] {
+  const rows = readProc('sysvipc/shm').split('\n').slice(1, -1);
+  return rows.map((row) => {
+    const fields = row.trim().split(/\s+/).map(Number);
+    const [, id = -1, , , creator = -1, , attachments = 1] = fields;
+    return { id, creator, attachments, changedAt: fields[13] ?? 0 };
+  });
+}
+
+/** `sinceMs` excludes the segments of earlier processes that had the same pids. */
+export function segmentsCreatedBy(pids: readonly number[], sinceMs: number): Segment[] {
+  return listSegments().filter(
+    ({ creator, changedAt }) => pids.includes(creator) && changedAt >= Math.floor(sinceMs / 1000),
+  );
+}
+
+/** Removes those of the segments that still exist and that no process has attached. */
+export async function removeSegments(segments: readonly Segment[]): Promise<void> {
+  for (const { id, creator, attachments } of listSegments()) {
+    const isOwn = segments.some((segment) => segment.id === id && segment.creator === creator);
+    if (isOwn && attachments === 0) await outputOf('ipcrm', '-m', String(id)).catch(() => '');
+  }
+}

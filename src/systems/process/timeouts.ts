@@ -1,0 +1,24 @@
+// Enforces time limits on the callbacks of a definition.
+
+/** For adapters that do not listen to their signal: rejects when it is aborted. */
+export function abortOf(signal: AbortSignal): Promise<never> {
+  const abort = new Promise<never>((_, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+  });
+  // Nobody waits for it any more where the operation has ended.
+  abort.catch(() => undefined);
+  return abort;
+}
+
+/** The longest delay that `setTimeout` accepts. */
+const TIMER_MAX_MS = 2 ** 31 - 1;
+
+/** Rejects if the result of the named callback does not settle in time. */
+export function within<T>(ms: number, callback: string, result: T | Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout;
+  const timeout = new Promise<never>((_, reject) => {
+    const message = `${callback} did not return; pass the node's \`signal\` to the client`;
+    timer = setTimeout(() => reject(new Error(message)), Math.min(ms, TIMER_MAX_MS));
+  });
+  return Promise.race([result, timeout]).finally(() => clearTimeout(timer));
+}

@@ -1,0 +1,78 @@
+// A run reports each fault that had no effect.
+
+import { createServer } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Fault } from '../../../src/lab/faults/fault.ts';
+import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
+import { processSystem } from '../../../src/systems/process/system.ts';
+import { missing } from '../../setup/prerequisites.ts';
+import { during, put, scenario, STORE } from './store.ts';
+
+const PERIOD = { atMs: 0, forMs: 20 };
+const onNode = (kind: 'crash' | 'pause' | 'wipe' | 'tear'): Fault => ({
+  kind,
+  target: 0,
+  ...PERIOD,
+});
+const PARTITION: Fault = { kind: 'partition', shape: { kind: 'isolate', target: 0 }, ...PERIOD };
+const DROP: Fault = { kind: 'drop', perMille: 1000, ...PERIOD };
+const DELAY: Fault = { kind: 'delay', perMille: 1000, maxMs: 10, ...PERIOD };
+
+/** Listens, but uses neither its folder nor its peers. */
+const IDLE = {
+  command: `node -e "require('net').createServer().listen({port}, '{host}')"`,
+  perform: () => null,
+};
+
+/** Runs one write after the faults have ended. */
+async function run(changes: Partial<ProcessDefinition>, faults: readonly Fault[]) {
+  const running = await processSystem({ ...STORE, timeoutMs: 20_000, ...changes }).start('live');
+  onTestFinished(() => running.stop());
+  const outcome = await running.execute(scenario([[during(30, 31, put('1'))]], faults));
+  expect(outcome.history[1]?.type).toBe('ok');
+  return { ...outcome, reasons: outcome.ineffectiveFaults?.map(({ reason }) => reason) };
+}
+
+const times = (count: number, text: string): unknown[] =>
+  Array.from({ length: count }, () => expect.stringContaining(text));
+
+describe.skipIf(missing('proc'))('a run', () => {
+  it('counts faults that reach a server under timeout', async () => {
+    const command = `timeout 300 ${String(STORE.command)}; sleep 300`;
+    const { reasons, faultsBegun, undecided } = await run({ command }, [
+      onNode('pause'),
+      onNode('wipe'),
+    ]);
+    expect([reasons, faultsBegun, undecided]).toEqual([[], 2, undefined]);
+  });
+
+  it('reports signals that miss a server outside the process tree', async () => {
+    const server = createServer((socket) => socket.destroy());
+    onTestFinished(() => void server.close());
+    const command: ProcessDefinition['command'] = ({ port, host }) => {
+      server.listen(port, host);
+      return ['sleep', '300'];
+    };
+    const { reasons, undecided } = await run({ ...IDLE, command }, [
+      onNode('pause'),
+      onNode('crash'),
+    ]);
+    expect(reasons).toEqual(times(1, 'not a descendant'));
+    expect(undecided).toContain('still accepts connections after it was killed');
+  });
+
+  it('reports network faults when no node uses the proxies', async () => {
+    const { reasons } = await run({ ...IDLE, nodes: 2 }, [PARTITION, DROP, DELAY]);
+    expect(reasons).toEqual(times(3, 'no traffic between nodes'));
+  });
+
+  it.skipIf(missing('nftables'))('reports network faults between silent namespaces', async () => {
+    const { reasons } = await run({ ...IDLE, nodes: 2, network: 'namespaces' }, [PARTITION, DROP]);
+    expect(reasons).toEqual(times(2, 'no traffic between nodes'));
+  });
+
+  it.skipIf(missing('fuse'))('reports disk faults on an unused folder', async () => {
+    const { reasons } = await run(IDLE, [onNode('wipe'), onNode('tear')]);
+    expect(reasons).toEqual(times(2, 'store its data in {dir}'));
+  });
+});

@@ -1,0 +1,109 @@
+// The HTTP adapter sends what its templates describe, once, and records what the server returned.
+
+import { once } from 'node:events';
+import type { RequestListener } from 'node:http';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { HttpOperation } from '../../../src/systems/http.ts';
+import { httpSystem } from '../../../src/systems/http.ts';
+import { buildRequest } from '../../../src/systems/process/http/request.ts';
+import { perform } from '../../../src/systems/process/http/response.ts';
+
+const PUT: HttpOperation = { request: 'PUT /{key}', body: '{value}', answers: { 200: null } };
+const OPERATION = { kind: 'put', key: 'a/b c', value: '"&<' };
+
+const build = (changes: Partial<HttpOperation>, operation = OPERATION) =>
+  buildRequest({ ...PUT, ...changes }, 'http://127.0.0.1', operation);
+
+const define = (changes: object) =>
+  httpSystem({ name: 'store', command: 'true', operations: { put: { ...PUT, ...changes } } });
+
+async function serve(listener: RequestListener) {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const { address: host, port } = server.address() as AddressInfo;
+  const { signal } = new AbortController();
+  const node = { id: 0, host, port, ports: {}, url: `http://${host}:${String(port)}`, signal };
+  const send = (answers = PUT.answers, isReadOnly = false) =>
+    perform({ ...PUT, answers }, node, OPERATION, isReadOnly);
+  return { server, send };
+}
+
+describe('a request', () => {
+  it.each([
+    ['{value}', '"&<', null],
+    ['{key}={value}', 'a/b c="&<', null],
+    ['{"v":"{value}"}', '{"v":"\\"&<"}', 'application/json'],
+    ['["\\"",{value}]', '["\\"","\\"&<"]', 'application/json'],
+  ])('infers the content type of the body %s', (template, expected, type) => {
+    const { body, headers } = build({ body: template });
+    expect([body, headers.get('content-type')]).toEqual([expected, type]);
+  });
+
+  it.each([
+    ['application/x-www-form-urlencoded', 'v={value}', 'v=%22%26%3C'],
+    ['text/xml', '<v>{value}</v>', '<v>&#34;&#38;&#60;</v>'],
+    ['application/merge-patch+json', '{"v":{value}}', '{"v":"\\"&<"}'],
+  ])('escapes values for %s', (type, template, expected) => {
+    const { body, headers } = build({ body: template, headers: { 'Content-Type': type } });
+    expect([body, headers.get('content-type')]).toEqual([expected, type]);
+  });
+
+  it('fills in the path and the headers', () => {
+    const headers = { 'x-value': '{value}' };
+    expect(build({}).url.pathname).toBe('/a%2Fb%20c');
+    expect(build({ headers }).headers.get('x-value')).toBe('"&<');
+    expect(() => build({ headers }, { ...OPERATION, value: ' a' })).toThrow('cannot carry " a"');
+    expect(define({ body: '', headers }).operations?.draw('put', 1, 1)).toHaveProperty('value');
+  });
+});
+
+describe('a response', () => {
+  it('distinguishes a missing field from null', async () => {
+    const { send } = await serve((_, response) => response.end('{"items":["a"],"none":null}'));
+    const answer = { first: '{body.items.0}', rest: ['{body.none}', '{body.value?}'] };
+    expect(await send({ 200: answer })).toEqual({ first: 'a', rest: [null, null] });
+    await expect(send({ 200: '{body.value}' })).rejects.toThrow('has no {body.value}');
+  });
+
+  it.each([
+    { status: 303, listed: 303, isReadOnly: false, methods: ['PUT'], result: 'ok' },
+    { status: 303, listed: 200, isReadOnly: false, methods: ['PUT', 'GET'], result: 'ok' },
+    { status: 307, listed: 200, isReadOnly: false, methods: ['PUT', 'PUT'], result: 'ok' },
+    { status: 302, listed: 200, isReadOnly: true, methods: ['PUT', 'PUT'], result: 'ok' },
+    { status: 302, listed: 200, isReadOnly: false, methods: ['PUT'], result: 'not followed' },
+  ])(
+    'with status $status leads to $methods',
+    async ({ status, listed, isReadOnly, methods, result }) => {
+      const received: unknown[] = [];
+      const { send } = await serve(({ method, url }, response) => {
+        received.push(method);
+        response.writeHead(url === '/next' ? 200 : status, { location: '/next' }).end();
+      });
+      expect(await send({ [listed]: 'ok' }, isReadOnly).catch(String)).toContain(result);
+      expect(received).toEqual(methods);
+    },
+  );
+
+  it('does not make a write look unsent when its redirect is refused', async () => {
+    const { server, send } = await serve((_, response) => {
+      server.close();
+      response.writeHead(303, { location: '/next', connection: 'close' }).end();
+    });
+    const failed = send();
+    await expect(failed).rejects.toThrow(/redirect .* failed.*ECONNREFUSED/);
+    await expect(failed).rejects.not.toHaveProperty('cause');
+  });
+});
+
+it.each([
+  [{ request: '/{key}' }, 'put.request must be a method and a path'],
+  [{ request: 'GET /{key}' }, 'put.body cannot be sent with GET'],
+  [{ body: { v: '{value}' } }, 'put.body must be a string'],
+  [{ answers: { '2xx': null } }, 'put.answers must map status codes'],
+  [{ answers: { 200: '{body.items[0]}' } }, 'put.answers cannot fill in'],
+])('httpSystem rejects %j', (changes, message) => {
+  expect(() => define(changes)).toThrow(message);
+});

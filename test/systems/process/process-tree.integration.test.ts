@@ -1,0 +1,76 @@
+// Signals reach every descendant of a node's command, and no other process.
+
+import { spawn } from 'node:child_process';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Keeper } from '../../../src/systems/process/keeper.ts';
+import { readProc } from '../../../src/systems/process/proc.ts';
+import { Program } from '../../../src/systems/process/program.ts';
+import { missing } from '../../setup/prerequisites.ts';
+
+/** Prints its pid, and then drops its output and its environment. */
+const SERVER = `sh -c 'echo $$; exec env -i sleep 300 >&- 2>&-'`;
+const DAEMON = `setsid --fork ${SERVER}`;
+
+/** Starts a command and returns the first number that it prints. */
+async function start(command: string): Promise<[Program, number]> {
+  const program = new Program({
+    command: () => command,
+    entrance: [],
+    cwd: undefined,
+    environment: {},
+    onChange: () => undefined,
+  });
+  onTestFinished(() => program.dispose());
+  program.start();
+  await expect.poll(() => program.output).toMatch(/^\d+\n/);
+  return [program, parseInt(program.output, 10)];
+}
+
+function stateOf(pid: number | undefined): string {
+  const state = /^State:\s(\w)/m.exec(readProc(`${String(pid)}/status`))?.[1] ?? 'X';
+  return { T: 'stopped', X: 'exited', Z: 'exited' }[state] ?? 'running';
+}
+
+describe.skipIf(missing('proc', 'util-linux'))('a process tree', () => {
+  it.each([
+    ['under timeout', `timeout 300 ${SERVER}; sleep 300`],
+    ['in a new session with reset limits', `setsid prlimit --locks=unlimited ${SERVER}; sleep 300`],
+    ['that runs as a daemon', `${DAEMON}; sleep 300`],
+  ])('includes a server %s, but no other process', async (_, command) => {
+    const [program, pid] = await start(command);
+    const [, otherNode] = await start(command);
+    const bystander = spawn('sleep', ['300']);
+    onTestFinished(() => void bystander.kill('SIGKILL'));
+    const states = () => [pid, otherNode, bystander.pid].map(stateOf);
+    await program.pause();
+    await expect.poll(states).toEqual(['stopped', 'running', 'running']);
+    program.resume();
+    expect(states()).toEqual(['running', 'running', 'running']);
+    await program.kill();
+    expect(states()).toEqual(['exited', 'running', 'running']);
+  });
+
+  it('is killed when its command exits', async () => {
+    const [, pid] = await start(`${DAEMON} | head -1`);
+    await expect.poll(() => stateOf(pid)).toBe('exited');
+  });
+
+  it('is killed by the keeper, which spares other trees', async () => {
+    const [{ tag }, pid] = await start(`${DAEMON}; sleep 300`);
+    const [, other] = await start(`${DAEMON}; sleep 300`);
+    const keeper = new Keeper();
+    keeper.keep([], [tag]);
+    await keeper.finish();
+    await expect.poll(() => [pid, other].map(stateOf)).toEqual(['exited', 'running']);
+  });
+
+  it.skipIf(missing('python'))('removes only its own shared memory', async () => {
+    const command = `python3 -uc 'import ctypes, time; print(ctypes.CDLL(None).shmget(0, 64, 0o600)); time.sleep(300)'`;
+    const [[program, own], [, other]] = await Promise.all([start(command), start(command)]);
+    await program.dispose();
+    const ids = readProc('sysvipc/shm')
+      .split('\n')
+      .map((row) => Number(row.trim().split(/ +/)[1]));
+    expect([ids.includes(own), ids.includes(other)]).toEqual([false, true]);
+  });
+});
