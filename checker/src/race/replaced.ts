@@ -1,32 +1,48 @@
-/**
- * Functions that everybody uses, replaced for as long as a race goes on, and put back afterwards: by
- * time.ts and chance.ts.
- */
+/** Replaces properties of shared objects, such as global functions, and restores them afterwards. */
 
 import { syncBuiltinESMExports } from 'node:module';
 
 type Names<T> = keyof T & string;
 
+/** Every function and getter installed so far. None of them is wrapped a second time. */
+const installed = new WeakSet<object>();
+
+const contentOf = (property: PropertyDescriptor | undefined): object =>
+  Object(property?.get ?? property?.value);
+
 export class Replacements {
   readonly #undo: (() => void)[] = [];
 
-  /** `make` is given what was there; what a world does not own must go on as before. */
+  /** `make` receives the original, which the replacement must call for code outside a simulation. */
   replace<T extends object, K extends Names<T>>(
     owner: T,
     name: K,
     make: (before: T[K]) => T[K],
   ): void {
-    const before = Object.getOwnPropertyDescriptor(owner, name);
-    const value = make(owner[name]);
-    Object.defineProperty(owner, name, {
-      ...{ value, configurable: true, writable: true, enumerable: before?.enumerable ?? true },
+    this.#define(owner, name, () => ({ value: make(owner[name]), writable: true }));
+  }
+
+  /** Passes every read of the property through `map`. */
+  replaceGetter<T extends object, K extends Names<T>>(
+    owner: T,
+    name: K,
+    map: (value: T[K]) => T[K],
+  ): void {
+    this.#define(owner, name, (before) => {
+      const original: T = Object.create(
+        Object.getPrototypeOf(owner),
+        before ? { [name]: before } : {},
+      );
+      return {
+        get(): T[K] {
+          return map(Reflect.get(original, name, this));
+        },
+      };
     });
-    this.#undo.push(() => {
-      // Whoever has put something else there meanwhile keeps it.
-      if (owner[name] !== value) return;
-      if (before === undefined) Reflect.deleteProperty(owner, name);
-      else Object.defineProperty(owner, name, before);
-    });
+  }
+
+  onUndo(undo: () => void): void {
+    this.#undo.push(undo);
   }
 
   /** Lets `import { setTimeout } from 'node:timers'` see it as well. */
@@ -37,5 +53,24 @@ export class Replacements {
   undo(): void {
     for (const undo of this.#undo.splice(0).reverse()) undo();
     this.publish();
+  }
+
+  #define(
+    owner: object,
+    name: string,
+    make: (before: PropertyDescriptor | undefined) => PropertyDescriptor,
+  ): void {
+    const before = Object.getOwnPropertyDescriptor(owner, name);
+    if (installed.has(contentOf(before))) return;
+    const after = { ...make(before), configurable: true, enumerable: before?.enumerable ?? false };
+    // This fails without an error on frozen intrinsics, which then keep their original behavior.
+    Reflect.defineProperty(owner, name, after);
+    installed.add(contentOf(after));
+    this.onUndo(() => {
+      // Other code may have replaced the property since. Its value stays.
+      if (contentOf(Object.getOwnPropertyDescriptor(owner, name)) !== contentOf(after)) return;
+      if (before === undefined) Reflect.deleteProperty(owner, name);
+      else Object.defineProperty(owner, name, before);
+    });
   }
 }

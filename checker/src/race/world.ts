@@ -245,7 +245,9 @@ export class World {
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
       const isHelped = schedule.isFair !== true && this.trace.length >= FAIR_FROM;
-      this.#take(isHelped ? fairest(ready) : schedule.next(ready, this.nowMs), null);
+      const choice = isHelped ? fairest(ready) : schedule.next(ready, this.nowMs);
+      if (choice.turn.kind === 'timer') await outsideMicrotasks(() => this.#take(choice, null));
+      else this.#take(choice, null);
       for (let joined = isHelped ? null : this.#joined(schedule); joined !== null;) {
         for (let tick = 0; tick < joined.ticks; tick++) await null;
         this.#take({ turn: joined.turn }, joined.ticks);
@@ -329,6 +331,19 @@ function rest(): Promise<void> {
     if (restsAhead >= waiting.length) return;
     for (let nth = 0; nth < RESTS_AT_ONCE; nth++) macrotask(arrive);
     restsAhead += RESTS_AT_ONCE;
+  });
+}
+
+/**
+ * Node calls a timer outside the microtask queue, so its `nextTick` callbacks precede its promises. The
+ * returned promise resolves ahead of any microtask that `run` queues.
+ */
+function outsideMicrotasks(run: () => void): Promise<void> {
+  return new Promise((resolve) => {
+    process.nextTick(() => {
+      resolve();
+      run();
+    });
   });
 }
 

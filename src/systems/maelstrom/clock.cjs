@@ -11,7 +11,7 @@ if (path !== undefined) install(path);
 function install(path) {
   const fs = require('node:fs');
   const net = require('node:net');
-  const timers = require('node:timers');
+  const { setImmediate: nativeImmediate } = require('node:timers');
 
   /** The file, in numbers: the time, the seed, when this node wants to be woken, and who it is. */
   const file = fs.openSync(path, 'r+');
@@ -55,107 +55,62 @@ function install(path) {
     if (dueMs !== told) wakeAt((told = dueMs));
   };
 
-  class Timeout {
-    constructor(run, ms, repeats) {
-      this.ms = ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1;
-      this.run = run;
-      this.repeats = repeats;
-      this.refresh();
-    }
-    refresh() {
-      this.dueMs = nowMs() + this.ms;
-      // To the end of those that are due at the same time.
-      waiting.delete(this);
-      waiting.add(this);
+  const addTimer = (alarm) => {
+    waiting.add(alarm);
+    tell();
+    return () => {
+      waiting.delete(alarm);
       tell();
-      return this;
-    }
-    close() {
-      waiting.delete(this);
-      tell();
-      return this;
-    }
-    ref() {
-      return this;
-    }
-    unref() {
-      return this;
-    }
-    hasRef() {
-      return true;
-    }
-    [Symbol.toPrimitive]() {
-      const id = (this.id ??= ++ids);
-      byId.set(id, this);
-      return id;
-    }
-    [Symbol.dispose ?? Symbol('dispose')]() {
-      this.close();
-    }
-  }
-  let ids = 0;
-  const byId = new Map();
-
-  const later =
-    (repeats) =>
-    (run, ms, ...given) => {
-      if (typeof run !== 'function')
-        throw new TypeError('The "callback" argument must be a function');
-      return new Timeout(() => run(...given), Number(ms), repeats);
     };
-  const forget = (one) => {
-    const timeout = one instanceof Timeout ? one : byId.get(Number(one));
-    timeout?.close();
   };
-  const sleep = (ms, value) => new Promise((done) => later(false)(done, ms, value));
-  const replaced = {
-    setTimeout: Object.assign(later(false), {
-      [Symbol.for('nodejs.util.promisify.custom')]: sleep,
-    }),
-    setInterval: later(true),
-    clearTimeout: forget,
-    clearInterval: forget,
-  };
-  Object.assign(globalThis, replaced);
-  Object.assign(timers, replaced);
-  timers.promises.setTimeout = sleep;
-  timers.promises.setInterval = async function* (ms, value) {
-    for (;;) yield sleep(ms, value);
-  };
-  timers.promises.scheduler.wait = (ms) => sleep(ms);
 
-  /** One at a time, as Node.js does it: what one of them has promised comes before the next. */
+  /** Fires one timer per turn of the event loop, so that its microtasks run before the next timer. */
+  let isFiringTimers = false;
   const runDue = () => {
     const first = earliest();
-    if (first === null || first.dueMs > nowMs()) return;
-    setImmediate(runDue);
-    if (first.repeats) first.refresh();
-    else first.close();
-    first.run();
+    isFiringTimers = first !== null && first.dueMs <= nowMs();
+    if (!isFiringTimers) return;
+    nativeImmediate(runDue);
+    waiting.delete(first);
+    tell();
+    first.fire();
   };
+
+  // Virtual time advances only while the node sleeps. A node that polls with setImmediate never would,
+  // so it is paused after a burst of immediates within one virtual millisecond.
+  const BURST_MAX = 1000;
+  const BURST_PAUSE_MS = 10;
+  const immediates = [];
+  let burst = { atMs: 0, count: 0 };
+  const runImmediate = () => {
+    const atMs = nowMs();
+    if (atMs !== burst.atMs) burst = { atMs, count: 0 };
+    if (isFiringTimers) nativeImmediate(runImmediate);
+    else if (++burst.count <= BURST_MAX) immediates.shift()?.fire?.();
+    else addTimer({ dueMs: atMs + BURST_PAUSE_MS, fire: runImmediate });
+  };
+  const addImmediate = ({ fire }) => {
+    const entry = { fire };
+    immediates.push(entry);
+    nativeImmediate(runImmediate);
+    return () => (entry.fire = null);
+  };
+
   const lab = new net.Socket({ fd: 3, readable: true, writable: false });
   const words = { '.': runDue, s: () => drawAnew(), a: () => beginAgain() };
   lab.on('data', (said) => [...String(said)].forEach((word) => words[word]())).unref();
 
-  // The time of day.
-  const RealDate = Date;
-  const BEGUN = RealDate.UTC(2020, 0, 1);
-  const today = () => BEGUN + Math.floor(look());
-  RealDate.now = today;
-  globalThis.Date = new Proxy(RealDate, {
-    apply: () => new RealDate(today()).toString(),
-    construct: (real, given, made) =>
-      Reflect.construct(real, given.length === 0 ? [today()] : given, made),
+  const timersById = new Map();
+  require('./virtual-time.generated.cjs').installClock({
+    epochMs: Date.UTC(2020, 0, 1),
+    uptimeMs: 0,
+    timersById,
+    // A busy wait moves the node's clock ahead of the lab's.
+    now: () => Math.max(nowMs(), Math.floor(lookedMs)),
+    read: look,
+    readNanos: () => BigInt(Math.round(look() * 1e6)),
+    schedule: (alarm) => (alarm.kind === 'immediate' ? addImmediate(alarm) : addTimer(alarm)),
   });
-  performance.now = look;
-  Object.defineProperty(performance, 'timeOrigin', { value: BEGUN });
-  process.hrtime = Object.assign(
-    (since = [0, 0]) => {
-      const ns = Math.round(look() * 1e6) - (since[0] * 1e9 + since[1]);
-      return [Math.floor(ns / 1e9), ((ns % 1e9) + 1e9) % 1e9];
-    },
-    { bigint: () => BigInt(Math.round(look() * 1e6)) },
-  );
 
   const forgetChance = require('./chance.cjs')(seed);
   function drawAnew() {
@@ -170,8 +125,9 @@ function install(path) {
   const begin = require('./again.cjs')();
   function beginAgain() {
     waiting.clear();
-    byId.clear();
-    ids = 0;
+    timersById.clear();
+    immediates.length = 0;
+    burst = { atMs: 0, count: 0 };
     lookedMs = 0;
     drawAnew();
     wakeAt((told = Infinity));

@@ -26,6 +26,9 @@ def install(path):
 
     def replace(module, **names):
         for name, value in names.items():
+            # Like the built-in that it replaces, a function must not bind when it is a class attribute.
+            if not isinstance(value, type):
+                value = value.__call__
             replaced[id(getattr(module, name))] = value
             setattr(module, name, value)
 
@@ -122,6 +125,7 @@ def install(path):
         if duration < 0:
             raise ValueError("sleep length must be non-negative")
         if duration == 0:
+            look()
             return
         gate = allocate()
         gate.acquire()
@@ -137,6 +141,25 @@ def install(path):
         perf_counter=seconds,
         perf_counter_ns=nanoseconds,
         sleep=sleep,
+    )
+
+    def by_clock_id(real, wall, monotonic):
+        clocks = {time.CLOCK_REALTIME: wall, time.CLOCK_MONOTONIC: monotonic}
+        return lambda clock_id: clocks[clock_id]() if clock_id in clocks else real(clock_id)
+
+    def default_to(now, real):
+        return lambda moment=None: real(now() if moment is None else moment)
+
+    real_strftime = time.strftime
+    replace(
+        time,
+        clock_gettime=by_clock_id(time.clock_gettime, time.time, seconds),
+        clock_gettime_ns=by_clock_id(time.clock_gettime_ns, time.time_ns, nanoseconds),
+        gmtime=default_to(time.time, time.gmtime),
+        localtime=default_to(time.time, time.localtime),
+        ctime=default_to(time.time, time.ctime),
+        asctime=default_to(lambda: time.localtime(), time.asctime),
+        strftime=lambda pattern, moment=None: real_strftime(pattern, moment or time.localtime()),
     )
 
     # Locks with a time limit, and with them conditions, events, timers and queues.
@@ -203,7 +226,8 @@ def install(path):
     import threading
 
     replace(threading, _allocate_lock=Lock, Lock=Lock)
-    # The one in C has a clock of its own.
+    # The C implementations of RLock and SimpleQueue wait in real time.
+    threading._CRLock = None
     replace(queue, SimpleQueue=queue._PySimpleQueue)
 
     # Waiting for files: one more of them is readable when the time has come.
@@ -250,7 +274,14 @@ def install(path):
             def __getattr__(self, name):
                 return getattr(self._real, name)
 
-            def poll(self, timeout=None, *most):
+            def __enter__(self):
+                return self
+
+            def __exit__(self, *_):
+                self._real.close()
+
+            def poll(self, timeout=None, maxevents=None):
+                most = [] if maxevents is None else [maxevents]
                 if timeout is None or timeout <= 0:
                     ready = self._real.poll(timeout, *most)
                     if timeout == 0 and not ready:
@@ -305,7 +336,7 @@ def install(path):
         def today(cls):
             return cls.now()
 
-    Virtual.__name__ = Virtual.__qualname__ = "datetime"
+    Virtual.__name__ = Virtual.__qualname__ = Virtual.__module__ = "datetime"
     replace(datetime, datetime=Virtual)
 
     for module in list(sys.modules.values()):

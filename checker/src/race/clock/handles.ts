@@ -1,0 +1,163 @@
+/**
+ * Virtual counterparts of Node's `Timeout` and `Immediate`. The members that start with an underscore
+ * are the ones that Node's own `clearTimeout` and `clearImmediate` use, so references to those functions
+ * that were saved before the simulation began still cancel a virtual timer.
+ */
+
+import { AsyncResource } from 'node:async_hooks';
+import type { VirtualClock } from './clock.ts';
+
+export type Callback = (...args: unknown[]) => unknown;
+
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+/** Far above the ids of real timers, which share `clearTimeout` with virtual ones. */
+const FIRST_ID = 2 ** 40;
+
+/** Node replaces a delay that is out of range, or not a number, with 1. */
+function normalizeDelay(delay: unknown): number {
+  const ms = Math.trunc((delay as number) * 1);
+  return ms >= 1 && ms <= DELAY_MS_MAX ? ms : 1;
+}
+
+abstract class Handle {
+  /** Carries `AsyncLocalStorage` stores from the creator to the callback. */
+  readonly #context = new AsyncResource('AsyncTimerResource');
+  #hasRef = true;
+
+  abstract close(): this;
+
+  protected invoke(callback: Callback, args: readonly unknown[]): void {
+    this.#context.runInAsyncScope(callback, this, ...args);
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  /** The timer still fires, as it does in a process that has other work. */
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}
+
+export class Timeout extends Handle {
+  _destroyed = false;
+  readonly _idleTimeout: number;
+  readonly #clock: VirtualClock;
+  readonly #kind: 'timeout' | 'interval';
+  readonly #args: readonly unknown[];
+  #callback: Callback | null;
+  #cancel: (() => void) | undefined;
+  #id: number | undefined;
+
+  constructor(
+    clock: VirtualClock,
+    kind: 'timeout' | 'interval',
+    callback: Callback,
+    delay: unknown,
+    args: readonly unknown[] = [],
+  ) {
+    super();
+    this._idleTimeout = normalizeDelay(delay);
+    this.#clock = clock;
+    this.#kind = kind;
+    this.#callback = callback;
+    this.#args = args;
+    this.refresh();
+  }
+
+  get _onTimeout(): Callback | null {
+    return this.#callback;
+  }
+
+  set _onTimeout(callback: Callback | null) {
+    if (callback) this.#callback = callback;
+    else this.close();
+  }
+
+  refresh(): this {
+    this.#arm(this.#clock.now());
+    return this;
+  }
+
+  close(): this {
+    this.#cancel?.();
+    this.#cancel = undefined;
+    this.#callback = null;
+    this._destroyed = true;
+    return this;
+  }
+
+  [Symbol.toPrimitive](): number {
+    const { timersById } = this.#clock;
+    this.#id ??= FIRST_ID + timersById.size;
+    timersById.set(String(this.#id), this);
+    return this.#id;
+  }
+
+  #arm(startMs: number): void {
+    if (this.#callback === null) return;
+    this.#cancel?.();
+    this._destroyed = false;
+    this.#cancel = this.#clock.schedule({
+      kind: this.#kind,
+      delayMs: this._idleTimeout,
+      dueMs: startMs + this._idleTimeout,
+      fire: () => this.#fire(),
+    });
+  }
+
+  #fire(): void {
+    const startMs = this.#clock.now();
+    this.#cancel = undefined;
+    try {
+      if (this.#callback !== null) this.invoke(this.#callback, this.#args);
+    } finally {
+      if (this.#kind === 'interval') this.#arm(startMs);
+      this._destroyed = this.#cancel === undefined;
+    }
+  }
+}
+
+export class Immediate extends Handle {
+  #cancel: (() => void) | undefined;
+
+  constructor(clock: VirtualClock, callback: Callback, args: readonly unknown[] = []) {
+    super();
+    const fire = (): void => {
+      this.#cancel = undefined;
+      this.invoke(callback, args);
+    };
+    this.#cancel = clock.schedule({ kind: 'immediate', delayMs: 0, dueMs: clock.now(), fire });
+  }
+
+  /**
+   * Node's `clearImmediate` reads this first. Given false, it would decrement its count of real
+   * immediates and stall the event loop, so the read itself has to cancel.
+   */
+  get _destroyed(): boolean {
+    this.close();
+    return true;
+  }
+
+  override hasRef(): boolean {
+    return this.#cancel !== undefined && super.hasRef();
+  }
+
+  close(): this {
+    this.#cancel?.();
+    this.#cancel = undefined;
+    return this;
+  }
+}

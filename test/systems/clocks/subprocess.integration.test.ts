@@ -1,0 +1,65 @@
+// Runs the conformance probes on the real runtimes and on the clocks of Maelstrom nodes.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { Program, turn } from '../../../src/systems/maelstrom/program.ts';
+import { missing } from '../../setup/prerequisites.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const fixtures = join(import.meta.dirname, 'fixtures');
+const folder = mkdtempSync(join(tmpdir(), 'linlab-clocks-'));
+const outfile = join(folder, 'probes.mjs');
+
+beforeAll(async () => {
+  const entryPoints = [join(fixtures, 'run-probes.ts')];
+  await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it('ships a current bundle of the shared clock (run vitest with -u to regenerate it)', async () => {
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'checker/src/race/clock/preload.ts')],
+    banner: {
+      js: '// Generated from checker/src/race/clock by `npx vitest run test/systems/clocks -u`. Do not edit.',
+    },
+    bundle: true,
+    minifyWhitespace: true,
+    lineLimit: 400,
+    platform: 'node',
+    target: 'node20',
+    write: false,
+  });
+  const bundle = join(root, 'src/systems/maelstrom/virtual-time.generated.cjs');
+  await expect(outputFiles[0]?.text).toMatchFileSnapshot(bundle);
+});
+
+describe.each([
+  { name: 'Node', file: process.execPath, args: [outfile], skip: false },
+  { name: 'Python', file: 'python3', args: [join(fixtures, 'probes.py')], skip: missing('python') },
+])('the probes for $name', ({ name, file, args, skip }) => {
+  it.skipIf(skip)('hold in real time', async () => {
+    const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    onTestFinished(() => void child.kill());
+    const [failed] = await Promise.race([once(child.stdout, 'data'), once(child, 'close')]);
+    expect(String(failed).trim()).toBe('[]');
+  });
+
+  it.skipIf(skip)('hold in a Maelstrom node', async () => {
+    const program = new Program({ file, args }, join(folder, name), 1, () => undefined);
+    onTestFinished(() => program.kill());
+    let lines: string[] = [];
+    while (lines.length === 0 && program.death === null) {
+      await program.settle();
+      lines = program.hear();
+      const alarmMs = program.alarmMs ?? Infinity;
+      if (alarmMs < Infinity) program.wake(alarmMs);
+      else await turn();
+    }
+    expect(lines, program.lastWords()).toEqual(['[]']);
+  });
+});
