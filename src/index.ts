@@ -3,7 +3,7 @@
 
 import type { GeneratorSettings } from './lab/generate/generate.ts';
 import type { CampaignRequest, CampaignResult } from './lab/campaign/campaign.ts';
-import { runCampaign as runCases } from './lab/campaign/campaign.ts';
+import { runLibraryCampaign } from './lab/campaign/library.ts';
 import { strategiesOf } from './lab/generate/generate.ts';
 import { newGenerator } from './systems/kvpaxos/generate/generator.ts';
 import { interpret } from './systems/kvpaxos/generate/interpret.ts';
@@ -118,9 +118,16 @@ export { shrink, shrinkFlaky } from './systems/kvpaxos/shrink/shrinking.ts';
 export type { FlakyRequest, FlakyShrunk } from './lab/shrink/flaky.ts';
 export { SHRINK_RUNS_MAX } from './lab/shrink/shrink.ts';
 export type { ShrinkRequest, Shrunk } from './lab/shrink/shrink.ts';
-/** Runs a campaign to its end. Rejects only if the system cannot be started at all. */
+export { describeEvidence } from './lab/campaign/evidence.ts';
+export type { Evidence } from './lab/campaign/evidence.ts';
+export type { EvidenceGap } from './lab/campaign/inconclusive.ts';
+export { InconclusiveError } from './lab/campaign/library.ts';
+/**
+ * Runs a campaign to its end and resolves to its result, including any violations. Rejects if the
+ * system cannot start, and with an `InconclusiveError` if the campaign lacks the evidence for a pass.
+ */
 export function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
-  return runCases({ ...request, system: likeStore(request.system) });
+  return runLibraryCampaign({ ...request, system: likeStore(request.system) });
 }
 export type {
   CampaignRequest,

@@ -6,10 +6,9 @@
 import { existsSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { CampaignResult } from '../lab/campaign/campaign.ts';
-import type { Coverage, Exercise } from '../lab/campaign/coverage.ts';
+import type { Coverage } from '../lab/campaign/coverage.ts';
 import { EMPTY_SUM, NONE_KEPT } from '../lab/campaign/batch.ts';
 import { totalOf } from '../lab/campaign/counts.ts';
-import { vacuityOf } from '../lab/campaign/coverage.ts';
 import { summaryOf } from '../lab/campaign/summary.ts';
 import type { Finding, OtherFailure } from '../lab/campaign/finding.ts';
 import type { UnknownCase } from '../lab/campaign/unknown.ts';
@@ -265,16 +264,11 @@ export function campaignOutput(
   io: Io,
   folder: CampaignFolder,
   result: CampaignResult,
-  { marks = [], faults }: Partial<Pick<Exercise, 'marks' | 'faults'>>,
+  allowInconclusive = false,
 ): CampaignOutput {
   const findings = countedFindings(findingOutputs(io, folder), result);
   const { system, host, seed, cases, operations, coverage, shard, ended } = result;
-  // What a part leaves out another may have: `merge` looks at the whole.
-  const isPart = shard.of > 1;
-  const vacuous =
-    findings.length > 0 || isPart
-      ? []
-      : vacuityOf({ cases, coverage, marks, ...(faults === undefined ? {} : { faults }) });
+  const { evidence, inconclusive = [], vacuous = [] } = result;
   const others = otherOutputs(io, folder.path, result.others);
   const broken = brokenOutput(io, folder.path, brokenKinds(result));
   const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
@@ -292,7 +286,9 @@ export function campaignOutput(
     ...keptOutput(result),
     coverage: { ...coverage, marks: inOrder(coverage.marks) },
     ...summaryOf(result),
-    ...(vacuous.length === 0 ? {} : { vacuous }),
+    ...(evidence === undefined ? {} : { evidence }),
+    ...(vacuous.length === 0 ? {} : { inconclusive: [...inconclusive], vacuous: [...vacuous] }),
+    ...(allowInconclusive ? { allowInconclusive } : {}),
     ...(shard.of === 1 ? {} : { shard }),
     ...(ended === null ? {} : { ended }),
     findings,

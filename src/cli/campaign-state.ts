@@ -38,6 +38,7 @@ export type Asked = Pick<
   | 'plateauCases'
   | 'plateauChance'
   | 'statesMax'
+  | 'allowInconclusive'
   | 'corpus'
 > &
   Pick<CampaignRequest, 'guarantees'>;

@@ -12,6 +12,7 @@ import { parseCampaign } from '../schemas/output.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { EXIT, exitCodeOf } from './exit-codes.ts';
 import { isAlive, LIVE_FILE } from './live-file.ts';
+import { isInconclusive } from '../lab/campaign/inconclusive.ts';
 
 export type CampaignStatus =
   | { readonly kind: 'running'; readonly live: LiveOutput }
@@ -38,11 +39,11 @@ export function undecidedIn({
 
 /** What `linlab run` ends with for such a result. */
 export function exitCodeOfCampaign(campaign: CampaignOutput): ExitCode {
-  const { verdicts, vacuous = [], ended } = campaign;
+  const { verdicts, ended } = campaign;
   return exitCodeOf({
     interrupted: ended?.kind === 'interrupt',
     violations: verdicts.violation + failingIn(campaign).length,
-    unknowns: verdicts.unknown + vacuous.length + undecidedIn(campaign).length,
+    unknowns: verdicts.unknown + Number(isInconclusive(campaign)) + undecidedIn(campaign).length,
   });
 }
 

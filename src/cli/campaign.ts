@@ -62,6 +62,7 @@ export interface CampaignOrder
       | 'shard'
       | 'guarantees'
       | 'statesMax'
+      | 'allowInconclusive'
       | 'signal'
     > {
   /** Tells the campaign from every other one, on this machine or another; stays when it goes on. */
@@ -142,7 +143,8 @@ async function backendFor(
     const fingerprint = await fingerprintOf(system, task);
     return redisBackend(redis, { ...task, campaign: id, version: VERSION, fingerprint }, say);
   }
-  return workers === 1 ? null : workerPool(workers, { ...task, host: order.host, cwd: io.cwd });
+  if (workers === 1) return null;
+  return workerPool(workers, { ...task, host: order.host, cwd: io.cwd }, order.secondsMax !== null);
 }
 
 async function folderFor(io: Io, order: CampaignOrder): Promise<CampaignFolder> {
@@ -197,7 +199,17 @@ async function runOn(
     order;
   const strategies = [...order.strategies];
   const limits = { casesMax, secondsMax, plateauCases, plateauChance, findingsMax };
-  const asked = { host, seed, ...limits, replicas, shard, guarantees, statesMax };
+  const { allowInconclusive } = order;
+  const asked = {
+    host,
+    seed,
+    ...limits,
+    replicas,
+    shard,
+    guarantees,
+    statesMax,
+    allowInconclusive,
+  };
   const spentMs = order.resumed?.spentMs ?? 0;
   const folder = await folderFor(io, order);
   const named = order.faultsNamed === undefined ? {} : { faultsNamed: [...order.faultsNamed] };
@@ -251,7 +263,7 @@ export async function performCampaign(io: Io, order: CampaignOrder): Promise<Fin
   const { result, folder, keeper, live } = course;
   const broken = brokenKinds(result);
   const marks = system.marks ?? [];
-  const summed = campaignOutput(io, folder, result, system);
+  const summed = campaignOutput(io, folder, result, order.allowInconclusive);
   const { faults, leftOut } = order;
   const output = {
     ...summed,

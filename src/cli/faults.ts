@@ -24,7 +24,9 @@ function named(
   const unknown = names.find((name) => !known.some((kind) => kind === name));
   if (unknown === undefined) return known.filter((kind) => names.includes(kind));
   const meant = nearest(unknown, known);
-  const hint = meant === null ? `it can suffer ${known.join(', ')}` : `did you mean ${meant}?`;
+  const choices =
+    known.length === 0 ? 'it declares no `faults`' : `it can suffer ${known.join(', ')}`;
+  const hint = meant === null ? choices : `did you mean ${meant}?`;
   throw new CliError('arguments', `${system.name} cannot suffer ${unknown}; ${hint}`, '--faults');
 }
 

@@ -1,6 +1,7 @@
 // Flags that several commands share, and what their values may be. Commander turns what is thrown
 // here into a usage error that names the flag.
 
+import type { Command } from 'commander';
 import { InvalidArgumentError, Option } from 'commander';
 import type { Shard } from '../lab/campaign/campaign.ts';
 import type { HostName, SystemUnderTest } from '../lab/run/system.ts';
@@ -192,12 +193,12 @@ export const faultsFlag = (): Option =>
   ).argParser(namesIn);
 
 /** What asks for some strategies again; nothing for those that nobody had to ask for. */
-export function strategyWords(host: HostName, strategies: readonly Arm[]): string[] {
+export function strategyWords(strategies: readonly Arm[]): string[] {
   const named = [...new Set(strategies)];
   const isAll = PORTFOLIO.every((strategy, place) => strategies[place] === strategy);
   const isNovel = named.includes(NOVELTY);
   if (isAll && isNovel) return ['--strategy', NOVELTY];
-  return host === 'live' || isAll ? [] : ['--strategy', named.join(',')];
+  return isAll ? [] : ['--strategy', named.join(',')];
 }
 
 /** How many nodes or replicas there can be. */
@@ -207,6 +208,13 @@ export const replicaArgument = wholeNumber(0, REPLICAS_MAX - 1);
 
 export const replicasFlag = (): Option =>
   new Option('--replicas <n>', 'replicas in the cluster').argParser(nodeCount);
+
+export const allowInconclusiveFlag = (): Option =>
+  new Option('--allow-inconclusive', 'exit with 0 even if the evidence for a pass is missing');
+
+/** Returns whether the user set an option, as opposed to its default. */
+export const isExplicit = (command: Command, option: string): boolean =>
+  command.getOptionValueSource(option) === 'cli';
 
 export const jsonFlag = (): Option =>
   new Option('--json', 'print exactly one JSON object, also for an error');

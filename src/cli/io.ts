@@ -76,6 +76,11 @@ export function tell(io: Io, text: string): void {
   io.stderr.write(`${forPeople(text)}\n`);
 }
 
+/** Warns that an option was accepted but does nothing in this command. */
+export function warnNoEffect(io: Io, option: string, why: string): void {
+  tell(io, `warning: ${option} has no effect: ${why}`);
+}
+
 /** Data as they are, for the file or the program behind a pipe; a terminal gets what it can show. */
 export function printData({ stdout }: Io, text: string): void {
   stdout.write(stdout.isTTY === true ? forPeople(text) : text);

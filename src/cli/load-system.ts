@@ -14,6 +14,7 @@ import { CliError } from './errors.ts';
 import type { Exports } from './import-module.ts';
 import { importModule } from './import-module.ts';
 import type { Io } from './io.ts';
+import { expectUncaughtErrors, withUncaughtError } from './uncaught.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
@@ -45,6 +46,7 @@ function adoptError(error: unknown): unknown {
 }
 
 function adopt(system: SystemUnderTest): SystemUnderTest {
+  expectUncaughtErrors();
   const adopting = <T>(work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
       throw adoptError(error);
@@ -52,7 +54,8 @@ function adopt(system: SystemUnderTest): SystemUnderTest {
   const started = async (running: Promise<RunningSystem>): Promise<RunningSystem> => {
     const inner = await adopting(running);
     return {
-      execute: (scenario, options) => adopting(inner.execute(scenario, options)),
+      execute: (scenario, options) =>
+        adopting(inner.execute(scenario, options)).then(withUncaughtError),
       stop: () => inner.stop(),
     };
   };

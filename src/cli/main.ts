@@ -19,7 +19,7 @@ import { VERSION } from './version.ts';
 const EXIT_CODES = exitCodes({
   [EXIT.linearizable]: 'linearizable, or whatever else was asked for holds',
   [EXIT.violation]: 'violation',
-  [EXIT.unknown]: 'unknown: the checker gave up, or a case could not be brought to its end',
+  [EXIT.unknown]: 'unknown: a case has no verdict, or a campaign is inconclusive',
   [EXIT.interrupted]: 'interrupted',
   [EXIT.refused]: 'bad arguments or input',
   [EXIT.internal]: 'internal error',

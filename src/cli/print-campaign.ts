@@ -23,6 +23,8 @@ import {
   strategyLines,
   verdictCounts,
 } from './words.ts';
+import { describeGaps, isInconclusive } from '../lab/campaign/inconclusive.ts';
+import { describeEvidence } from '../lab/campaign/evidence.ts';
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -92,15 +94,26 @@ function failureLine({ result, folder }: FinishedCampaign): string {
   return `${system} failed in ${failed}${how}${rule}`;
 }
 
+function printEvidence(io: Io, output: CampaignOutput): void {
+  const { evidence, verdicts, allowInconclusive = false } = output;
+  if (verdicts.violation > 0) return;
+  if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
+  const { yellow } = colorsFor(io, io.stdout);
+  const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
+  for (const gap of describeGaps(output)) print(io, yellow(`  ${label}: ${gap}`));
+  if (isInconclusive(output) && verdicts.unknown === 0) {
+    print(io, '  to accept this result, add --allow-inconclusive');
+  }
+}
+
 /** The campaign's result for people. */
 export function printCampaign(io: Io, finished: FinishedCampaign, again: string): void {
   const { result, closing, folder } = finished;
   const { system, host, cases, casesPerSecond, operations, virtualMs, verdicts } = result;
   const found = folder.findings.length;
-  const vacuous = finished.output.vacuous ?? [];
   const undecided = verdicts.unknown + undecidedIn(finished.output).length;
-  const isUnknown = undecided > 0 || vacuous.length > 0;
-  const fails = found > 0 || failingIn(finished.output).length > 0;
+  const isUnknown = undecided > 0 || isInconclusive(finished.output);
+  const fails = found + verdicts.violation > 0 || failingIn(finished.output).length > 0;
   const verdict = fails ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
   const colors = colorsFor(io, io.stdout);
   const rate = `${decimal(casesPerSecond)} cases/s`;
@@ -125,7 +138,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, again: string)
     const part = `part ${String(shard.index)} of ${String(shard.of)}`;
     print(io, `  ${part}: whether the whole has exercised enough is for linlab merge to say`);
   }
-  for (const reason of vacuous) print(io, colors.yellow(`  this proves little: ${reason}`));
+  printEvidence(io, finished.output);
   for (const line of describeBroken(finished.broken)) print(io, `  ${colors.yellow(line)}`);
   printUnknowns(io, finished);
   const others = describeOthers(io, finished.output.others ?? [], folder.systemGiven);

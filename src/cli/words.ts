@@ -126,6 +126,7 @@ type Confirmed = Pick<Finding, 'confirmed' | 'rate'> & {
 };
 
 export function describeConfirmed({ confirmed, rate, scenario }: Confirmed): string {
+  if (rate?.runs === 0) return 'seen once, reproduction rate not measured';
   if (rate !== null) return `reproduced in ${describeRate(rate)}`;
   switch (confirmed.zeromq) {
     case true:

@@ -17,6 +17,8 @@ import type { Fact, RunExtra } from './run-section.ts';
 import { commandBox, factList, runSection } from './run-section.ts';
 import { gistSentence, meaningOf, ruleIn } from './verdict.ts';
 import { count, visible } from './view/words.ts';
+import { describeGaps, isInconclusive } from '../lab/campaign/inconclusive.ts';
+import { describeEvidence } from '../lab/campaign/evidence.ts';
 
 /** Scenarios of the corpus that fail. */
 export function failingAgain({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
@@ -57,7 +59,7 @@ const number = (value: number): string =>
 
 function headline(campaign: CampaignSummary, kept: readonly (FindingReport | null)[]): Markup {
   const { system, cases, findings, verdicts, vacuous = [] } = campaign;
-  const isUnknown = verdicts.unknown + undecided(campaign).length + vacuous.length > 0;
+  const isUnknown = verdicts.unknown + undecided(campaign).length > 0 || isInconclusive(campaign);
   const again = failingAgain(campaign).length;
   const kind = findings.length + again > 0 ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
   const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[kind];
@@ -126,10 +128,14 @@ function verdictBar({ verdicts, cases, guarantees }: CampaignSummary): Markup {
 const share = (part: number, whole: number): string =>
   `${number(Math.floor((100 * part) / Math.max(1, whole)))} %`;
 
-function reasons({ vacuous = [] }: CampaignSummary): Markup {
-  if (vacuous.length === 0) return NOTHING;
-  const items = vacuous.map((reason) => html`<li>${reason}</li>`);
-  return html`<p class="note">This campaign proves little:</p>
+function reasons(campaign: CampaignSummary): Markup {
+  const { evidence, verdicts } = campaign;
+  const items = describeGaps(campaign).map((gap) => html`<li>${visible(gap)}</li>`);
+  if (items.length === 0) {
+    if (evidence === undefined || verdicts.violation > 0) return NOTHING;
+    return html`<p class="note">Evidence: ${describeEvidence(evidence)}.</p>`;
+  }
+  return html`<p class="note">This campaign is inconclusive:</p>
     <ul>
       ${items}
     </ul>`;

@@ -4,6 +4,7 @@
 import type { KeptCounts, Sum } from '../lab/campaign/batch.ts';
 import type { End } from '../lab/campaign/campaign.ts';
 import type { Coverage } from '../lab/campaign/coverage.ts';
+import type { Assessment } from '../lab/campaign/inconclusive.ts';
 import type { Mix } from '../lab/campaign/mix.ts';
 import type { CampaignCounts } from '../lab/campaign/summary.ts';
 import type { Rate } from '../lab/run/rate.ts';
@@ -13,7 +14,7 @@ import type { CorpusSummary } from './corpus-section.ts';
 import type { RunExtra } from './run-section.ts';
 
 /** The parts of a `linlab/campaign@1` object that the page shows. */
-export interface CampaignSummary {
+export interface CampaignSummary extends Assessment {
   readonly system: string;
   readonly host: string;
   readonly seed: number;
@@ -42,8 +43,8 @@ export interface CampaignSummary {
   readonly counts?: (Pick<Sum, 'firstSeen' | 'states'> & Partial<Pick<Sum, 'service'>>) | undefined;
   /** Why it ended; missing where nobody knows. */
   readonly ended?: End | undefined;
-  /** Why it proves little, in sentences. */
-  readonly vacuous?: readonly string[] | undefined;
+  /** True if the user accepted missing evidence. */
+  readonly allowInconclusive?: boolean | undefined;
   /** What scenarios that were executed first came to. */
   readonly corpus?: readonly CorpusSummary[] | undefined;
   readonly findings: readonly CampaignFinding[];

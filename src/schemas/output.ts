@@ -3,6 +3,7 @@
 
 import * as z from 'zod';
 import { mixSchema } from './counts.ts';
+import { assessmentFields } from './evidence.ts';
 import {
   findingSchema,
   number,
@@ -216,10 +217,7 @@ export const campaignSchema = z
       .array(z.strictObject({ fault: z.string(), why: z.string() }))
       .optional()
       .describe('Kinds that the system is meant to survive, and that are not possible here.'),
-    vacuous: z
-      .array(z.string())
-      .optional()
-      .describe('Why a campaign without a finding proves little; missing if it is a good one.'),
+    ...assessmentFields,
     shard: shardSchema.optional(),
     ended: endedSchema.optional(),
     corpus: z

@@ -11,6 +11,7 @@ import { GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { guaranteesSchema } from '../lab/scenario/schema.ts';
 import { scenarioSchema } from './scenario.ts';
 import { countedParts } from './counts.ts';
+import { allowInconclusiveSchema, evidenceSchema } from './evidence.ts';
 import { findingSchema } from './finding.ts';
 import { knowledgeSchema } from './knowledge.ts';
 import {
@@ -35,6 +36,7 @@ const sumSchema = z.strictObject({
   }),
   kept: z.partialRecord(z.enum(GUARANTEES), keptCountsSchema).default({}),
   coverage: coverageSchema,
+  evidence: evidenceSchema,
   broken: z.array(
     z.strictObject({
       case: count('Number of the case.'),
@@ -77,6 +79,7 @@ const progressSchema = z.strictObject({
   replicas: count('Replicas in the cluster.'),
   strategies: z.array(z.enum(ARMS)).min(1).describe('How it explores.'),
   faultsNamed: z.array(z.string()).optional().describe('As they were given to --faults.'),
+  allowInconclusive: allowInconclusiveSchema,
   shard: shardSchema,
   guarantees: guaranteesSchema.default(['linearizable']),
   casesMax: count('Cases of this part at most.').nullable(),

@@ -11,6 +11,8 @@ import { objectSystem } from './object/system.ts';
 import { operationsOf } from './operations.ts';
 import type { ProcessDefinition } from './process/definition.ts';
 import { processSystem } from './process/system.ts';
+import { warnUnknownOptions } from '../lab/run/warnings.ts';
+import { OBJECT_OPTIONS, PROCESS_OPTIONS } from './options.ts';
 
 const NAME = /^[\w:-]+$/;
 
@@ -94,6 +96,10 @@ function objectOf<A extends Asked, T extends object>({
 export type ProgramDefinition<A extends Asked> = Definition<A> &
   Omit<ProcessDefinition<OperationOf<A>>, keyof Definition<A>>;
 
+function isProgram(definition: Definition<Asked>): definition is ProgramDefinition<Asked> {
+  return 'command' in definition && definition.command !== undefined;
+}
+
 /**
  * A system for the lab: what its clients can ask, a model of what is right, and how it is made. `open`
  * makes an object, which runs in this process under virtual time, so that every failure is replayed exactly;
@@ -113,6 +119,11 @@ export function defineSystem(
   const model = definition.model as unknown as AnyModel;
   const operations = operationsOf(definition.operations, model);
   const described = { name, description, expected, model, operations };
-  if ('command' in definition) return processSystem({ ...definition, ...described });
+  const owner = `defineSystem(${JSON.stringify(name)})`;
+  if (isProgram(definition)) {
+    warnUnknownOptions(`${owner} for a program`, definition, PROCESS_OPTIONS);
+    return processSystem({ ...definition, ...described });
+  }
+  warnUnknownOptions(`${owner} for an object`, definition, OBJECT_OPTIONS);
   return objectSystem(described, objectOf(definition));
 }

@@ -124,6 +124,6 @@ describe('arguments', () => {
     [STRATEGIES.join(','), ['--strategy', STRATEGIES.join(',')]],
   ])('what asks for --strategy %s again says the same', (text, words) => {
     const parsed = strategyFlag().parseArg?.(text, PORTFOLIO) as readonly Arm[];
-    expect(strategyWords('sim', parsed)).toEqual(words);
+    expect(strategyWords(parsed)).toEqual(words);
   });
 });

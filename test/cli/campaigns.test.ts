@@ -57,7 +57,7 @@ describe('a campaign on the sound store', () => {
     const ended = await desk.run(...argv);
     expect(ended.code).toBe(2);
     const why = 'no write was under way during any fault';
-    expect(ended.stdout).toContain(`this proves little: ${why}`);
+    expect(ended.stdout).toContain(`inconclusive: ${why}`);
     expect(parseCampaign(desk.read('idle/campaign.json'), 'campaign.json').vacuous).toContain(why);
     expect(desk.read('idle/report.html')).toContain('but little was exercised');
   });
@@ -66,7 +66,7 @@ describe('a campaign on the sound store', () => {
     const calm = ['run', ...SIM, '--seed', '321', '--cases', '3'];
     const ended = await desk.run(...calm, '--out', 'calm');
     expect(ended.code).toBe(2);
-    expect(ended.stdout).toContain('this proves little: the leader never changed');
+    expect(ended.stdout).toContain('inconclusive: the leader never changed');
     for (const part of ['1', '2']) {
       const alone = await desk.run(...calm, '--shard', `${part}/2`, '--out', `calm-${part}`);
       expect(alone.code).toBe(0);
@@ -74,7 +74,7 @@ describe('a campaign on the sound store', () => {
     }
     const merged = await desk.run('merge', 'calm-1', 'calm-2', '--out', 'calm-all');
     expect(merged.code).toBe(2);
-    expect(merged.stdout).toContain('this proves little: the leader never changed');
+    expect(merged.stdout).toContain('inconclusive: the leader never changed');
   });
 
   it('stops at --time', async () => {

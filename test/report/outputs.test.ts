@@ -108,7 +108,7 @@ describe('Markdown', () => {
     );
     const little = markdownOf({ ...QUIET, vacuous: ['the leader never changed'] }, []);
     expect(little).toContain('## ? ');
-    expect(little).toContain('> This proves little: the leader never changed.');
+    expect(little).toContain('> Inconclusive: the leader never changed.');
   });
 
   it('takes nothing of a history for markup', () => {
@@ -154,6 +154,6 @@ describe("GitHub's annotations", () => {
     expect(line).not.toContain('\n');
     expect(annotationsOf(QUIET, [])).toEqual([]);
     const [warning] = annotationsOf({ ...QUIET, vacuous: ['100 % failed'] }, []);
-    expect(warning).toContain('this proves little: 100 %25 failed');
+    expect(warning).toContain('inconclusive: 100 %25 failed');
   });
 });

@@ -10,6 +10,7 @@ import type { ServeFlags } from '../commands/serve.ts';
 import type { WorkerFlags } from '../commands/worker.ts';
 import type { Context } from '../context.ts';
 import {
+  allowInconclusiveFlag,
   backendFlag,
   casesFlag,
   checkBudgetFlag,
@@ -17,6 +18,7 @@ import {
   findingsFlag,
   guaranteeFlag,
   hostFlag,
+  isExplicit,
   jsonFlag,
   replicasFlag,
   seconds,
@@ -76,6 +78,7 @@ function addRun(program: Command, context: Context): void {
     .addOption(hostFlag())
     .addOption(replicasFlag().default(3))
     .addOption(guaranteeFlag())
+    .addOption(allowInconclusiveFlag())
     .option('--corpus <dir>', 'execute the scenarios of this folder first')
     .option('--record-status', 'keep what they came to at this commit, in status.jsonl there')
     .optionsGroup('How it explores:')
@@ -111,9 +114,9 @@ function addRun(program: Command, context: Context): void {
         'linlab run --resume reports/mine',
       ),
     )
-    .action(async (flags: RunFlags) => {
+    .action(async (flags: RunFlags, command: Command) => {
       const { runCommand } = await import('../commands/run.ts');
-      await runCommand(context, flags);
+      await runCommand(context, { ...flags, hasReplicas: isExplicit(command, 'replicas') });
     });
 }
 
@@ -141,6 +144,7 @@ function addMerge(program: Command, context: Context): void {
     .description('add up the parts of a campaign that ran with --shard')
     .argument('<dir...>', 'folders of the parts')
     .requiredOption('--out <dir>', 'folder for the whole')
+    .addOption(allowInconclusiveFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab merge part-1 part-2 part-3 --out reports/whole'))
     .action(async (folders: string[], flags: MergeFlags) => {

@@ -8,6 +8,7 @@ import type { ZooFlags } from '../commands/zoo.ts';
 import type { Context } from '../context.ts';
 import {
   casesFlag,
+  isExplicit,
   jsonFlag,
   namesIn,
   replicasFlag,
@@ -95,9 +96,9 @@ function addZoo(program: Command, context: Context): void {
       'after',
       examples('linlab zoo --mutants local-reads,no-dedup --trials 3', 'linlab zoo --twins'),
     )
-    .action(async (flags: ZooFlags) => {
+    .action(async (flags: ZooFlags, command: Command) => {
       const { zooCommand } = await import('../commands/zoo.ts');
-      await zooCommand(context, flags);
+      await zooCommand(context, flags, isExplicit(command, 'replicas'));
     });
 }
 

@@ -5,6 +5,7 @@ import { Option } from 'commander';
 import type { MaelstromFlags } from '../commands/maelstrom.ts';
 import type { Context } from '../context.ts';
 import {
+  allowInconclusiveFlag,
   casesFlag,
   findingsFlag,
   jsonFlag,
@@ -15,13 +16,25 @@ import {
   wholeNumber,
 } from '../flags.ts';
 import { examples } from '../help.ts';
+import { warnNoEffect } from '../io.ts';
 
-/** Say how large Maelstrom's one run is, or what it keeps. */
-const NOT_NEEDED = [
-  ...['--rate <n>', '--concurrency <n>', '--nemesis-interval <seconds>', '--key-count <n>'],
-  ...['--latency-dist <name>', '--test-count <n>', '--log-stderr', '--log-net-send'],
-  ...['--log-net-recv', '--leave-db-running', '--availability <how>'],
-];
+const GENERATED = 'the lab generates this for each case';
+const RECORDED = 'the report of a finding shows every message';
+
+/** Maelstrom flags that are accepted, with the reason why each has no effect. */
+const IGNORED: Readonly<Record<string, string>> = {
+  '--rate <n>': GENERATED,
+  '--concurrency <n>': GENERATED,
+  '--nemesis-interval <seconds>': GENERATED,
+  '--latency-dist <name>': GENERATED,
+  '--key-count <n>': 'each workload uses a few fixed keys',
+  '--test-count <n>': 'use --cases or --time-limit',
+  '--log-stderr': "the lab shows a node's standard error only when the node fails",
+  '--log-net-send': RECORDED,
+  '--log-net-recv': RECORDED,
+  '--leave-db-running': 'the lab always stops its nodes',
+  '--availability <how>': 'the lab does not check availability',
+};
 
 export function addMaelstrom(program: Command, context: Context): void {
   const command = program
@@ -36,14 +49,22 @@ export function addMaelstrom(program: Command, context: Context): void {
       'lin-kv',
     )
     .addOption(new Option('--node-count <n>', 'how many nodes (3)').argParser(nodeCount))
-    .addOption(new Option('--nodes <names>', 'their number counts').argParser(namesIn))
+    .addOption(
+      new Option('--nodes <names>', 'sets only the count; nodes are named n0, n1, ...').argParser(
+        namesIn,
+      ),
+    )
     .addOption(
       new Option(
         '--nemesis <faults>',
         'partition, kill, pause, drop, duplicate; several with commas',
       ).argParser(namesIn),
     )
-    .addOption(new Option('--latency <ms>', '0: no message is late').argParser(wholeNumber(0, 1e6)))
+    .addOption(
+      new Option('--latency <ms>', 'longest message delay, up to 1000 (100)').argParser(
+        wholeNumber(0, 1e6),
+      ),
+    )
     .option(
       '--consistency-models <name>',
       'what txn-rw-register must be: strict-serializable, read-committed, read-uncommitted',
@@ -57,6 +78,7 @@ export function addMaelstrom(program: Command, context: Context): void {
       ),
     )
     .addOption(seedFlag())
+    .addOption(allowInconclusiveFlag())
     .option('--out <dir>', 'folder for findings, runs and report (reports/WORKLOAD-SEED)')
     .addOption(jsonFlag())
     .addHelpText(
@@ -66,18 +88,15 @@ export function addMaelstrom(program: Command, context: Context): void {
         'linlab maelstrom test -w echo --bin ./echo --time-limit 10 -- --verbose',
       ),
     );
-  for (const flag of NOT_NEEDED) command.addOption(new Option(flag).hideHelp());
+  for (const flag of Object.keys(IGNORED)) command.addOption(new Option(flag).hideHelp());
   command.action(async (first: string | undefined, rest: string[], flags: MaelstromFlags) => {
     const { maelstromCommand } = await import('../commands/maelstrom.ts');
     const args = first === undefined || first === 'test' ? rest : [first, ...rest];
-    const unused = command.options.filter(
-      (option) => option.hidden && option.attributeName() in flags,
-    );
-    await maelstromCommand(
-      context,
-      args,
-      flags,
-      unused.map(({ long }) => String(long)),
-    );
+    for (const option of command.options) {
+      const why = IGNORED[option.flags];
+      if (why === undefined || !(option.attributeName() in flags)) continue;
+      warnNoEffect(context.io, `--${option.name()}`, why);
+    }
+    await maelstromCommand(context, args, flags);
   });
 }

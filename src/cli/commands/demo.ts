@@ -25,6 +25,7 @@ import {
   paintVerdict,
   verdictCounts,
 } from '../words.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
 export interface DemoFlags {
   readonly seed: number;
@@ -92,6 +93,7 @@ function printHalf(io: Io, good: boolean, { result, folder, broken }: FinishedCa
   const numbers = `${counted(cases, 'case')} (${decimal(casesPerSecond)}/s): ${verdictCounts(result)}, ${found}`;
   const verdict = good ? 'linearizable' : 'violation';
   print(io, paintVerdict(colorsFor(io, io.stdout), verdict, `${system}: ${numbers}`));
+  for (const gap of describeGaps(result)) print(io, `  inconclusive: ${gap}`);
   for (const line of describeBroken(broken)) print(io, `  ${line}`);
 }
 

@@ -3,15 +3,18 @@
 import { randomInt } from 'node:crypto';
 import type { Nodes } from '../../systems/maelstrom/command-line.ts';
 import { nameOf } from '../../systems/maelstrom/command-line.ts';
+import { STRICTEST } from '../../systems/maelstrom/workloads.ts';
+import { DELAY_MS_MAX } from '../../lab/generate/interpret.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { Context } from '../context.ts';
-import { tell } from '../io.ts';
+import type { Io } from '../io.ts';
+import { warnNoEffect } from '../io.ts';
 import type { RunFlags } from './run.ts';
 import { runCommand } from './run.ts';
 
 export interface MaelstromFlags extends Pick<
   RunFlags,
-  'cases' | 'seed' | 'findings' | 'workers' | 'out' | 'json'
+  'cases' | 'seed' | 'findings' | 'workers' | 'out' | 'json' | 'allowInconclusive'
 > {
   readonly workload: string;
   readonly bin: string;
@@ -28,18 +31,27 @@ const NODES = 3;
 /** Seeds that nobody chose stay short enough to be typed. */
 const SEED_LIMIT = 2 ** 32;
 
-/** `given`: flags of Maelstrom's that the lab has no use for. */
+function warnAboutFlags(io: Io, flags: MaelstromFlags): void {
+  const { workload, nodes, nodeCount, latency = 0, consistencyModels } = flags;
+  if (nodes !== undefined && nodeCount !== undefined) {
+    warnNoEffect(io, '--nodes', '--node-count overrides it');
+  }
+  if (latency > DELAY_MS_MAX) {
+    warnNoEffect(io, `--latency above ${String(DELAY_MS_MAX)}`, 'no generated delay is longer');
+  }
+  if (consistencyModels === STRICTEST && !workload.startsWith('txn-')) {
+    warnNoEffect(io, '--consistency-models', `the workload ${workload} has no transactions`);
+  }
+}
+
 export async function maelstromCommand(
   context: Context,
   args: readonly string[],
   asked: MaelstromFlags,
-  given: readonly string[],
 ): Promise<void> {
   const { workload, bin, nodeCount, nodes, nemesis = [], latency, timeLimit, ...flags } = asked;
   const { consistencyModels: consistency } = asked;
-  if (given.length > 0) {
-    tell(context.io, `${given.join(', ')}: not needed, each case draws that anew`);
-  }
+  warnAboutFlags(context.io, asked);
   const tested: Nodes = {
     ...{ workload, bin, nemesis, args },
     nodeCount: nodeCount ?? nodes?.length ?? NODES,
@@ -53,6 +65,7 @@ export async function maelstromCommand(
   await runCommand(context, {
     ...{ system: nameOf(tested), replicas: tested.nodeCount, strategy: PORTFOLIO, workers },
     ...{ findings, seed, out },
+    allowInconclusive: flags.allowInconclusive,
     ...(timeLimit === undefined ? {} : { time: timeLimit }),
     ...(cases === undefined ? {} : { cases }),
     ...(json === undefined ? {} : { json }),

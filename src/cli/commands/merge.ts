@@ -38,9 +38,11 @@ import { systemNamed } from '../../systems/kvpaxos/registry.ts';
 import { printCampaign } from '../print-campaign.ts';
 import { otherIn } from '../other-failures.ts';
 import { unknownIn } from '../unknown-cases.ts';
+import { assess } from '../../lab/campaign/inconclusive.ts';
 
 export interface MergeFlags {
   readonly out: string;
+  readonly allowInconclusive?: true;
   readonly json?: true;
 }
 
@@ -67,7 +69,7 @@ function guaranteesIn({ guarantees }: CampaignOutput): readonly Guarantee[] {
 }
 
 /** What decides about cases and verdicts and stands in no other file than the line that runs it again. */
-const DECIDING = ['--strategy', '--replicas', '--check-budget'] as const;
+const DECIDING = ['--strategy', '--replicas', '--faults', '--check-budget'] as const;
 
 /** Throws CliError where two parts were asked for differently. */
 function checkAsked(part: Part, first: Part): void {
@@ -135,6 +137,7 @@ async function sumOf(io: Io, part: Part): Promise<Sum> {
     verdicts: { ...verdicts, holds: verdicts.holds ?? 0 },
     virtualMs: virtualSeconds * 1000,
     coverage: coverage ?? NO_COVERAGE,
+    evidence: part.campaign.evidence,
     broken: await brokenIn(io, part),
   };
 }
@@ -223,8 +226,10 @@ export async function mergeCommand(
   const others = await othersOf(io, parts, findings);
   const { system, host, seed } = first.campaign;
   const rates = parts.map(({ campaign }) => campaign.casesPerSecond);
+  const marks = systemNamed(system)?.marks ?? [];
   const result: CampaignResult = {
     ...sum,
+    ...assess(sum, marks),
     ...{ system, host, seed, findings, others, unknowns, interrupted: false, ended: endOf(parts) },
     guarantees: guaranteesIn(first.campaign),
     shard: { index: 1, of: 1 },
@@ -236,9 +241,9 @@ export async function mergeCommand(
   });
   for (const finding of findings) addFinding(io, folder, finding);
   for (const unknown of unknowns) addUnknown(io, folder, unknown);
-  // Of a system of the user's own only what its cases had is known here.
-  const known = systemNamed(system) ?? { marks: [], faults: Object.keys(result.mix.planned) };
-  const output = { ...campaignOutput(io, folder, result, known), ...corpusOf(parts) };
+  const allowInconclusive =
+    flags.allowInconclusive ?? parts.every(({ campaign }) => campaign.allowInconclusive === true);
+  const output = { ...campaignOutput(io, folder, result, allowInconclusive), ...corpusOf(parts) };
   const again = wholeLine(first, result.cases);
   const broken = brokenKinds(result);
   const closing = await closeFolder(io, folder, {
@@ -248,7 +253,7 @@ export async function mergeCommand(
     others,
     again,
   });
-  const finished = { marks: known.marks ?? [], result, output, folder, broken, closing };
+  const finished = { marks, result, output, folder, broken, closing };
   if (flags.json === true) printJson(io, output);
   else printCampaign(io, finished, again);
   tellUnsaved(io, finished, (text) => (flags.json === true ? tell(io, text) : print(io, text)));

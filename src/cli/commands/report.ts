@@ -20,7 +20,7 @@ import { CliError } from '../errors.ts';
 import { executeOnce } from '../execute.ts';
 import { isFolder, isSameFile, readText, shownPath, writeText } from '../files.ts';
 import type { Io } from '../io.ts';
-import { print, tell } from '../io.ts';
+import { print, tell, warnNoEffect } from '../io.ts';
 import type { Reportable } from '../load-file.ts';
 import { loadReportable, systemFor } from '../load-file.ts';
 import { loadSystem } from '../load-system.ts';
@@ -165,8 +165,14 @@ export async function reportCommand(
   if (flags.out !== undefined) refuseToOverwrite(io, file, flags.out, '--out');
   if (flags.svg !== undefined) refuseToOverwrite(io, file, flags.svg, '--svg');
   const found = await loadReportable(io, file);
+  const writesPage = flags.svg === undefined || flags.out !== undefined;
+  if (found.kind !== 'scenario' && !(found.kind === 'run' && writesPage)) {
+    const why = `${file} is shown as it was recorded`;
+    if (flags.system !== undefined) warnNoEffect(io, '--system', why);
+    if (flags.checkBudget !== undefined) warnNoEffect(io, '--check-budget', why);
+  }
   if (flags.svg !== undefined) await writeStory(io, file, found, flags, flags.svg);
-  if (flags.svg !== undefined && flags.out === undefined) return;
+  if (!writesPage) return;
   const page = await pageOf(io, file, found, flags);
   const path = flags.out ?? page.path;
   writeText(io, path, page.html);

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import type { Shard } from '../../lab/campaign/campaign.ts';
 import type { Arm } from '../../lab/generate/strategies.ts';
-import { hasTriggers, NOVELTY } from '../../lab/generate/strategies.ts';
+import { hasTriggers, NOVELTY, PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isDefault, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
@@ -22,11 +22,12 @@ import { hostOf, strategyWords } from '../flags.ts';
 import type { Conditions } from '../until.ts';
 import { both, NO_CONDITIONS } from '../until.ts';
 import type { Io } from '../io.ts';
-import { print, printJson, tell } from '../io.ts';
+import { print, printJson, tell, warnNoEffect } from '../io.ts';
 import { loadSystem } from '../load-system.ts';
 import type { RedisAddress } from '../queue/address.ts';
 import { redisAddress } from '../queue/address.ts';
 import { counted, quoted } from '../words.ts';
+import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
 
 export interface RunFlags {
   readonly system: string;
@@ -35,6 +36,9 @@ export interface RunFlags {
   readonly time?: number;
   readonly seed?: number;
   readonly replicas: number;
+  /** True if the user set --replicas. */
+  readonly hasReplicas?: boolean;
+  readonly allowInconclusive?: boolean | undefined;
   readonly strategy: readonly Arm[];
   readonly faults?: readonly string[];
   readonly workers?: number;
@@ -77,6 +81,7 @@ function repeatLine(
     | 'guarantee'
     | 'checkBudget'
     | 'findings'
+    | 'allowInconclusive'
     | 'out'
   > & { readonly corpus: Corpus | null },
   redis: RedisAddress | null,
@@ -88,12 +93,13 @@ function repeatLine(
     ...['--system', quoted(flags.system), '--host', host, '--seed', String(seed)],
     ...['--replicas', String(flags.replicas)],
   ];
-  words.push(...strategyWords(host, flags.strategy));
+  words.push(...strategyWords(flags.strategy));
   if (flags.faults !== undefined) words.push('--faults', flags.faults.join(','));
   const { guarantee = LINEARIZABLE } = flags;
   if (!isDefault(guarantee)) words.push('--guarantee', guarantee.join(','));
   if (flags.checkBudget !== undefined) words.push('--check-budget', String(flags.checkBudget));
   if (flags.findings !== undefined) words.push('--findings', String(flags.findings));
+  if (flags.allowInconclusive === true) words.push('--allow-inconclusive');
   const { index, of } = flags.shard ?? WHOLE;
   if (of > 1) words.push('--shard', `${String(index)}/${String(of)}`);
   words.push('--cases', String(Math.max(1, cases) * of));
@@ -179,6 +185,7 @@ async function newOrder(io: Io, system: SystemUnderTest, flags: RunFlags): Promi
   const ends = [cases, seconds, plateauCases, plateauChance];
   const redis = redisFor(flags, host);
   const corpus = corpusIn(flags);
+  const replicas = system.nodes ?? flags.replicas;
   const limited = ends.some((limit) => limit !== null);
   const limits = {
     casesMax: cases === null ? null : casesOfShard(cases, shard),
@@ -191,8 +198,9 @@ async function newOrder(io: Io, system: SystemUnderTest, flags: RunFlags): Promi
     out: flags.out ?? `reports/${fileNameFor(system.name)}-${String(seed)}${part}`,
     json: flags.json === true,
     isVerbose: flags.verbose === true,
-    again: (cases) => repeatLine(io, { ...flags, corpus }, redis, host, seed, cases),
-    replicas: flags.replicas,
+    again: (cases) => repeatLine(io, { ...flags, replicas, corpus }, redis, host, seed, cases),
+    replicas,
+    allowInconclusive: flags.allowInconclusive,
     id: newCampaignId(),
     strategies: strategiesOn(host, flags.strategy),
     guarantees: flags.guarantee ?? LINEARIZABLE,
@@ -217,7 +225,8 @@ async function resumedOrder(io: Io, folder: string, flags: RunFlags): Promise<Ca
     const text = `${folder} is of ${name}, but ${systemGiven} exports ${system.name} now`;
     throw new CliError('system', text, '--resume');
   }
-  const given = { system: systemGiven, shard, replicas };
+  const allowInconclusive = flags.allowInconclusive ?? limits.allowInconclusive;
+  const given = { system: systemGiven, shard, replicas, allowInconclusive };
   const { statesMax } = limits;
   const redis = redisFor(flags, host);
   const budget = statesMax === null ? {} : { checkBudget: statesMax };
@@ -231,6 +240,7 @@ async function resumedOrder(io: Io, folder: string, flags: RunFlags): Promise<Ca
   return {
     ...{ id, ...asked, ...limits, ...chosen, systemGiven, resumed },
     ...(faultsNamed === undefined ? {} : { faultsNamed }),
+    allowInconclusive,
     out: folder,
     json: flags.json === true,
     isVerbose: flags.verbose === true,
@@ -273,11 +283,30 @@ async function campaignOn({ io, endWith }: Context, order: CampaignOrder): Promi
   endWith(exitCodeOfCampaign(output));
 }
 
+async function warnAboutFlags(io: Io, flags: RunFlags, order: CampaignOrder): Promise<void> {
+  const replicas = flags.hasReplicas === true ? flags.replicas : undefined;
+  for (const [option, why] of await ignoredOptions(order.system, replicas, flags.strategy)) {
+    warnNoEffect(io, `--${option}`, why);
+  }
+  if (flags.verbose === true && order.json) {
+    warnNoEffect(io, '--verbose', '--json prints no progress');
+  }
+  const dropped = flags.strategy.filter((strategy) => !order.strategies.includes(strategy));
+  if (dropped.length > 0 && flags.strategy !== PORTFOLIO) {
+    warnNoEffect(
+      io,
+      `--strategy ${dropped.join(',')}`,
+      'the host live cannot control the schedule',
+    );
+  }
+}
+
 export async function runCommand(context: Context, flags: RunFlags): Promise<void> {
   const { io } = context;
   const order =
     flags.resume === undefined
       ? await newOrder(io, await loadSystem(io, flags.system), flags)
       : await resumedOrder(io, flags.resume, flags);
+  await warnAboutFlags(io, flags, order);
   await campaignOn(context, order);
 }

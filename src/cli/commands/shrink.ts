@@ -207,7 +207,8 @@ async function printShrunk(io: Io, system: SystemUnderTest, output: ShrinkOutput
 
 function nothingToShrink(file: string, system: SystemUnderTest, flags: HostedFlags): CliError {
   const { host, times = host === 'sim' ? 1 : VOTES } = flags;
-  const within = times === 1 ? '' : ` within ${counted(times, 'run')}`;
+  const runs = times === 1 ? '' : ` within ${counted(times, 'run')}`;
+  const within = flags.budget === undefined ? runs : ' in the runs that --budget and --times allow';
   const text = `${file} does not fail on ${system.name}${within}: there is nothing to shrink`;
   return new CliError('input', text, file);
 }
@@ -257,6 +258,7 @@ export async function shrinkCommand(
   if (flags.out !== undefined) await refuseToOverwrite(io, flags.out);
   const signal = io.listenForInterrupt();
   const output = await shrinkAsFits(io, file, system, given, flags, signal);
+  if (output === null && signal.aborted) throw interruptedEarly(file);
   if (output === null) throw nothingToShrink(file, system, flags);
   if (flags.json === true) printJson(io, output);
   else if (output.rate !== undefined) {

@@ -16,7 +16,7 @@ import { worseIn } from '../zoo-baseline.ts';
 import { executeOnce } from '../execute.ts';
 import { isFolder, readText, writeText } from '../files.ts';
 import type { Io } from '../io.ts';
-import { print, printData } from '../io.ts';
+import { print, printData, warnNoEffect } from '../io.ts';
 import { findingReport, SOME_MODULE } from '../report-parts.ts';
 import { kindOf, loadReportable, systemFor } from '../load-file.ts';
 import { counted } from '../words.ts';
@@ -50,17 +50,25 @@ function jsonOf({ columns, rows }: DataTable): string {
 const textOf = (table: DataTable, format: TableFormat): string =>
   format === 'csv' ? csvOf(table) : jsonOf(table);
 
+function warnAboutSystem(io: Io, { system }: TablesFlags): void {
+  if (system !== undefined) warnNoEffect(io, '--system', 'only a scenario is run on a system');
+}
+
 async function tablesIn(io: Io, given: string, flags: TablesFlags): Promise<readonly DataTable[]> {
   const file = given !== '-' && isFolder(io, given) ? join(given, 'campaign.json') : given;
   if (file !== '-') {
     const text = await readText(io, file);
-    if (kindOf(text) === 'zoo') return [await tableOfZoo(io, parseZoo(text, file), flags)];
+    if (kindOf(text) === 'zoo') {
+      warnAboutSystem(io, flags);
+      return [await tableOfZoo(io, parseZoo(text, file), flags)];
+    }
   }
   if (flags.baseline !== undefined) {
     const text = `${file} is no zoo; only a zoo (zoo --out FILE) has a baseline`;
     throw new CliError('arguments', text, '--baseline');
   }
   const found = await loadReportable(io, file);
+  if (found.kind !== 'scenario') warnAboutSystem(io, flags);
   switch (found.kind) {
     case 'campaign':
       return campaignTables(await campaignIn(io, dirname(file)));
@@ -122,6 +130,10 @@ export async function tablesCommand(
   if (other !== undefined && flags.baseline !== undefined) {
     const text = 'two campaigns are compared with each other; --baseline is for a zoo';
     throw new CliError('arguments', text, '--baseline');
+  }
+  if (other !== undefined) warnAboutSystem(io, flags);
+  if (format !== 'csv' && table === undefined && out === undefined) {
+    warnNoEffect(io, '--format', 'the tables are only listed; add --table or --out');
   }
   const all =
     other === undefined ? await tablesIn(io, given, flags) : await comparedTables(io, given, other);

@@ -17,12 +17,13 @@ import { EXIT } from '../exit-codes.ts';
 import { readText, writeText } from '../files.ts';
 import { strategyWords } from '../flags.ts';
 import type { Io } from '../io.ts';
-import { colorsFor, print, printJson, tell } from '../io.ts';
+import { colorsFor, print, printJson, tell, warnNoEffect } from '../io.ts';
 import { loadSystem, unknownSystem } from '../load-system.ts';
 import { VERSION } from '../version.ts';
 import { counted, decimal, quoted } from '../words.ts';
 import { worseIn } from '../zoo-baseline.ts';
 import { measureTwins, twinsOf } from './zoo-twins.ts';
+import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
 
 export interface ZooFlags {
   readonly twins?: true;
@@ -168,17 +169,34 @@ function againLine(io: Io, flags: ZooFlags): string {
   const words = [
     ...(mutants === undefined ? [] : ['--mutants', quoted(mutants.join(','))]),
     ...['--trials', String(trials), '--cases', String(cases), '--seed', String(seed)],
-    ...['--replicas', String(replicas), ...strategyWords('sim', strategy)],
+    ...['--replicas', String(replicas), ...strategyWords(strategy)],
     ...(baseline === undefined ? [] : ['--baseline', quoted(baseline)]),
   ];
   return `${io.command} zoo ${words.join(' ')}`;
 }
 
-export async function zooCommand(context: Context, flags: ZooFlags): Promise<void> {
+/** `hasReplicas` is true if the user set --replicas. */
+export async function zooCommand(
+  context: Context,
+  flags: ZooFlags,
+  hasReplicas: boolean,
+): Promise<void> {
   const { io, endWith } = context;
   const systems = await systemsOf(io, flags.mutants);
+  if (flags.twins === true && flags.html !== undefined) {
+    warnNoEffect(io, '--html', '--twins writes no page; use --out for its numbers');
+  }
   if (flags.twins === true) return measureTwins(context, twinsOf(systems), flags);
   refuseSound(systems);
+  for (const system of systems) {
+    const replicas = hasReplicas ? flags.replicas : undefined;
+    for (const [option, why] of await ignoredOptions(system, replicas, flags.strategy)) {
+      warnNoEffect(io, `--${option}`, why);
+    }
+    if (replicas !== undefined && replicas < (system.replicas ?? 0)) {
+      warnNoEffect(io, '--replicas', `${system.name} needs ${String(system.replicas)} replicas`);
+    }
+  }
   const before =
     flags.baseline === undefined
       ? null

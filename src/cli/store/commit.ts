@@ -8,6 +8,7 @@ import { examples } from '../help.ts';
 import type { ReachFlags, StoreContext } from './context.ts';
 import type { Done, TtlFlags } from './operations.ts';
 import { command, operate, ttlFlag, ttlOf } from './operations.ts';
+import { warnNoEffect } from '../io.ts';
 
 interface CommitFlags extends ReachFlags, TtlFlags {
   readonly if?: readonly string[];
@@ -84,6 +85,9 @@ export function addCommit(program: Command, context: StoreContext): void {
       const what = commitOf(flags);
       if (Object.keys({ ...what.if, ...what.set }).length === 0) {
         throw new CliError('arguments', 'nothing to compare or write: see --help', 'commit');
+      }
+      if (flags.ttl !== undefined && flags.set === undefined) {
+        warnNoEffect(context.io, '--ttl', 'it applies only to the keys of --set');
       }
       return operate(context, flags, (client) => commit(client, what));
     });

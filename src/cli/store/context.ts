@@ -10,6 +10,7 @@ import { CliError } from '../errors.ts';
 import { readText } from '../files.ts';
 import { seconds } from '../flags.ts';
 import type { Io } from '../io.ts';
+import { warnNoEffect } from '../io.ts';
 
 export interface StoreContext {
   readonly io: Io;
@@ -90,6 +91,10 @@ export async function withCluster<T>(
   const timeoutMs = flags.timeout * 1000;
   const key = await clientKeyOf(io, flags);
   const endpoints = endpointsOf(io, flags, key);
+  if (key !== null && !endpoints.some((endpoint) => endpoint.includes('#'))) {
+    const why = 'no endpoint ends in #PUBLIC_KEY, so the connection is not encrypted';
+    warnNoEffect(io, flags.key === undefined ? 'KVPAXOS_KEY' : '--key', why);
+  }
   // Loaded on demand: help and mistakes in arguments need no sockets.
   const { findCluster } = await import('../../systems/kvpaxos/hosts/live/client/cluster.ts');
   const connection = await findCluster(endpoints, timeoutMs, key?.secret).catch(

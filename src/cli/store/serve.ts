@@ -76,6 +76,10 @@ async function serve({ io, endWith }: StoreContext, flags: ServeFlags): Promise<
   const live = await import('../../systems/kvpaxos/hosts/live/serve.ts');
   const { SOUND_RULES } = await import('../../systems/kvpaxos/paxos/rules.ts');
   const log = newLog(io, flags, config.replica);
+  for (const name of ['leaseMs', 'clockDriftPerMille'] as const) {
+    if (config.settings?.[name] === undefined || config.settings.reads === 'lease') continue;
+    log(`settings.${name} has no effect: it applies only with reads: lease`, 'warn');
+  }
   if (flags.bootstrap === true) await init(io, config);
   else if (isEmptyFolder(config.dir)) {
     const { formatLearner } = await import('../../systems/kvpaxos/hosts/live/beginning.ts');

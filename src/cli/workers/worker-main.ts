@@ -3,6 +3,7 @@
 import { printable } from 'linlab/porcupine/text';
 import type { Answer, CaseTask } from './case-worker.ts';
 import { executeTask } from './case-worker.ts';
+import { recordUncaughtError } from '../uncaught.ts';
 
 let last: Promise<unknown> = Promise.resolve();
 
@@ -22,6 +23,7 @@ process.on('message', (task) => {
 });
 // Code of users runs here: what it throws late is told as everything is that they wrote.
 process.on('uncaughtException', (error) => {
+  if (recordUncaughtError(error, (text) => console.error(printable(text)))) return;
   console.error(printable(error.stack ?? error.message));
   process.exit(1);
 });

@@ -16,6 +16,9 @@ const NURSERY = '--max-semi-space-size=64';
 /** Long enough for the way between processes not to matter, short enough to show progress. */
 const BATCH_CASES = 32;
 
+/** Under a time limit, batches are sized to come back within this time. */
+const BATCH_MS = 1000;
+
 /** While one batch is under way the next one waits at the worker's door. */
 const BATCHES_PER_WORKER = 2;
 
@@ -120,16 +123,35 @@ function diedOf({ task }: Job, how: string): HostError {
   return new HostError('worker-died', text);
 }
 
-/** So many processes, started at once, that share the campaign's cases. */
-export function workerPool(workers: number, task: Omit<CaseTask, 'cases' | 'plans'>): Backend {
+/**
+ * Starts the processes that share a campaign's cases. A batch always runs to its end, so under a
+ * time limit batches start with one case and grow only while cases are fast.
+ */
+export function workerPool(
+  workers: number,
+  task: Omit<CaseTask, 'cases' | 'plans'>,
+  hasTimeLimit = false,
+): Backend {
   const crew = new Crew(workers);
   // A case in real time takes seconds, and most of them nobody does anything.
   const isLive = task.host === 'live';
-  const width = isLive ? workers : crew.width;
+  const sizeMax = isLive ? 1 : BATCH_CASES;
+  let size = hasTimeLimit ? 1 : sizeMax;
   return {
-    ...{ width, ahead: width },
-    batchSize: isLive ? 1 : BATCH_CASES,
-    run: (cases, plans) => crew.run({ ...task, cases, plans }),
+    get width() {
+      return size === 1 ? workers : crew.width;
+    },
+    ahead: isLive ? workers : crew.width,
+    get batchSize() {
+      return size;
+    },
+    async run(cases, plans) {
+      const startedAt = performance.now();
+      const result = await crew.run({ ...task, cases, plans });
+      const fitting = Math.floor((cases.length * BATCH_MS) / (performance.now() - startedAt));
+      if (hasTimeLimit) size = Math.max(1, Math.min(fitting, 2 * size, sizeMax));
+      return result;
+    },
     withdraw: () => undefined,
     stop: () => crew.stop(),
   };

@@ -12,7 +12,7 @@ export interface Backend {
   readonly width: number;
   /** Batches given out and not yet counted, finished ones included: a late one stops no other. */
   readonly ahead: number;
-  /** Cases in one batch. */
+  /** Cases in the next batch. May change. */
   readonly batchSize: number;
   /**
    * Executes the cases with these numbers, each once as far as the answer is concerned. `plans`: how
@@ -33,13 +33,14 @@ export function localBackend(
   batchSize: number,
   guarantees: readonly Guarantee[],
   statesMax: number | null = null,
+  shouldStop?: () => boolean,
 ): Backend {
   return {
     width: 1,
     ahead: 1,
     batchSize,
     run: (cases, plans) =>
-      executeBatch(running, generator, seed, cases, guarantees, plans, statesMax),
+      executeBatch(running, generator, seed, cases, guarantees, plans, statesMax, shouldStop),
     withdraw: () => undefined,
     stop: () => Promise.resolve(),
   };

@@ -18,6 +18,8 @@ import type { Coverage } from './coverage.ts';
 import { addCoverage, coverageOf, NO_COVERAGE, shownBy } from './coverage.ts';
 import type { StateSeen, StatesSeen } from './discovery.ts';
 import { noteStates, takeStates } from './discovery.ts';
+import type { Evidence } from './evidence.ts';
+import { addEvidence, evidenceOf } from './evidence.ts';
 import type { Mix, OwnMix } from './mix.ts';
 import { newMix, NO_MIX, noteFeatures, noteMix, takeMix } from './mix.ts';
 import type { Tellers } from './paid.ts';
@@ -71,6 +73,8 @@ export interface Sum {
   /** For guarantees that were asked for beside linearizability, or instead of it. */
   readonly kept: Readonly<Partial<Record<Guarantee, KeptCounts>>>;
   readonly coverage: Coverage;
+  /** Missing in an empty sum and in the sums of earlier versions. */
+  readonly evidence?: Evidence | undefined;
   readonly broken: readonly BrokenCase[];
   /** Failing cases by signature. */
   readonly signatures: Counts;
@@ -160,6 +164,7 @@ export function take(sum: OwnSum, more: Sum): OwnSum {
     },
     kept: addKept(sum.kept, more.kept),
     coverage: addCoverage(sum.coverage, more.coverage),
+    evidence: addEvidence(sum.evidence, more.evidence),
     broken: more.broken.length === 0 ? sum.broken : [...sum.broken, ...more.broken],
     firstSeen: earliest(sum.firstSeen, more.firstSeen),
     ...{ signatures, states, mix, service, tellers },
@@ -208,7 +213,7 @@ function takeCase(
   noteStates(sum.states, outcome.states, index);
   noteMix(sum.mix, scenario, drawn.arm, outcome);
   noteService(sum.service, scenario, outcome);
-  return take(sum, sumOf(index, judged));
+  return take(sum, { ...sumOf(index, judged), evidence: evidenceOf(scenario, outcome) });
 }
 
 function sumOfBroken(scenario: Scenario, index: number, error: HostError): Sum {
@@ -225,6 +230,7 @@ function sumOfBroken(scenario: Scenario, index: number, error: HostError): Sum {
 /**
  * Executes the cases with these numbers and judges them by `guarantees`. `plans`: how each is drawn,
  * where that is not by its number alone; `statesMax`: what judging each may cost. Rejects only for what no case is to blame for.
+ * It calls `shouldStop` after each case and skips the remaining cases if that returns true.
  */
 export async function executeBatch(
   running: RunningSystem,
@@ -234,6 +240,7 @@ export async function executeBatch(
   guarantees: readonly Guarantee[],
   plans: readonly Plan[] | null = null,
   statesMax: number | null = null,
+  shouldStop: () => boolean = () => false,
 ): Promise<BatchResult> {
   let sum = newSum();
   const failing = new Map<string, FailingCase>();
@@ -258,6 +265,7 @@ export async function executeBatch(
       if (!(error instanceof HostError)) throw error;
       sum = take(sum, sumOfBroken(scenario, index, error));
     }
+    if (shouldStop()) break;
   }
   return { sum, failing: [...failing.values()], undecided };
 }

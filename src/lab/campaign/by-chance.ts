@@ -7,7 +7,7 @@ import { sessionsIn } from '../run/guarantees.ts';
 import type { Judgement } from '../run/judge.ts';
 import { judge, mayBeSame } from '../run/judge.ts';
 import type { Rate } from '../run/rate.ts';
-import { isReproduced, measureRate, rateOf } from '../run/rate.ts';
+import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
@@ -29,6 +29,7 @@ export async function rateOfCase(
   scenario: Scenario,
   { signature, guarantees }: Pinned,
   signal: AbortSignal,
+  runsMax = RATE_RUNS,
 ): Promise<Rate> {
   const startedAt = performance.now();
   const once = async (): Promise<boolean | null> => {
@@ -41,7 +42,7 @@ export async function rateOfCase(
     }
   };
   const isOver = (): boolean => signal.aborted || performance.now() - startedAt > RATE_MS;
-  return measureRate(once, RATE_RUNS, isOver);
+  return measureRate(once, runsMax, isOver);
 }
 
 /** A failing case of a host that runs free: neither shrunk nor confirmed, but recorded and repeated. */
@@ -97,6 +98,7 @@ const REAL_TIME_BUDGET = { runsMax: 60, msMax: 180_000 };
 
 /** Runs in which something that was seen to fail is to fail once more, so that it can be shown. */
 const SHOWN_WITHIN = 200;
+const SHOWN_WITHIN_AFTER_INTERRUPT = 3;
 
 /** The first of its scenarios that reproduces, as small as votes make it; null where none does. */
 async function shrinkByVotes(chance: ByChance): Promise<FlakyShrunk | null> {
@@ -128,6 +130,7 @@ async function failingRecord(chance: ByChance, scenario: Scenario): Promise<RunR
   const { system, host, running, signature, guarantees } = chance;
   const on = { system: system.name, host, protocolVersion: versionOf(system) };
   for (let runs = 0; runs < SHOWN_WITHIN; runs++) {
+    if (chance.signal.aborted && runs >= SHOWN_WITHIN_AFTER_INTERRUPT) break;
     try {
       const outcome = await running.execute(scenario, { trace: true });
       const judgement = judge(outcome, guarantees, sessionsIn(scenario));
@@ -160,6 +163,10 @@ export async function chanceFinding(chance: ByChance): Promise<Finding | null> {
   const shown = shrunk === null ? null : await failingRecord(chance, shrunk.scenario);
   const record = shown ?? seenOnce(chance, original);
   if (record === null) return null;
+  const rate =
+    shown === null || shrunk === null
+      ? await rateOfCase(chance.running, original, chance, chance.signal, votesOn(chance.host))
+      : shrunk.rate;
   return {
     signature,
     anomaly: record.judgement.anomaly ?? signature,
@@ -168,9 +175,9 @@ export async function chanceFinding(chance: ByChance): Promise<Finding | null> {
     scenario: record.scenario,
     shrinkRuns: shrunk?.runs ?? 0,
     shrinkMs: performance.now() - startedAt,
-    shrunkToTheEnd: shrunk?.finished ?? false,
+    shrunkToTheEnd: shown !== null && shrunk?.finished === true,
     confirmed: { zeromq: null },
-    rate: shown === null || shrunk === null ? rateOf(0, votesOn(chance.host)) : shrunk.rate,
+    rate,
     parting,
     record,
   };

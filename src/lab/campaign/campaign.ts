@@ -21,6 +21,9 @@ import type { Confirm, Examined, Finding, OtherFailure } from './finding.ts';
 import { examine } from './finding.ts';
 import type { Flow, Shard, UnderWay } from './flow.ts';
 import { isOver, newFlow } from './flow.ts';
+import { addEvidence, emptyEvidence } from './evidence.ts';
+import type { Assessment } from './inconclusive.ts';
+import { assess } from './inconclusive.ts';
 import { chanceOfNews, earliest, isFlat, lastNews, plateauIn } from './plateau.ts';
 import type { Progress } from './progress.ts';
 import { progressOf } from './progress.ts';
@@ -53,6 +56,8 @@ export interface CampaignRequest {
   readonly guarantees: readonly Guarantee[];
   /** States that judging one case may cost; null: as many as when nobody says. */
   readonly statesMax: number | null;
+  /** Accepts a campaign that lacks the evidence for a pass. Default: false. */
+  readonly allowInconclusive?: boolean | undefined;
   /** Who executes the cases; null: this process. It is stopped at the end. */
   readonly backend: Backend | null;
   /** What an interrupted campaign had come to; its cases are not executed again. */
@@ -79,7 +84,7 @@ export type End =
       readonly chance?: number;
     };
 
-export interface CampaignResult extends Sum {
+export interface CampaignResult extends Sum, Assessment {
   readonly system: string;
   readonly host: HostName;
   readonly seed: number;
@@ -179,7 +184,8 @@ function count(
     const { arm } = planned.get(index) ?? plainPlan(generator, seed, index);
     tally.sum.tellers[index] = arm;
   }
-  tally.explorer?.note(cases, plans ?? [], news);
+  // The last batch may have stopped early.
+  tally.explorer?.note(cases.slice(0, sum.cases), plans ?? [], news);
   tally.sum = take(tally.sum, sum);
   tally.explorer?.turn(tally.sum);
 }
@@ -250,7 +256,11 @@ interface Benches {
 const SIMULATED_BATCH = 8;
 
 /** Starts the system on the campaign's host, and what shrinking and confirming need. */
-async function startBenches(request: CampaignRequest, generator: Generator): Promise<Benches> {
+async function startBenches(
+  request: CampaignRequest,
+  generator: Generator,
+  shouldStop: () => boolean,
+): Promise<Benches> {
   const { system, host, seed, guarantees, statesMax } = request;
   const running = await system.start(host);
   const isSimulated = host !== 'sim' && system.hosts.includes('sim');
@@ -262,7 +272,8 @@ async function startBenches(request: CampaignRequest, generator: Generator): Pro
   };
   const size = host === 'sim' ? SIMULATED_BATCH : 1;
   const backend =
-    request.backend ?? localBackend(running, generator, seed, size, guarantees, statesMax);
+    request.backend ??
+    localBackend(running, generator, seed, size, guarantees, statesMax, shouldStop);
   const stop = async (): Promise<void> => {
     await backend.stop();
     for (const bench of new Set([running, sim, zeromq])) await bench?.stop();
@@ -325,8 +336,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     ...(await drawnFor(system, host, replicas, limits.faults)),
   });
   request.onProgress(progressOf(request, newTally(request.before, null), 'starting'));
-  const benches = await startBenches(request, generator);
-  const tally = newTally(request.before, explorerFor(request, generator));
+  const benches = await startBenches(request, generator, () => isOver(request, tally));
+  const tally: Tally = newTally(request.before, explorerFor(request, generator));
   const flow = newFlow(request, benches.backend, tally);
   const settle = withdrawAtEnd(request, benches.backend, tally);
   try {
@@ -356,8 +367,10 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   }
   // Who was interrupted after the last finding that was asked for has all that was asked for.
   const interrupted = request.signal.aborted && !hasEnough(request, tally);
+  const sum = { ...tally.sum, evidence: addEvidence(emptyEvidence(system), tally.sum.evidence) };
   return {
-    ...tally.sum,
+    ...sum,
+    ...assess(sum, system.marks ?? [], shard.of > 1),
     system: system.name,
     host,
     seed,

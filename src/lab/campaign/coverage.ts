@@ -1,6 +1,6 @@
 // What a campaign has exercised, summed over its cases: how many operations came to something, how
 // often faults met writes, how often somebody else began to lead, and which rare branches were
-// taken. A campaign that exercised nothing says so instead of calling itself green.
+// taken.
 
 import type { RunOutcome } from '../run/outcome.ts';
 
@@ -87,42 +87,4 @@ export function shownBy({
   const counts = { ok, fail, info, faultyWrites, leaderChanges: leaderChanges ?? 0 };
   const kinds = Object.entries(counts).filter(([, count]) => count > 0);
   return [...kinds.map(([name]) => name), ...Object.keys(marks).map((mark) => `mark:${mark}`)];
-}
-
-/** In fewer cases than this a cluster may be without a leader most of the time. */
-const CASES_FOR_SHARES = 20;
-
-/** A mark that is reached in one of 500 cases is missed by so many with a chance of 1 in 20,000. */
-const CASES_FOR_MARKS = 5000;
-
-/** Less than this share of operations that succeeded is a system that mostly did not answer. */
-const OK_SHARE_MIN = 1 / 3;
-
-export interface Exercise {
-  readonly cases: number;
-  readonly coverage: Coverage;
-  /** All marks that the system has. */
-  readonly marks: readonly string[];
-  /** All kinds of faults that it can suffer; some where nobody says. */
-  readonly faults?: readonly string[];
-}
-
-/** Why a campaign without a finding proves little, in sentences; none for a good one. */
-export function vacuityOf({ cases, coverage, marks, faults }: Exercise): string[] {
-  const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
-  if (cases === 0) return ['no case was executed'];
-  const reasons: string[] = [];
-  const ended = ok + fail + info;
-  if (ok === 0 || (cases >= CASES_FOR_SHARES && ok < ended * OK_SHARE_MIN)) {
-    const share = Math.floor((100 * ok) / Math.max(1, ended));
-    reasons.push(`only ${String(share)} % of all operations succeeded`);
-  }
-  if (faults?.length !== 0 && faultyWrites === 0)
-    reasons.push('no write was under way during any fault');
-  if (leaderChanges === 0) reasons.push('the leader never changed');
-  const unreached = marks.filter((mark) => coverage.marks[mark] === undefined);
-  if (cases >= CASES_FOR_MARKS && unreached.length > 0) {
-    reasons.push(`never reached: ${unreached.join(', ')}`);
-  }
-  return reasons;
 }

@@ -80,9 +80,9 @@ export interface Plan {
 
 /** The strategies that a generator draws by, each as often as it is meant to be used. */
 export function strategiesOf({ settings }: Generator): readonly Strategy[] {
-  const { strategies: arms = PORTFOLIO, interpret } = settings;
+  const { strategies: arms = PORTFOLIO, interpret, ignoresStrategy = false } = settings;
   // The others are about events that only the system itself knows.
-  if (interpret === undefined) return [arms.includes('everything') ? 'everything' : 'random-walk'];
+  if (interpret === undefined || ignoresStrategy) return ['random-walk'];
   const strategies = arms.filter((arm) => arm !== NOVELTY);
   return strategies.length === 0 ? PORTFOLIO : strategies;
 }

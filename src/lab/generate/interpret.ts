@@ -163,7 +163,8 @@ const EMPTY = {
 const isScene = ({ seed }: Draft): boolean => seed % 4 !== 3;
 
 /** Up to what locks and leases of a second do not outlast: nothing else shows who relies on them. */
-const DELAY_MS = [0, 5, 20, 100, 1_000];
+export const DELAY_MS_MAX = 1_000;
+const DELAY_MS = [0, 5, 20, 100, DELAY_MS_MAX];
 
 function noiseFor(knobs: Knobs, possible: Asked['noise']): Noise | null {
   const quiet: Noise = { delayMsMax: 0, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 0 };

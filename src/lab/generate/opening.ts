@@ -72,6 +72,8 @@ export function openingClients(
       () => [look(hitMs + 2 * failoverMs)],
     );
   }
+  // A single node has one client per part, so no other calls are certain to overlap.
+  if (replicas === 1) parts.push(() => [look(0)]);
   // Clients ask the nodes in turn.
   return parts.flatMap((part) => Array.from({ length: replicas }, () => ({ operations: part() })));
 }

@@ -20,6 +20,8 @@ export type Interpret = (draft: Draft, reading: Reading) => Scenario;
 /** What a system knows of its cases beyond what is true of all. */
 export interface OwnCases {
   readonly interpret: Interpret;
+  /** True if `interpret` generates the same cases for every strategy. */
+  readonly ignoresStrategy?: boolean;
   /** What is drawn for its clusters (ClusterKnobs); nothing where it is missing. */
   readonly knobs?: KnobsMax;
   /** What is special about a scenario, in words: campaigns count them. */

@@ -112,6 +112,8 @@ export interface RunOutcome extends RunLog {
   readonly faultPeriods: readonly FaultPeriod[];
   /** Faults that had no effect. A campaign does not count them as evidence. */
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
+  /** An error that the adapter threw outside any operation. It makes a campaign inconclusive. */
+  readonly uncaughtError?: string;
   /** Abstract states of the cluster (world/abstract-state.ts); null where the host sees none. */
   readonly states: ReadonlySet<string> | null;
   /** Present when asked for, unless the run took more than 500,000 steps. */

@@ -35,6 +35,7 @@ export function rateOf(reproduced: number, runs: number): Rate {
 const percent = (share: number): string => `${String(Math.round(share * 100))} %`;
 
 export function describeRate({ runs, reproduced, low, high }: Rate): string {
+  if (runs === 0) return 'not measured';
   const interval = `${percent(low)} to ${percent(high)}`;
   return `${String(reproduced)} of ${String(runs)} runs (95 % interval: ${interval})`;
 }

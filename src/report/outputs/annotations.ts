@@ -4,6 +4,7 @@ import type { CampaignSummary, FindingReport } from '../campaign-summary.ts';
 import { failingAgain } from '../campaign-section.ts';
 import { visible } from '../view/words.ts';
 import { explanationOf, headlineOf, tellAll } from './campaign-words.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
 /** The characters that GitHub itself takes for its own. */
 function message(text: string): string {
@@ -14,7 +15,7 @@ function property(text: string): string {
   return message(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
-/** A line for each finding and each reason why the campaign proves little. */
+/** A line for each finding and each reason why the campaign is inconclusive. */
 export function annotationsOf(
   campaign: CampaignSummary,
   reports: readonly (FindingReport | null)[],
@@ -24,9 +25,9 @@ export function annotationsOf(
     const replay = told.report === null ? '' : `\n${visible(told.report.extra.command)}`;
     return `::error title=${title}::${message(explanationOf(told) + replay)}`;
   });
-  const warnings = (campaign.vacuous ?? []).map((reason) => {
+  const warnings = describeGaps(campaign).map((reason) => {
     const title = property(headlineOf(campaign));
-    return `::warning title=${title}::${message(`this proves little: ${reason}`)}`;
+    return `::warning title=${title}::${message(`inconclusive: ${reason}`)}`;
   });
   const again = failingAgain(campaign).map(({ scenario, signature }) => {
     const title = property(visible(`${campaign.system}: ${signature ?? ''}`));

@@ -9,6 +9,7 @@ import { escapeText } from '../markup.ts';
 import { visible } from '../view/words.ts';
 import type { ToldFinding } from './campaign-words.ts';
 import { explanationOf, tellAll } from './campaign-words.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
 /** What cannot be seen is written out; these two XML cannot write at all. */
 const xml = (text: string): string =>
@@ -44,7 +45,7 @@ function corpusTest({ scenario, verdict, signature, broken }: CorpusSummary): Te
 }
 
 function testsOf(campaign: CampaignSummary, told: readonly ToldFinding[]): Test[] {
-  const { verdicts, cases, vacuous = [] } = campaign;
+  const { verdicts, cases, allowInconclusive = false } = campaign;
   const { guarantees = [] } = campaign;
   const good =
     guarantees.length === 0
@@ -59,9 +60,9 @@ function testsOf(campaign: CampaignSummary, told: readonly ToldFinding[]): Test[
     ...(verdicts.unknown === 0
       ? []
       : [{ name: 'every case has a verdict', outcome: `<skipped message="${unknown}"/>` }]),
-    ...vacuous.map((reason) => ({
+    ...describeGaps(campaign).map((reason) => ({
       name: 'the campaign exercised what it is for',
-      outcome: `<failure type="vacuous" message="${xml(reason)}"/>`,
+      outcome: `<${allowInconclusive ? 'skipped' : 'failure type="vacuous"'} message="${xml(reason)}"/>`,
     })),
   ];
 }

@@ -9,6 +9,8 @@ import { escapeText } from '../markup.ts';
 import { visible } from '../view/words.ts';
 import type { ToldFinding } from './campaign-words.ts';
 import { explanationOf, headlineOf, sizeOfFinding, tellAll } from './campaign-words.ts';
+import { describeGaps, isInconclusive } from '../../lab/campaign/inconclusive.ts';
+import { describeEvidence } from '../../lab/campaign/evidence.ts';
 
 /** Text in a sentence or a cell: nothing in it is markup, and it stays on its line. */
 function md(text: string): string {
@@ -78,15 +80,18 @@ export function markdownOf(
   reports: readonly (FindingReport | null)[],
 ): string {
   const told = tellAll(campaign, reports);
-  const { vacuous = [], verdicts, others = [] } = campaign;
+  const { evidence, verdicts, others = [] } = campaign;
   const again = failingAgain(campaign);
   const open = undecided(campaign);
-  const isGood = told.length + vacuous.length + verdicts.unknown + open.length === 0;
+  const isGood = told.length + verdicts.unknown + open.length === 0 && !isInconclusive(campaign);
   const sign = told.length + again.length > 0 ? '✗' : isGood ? '✓' : '?';
   const lines = [
     `## ${sign} ${md(headlineOf(campaign))}`,
     '',
-    ...vacuous.map((reason) => `> This proves little: ${md(reason)}.\n`),
+    ...(sign === '✗' || evidence === undefined
+      ? []
+      : [`Evidence: ${describeEvidence(evidence)}.\n`]),
+    ...describeGaps(campaign).map((reason) => `> Inconclusive: ${md(reason)}.\n`),
     ...again.map(
       ({ scenario, signature }) => `- ${md(scenario)} fails again: ${md(signature ?? '')}\n`,
     ),

@@ -3,7 +3,7 @@
 import type { Fault, FaultKind, Target } from '../../lab/faults/fault.ts';
 import { targetOf } from '../../lab/faults/fault.ts';
 import { separates } from '../../lab/faults/separates.ts';
-import type { FaultPeriod } from '../../lab/run/outcome.ts';
+import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Agenda } from './agenda.ts';
 import type { Nemesis } from './definition.ts';
@@ -61,6 +61,15 @@ export class Faults {
         agenda.add(forMs, () => this.#end(index));
       });
     }
+  }
+
+  /** Returns the partitions of a single node, which have no link to cut. */
+  ineffective(): IneffectiveFault[] {
+    if (this.#nodes.size > 1) return [];
+    const reason = 'one node has no links to cut, so raise --node-count or remove this nemesis';
+    return this.periods
+      .filter(({ fault }) => this.#faults[fault]?.kind === 'partition')
+      .map(({ fault }) => ({ fault, reason }));
   }
 
   isCut(from: number, to: number): boolean {

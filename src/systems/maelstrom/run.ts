@@ -295,6 +295,7 @@ export class Run {
       reigns: null,
       faultsBegun: this.#faults.periods.length,
       faultPeriods: this.#faults.periods,
+      ineffectiveFaults: this.#faults.ineffective(),
       states: null,
       trace: null,
       ...(trace === true ? { messages: this.#network.messages } : {}),

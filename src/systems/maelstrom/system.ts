@@ -112,6 +112,7 @@ export function maelstromSystem(definition: Definition): SystemUnderTest {
     cases: () =>
       Promise.resolve({
         interpret: interpretWith({ operations, noise, failoverMs: 0 }, latencyMs),
+        ignoresStrategy: true,
         features: () => [],
       }),
     async start() {

@@ -2,24 +2,33 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Coverage } from '../../../src/lab/campaign/coverage.ts';
-import {
-  addCoverage,
-  coverageOf,
-  NO_COVERAGE,
-  vacuityOf,
-} from '../../../src/lab/campaign/coverage.ts';
+import { addCoverage, coverageOf, NO_COVERAGE } from '../../../src/lab/campaign/coverage.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
 import { DEFAULT_LIMITS, scenarioOf } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
 import { parseScenario } from '../../../src/schemas/scenario.ts';
 import { SOUND_STORE } from '../../../src/systems/kvpaxos/registry.ts';
+import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
+import { assess } from '../../../src/lab/campaign/inconclusive.ts';
 
 const GOOD: Coverage = {
   ...{ ok: 900, fail: 50, info: 50, faultyWrites: 80, leaderChanges: 60 },
   marks: { elected: 90, retried: 1 },
 };
 const MARKS = ['elected', 'retried'];
+
+function vacuityOf({
+  marks,
+  ...counts
+}: {
+  cases: number;
+  coverage: Coverage;
+  marks: string[];
+}): readonly string[] | undefined {
+  const mix = { ...EMPTY_SUM.mix, planned: { crash: 1 } };
+  return assess({ ...EMPTY_SUM, mix, ...counts }, marks).vacuous;
+}
 
 describe('a campaign that proves little', () => {
   it('is told by its sentences, and a good one has none', () => {

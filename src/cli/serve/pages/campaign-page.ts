@@ -37,6 +37,7 @@ import {
   timeOf,
 } from './parts.ts';
 import { summaryOf } from './summary.ts';
+import { describeGaps } from '../../../lab/campaign/inconclusive.ts';
 
 /** What the page needs to know beyond the campaign. */
 export interface CampaignExtra {
@@ -115,8 +116,9 @@ function remarkOf({ status }: Campaign, resume: string | null): Markup {
     case 'failed':
       return html`<p class="meaning">${visible(status.why)}.${goOn}</p>`;
     case 'ended': {
-      const { vacuous = [] } = status.campaign;
-      const little = vacuous.map((reason) => html`<p class="note">Little proven: ${reason}.</p>`);
+      const little = describeGaps(status.campaign).map(
+        (reason) => html`<p class="note">Inconclusive: ${reason}.</p>`,
+      );
       return resume === null
         ? html`${little}`
         : html`<p class="meaning">It was interrupted.${goOn}</p>

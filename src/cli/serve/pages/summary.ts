@@ -5,6 +5,7 @@ import type { FindingOutput } from '../../../schemas/output.ts';
 import { failingIn, undecidedIn } from '../../campaign-status.ts';
 import { counted, decimal } from '../../words.ts';
 import type { Campaign } from '../campaigns.ts';
+import { isInconclusive } from '../../../lab/campaign/inconclusive.ts';
 
 /** What a campaign is filtered and coloured by. */
 export const KINDS = [
@@ -96,7 +97,7 @@ function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' 
   const { violation, unknown } = verdicts;
   const again = failingIn(campaign).length;
   const name = visible(system);
-  const open = unknown + undecidedIn(campaign).length + (campaign.vacuous?.length ?? 0);
+  const open = unknown + undecidedIn(campaign).length + Number(isInconclusive(campaign));
   const isBad = findings.length + again + violation > 0;
   const kind = isBad ? 'violation' : open > 0 ? 'unknown' : 'linearizable';
   const good = verdicts.linearizable + (verdicts.holds ?? 0);

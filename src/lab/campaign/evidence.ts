@@ -1,0 +1,153 @@
+// Counts the evidence behind a campaign's verdict: completed operations, overlaps and applied faults.
+
+import type { RunOutcome } from '../run/outcome.ts';
+import type { SystemUnderTest } from '../run/system.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { FIRST_VISITOR } from '../scenario/size.ts';
+import type { Counts } from './counts.ts';
+import { note, takeCounts, totalOf } from './counts.ts';
+
+type Messages = Readonly<Record<string, string>>;
+
+/** Plain data that adds up to the same total in any order. */
+export interface Evidence {
+  /** Cases that these counts cover. */
+  readonly cases: number;
+  /** Successful operations by type, including types with none. */
+  readonly completed: Counts;
+  /** One error for each operation type that was called and never succeeded. */
+  readonly errors: Messages;
+  /** Operations of the type `cas` that returned false. */
+  readonly casMismatches: number;
+  /** Calls that began while another call was in progress. */
+  readonly overlaps: number;
+  /** Cases that allowed an overlap: they had several clients and a call that took time. */
+  readonly concurrentCases: number;
+  /** Applied faults by kind, including kinds with none. */
+  readonly faults: Counts;
+  /** One explanation for each kind of fault that was injected and never had an effect. */
+  readonly ineffectiveFaults: Messages;
+  /** One of the errors that the system's adapter left uncaught, or null. */
+  readonly uncaughtError: string | null;
+}
+
+const zeros = (names: readonly string[]): Counts =>
+  Object.fromEntries(names.map((name) => [name, 0]));
+
+/** Returns zero counts for every operation type and fault that a system declares. */
+export function emptyEvidence({ operations, faults }: SystemUnderTest): Evidence {
+  return {
+    cases: 0,
+    completed: zeros(operations?.kinds ?? []),
+    errors: {},
+    casMismatches: 0,
+    overlaps: 0,
+    concurrentCases: 0,
+    faults: zeros(faults),
+    ineffectiveFaults: {},
+    uncaughtError: null,
+  };
+}
+
+function faultEvidence(
+  scenario: Scenario,
+  { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
+): Pick<Evidence, 'faults' | 'ineffectiveFaults'> {
+  const kindOf = (fault: number): string => scenario.faults[fault]?.kind ?? 'unknown';
+  const faults: Record<string, number> = {};
+  for (const { fault } of faultPeriods) {
+    if (!ineffectiveFaults.some((miss) => miss.fault === fault)) note(faults, kindOf(fault));
+  }
+  const reasons = ineffectiveFaults.map(({ fault, reason }) => [kindOf(fault), reason] as const);
+  return { faults, ineffectiveFaults: unresolved(faults, Object.fromEntries(reasons)) };
+}
+
+/** Returns the evidence of one case. */
+export function evidenceOf(scenario: Scenario, outcome: RunOutcome): Evidence {
+  const completed: Record<string, number> = {};
+  const errors: Record<string, string> = {};
+  const pending = new Map<number, { readonly kind: string; readonly time: number }>();
+  let overlaps = 0;
+  let casMismatches = 0;
+  let tookTime = false;
+  for (const event of outcome.history) {
+    const { process, type, time } = event;
+    if (type === 'invoke') {
+      const kind = event.input?.kind ?? 'unknown';
+      // The final reads overlap only each other, which cannot expose a race.
+      if (pending.size > 0 && process < FIRST_VISITOR) overlaps++;
+      pending.set(process, { kind, time });
+      completed[kind] ??= 0;
+      continue;
+    }
+    const call = pending.get(process);
+    if (call === undefined) continue;
+    pending.delete(process);
+    tookTime ||= time > call.time;
+    if (type === 'ok') note(completed, call.kind);
+    else errors[call.kind] ??= event.note ?? 'the call failed';
+    if (call.kind === 'cas' && event.output === false) casMismatches++;
+  }
+  for (const { kind } of pending.values()) errors[kind] ??= 'the call never returned';
+  return {
+    cases: 1,
+    completed,
+    errors: unresolved(completed, errors),
+    casMismatches,
+    overlaps,
+    concurrentCases: Number(tookTime && scenario.clients.length > 1),
+    ...faultEvidence(scenario, outcome),
+    uncaughtError: outcome.uncaughtError ?? null,
+  };
+}
+
+/** Chooses alphabetically, so that the result does not depend on the order of batches. */
+function firstMessage(left: string | null | undefined, right: string): string {
+  return typeof left === 'string' && left < right ? left : right;
+}
+
+/** Keeps one message for each name whose count is still zero. */
+function unresolved(counts: Counts, ...sources: readonly Messages[]): Messages {
+  const messages: Record<string, string> = {};
+  for (const [name, message] of sources.flatMap((source) => Object.entries(source))) {
+    if ((counts[name] ?? 0) === 0) messages[name] = firstMessage(messages[name], message);
+  }
+  return messages;
+}
+
+function addCounts(left: Counts, right: Counts): Counts {
+  const total = { ...left };
+  takeCounts(total, right);
+  return total;
+}
+
+export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  const completed = addCounts(left.completed, right.completed);
+  const faults = addCounts(left.faults, right.faults);
+  return {
+    cases: left.cases + right.cases,
+    completed,
+    errors: unresolved(completed, left.errors, right.errors),
+    casMismatches: left.casMismatches + right.casMismatches,
+    overlaps: left.overlaps + right.overlaps,
+    concurrentCases: left.concurrentCases + right.concurrentCases,
+    faults,
+    ineffectiveFaults: unresolved(faults, left.ineffectiveFaults, right.ineffectiveFaults),
+    uncaughtError:
+      right.uncaughtError === null
+        ? left.uncaughtError
+        : firstMessage(left.uncaughtError, right.uncaughtError),
+  };
+}
+
+/** Formats the evidence on one line: `812 operations completed, 240 overlaps, 31 faults applied`. */
+export function describeEvidence({ completed, overlaps, faults }: Evidence): string {
+  const plural = (count: number, noun: string): string =>
+    `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  return [
+    `${plural(totalOf(completed), 'operation')} completed`,
+    plural(overlaps, 'overlap'),
+    `${plural(totalOf(faults), 'fault')} applied`,
+  ].join(', ');
+}

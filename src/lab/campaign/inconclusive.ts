@@ -1,0 +1,140 @@
+// The evidence rule: decides whether a campaign without a violation is a pass or inconclusive.
+
+import type { Sum } from './batch.ts';
+import type { Evidence } from './evidence.ts';
+
+/** One reason why a campaign is inconclusive. */
+export interface EvidenceGap {
+  readonly reason: string;
+  readonly remedy: string;
+  /** True if a correct setup can show this gap by chance, so that more cases may close it. */
+  readonly mayBeChance: boolean;
+}
+
+export interface Assessment {
+  /** Missing if an earlier version, which did not count evidence, ran some of the cases. */
+  readonly evidence?: Evidence | undefined;
+  /** Empty for a pass, for a violation and for a shard. */
+  readonly inconclusive?: readonly EvidenceGap[] | undefined;
+  /** The reasons of `inconclusive` alone. */
+  readonly vacuous?: readonly string[] | undefined;
+}
+
+/** Shorter campaigns can miss a fault or an operation type by chance, or mostly lack a leader. */
+const REPRESENTATIVE_CASES = 20;
+
+/** This many cases miss a mark that one case in 500 reaches with a probability of 1 in 20,000. */
+const CASES_FOR_MARKS = 5000;
+
+/** The smallest acceptable share of successful operations. */
+const OK_SHARE_MIN = 1 / 3;
+
+/** Fewer calls of one type can all be lost to faults. */
+const REPRESENTATIVE_CALLS = 10;
+
+const MORE_CASES = 'run more cases';
+
+function gap(reason: string, remedy: string, mayBeChance = false): EvidenceGap {
+  return { reason, remedy, mayBeChance };
+}
+
+function* operationGaps(sum: Sum, evidence: Evidence): Iterable<EvidenceGap> {
+  const { completed, errors, casMismatches, overlaps, concurrentCases } = evidence;
+  const isShort = sum.cases < REPRESENTATIVE_CASES;
+  for (const [kind, count] of Object.entries(completed)) {
+    if (count > 0) continue;
+    const error = errors[kind];
+    const calls = sum.mix.operations[kind] ?? 0;
+    yield error === undefined
+      ? gap(`no ${kind} operation was called`, MORE_CASES, isShort)
+      : gap(
+          `no ${kind} operation completed (${error})`,
+          'fix the call, or return the error from `perform` if it is a valid result',
+          calls < REPRESENTATIVE_CALLS && sum.coverage.faultyWrites > 0,
+        );
+  }
+  if (!isShort && casMismatches > 0 && casMismatches === completed['cas']) {
+    yield gap('every cas returned false', 'generate expected values that other operations write');
+  }
+  if (overlaps === 0 && concurrentCases > 0) {
+    const remedy = `${MORE_CASES}, and check that the system runs its clients concurrently`;
+    yield gap('calls from different clients never overlapped', remedy, sum.cases === 1);
+  }
+}
+
+function* hostGaps({ ineffectiveFaults, uncaughtError }: Evidence): Iterable<EvidenceGap> {
+  for (const [kind, explanation] of Object.entries(ineffectiveFaults)) {
+    yield gap(`the fault ${kind} had no effect`, explanation);
+  }
+  if (uncaughtError !== null) {
+    const remedy = "handle it in the adapter, for example with client.on('error', ...)";
+    yield gap(`an error was not caught (${uncaughtError})`, remedy);
+  }
+}
+
+function* coverageGaps(sum: Sum, marks: readonly string[]): Iterable<EvidenceGap> {
+  const { cases, coverage, evidence, mix } = sum;
+  const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
+  const isShort = cases < REPRESENTATIVE_CASES;
+  const ended = ok + fail + info;
+  if (ok === 0 || (!isShort && ok < ended * OK_SHARE_MIN)) {
+    const share = Math.floor((100 * ok) / Math.max(1, ended));
+    const remedy = 'check the errors and timeouts of the clients, or inject fewer faults';
+    yield gap(`only ${String(share)} % of all operations succeeded`, remedy);
+  }
+  const hasFaults = Object.keys(evidence?.faults ?? mix.planned).length > 0;
+  if (hasFaults && faultyWrites === 0) {
+    const remedy = `${MORE_CASES} with the system's faults enabled`;
+    yield gap('no write was under way during any fault', remedy, isShort);
+  }
+  if (leaderChanges === 0) {
+    yield gap('the leader never changed', `${MORE_CASES} with crashes or partitions`, true);
+  }
+  const unreached = marks.filter((mark) => coverage.marks[mark] === undefined);
+  if (cases >= CASES_FOR_MARKS && unreached.length > 0) {
+    const remedy = `${MORE_CASES} with all faults and strategies`;
+    yield gap(`never reached: ${unreached.join(', ')}`, remedy, true);
+  }
+}
+
+function gapsOf(sum: Sum, evidence: Evidence | undefined, marks: readonly string[]): EvidenceGap[] {
+  const { cases, broken, verdicts } = sum;
+  if (cases === 0) return [gap('no case was executed', 'allow more time or more cases')];
+  if (broken.length === cases) {
+    const [error] = broken[0]?.message.split('\n') ?? [];
+    return [gap(`no case ran to its end (${error ?? ''})`, 'fix that error')];
+  }
+  const gaps = [
+    ...(evidence === undefined ? [] : [...operationGaps(sum, evidence), ...hostGaps(evidence)]),
+    ...coverageGaps(sum, marks),
+  ];
+  if (verdicts.unknown < cases) return gaps;
+  return [...gaps, gap('no case reached a verdict', 'see the explanations of the unknown cases')];
+}
+
+/**
+ * Applies the evidence rule. `marks` are the rare branches that the system declares. A shard is
+ * exempt, because the other shards may supply the evidence that it lacks.
+ */
+export function assess(sum: Sum, marks: readonly string[], isShard = false): Assessment {
+  const isComplete = sum.evidence?.cases === sum.cases - sum.broken.length;
+  const evidence = isComplete ? sum.evidence : undefined;
+  const inconclusive = isShard || sum.verdicts.violation > 0 ? [] : gapsOf(sum, evidence, marks);
+  return { evidence, inconclusive, vacuous: inconclusive.map(({ reason }) => reason) };
+}
+
+/** Formats each reason with its remedy. Files of earlier versions have only the reasons. */
+export function describeGaps({ inconclusive, vacuous = [] }: Assessment): string[] {
+  return vacuous.map((reason) => {
+    const remedy = inconclusive?.find((one) => one.reason === reason)?.remedy;
+    return remedy === undefined ? reason : `${reason}; ${remedy}`;
+  });
+}
+
+/** Returns whether a campaign lacks evidence and the user did not allow that. */
+export function isInconclusive({
+  vacuous = [],
+  allowInconclusive = false,
+}: Assessment & { readonly allowInconclusive?: boolean | undefined }): boolean {
+  return vacuous.length > 0 && !allowInconclusive;
+}

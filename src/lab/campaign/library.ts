@@ -1,0 +1,97 @@
+// Runs a campaign for a caller of the library. It gets process warnings and a rejected promise
+// where the command line prints warnings and sets an exit code.
+
+import type { SearchLimits } from '../generate/generate.ts';
+import { DEFAULT_LIMITS } from '../generate/generate.ts';
+import { warnIgnoredOption, warnUnknownOptions } from '../run/warnings.ts';
+import type { CampaignRequest, CampaignResult } from './campaign.ts';
+import { runCampaign } from './campaign.ts';
+import { ignoredOptions } from './ignored-options.ts';
+import { describeGaps } from './inconclusive.ts';
+
+/** A campaign found no violation, but it lacks the evidence for a pass. */
+export class InconclusiveError extends Error {
+  override readonly name = 'InconclusiveError';
+  readonly #result: CampaignResult;
+
+  constructor(result: CampaignResult) {
+    super(
+      [
+        `The campaign on ${result.system} (seed ${String(result.seed)}) is inconclusive:`,
+        ...describeGaps(result).map((line) => `- ${line}`),
+        'Set `allowInconclusive: true` to accept this result.',
+      ].join('\n'),
+    );
+    this.#result = result;
+  }
+
+  /** The complete result. It is a getter so that test runners do not print it with the error. */
+  get result(): CampaignResult {
+    return this.#result;
+  }
+}
+
+const OPTIONS: Readonly<Record<keyof CampaignRequest, true>> = {
+  system: true,
+  host: true,
+  seed: true,
+  casesMax: true,
+  secondsMax: true,
+  plateauCases: true,
+  plateauChance: true,
+  findingsMax: true,
+  replicas: true,
+  limits: true,
+  shard: true,
+  guarantees: true,
+  statesMax: true,
+  allowInconclusive: true,
+  backend: true,
+  before: true,
+  signal: true,
+  onProgress: true,
+  onFinding: true,
+  onUnknown: true,
+  onState: true,
+};
+
+const LIMITS = [...Object.keys(DEFAULT_LIMITS), 'strategies', 'faults', 'knobs'];
+
+function warn(option: string, why: string): void {
+  warnIgnoredOption('runCampaign', option, why);
+}
+
+/** Returns the limits that apply to a user's system, and warns about the others. */
+function applicableLimits({ system, limits }: CampaignRequest): SearchLimits {
+  if (system.operations === undefined) return limits;
+  // The first cases of a program inject each kind of fault, however many faults were drawn.
+  if (limits.faultsMax === 0) return { ...limits, faults: [] };
+  if (limits.faults === undefined) return limits;
+  const supported = [...system.faults, ...(system.otherFaults ?? [])];
+  for (const kind of limits.faults) {
+    if (!supported.includes(kind))
+      warn(`limits.faults: ${kind}`, `${system.name} lacks that fault`);
+  }
+  return { ...limits, faults: limits.faults.filter((kind) => supported.includes(kind)) };
+}
+
+export async function runLibraryCampaign(request: CampaignRequest): Promise<CampaignResult> {
+  const { system, host, replicas, limits } = request;
+  warnUnknownOptions('runCampaign', request, Object.keys(OPTIONS));
+  warnUnknownOptions('runCampaign limits', limits, LIMITS);
+  if (!system.hosts.includes(host)) {
+    warn(`host: ${host}`, `${system.name} runs only on ${system.hosts.join(', ')}`);
+  }
+  for (const [option, why] of await ignoredOptions(system, replicas, limits.strategies)) {
+    warn(option === 'strategy' ? 'limits.strategies' : option, why);
+  }
+  const result = await runCampaign({ ...request, limits: applicableLimits(request) });
+  if (request.allowInconclusive === true || result.interrupted) return result;
+  // A backend or a saved state from an earlier version may not count what the rule needs.
+  if (result.evidence === undefined) return result;
+  // A short campaign in a user's test suite must not start to fail because of its seed.
+  if (result.inconclusive?.some(({ mayBeChance }) => !mayBeChance) === true) {
+    throw new InconclusiveError(result);
+  }
+  return result;
+}

@@ -1,0 +1,43 @@
+// The evidence of a campaign in JSON output and in files.
+
+import * as z from 'zod';
+import { count } from '../lab/scenario/schema-parts.ts';
+
+const counts = z.record(z.string(), count('How many.'));
+const messages = z.record(z.string(), z.string());
+
+export const evidenceSchema = z
+  .strictObject({
+    cases: count('Cases that these counts cover.'),
+    completed: counts.describe('Successful operations by type.'),
+    errors: messages.describe('One error for each operation type that never succeeded.'),
+    casMismatches: count('Operations of the type cas that returned false.'),
+    overlaps: count('Calls that began while another call was in progress.'),
+    concurrentCases: count('Cases with several clients and a call that took time.'),
+    faults: counts.describe('Applied faults by kind.'),
+    ineffectiveFaults: messages.describe('Why a kind of fault never had an effect.'),
+    uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
+  })
+  .optional()
+  .describe('The evidence behind the verdict. Missing if an earlier version ran some cases.');
+
+export const allowInconclusiveSchema = z
+  .boolean()
+  .optional()
+  .describe('True if missing evidence does not affect the exit code.');
+
+export const assessmentFields = {
+  evidence: evidenceSchema,
+  inconclusive: z
+    .array(
+      z.strictObject({
+        reason: z.string(),
+        remedy: z.string(),
+        mayBeChance: z.boolean().describe('Whether a correct setup can show this gap by chance.'),
+      }),
+    )
+    .optional()
+    .describe('The evidence that a campaign without a violation lacks. Missing for a pass.'),
+  vacuous: z.array(z.string()).optional().describe('The reasons of `inconclusive` alone.'),
+  allowInconclusive: allowInconclusiveSchema,
+};

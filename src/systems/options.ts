@@ -1,0 +1,41 @@
+// The option names of each kind of system, for warnings about options that have no effect.
+
+import type { Asked, Definition } from './definition.ts';
+import type { ObjectDefinition } from './object/definition.ts';
+import type { ProcessDefinition } from './process/definition.ts';
+
+/** Makes the compiler check that a list names every property of `T`. */
+type Names<T> = Record<keyof T, true>;
+
+const COMMON: Names<Definition<Asked>> = {
+  name: true,
+  description: true,
+  expected: true,
+  model: true,
+  operations: true,
+};
+
+export const OBJECT_OPTIONS: readonly string[] = Object.keys({
+  ...COMMON,
+  open: true,
+  perform: true,
+  faults: true,
+} satisfies Names<ObjectDefinition<Asked, object>>);
+
+export const PROCESS_OPTIONS: readonly string[] = Object.keys({
+  ...COMMON,
+  command: true,
+  perform: true,
+  faults: true,
+  nodes: true,
+  ports: true,
+  network: true,
+  cwd: true,
+  ready: true,
+  readyWithinMs: true,
+  timeoutMs: true,
+  leader: true,
+  failoverMs: true,
+  failover: true,
+  reset: true,
+} satisfies Names<ProcessDefinition>);
