@@ -8,6 +8,7 @@ import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
 import type { PlannedOperation, Scenario } from '../lab/scenario/scenario.ts';
 import { tellOperation } from './definition.ts';
+import { withExpectedValues } from '../lab/generate/expected-values.ts';
 
 type Seen = HistoryEvent<Operation, unknown>;
 
@@ -102,7 +103,7 @@ async function problemOf(
   operations: Operations,
   model: AnyModel,
 ): Promise<string | null> {
-  const alone = scenarioFor(operations, 1);
+  const alone = withExpectedValues(scenarioFor(operations, 1), operations);
   const { history } = await run(running, alone);
   const problem = wrongAnswer(history, model) ?? muteKind(history, operations.kinds);
   if (problem !== null) return problem;

@@ -2,12 +2,15 @@
 
 import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
-import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
+import type { AnyModel, Operation, Operations, ValueArguments } from '../lab/run/operations.ts';
 import type { Arguments, Asked } from './definition.ts';
 
 const written = new WeakSet<object>();
 
-/** Values that are written once in a scenario, so that whoever reads one knows who wrote it. */
+/**
+ * Generates values that are written once in a scenario, so that a read identifies its write. In
+ * `{ from: fresh(), to: fresh() }`, `from` receives a value that another operation writes.
+ */
 export function fresh(): Arbitrary<string> {
   const arbitrary = fc.nat().map(valueOf);
   written.add(arbitrary);
@@ -16,6 +19,25 @@ export function fresh(): Arbitrary<string> {
 
 /** None is part of another one, so that what was appended can be taken apart. */
 const valueOf = (nth: number): string => `${String(nth)}.`;
+
+/** Separates the values of several fresh arguments of one operation. */
+const ARGUMENT_STRIDE = 100_000;
+
+/** Common names for the value that a conditional write compares. */
+const EXPECTED_NAME = /^(from|expect(ed)?|old|prev(ious)?|current|compare)(_?val(ue)?)?$/i;
+
+/** Returns the names of the fresh arguments, with those that are written first. */
+function freshNames(all: Arguments): string[] {
+  return Object.entries(all)
+    .filter(([, arbitrary]) => written.has(arbitrary))
+    .map(([name]) => name)
+    .sort((left, right) => Number(EXPECTED_NAME.test(left)) - Number(EXPECTED_NAME.test(right)));
+}
+
+function valueArgumentsOf(all: Arguments): ValueArguments {
+  const [first, ...others] = freshNames(all);
+  return { written: first, expected: others.find((name) => EXPECTED_NAME.test(name)) };
+}
 
 /** The arguments that are drawn. */
 const drawnIn = (all: Arguments): [string, Arbitrary<unknown>][] =>
@@ -43,11 +65,14 @@ export function operationsOf(asked: Asked, model: AnyModel): Operations {
     draw(kind, seed, nth) {
       const record = records.get(kind) ?? recordOf({});
       const [drawn = {}] = fc.sample(record, { seed, numRuns: 1 });
+      const unique = freshNames(argumentsOf(kind));
       const all = Object.keys(argumentsOf(kind)).map((name) => {
-        return [name, name in drawn ? drawn[name] : valueOf(nth)];
+        const place = unique.indexOf(name);
+        return [name, place < 0 ? drawn[name] : valueOf(nth + place * ARGUMENT_STRIDE)];
       });
       return { kind, ...(Object.fromEntries(all) as object) };
     },
+    valueArguments: (kind) => valueArgumentsOf(argumentsOf(kind)),
     *simpler({ kind, ...given }) {
       const record = records.get(kind);
       const names = drawnIn(argumentsOf(kind)).map(([name]) => name);

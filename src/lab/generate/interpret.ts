@@ -16,6 +16,7 @@ import { OF_ANY_SYSTEM } from '../scenario/scenario.ts';
 import type { Draft, Knobs, OperationDraft } from './draft.ts';
 import { faultOf, frameOf } from './draw-faults.ts';
 import { drawnNoise, orQuiet } from './draw-noise.ts';
+import { withExpectedValues } from './expected-values.ts';
 import type { Next } from './opening.ts';
 import { OPENING_DRAFT, openingClients, openingFault, openingOf } from './opening.ts';
 import { hurried, paceMs } from './pace.ts';
@@ -173,10 +174,32 @@ function noiseFor(knobs: Knobs, possible: Asked['noise']): Noise | null {
   return orQuiet(possible.reduce((some, knob) => ({ ...some, [knob]: drawn[knob] }), quiet));
 }
 
+/** This many consecutive cases share their arguments, and together use most of them. */
+const CASES_PER_POOL = 64;
+
+/**
+ * A draft selects each operation from a pool of only 800 seeds, which lets large arbitraries repeat
+ * values within a case. The pool changes as a campaign goes on, so that every value can occur.
+ */
+function withArgumentPool(asked: Asked, { index = 0 }: Reading): Asked {
+  const offset = Math.floor(index / CASES_PER_POOL) * DRAWS_MAX;
+  const { operations } = asked;
+  const draw: Operations['draw'] = (kind, seed, nth) => operations.draw(kind, seed + offset, nth);
+  // A spread would lose the methods of a class instance.
+  return {
+    ...asked,
+    operations: Object.create(operations, { draw: { value: draw } }) as Operations,
+  };
+}
+
 /** The scenario that a draft stands for. */
 export function interpretFor(asked: Asked, draft: Draft, reading: Reading): Scenario {
-  if (asked.isRealTime !== true) return byChance(asked, draft, reading);
-  return opening(asked, draft, reading) ?? byChance(asked, hurried(draft), reading);
+  const pooled = withArgumentPool(asked, reading);
+  const scenario =
+    asked.isRealTime === true
+      ? (opening(pooled, draft, reading) ?? byChance(pooled, hurried(draft), reading))
+      : byChance(pooled, draft, reading);
+  return withExpectedValues(scenario, asked.operations);
 }
 
 function byChance(asked: Asked, draft: Draft, reading: Reading): Scenario {

@@ -12,11 +12,21 @@ export interface Operation {
 /** A sequential model of porcupine-ts, or of the user's own. */
 export type AnyModel = Model<unknown, Operation, unknown>;
 
+/** Names the arguments of an operation that carry unique values. */
+export interface ValueArguments {
+  /** The argument whose value the operation writes. */
+  readonly written?: string | undefined;
+  /** The argument whose value must be stored already for the write to happen. */
+  readonly expected?: string | undefined;
+}
+
 /** All that the lab has to know of a system's operations. */
 export interface Operations {
   readonly kinds: readonly string[];
   /** An operation of a kind. The same for the same numbers; `nth` is its place in the scenario. */
   draw(kind: string, seed: number, nth: number): Operation;
+  /** Lets the generator relate conditional writes to the other writes of a scenario. */
+  valueArguments?(kind: string): ValueArguments;
   /** Others to try in its place, the simplest first. */
   simpler(operation: Operation): Iterable<Operation>;
   /** Why something that a file holds is none of them, a sentence without an end; null where it is one. */

@@ -124,9 +124,9 @@ export const kafka: Workload = {
   operations: operationsIn(
     {
       send: (seed, nth) => ({ key: KEYS[seed % KEYS.length], msg: nth }),
-      poll: (seed) => ({ offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >> 2) % 4 } }),
+      poll: (seed) => ({ offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >>> 2) % 4 } }),
       commit_offsets: (seed) => ({
-        offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >> 2) % 4 },
+        offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >>> 2) % 4 },
       }),
       list_committed_offsets: () => ({ keys: KEYS }),
     },

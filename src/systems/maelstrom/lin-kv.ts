@@ -2,15 +2,20 @@
 // the model's are texts.
 
 import { kvModel } from 'linlab/porcupine';
-import type { AnyModel, Operation } from '../../lab/run/operations.ts';
+import type { AnyModel, Operation, ValueArguments } from '../../lab/run/operations.ts';
 import { operationsIn } from './operations.ts';
 import { ERROR } from './services.ts';
 import type { Workload } from './workload.ts';
 
 const KEYS = ['0', '1'] as const;
 
-/** A swap expects one of so many values before its own. */
-const LOOKS_BACK = 4;
+/** No operation writes a value this large. */
+const NEVER_WRITTEN = '100000';
+
+const VALUE_ARGUMENTS: Readonly<Record<string, ValueArguments>> = {
+  put: { written: 'value' },
+  cas: { written: 'to', expected: 'from' },
+};
 
 /** A number as its text, and anything else that a node may have made of it. */
 const textOf = (value: unknown): string | null => {
@@ -22,16 +27,19 @@ const numberOf = (text: unknown): number => Number(text);
 
 export const linKv: Workload = {
   model: kvModel as unknown as AnyModel,
-  operations: operationsIn({
-    get: (seed) => ({ key: KEYS[seed % KEYS.length] }),
-    // Each value is written once, so that whoever reads it knows who wrote it.
-    put: (seed, nth) => ({ key: KEYS[seed % KEYS.length], value: String(nth) }),
-    cas: (seed, nth) => ({
-      key: KEYS[seed % KEYS.length],
-      from: String(Math.max(0, nth - 1 - ((seed >> 3) % LOOKS_BACK))),
-      to: String(nth),
+  operations: {
+    ...operationsIn({
+      get: (seed) => ({ key: KEYS[seed % KEYS.length] }),
+      // Each value is written once, so that whoever reads it knows who wrote it.
+      put: (seed, nth) => ({ key: KEYS[seed % KEYS.length], value: String(nth) }),
+      cas: (seed, nth) => ({
+        key: KEYS[seed % KEYS.length],
+        from: NEVER_WRITTEN,
+        to: String(nth),
+      }),
     }),
-  }),
+    valueArguments: (kind) => VALUE_ARGUMENTS[kind] ?? {},
+  },
   request({ kind, key, value, from, to }) {
     switch (kind) {
       case 'get':

@@ -58,7 +58,8 @@ function transactions(writes: string): Workload {
         // Each value is written once; of two to one key only the second may be seen.
         txn: (seed, nth) => ({
           txn: [
-            ['r', seed % KEYS.length, null],
+            // Write skew needs a read of a key that the transaction does not write.
+            ['r', (seed >>> 8) % KEYS.length, null],
             write(seed, 2 * nth),
             write(seed + (seed >> 4), 2 * nth + 1),
           ],

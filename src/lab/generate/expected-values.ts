@@ -1,0 +1,47 @@
+// Makes conditional writes expect values that other operations write. A compare-and-set that is
+// generated in isolation never matches, so its write is never tested.
+
+import { saltedUnit } from '../../base/hash.ts';
+import type { Operation, Operations } from '../run/operations.ts';
+import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+
+/** The share of conditional writes that expect the previous value, and so race with its successor. */
+const STALE_SHARE = 1 / 3;
+
+/** The assumed duration of an operation. It only has to give a plausible order. */
+const OPERATION_MS = 4;
+
+function inPlannedOrder({ clients }: Scenario): PlannedOperation[] {
+  const timed = clients.flatMap(({ operations }) => {
+    let atMs = 0;
+    return operations.map((step) => ({ step, atMs: (atMs += step.afterMs + OPERATION_MS) }));
+  });
+  return timed.sort((left, right) => left.atMs - right.atMs).map(({ step }) => step);
+}
+
+/** Points each conditional write at the latest or the previous value planned for its key. */
+export function withExpectedValues(scenario: Scenario, operations: Operations): Scenario {
+  const valuesByKey = new Map<string | undefined, unknown[]>();
+  const replacements = new Map<PlannedOperation, PlannedOperation>();
+  for (const [index, step] of inPlannedOrder(scenario).entries()) {
+    const operation = step.operation as Operation;
+    const { written, expected } = operations.valueArguments?.(operation.kind) ?? {};
+    if (written === undefined) continue;
+    const key = JSON.stringify(operation['key']);
+    const values = valuesByKey.get(key) ?? [];
+    valuesByKey.set(key, values);
+    if (expected !== undefined) {
+      if (values.length === 0) continue;
+      const isStale = values.length > 1 && saltedUnit(scenario.seed, index) < STALE_SHARE;
+      const linked = { ...operation, [expected]: values.at(isStale ? -2 : -1) };
+      replacements.set(step, { ...step, operation: linked as unknown as ClientOperation });
+      if (isStale) continue;
+    }
+    values.push(operation[written]);
+  }
+  const clients = scenario.clients.map((client) => ({
+    ...client,
+    operations: client.operations.map((step) => replacements.get(step) ?? step),
+  }));
+  return { ...scenario, clients };
+}
