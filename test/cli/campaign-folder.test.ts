@@ -75,7 +75,7 @@ describe('the folder of a campaign', () => {
     const finding = await someFinding('crash');
     expect(() => addFinding(io, folder, finding)).toThrow('a file');
     rmSync(findings);
-    const output = campaignOutput(io, folder, RESULT, {});
+    const output = campaignOutput(io, folder, RESULT);
     const closing = await closeFolder(io, folder, {
       campaign: output,
       counts: RESULT,
@@ -116,7 +116,7 @@ describe('the folder of a campaign', () => {
     const folder = await openFolder(io, newcomer('once'));
     addFinding(io, folder, await someFinding('liveness'));
     desk.write('once/findings/01-liveness.json', 'looked at');
-    const campaign = campaignOutput(io, folder, RESULT, {});
+    const campaign = campaignOutput(io, folder, RESULT);
     await closeFolder(io, folder, {
       ...{ campaign, counts: RESULT, broken: [], others: [], again: 'again' },
     });

@@ -190,3 +190,22 @@ describe('arguments', () => {
     expect(await store.run()).toMatchObject({ code: 254 });
   });
 });
+
+describe('an option without effect', () => {
+  it('causes a warning for lease settings without lease reads', async () => {
+    // Replica 1 is not a voter, so --bootstrap fails before any socket opens.
+    const learner = { id: 1, peer: 'tcp://127.0.0.1:7591', client: 'tcp://127.0.0.1:7491' };
+    const replicas = [...CONFIG.replicas, learner];
+    const config = formatConfig({ ...CONFIG, replica: 1, replicas, settings: { leaseMs: 100 } });
+    const { stderr } = await store.run('serve', '--bootstrap', '--config', write('l.yaml', config));
+    expect(stderr).toContain('settings.leaseMs has no effect');
+  });
+
+  it('causes a warning for --ttl without --set, and for --key without public keys', async () => {
+    const key = write('client.key', `secret: ${'1'.repeat(64)}\n`);
+    const endpoint = `tcp://127.0.0.1:${String(await freePort())}`;
+    const flags = `--delete x --ttl 5 --key ${key} --endpoints ${endpoint} --timeout 0.1`;
+    const { stderr } = await store.run('commit', ...flags.split(' '));
+    expect(stderr).toMatch(/--ttl has no effect.*\n.*--key has no effect/);
+  });
+});

@@ -96,7 +96,8 @@ describe('a campaign on a backend', () => {
     // Three wait to be counted behind the first.
     expect(firstCases(given)).toEqual([0, 10, 20, 30]);
     answered(given[0]);
-    await turn();
+    // On a busy machine the campaign yields once more before it hands out the last batch.
+    await expect.poll(() => given.length).toBe(5);
     answered(given[4]);
     expect(await running).toMatchObject({ cases: 50, interrupted: false });
   });

@@ -1,0 +1,75 @@
+// Evidence, inconclusive campaigns and ignored flags on the command line.
+
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { newDesk, onlyObject } from './captured.ts';
+
+const desk = newDesk();
+afterAll(desk.clear);
+
+const SYSTEM = join(import.meta.dirname, 'fixtures/map-with-crashes.ts');
+const run = (flags: string) =>
+  desk.run('run', '--system', SYSTEM, ...`--seed 1 --cases 10 ${flags}`.split(' '));
+
+it('shows the evidence of a pass in every output, and no warning', async () => {
+  const { code, stdout, stderr } = await run('--out pass');
+  expect([code, stderr.includes('warning')]).toEqual([0, false]);
+  for (const output of [stdout, desk.read('pass/summary.md'), desk.read('pass/report.html')]) {
+    expect(output).toMatch(/evidence: \d+ operations completed, \d+ overlaps, \d+ faults applied/i);
+  }
+});
+
+it('exits with 2 and names the remedy, unless --allow-inconclusive is set', async () => {
+  const strict = await run('--faults none');
+  expect(strict.code).toBe(2);
+  expect(strict.stdout).toMatch(/inconclusive: no write .*; run more .*\n.*--allow-inconclusive/);
+  const allowed = await run('--faults none --allow-inconclusive --json --out allowed');
+  expect(allowed.code).toBe(0);
+  expect(onlyObject(allowed)['inconclusive']).toHaveLength(1);
+  expect(desk.read('allowed/junit.xml')).toContain('failures="0"');
+  expect(desk.read('allowed/again.txt')).toContain('--allow-inconclusive');
+  expect((await desk.run('watch', 'allowed')).code).toBe(0);
+});
+
+it("applies the same rule to the merged shards of a user's system", async () => {
+  expect((await run('--faults none --shard 1/2 --out a')).code).toBe(0);
+  expect((await run('--faults none --shard 2/2 --out b')).code).toBe(0);
+  expect((await desk.run('merge', 'a', 'b', '--out', 'ab')).code).toBe(2);
+  expect((await desk.run('merge', 'a', 'b', '--out', 'ab', '--allow-inconclusive')).code).toBe(0);
+});
+
+it('treats a partition of one Maelstrom node as a fault without effect', async () => {
+  const bin = join(import.meta.dirname, '../../examples/maelstrom-node.mjs');
+  const flags = '--node-count 1 --nemesis partition --cases 3 --seed 1 --allow-inconclusive';
+  const { code, stdout } = await desk.run('maelstrom', '--bin', bin, ...flags.split(' '));
+  expect(code).toBe(0);
+  expect(stdout).toContain('inconclusive (allowed): the fault partition had no effect');
+});
+
+function ignoredFlags({ stderr }: { readonly stderr: string }): unknown[] {
+  return [...stderr.matchAll(/^warning: (\S+).* has no effect: /gm)].map(([, flag]) => flag);
+}
+
+it('warns about flags that do not apply to the system or to the input', async () => {
+  const ended = await run('--strategy pct --replicas 3 --verbose --json --out flags');
+  expect([ended.code, ...ignoredFlags(ended)]).toEqual([
+    0,
+    '--replicas',
+    '--strategy',
+    '--verbose',
+  ]);
+  const report = await desk.run('report', 'flags', '--system', SYSTEM, '--check-budget', '5');
+  expect(ignoredFlags(report)).toEqual(['--system', '--check-budget']);
+  const tables = await desk.run('tables', 'flags', '--system', SYSTEM, '--format', 'json');
+  expect(ignoredFlags(tables)).toEqual(['--format', '--system']);
+});
+
+it.each([
+  ['zoo --twins --cases 1 --html zoo.html', '--html'],
+  ['maelstrom --bin ./missing --availability total', '--availability'],
+  ['maelstrom --bin ./missing --nodes a,b --node-count 3', '--nodes'],
+  ['maelstrom --bin ./missing --latency 5000', '--latency'],
+  ['maelstrom --bin ./missing --consistency-models strict-serializable', '--consistency-models'],
+])('%s warns about %s', async (line, flag) => {
+  expect(ignoredFlags(await desk.run(...line.split(' ')))).toEqual([flag]);
+});

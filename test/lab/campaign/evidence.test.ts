@@ -1,0 +1,94 @@
+import fc from 'fast-check';
+import type { RunOutcome, SystemUnderTest } from 'linlab';
+import { DEFAULT_LIMITS, fresh, InconclusiveError, runCampaign, SOUND_STORE } from 'linlab';
+import { describe, expect, it } from 'vitest';
+import { sumAll } from '../../../src/lab/campaign/batch.ts';
+import { assess } from '../../../src/lab/campaign/inconclusive.ts';
+import { intercept, key, MapStore, mapSystem, requestFor } from './map-system.ts';
+
+const crashing = mapSystem({ faults: ['crash'] });
+const withoutFaults = { limits: { ...DEFAULT_LIMITS, faults: [] } };
+
+function fail(): never {
+  throw new TypeError('bad call');
+}
+
+/** Reports the faults of the selected cases as ineffective. */
+function missingFaults(isMissed: (index: number) => boolean): SystemUnderTest {
+  return intercept(crashing, async (scenario, execute): Promise<RunOutcome> => {
+    const missed = isMissed(scenario.provenance?.case ?? 0) ? scenario.faults : [];
+    const ineffectiveFaults = missed.map((_, fault) => ({ fault, reason: 'it survived' }));
+    return { ...(await execute(scenario)), ineffectiveFaults };
+  });
+}
+
+const serialized = intercept(mapSystem(), (scenario, execute) =>
+  execute({
+    ...scenario,
+    clients: [{ operations: scenario.clients.flatMap((c) => c.operations) }],
+  }),
+);
+
+describe('runCampaign without evidence', () => {
+  it.each([
+    [
+      'no put operation completed (TypeError: bad call); fix the call',
+      mapSystem({ open: () => ({ get: () => null, put: fail }) }),
+    ],
+    ['only 0 % of all operations succeeded', mapSystem({ open: () => ({ get: fail, put: fail }) })],
+    ['no case ran to its end (the object cannot be opened: bad call)', mapSystem({ open: fail })],
+    ['no case reached a verdict', mapSystem({ model: { name: 'bad', init: () => 0, step: fail } })],
+    ['calls from different clients never overlapped', serialized],
+    ['the fault crash had no effect; it survived', missingFaults(() => true)],
+    [
+      'every cas returned false',
+      mapSystem({
+        operations: { cas: { key, from: fc.constant('a'), to: fresh() } },
+        open: () => new MapStore(),
+      }),
+    ],
+  ])('rejects with "%s"', async (reason, system) => {
+    await expect(runCampaign(requestFor(system))).rejects.toThrow(reason);
+  });
+
+  it('returns the result of the error if allowInconclusive is set', async () => {
+    const request = requestFor(crashing, withoutFaults);
+    const error: unknown = await runCampaign(request).catch((thrown: unknown) => thrown);
+    const { vacuous } = await runCampaign({ ...request, allowInconclusive: true });
+    expect(vacuous).toEqual(['no write was under way during any fault']);
+    expect(error instanceof InconclusiveError && error.result.vacuous).toEqual(vacuous);
+  });
+
+  it('resolves with the reason if a short campaign misses a leader change by chance', async () => {
+    const result = await runCampaign(
+      requestFor(SOUND_STORE, { seed: 321, casesMax: 3, replicas: 3 }),
+    );
+    expect(result.vacuous).toEqual(['the leader never changed']);
+  });
+});
+
+describe('runCampaign with evidence', () => {
+  it.each([
+    ['a synchronous object', mapSystem({ open: () => new MapStore() })],
+    ['a fault that misses only sometimes', missingFaults((index) => index % 2 === 0)],
+  ])('passes %s', async (_, system) => {
+    expect((await runCampaign(requestFor(system))).inconclusive).toEqual([]);
+  });
+
+  it('passes one client, which cannot overlap', async () => {
+    const limits = { operationsMin: 1, operationsMax: 1, faultsMax: 0 };
+    const result = await runCampaign(requestFor(mapSystem(), { limits }));
+    expect(result).toMatchObject({ inconclusive: [], evidence: { overlaps: 0 } });
+  });
+
+  it('counts the same evidence in shards as in the whole campaign', async () => {
+    const shard = (index: number) =>
+      runCampaign(requestFor(crashing, { casesMax: 10, shard: { index, of: 2 } }));
+    const { evidence, mix } = await runCampaign(requestFor(crashing));
+    const [first, second] = [await shard(1), await shard(2)];
+    expect(evidence?.faults).toEqual(mix.begun);
+    expect(sumAll([second, first]).evidence).toEqual(evidence);
+    const withOldShard = sumAll([first, { ...second, evidence: undefined }]);
+    expect(assess(withOldShard, [])).toEqual({ inconclusive: [], vacuous: [] });
+  });
+});

@@ -1,0 +1,89 @@
+// An in-memory store and a campaign request with defaults, for tests that vary one detail.
+
+import fc from 'fast-check';
+import type { CampaignRequest, RunOutcome, Scenario, SystemUnderTest, Tools } from 'linlab';
+import { DEFAULT_LIMITS, defineSystem, fresh } from 'linlab';
+import { kvModel } from 'linlab/porcupine';
+
+export const key = fc.constantFrom('x', 'y');
+
+export class MapStore {
+  readonly rows = new Map<string, string>();
+  get(name: string): string | null {
+    return this.rows.get(name) ?? null;
+  }
+  put(name: string, value: string): void {
+    this.rows.set(name, value);
+  }
+  cas(name: string, from: string, to: string): boolean {
+    const matches = this.get(name) === from;
+    if (matches) this.put(name, to);
+    return matches;
+  }
+}
+
+/** A correct store behind `slow`. `changes` replaces options of its definition. */
+export function mapSystem(changes: object = {}): SystemUnderTest {
+  return defineSystem({
+    name: 'map',
+    model: kvModel,
+    operations: { get: { key }, put: { key, value: fresh() } },
+    open: ({ slow }: Tools) => {
+      const store = new MapStore();
+      return slow({
+        get: async (name: string) => store.get(name),
+        put: async (name: string, value: string) => store.put(name, value),
+      });
+    },
+    ...changes,
+  });
+}
+
+type Execute = (scenario: Scenario) => Promise<RunOutcome>;
+
+/** Routes every run of a system through `around`. */
+export function intercept(
+  system: SystemUnderTest,
+  around: (scenario: Scenario, execute: Execute) => Promise<RunOutcome>,
+): SystemUnderTest {
+  return {
+    ...system,
+    async start(host) {
+      const running = await system.start(host);
+      return {
+        execute: (scenario, options) => around(scenario, (one) => running.execute(one, options)),
+        stop: () => running.stop(),
+      };
+    },
+  };
+}
+
+export function requestFor(
+  system: SystemUnderTest,
+  changes: Partial<CampaignRequest> = {},
+): CampaignRequest {
+  const ignore = (): void => undefined;
+  return {
+    system,
+    host: 'sim',
+    seed: 1,
+    casesMax: 20,
+    secondsMax: null,
+    plateauCases: null,
+    plateauChance: null,
+    findingsMax: 1,
+    replicas: 1,
+    limits: DEFAULT_LIMITS,
+    shard: { index: 1, of: 1 },
+    guarantees: ['linearizable'],
+    statesMax: null,
+    backend: null,
+    before: null,
+    signal: new AbortController().signal,
+    onProgress: ignore,
+    onFinding: ignore,
+    onUnknown: ignore,
+    onState: ignore,
+    ...changes,
+  };
+}

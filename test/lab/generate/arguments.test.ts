@@ -1,0 +1,88 @@
+import fc from 'fast-check';
+import { checkSystem, DEFAULT_LIMITS, fresh, runCampaign } from 'linlab';
+import { expect, it } from 'vitest';
+import { newGenerator, scenarioOf } from '../../../src/lab/generate/generate.ts';
+import type { Operation, Operations } from '../../../src/lab/run/operations.ts';
+import { WORKLOADS } from '../../../src/systems/maelstrom/workloads.ts';
+import { key, MapStore, mapSystem, requestFor } from '../campaign/map-system.ts';
+
+/** Returns the operations of each of the first cases of a campaign. */
+function generate(operations: Operations | undefined, cases: number): Operation[][] {
+  if (operations === undefined) throw new Error('the system has no operations');
+  const asked = { operations, noise: [] };
+  const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 1, faults: [], asked });
+  return Array.from({ length: cases }, (_, index) =>
+    scenarioOf(generator, 1, index).clients.flatMap((client) =>
+      client.operations.map(({ operation }) => operation as Operation),
+    ),
+  );
+}
+
+const operations = {
+  get: { key },
+  put: { key, value: fresh() },
+  cas: { key, from: fresh(), to: fresh() },
+};
+
+it('finds a compare-and-set that stores nothing, and passes a correct one', async () => {
+  class Broken extends MapStore {
+    override cas(name: string, from: string): boolean {
+      return this.get(name) === from;
+    }
+  }
+  const broken = mapSystem({ operations, open: () => new Broken() });
+  const correct = mapSystem({ operations, open: () => new MapStore() });
+  expect((await runCampaign(requestFor(broken))).findings).toHaveLength(1);
+  await expect(checkSystem(broken)).rejects.toThrow('never does that');
+  expect((await runCampaign(requestFor(correct))).verdicts.linearizable).toBe(20);
+});
+
+it.each([
+  ['defineSystem', mapSystem({ operations }).operations],
+  ['lin-kv', WORKLOADS['lin-kv']?.operations],
+])('makes most cas operations of %s expect a value written to their key', (_, source) => {
+  const matches = generate(source, 30).flatMap((all) =>
+    all
+      .filter(({ kind }) => kind === 'cas')
+      .map((cas) => {
+        expect(cas['from']).not.toBe(cas['to']);
+        return all.some(
+          (one) => one['key'] === cas['key'] && (one['value'] ?? one['to']) === cas['from'],
+        );
+      }),
+  );
+  expect(matches.filter(Boolean).length).toBeGreaterThan(matches.length / 3);
+});
+
+it('gives each fresh argument of an operation its own value', () => {
+  const system = mapSystem({ operations: { putBoth: { a: fresh(), b: fresh() } } });
+  const values = generate(system.operations, 1)
+    .flat()
+    .flatMap(({ a, b }) => [a, b]);
+  expect(new Set(values).size).toBe(values.length);
+});
+
+it('keeps drawing new arguments in a long campaign', () => {
+  const system = mapSystem({ operations: { add: { amount: fc.nat() } } });
+  const amounts = generate(system.operations, 100)
+    .flat()
+    .map(({ amount }) => amount);
+  expect(new Set(amounts).size).toBeGreaterThan(1000);
+});
+
+it('generates no negative Kafka offsets', () => {
+  const all = generate(WORKLOADS['kafka']?.operations, 10).flat();
+  const used = all.flatMap(({ offsets = {} }) => Object.values(offsets as object) as number[]);
+  expect(new Set(used)).toEqual(new Set([0, 1, 2, 3]));
+});
+
+it('generates transactions that read a key without writing it', () => {
+  const all = generate(WORKLOADS['txn-rw-register']?.operations, 5).flat();
+  const writesReadKey = all
+    .filter(({ kind }) => kind === 'txn')
+    .map(({ txn }) => {
+      const [read, ...written] = (txn as readonly (readonly unknown[])[]).map((step) => step[1]);
+      return written.includes(read);
+    });
+  expect(new Set(writesReadKey)).toEqual(new Set([true, false]));
+});
