@@ -3,6 +3,7 @@
  * calls nobody, or a method that is not there, would pass. Called by race.ts.
  */
 
+import { tell } from './data.ts';
 import type { Arguments } from './draw.ts';
 import { LAST, letterOf } from './plan.ts';
 import type { Plan } from './plan.ts';
@@ -17,6 +18,8 @@ interface Asked {
   readonly clients?: number;
   readonly runs?: number;
   readonly seed?: number;
+  readonly every?: unknown;
+  readonly keep?: unknown;
 }
 
 /** Each has a letter of its own. */
@@ -36,6 +39,38 @@ export function mustMakeSense({ object, like, calls, then = {}, ...counts }: Ask
     throw wrong(`\`clients\` is a number from 1 to ${CLIENTS_MAX}, not ${String(clients)}`);
   if (!(runs >= 0)) throw wrong(`\`runs\` is a number, not ${String(runs)}`);
   if (!Number.isInteger(seed)) throw wrong(`\`seed\` is a whole number, not ${String(seed)}`);
+  mustHaveTypes(counts, OPTION_TYPES);
+  const { every = false, keep = false } = counts;
+  if (keep !== false && typeof keep !== 'string')
+    throw wrong(`\`keep\` must be a folder or false, not ${tell(keep)}`);
+  if (typeof every !== 'boolean' && !(Array.isArray(every) && every.every(isCallList)))
+    throw wrong(
+      `\`every\` must be true or a list of calls for each client, such as [[['get', 'x']], [['put', 'x', 1]]], not ${tell(every)}`,
+    );
+}
+
+const OPTION_TYPES = {
+  input: 'function',
+  mayRefuse: 'function',
+  inMemory: 'boolean',
+  allowInconclusive: 'boolean',
+  again: 'string',
+  name: 'string',
+  lateMs: 'number',
+};
+
+const isCallList = (calls: unknown): boolean =>
+  Array.isArray(calls) && calls.every((call) => Array.isArray(call) && typeof call[0] === 'string');
+
+/** Throws a TypeError for an option of another type than `types` names, or for a negative number. */
+export function mustHaveTypes(options: object, types: Readonly<Record<string, string>>): void {
+  for (const [option, value] of Object.entries(options)) {
+    const type = types[option];
+    if (type === undefined || value === undefined || value === null) continue;
+    if (typeof value !== type) throw wrong(`\`${option}\` must be a ${type}, not ${tell(value)}`);
+    if (typeof value === 'number' && !(value >= 0))
+      throw wrong(`\`${option}\` must be at least 0, not ${value}`);
+  }
 }
 
 function mustBeArguments(option: string, of: unknown): void {
@@ -77,7 +112,9 @@ export function mustCall(where: string, { calls, last }: Plan, methods: readonly
 
 /** Throws a TypeError for a kind of failure that no dependency can have. */
 export function mustBeMishaps(fails: readonly unknown[]): readonly Mishap[] {
-  const unknown = fails.find((one) => !MISHAPS.includes(one as Mishap));
+  if (!Array.isArray(fails))
+    throw wrong(`\`fails\` must be true or a list such as ['lost'], not ${tell(fails)}`);
+  const unknown: unknown = fails.find((one) => !MISHAPS.includes(one as Mishap));
   if (unknown === undefined) return fails as readonly Mishap[];
   throw wrong(`\`fails\` names ${String(unknown)}; there are ${MISHAPS.join(', ')}`);
 }

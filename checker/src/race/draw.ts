@@ -6,11 +6,13 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
+import { copied } from './copy.ts';
 import { tell } from './data.ts';
 import type { Dice } from './dice.ts';
 import { dice, pick } from './dice.ts';
 import type { Call, Plan, Planned } from './plan.ts';
 import { LAST, numbered, planned } from './plan.ts';
+import { isReference } from './values.ts';
 
 type Arbitrary = fc.Arbitrary<unknown>;
 
@@ -46,13 +48,17 @@ export class Cases {
     const roll = dice(~seed);
     const valuesOf = await this.#sample(seed);
     const methods = Object.keys(this.#calls);
+    const takesObjects = Object.values(this.#calls).some(
+      (list) => list?.[0] !== undefined && valuesOf(list[0]).all.some(isReference),
+    );
+    const commandShare = methods.length === 1 || takesObjects ? 0.6 : 0.1;
     return Array.from({ length: count }, (): Plan => {
-      const few = new Few(roll, valuesOf);
+      const few = new Few(roll, valuesOf, roll() < commandShare);
       const call = (): Call => few.call(pick(roll, methods), this.#calls);
       const calls = (): readonly Call[] =>
         Array.from({ length: 1 + Math.floor(roll() * each) }, call);
       return {
-        calls: planned(Array.from({ length: clients }, calls)),
+        calls: planned(Array.from({ length: clientCount(roll, clients) }, calls)),
         last: numbered(
           LAST,
           Object.keys(this.#then).map((method) => few.call(method, this.#then)),
@@ -60,6 +66,20 @@ export class Cases {
         order: [],
       };
     });
+  }
+
+  /** The `then` calls for a given case: each method is called with every key of the case that it accepts. */
+  async finalCalls(calls: readonly Planned[], seed: number): Promise<readonly Planned[]> {
+    const samples = await this.#sample(seed);
+    const few = new Few(dice(~seed), samples, false);
+    const used = distinctOf(calls.flatMap(({ call }) => call.slice(1)));
+    const finalCalls = Object.entries(this.#then).flatMap(([method, list]): Call[] => {
+      const key = list?.[0];
+      const drawn = few.call(method, this.#then);
+      const keys = used.filter((value) => key !== undefined && gives(key, value, samples));
+      return keys.length === 0 ? [drawn] : keys.map((value) => [method, value, ...drawn.slice(2)]);
+    });
+    return numbered(LAST, finalCalls);
   }
 
   /** The same calls with a plainer argument in one of them, and wherever else it is given; or there alone. */
@@ -98,13 +118,22 @@ export class Cases {
   }
 }
 
+/** Some races need every client, and others are masked by the calls of a third one. */
+const clientCount = (roll: Dice, most: number): number =>
+  most <= 2 || roll() < 0.6 ? most : 2 + Math.floor(roll() * (most - 2));
+
 /** The values of one case. */
 class Few {
   readonly #roll: Dice;
   readonly #valuesOf: Samples;
   readonly #windows: Window[] = [];
+  #sharedField: string | undefined;
 
-  constructor(roll: Dice, valuesOf: Samples) {
+  /** Whether first arguments are treated as commands, which must differ, instead of keys. */
+  readonly #hasCommands: boolean;
+
+  constructor(roll: Dice, valuesOf: Samples, hasCommands: boolean) {
+    this.#hasCommands = hasCommands;
     this.#roll = roll;
     this.#valuesOf = valuesOf;
   }
@@ -121,8 +150,23 @@ class Few {
       size: pick(roll, nth === 0 ? FIRSTS : LATERS),
     });
     const { all, distinct } = this.#valuesOf(of);
+    if (nth === 0 && this.#hasCommands) return this.#command(of, all, from);
     if (size === Infinity) return pick(roll, all);
     return distinct[(from + Math.floor(roll() * size)) % distinct.length];
+  }
+
+  /** Draws any command. If its arbitrary allows it, one field, such as the key, is shared by the case. */
+  #command(of: Arbitrary, all: readonly unknown[], anchorIndex: number): unknown {
+    const command = pick(this.#roll, all);
+    const anchor = all[anchorIndex];
+    if (!isReference(command) || !isReference(anchor)) return command;
+    const fields = Object.keys(anchor).filter((key) => key in command);
+    if (fields.length === 0) return command;
+    const field = (this.#sharedField ??= pick(this.#roll, fields));
+    const related = copied(command) as object;
+    if (related === command || !(field in command)) return command;
+    Reflect.set(related, field, Reflect.get(anchor, field));
+    return of.canShrinkWithoutContext(related) ? related : command;
   }
 }
 
@@ -142,7 +186,14 @@ type Samples = (of: Arbitrary) => Values;
 async function values(of: Arbitrary, seed: number): Promise<Values> {
   // `sample` returns an array in fast-check 4 and a promise in fast-check 5.
   const all = await Promise.resolve(fc.sample(of, { seed, numRuns: VALUES }));
-  return { all, distinct: [...new Set(all)] };
+  return { all, distinct: distinctOf(all) };
+}
+
+function distinctOf(all: readonly unknown[]): unknown[] {
+  return [...new Set(all)].filter(
+    (value, at, list) =>
+      !isReference(value) || list.findIndex((one) => isDeepStrictEqual(one, value)) === at,
+  );
 }
 
 /** The plainest first. What is made of other values has no way to become plainer but to be drawn anew. */

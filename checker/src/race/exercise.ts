@@ -1,46 +1,104 @@
-/**
- * Whether a race could have found anything: one that passes in silence because nothing in it could change
- * is worse than none. Called by race.ts.
- */
+/** Applies the evidence rule to a race that found no failure, and adds the remedies. */
 
-import { isThrown, tellAnswer } from './picture.ts';
+import type { Evidence, EvidenceGap, ObservedCall } from '../index.ts';
+import { EvidenceCounter, evidenceGaps, pairEvents } from '../index.ts';
+import { LAST, letterOf } from './plan.ts';
 import type { Run } from './run.ts';
 
+/** The race found no failure, but its runs could not have shown one. */
+export class InconclusiveError extends Error {
+  override readonly name = 'InconclusiveError';
+  readonly evidence: Evidence;
+
+  constructor(reasons: readonly string[], evidence: Evidence) {
+    super(
+      `race: inconclusive: ${reasons.join('\nAlso, ')}\nTo accept this result, set \`allowInconclusive: true\`.`,
+    );
+    this.evidence = evidence;
+  }
+}
+
+const PROGRAMMING_ERROR = /^(Type|Reference|Syntax)Error\b/;
+
+const WRAP_DEPENDENCIES =
+  'Wrap the connections, pools and other dependencies that the object waits for in `slow()`, with `{ real: true }` if they do I/O.';
+const TOO_MANY_ORDERS = 'Take fewer `clients`, or give a `model`.';
+
+interface Expectations {
+  /** The methods that must complete, even if no case called them. */
+  readonly methods: readonly string[];
+  /** Whether an application error counts as a result, for example because a model confirmed it. */
+  readonly acceptsErrors: boolean;
+  readonly isExhaustive: boolean;
+}
+
 export class Exercise {
-  /** Whether anything but calls had a place in the order: a question, an answer, a timer. */
-  #hasWaited = false;
-  #hasAnswered = false;
-  #error: string | null = null;
+  /** A method that returned after its run had ended. */
+  lateMethod: string | null = null;
+  readonly #expectations: Expectations;
+  readonly #counter = new EvidenceCounter();
+  /** For each method, why its calls did not complete. */
+  readonly #causes = new Map<string, string>();
+  readonly #undecidedRuns = new WeakSet<Run>();
   #undecided = 0;
+  /** Whether the scheduler ordered anything but the starts of calls. */
+  #hasWaited = false;
+  #isSynchronous = true;
+  #isWrappedWhole = false;
   #cutAfter: number | null = null;
 
-  /** Time was up after few runs. */
+  constructor(expectations: Expectations) {
+    this.#expectations = expectations;
+  }
+
+  /** Records that the time limit ended the search after few runs. */
   cut(runs: number): void {
     this.#cutAfter = runs;
   }
 
-  /** Of a run in which too many calls overlapped for anybody to say whether it was right. */
-  giveUp(): void {
-    this.#undecided++;
+  /** Excludes a run that had too many orders to be checked. */
+  giveUp(run: Run): void {
+    this.#undecidedRuns.add(run);
   }
 
-  see({ trace, history }: Run): void {
-    this.#hasWaited ||= trace.some(({ turn }) => turn.kind !== 'call');
-    if (this.#hasAnswered) return;
-    for (const event of history) {
-      if (event.type === 'invoke') continue;
-      if (isThrown(event.output)) this.#error ??= tellAnswer(event);
-      else this.#hasAnswered = true;
+  see(run: Run): void {
+    if (this.#undecidedRuns.has(run)) {
+      this.#undecided++;
+      return;
     }
+    this.#hasWaited ||= run.trace.some(({ turn }) => turn.kind !== 'call');
+    this.#isSynchronous &&= run.isSynchronous;
+    this.#isWrappedWhole ||= run.isSerialized;
+    this.#counter.addHistory(this.#observe(run));
+    for (const [name, applied] of run.faults) this.#counter.addFault(name, applied);
   }
 
-  /** What to say of an object that passed; null where all is well. `inMemory`: it may wait for nobody. */
+  get evidence(): Evidence {
+    const { evidence } = this.#counter;
+    const expected = Object.fromEntries(this.#expectations.methods.map((method) => [method, 0]));
+    return { ...evidence, completedByType: { ...expected, ...evidence.completedByType } };
+  }
+
+  /** Returns why a pass would be inconclusive, each reason with its remedy. */
+  gaps(): string[] {
+    const gaps = evidenceGaps(this.evidence).filter(
+      ({ kind }) => kind !== 'no-overlap' || !this.#isSynchronous,
+    );
+    if (gaps.length > 0 && this.#undecided > 0)
+      return [
+        `${this.#undecided} runs had too many overlapping calls to check. ${TOO_MANY_ORDERS}`,
+      ];
+    if (gaps.length === 0 && this.lateMethod !== null)
+      return [
+        `${this.lateMethod} returned after its run had ended, so its result was not checked. ${WRAP_DEPENDENCIES}`,
+      ];
+    return gaps.map((gap) => `${gap.reason}. ${this.#remedy(gap)}`);
+  }
+
+  /** Returns a warning about a pass with weak evidence, or null. */
   doubt(inMemory: boolean): string | null {
-    if (!this.#hasAnswered && this.#error !== null) {
-      return `race: nothing was found, but every call ${this.#error}. Does the object need something first?`;
-    }
     if (this.#undecided > 0) {
-      return `race: nothing was found, but in ${this.#undecided} of its runs so many calls overlapped that nobody can try all their orders. Take fewer \`clients\`, or say what is right with a \`model\`.`;
+      return `race: nothing was found, but ${this.#undecided} runs had too many overlapping calls to check. ${TOO_MANY_ORDERS}`;
     }
     if (this.#cutAfter !== null) {
       return `race: nothing was found, but there was time for ${this.#cutAfter} runs only. With \`runs\` it takes the time that it needs.`;
@@ -48,4 +106,61 @@ export class Exercise {
     if (this.#hasWaited || inMemory) return null;
     return 'race: nothing was found, but the object asks nothing of anyone, so that only the moments at which calls begin could change. What it waits for in earnest belongs behind `slow`: `object: (slow) => new Cache(slow(database))`. If it waits for nobody, say `inMemory: true`.';
   }
+
+  #observe({ history, isSerialized }: Run): ObservedCall[] {
+    return pairEvents(history).map(({ input, invokeIndex, completeIndex, outcome }) => {
+      const { client, call } = input.planned;
+      const [type] = call;
+      const error = completeIndex === null ? undefined : history[completeIndex]?.note;
+      const hasCrashed =
+        outcome === 'ok' &&
+        error !== undefined &&
+        (!this.#expectations.acceptsErrors || PROGRAMMING_ERROR.test(error));
+      if (hasCrashed)
+        this.#causes.set(
+          type,
+          `throws ${error}. Check the setup in \`object\` and the arguments in \`calls\`.`,
+        );
+      else if (outcome !== 'ok' && !this.#causes.has(type)) this.#causes.set(type, CAUSES[outcome]);
+      return {
+        type,
+        // The final calls follow all others, so they do not add a concurrent client.
+        process: (client === LAST ? letterOf(0) : client).charCodeAt(0),
+        call: invokeIndex,
+        return: isSerialized ? invokeIndex : completeIndex,
+        outcome: hasCrashed ? 'crashed' : outcome === 'ok' ? 'completed' : 'incomplete',
+      };
+    });
+  }
+
+  #remedy({ kind, names }: EvidenceGap): string {
+    const search = this.#expectations.isExhaustive
+      ? 'Remove `every`, which runs one event at a time and injects no faults.'
+      : null;
+    switch (kind) {
+      case 'no-calls':
+        return 'Set `runs` to at least 1, or list calls in `every`.';
+      case 'all-crashed':
+      case 'never-completed': {
+        const [first = ''] = names;
+        const method = names.find((name) => this.#causes.has(name)) ?? first;
+        return `${method} ${this.#causes.get(method) ?? 'was never called. Raise `runs`.'}`;
+      }
+      case 'no-overlap':
+        return this.#isWrappedWhole
+          ? 'The whole object is behind `slow()`, so each call ran alone. Wrap only its dependencies.'
+          : (search ?? WRAP_DEPENDENCIES);
+      case 'fault-not-applied':
+        return (
+          search ??
+          '`fails` affects only methods that return a promise. Call one, or remove `fails`.'
+        );
+    }
+  }
 }
+
+const CAUSES = {
+  open: `never returns. ${WRAP_DEPENDENCIES}`,
+  fail: 'is always refused. Narrow `mayRefuse`, or check the setup in `object`.',
+  info: 'always fails after an injected fault. Raise `runs`, or remove `fails`.',
+} as const;

@@ -5,6 +5,8 @@
 
 export { race } from './race.ts';
 export { RaceError } from './failure.ts';
+export { InconclusiveError } from './exercise.ts';
+export type { Arbitrary } from './arbitrary.ts';
 export type { Slow, SlowOptions } from './slow.ts';
 export type { CallOf, Calls, Like, Race, Raced, When } from './types.ts';
 export type { Thrown } from './run.ts';

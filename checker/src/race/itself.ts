@@ -6,11 +6,11 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../index.ts';
 import type { Model } from '../index.ts';
-import { copied } from './data.ts';
+import { snapshot } from './copy.ts';
 import type { Call } from './plan.ts';
 import { LAST, tellCall } from './plan.ts';
 import type { Made, Subject } from './run.ts';
-import { answerOf, made, settle, thrown } from './run.ts';
+import { answerOf, hasNewestObject, made, settle, thrown } from './run.ts';
 import { RealWorkError, realWorkOf } from './real-work.ts';
 import { quiet } from './turn.ts';
 import { World } from './world.ts';
@@ -68,10 +68,10 @@ interface After {
 export interface OneAtATime {
   readonly model: Model<After, Made, unknown>;
   /**
-   * Forgets all sequences, not while a check goes on: if there are too many; or on suspicion, and from then
+   * Forgets all sequences, not while a check goes on: if there are too many or they are outdated; or on suspicion, and from then
    * on tries every one of them a second time, after a while, if the object looks at the clock.
    */
-  forget(why: 'too many' | 'suspicion'): void;
+  forget(why: 'too many' | 'suspicion' | 'outdated'): void;
 }
 
 /**
@@ -178,7 +178,7 @@ class Sequences {
   async after(state: After): Promise<Sequence> {
     const latest = this.#latest;
     this.#latest = null;
-    const goesOn = latest !== null && !latest.world.isReal && latest.answer !== 'waits';
+    const goesOn = latest !== null && hasNewestObject(latest.world) && latest.answer !== 'waits';
     if (goesOn && latest.state === state.before) {
       return (this.#latest = await this.#call(latest, state));
     }
@@ -200,7 +200,7 @@ class Sequences {
     const call = async (): Promise<void> => {
       await this.#wait(world, last.atMs);
       try {
-        answer = { output: copied(await answerOf(object, last.planned)) };
+        answer = { output: snapshot(await answerOf(object, last.planned)) };
       } catch (error) {
         answer = { output: thrown(error) };
       }

@@ -3,7 +3,8 @@
  * run again.
  */
 
-import { copied, tell } from './data.ts';
+import { copied } from './copy.ts';
+import { tell } from './data.ts';
 import type { Schedule, Step, Turn } from './turn.ts';
 import { first } from './turn.ts';
 
@@ -54,6 +55,7 @@ export function inOrder(order: readonly Step[]): Schedule {
   const placeOf = ({ name, dueMs }: Turn): number =>
     rank.get(name) ?? (dueMs === null ? -1 : Infinity);
   return {
+    overlapsRequests: true,
     next(ready) {
       const turn = ready.reduce((a, b) => (placeOf(b) < placeOf(a) ? b : a), first(ready));
       const { lateMs = 0, mishap = null } = order[placeOf(turn)] ?? {};
@@ -66,4 +68,24 @@ export function inOrder(order: readonly Step[]): Schedule {
       return turn === undefined ? null : { turn, ticks: next.ticks };
     },
   };
+}
+
+/**
+ * Variations of a saved plan for code whose events are now named or numbered differently. In each, one
+ * of `steps` is replaced by another event of the same call and kind.
+ */
+export function* renamings(
+  plan: Plan,
+  steps: readonly Step[],
+  events: readonly Step[],
+): Iterable<Plan> {
+  const groupOf = ({ name }: Step): string => name.replace(/:.*([?=>])(\*\d+)?$/, '$1');
+  const named = new Set(plan.order.map(({ name }) => name));
+  for (const step of steps) {
+    for (const event of events) {
+      if (named.has(event.name) || groupOf(event) !== groupOf(step)) continue;
+      const order = plan.order.map((one) => (one === step ? { ...step, name: event.name } : one));
+      yield { ...plan, order };
+    }
+  }
 }

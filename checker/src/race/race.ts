@@ -4,11 +4,12 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { describeEvidence } from '../index.ts';
 import { having, mustCall, mustMakeSense } from './asked.ts';
 import { Cases } from './draw.ts';
 import type { Arguments } from './draw.ts';
 import { EveryOrder } from './every.ts';
-import { Exercise } from './exercise.ts';
+import { Exercise, InconclusiveError } from './exercise.ts';
 import { failure, headline } from './failure.ts';
 import { alone } from './install.ts';
 import { Fickle, oneAtATime } from './itself.ts';
@@ -16,13 +17,14 @@ import type { OneAtATime } from './itself.ts';
 import type { Judge } from './judge.ts';
 import { Undecided, faultOf } from './judge.ts';
 import { fileOf, keep, kept, testName } from './kept.ts';
+import { ignoredOptions } from './options.ts';
 import { sceneOf } from './picture.ts';
 import type { Call, Plan } from './plan.ts';
-import { planned } from './plan.ts';
+import { inOrder, planned, renamings } from './plan.ts';
 import { RealWorkError, realWorkOf } from './real-work.ts';
 import type { Made, Run, Subject } from './run.ts';
 import { STEPS_MAX, execute } from './run.ts';
-import { chance } from './schedules.ts';
+import { chance, withDelayLimit } from './schedules.ts';
 import type { Failed, Tried } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import type { Schedule } from './turn.ts';
@@ -34,6 +36,10 @@ const RUNS = 1_000;
 const RUNS_MS = 1_500;
 /** Fewer find little: whoever had no time for more is told so. */
 const RUNS_ENOUGH = 250;
+/** A shorter search continues up to this many runs while it lacks evidence. */
+const RUNS_FOR_EVIDENCE = 30;
+/** Real I/O has its own timing, so a failure gets several attempts to repeat. */
+const REAL_REPEATS = 5;
 const SIZE = { clients: 3, each: 3 } as const;
 const LATE_MS = 60_000;
 /** Other orders in which a kept failure is tried, once it passes in its own. */
@@ -51,11 +57,13 @@ const PATIENCE = 20;
 /**
  * Passes when every run was linearizable: when what the callers saw can be explained by the calls taking
  * effect one at a time. Otherwise rejects with a RaceError that shows the shortest failure.
+ * Rejects with an InconclusiveError if the runs could not have shown a failure.
  */
 export function race<C extends object, const I>(test: Race<C, I>): Promise<Raced> {
   const name = test.name ?? testName();
   return alone(async () => {
     mustMakeSense(test as unknown as AnyRace);
+    for (const warning of ignoredOptions(test, name)) console.warn(`race: ${warning}`);
     return new Search(test as unknown as AnyRace, name).run();
   });
 }
@@ -80,7 +88,11 @@ class Search {
   readonly #seed: number;
   readonly #cases: Cases;
   readonly #methods: readonly string[];
-  readonly #exercise = new Exercise();
+  readonly #exercise: Exercise;
+  /** The number of facts about dependencies that were known when the model was last reset. */
+  #modelFacts = 0;
+  /** Unset while a saved failure is replayed exactly. */
+  #delayLimitMs: number | undefined;
   /** Whether anybody has looked at a clock: only then do answers take long. */
   #looks = false;
 
@@ -90,10 +102,24 @@ class Search {
     this.#name = name;
     this.#seed = test.seed ?? Math.floor(Math.random() * 1e6);
     this.#cases = new Cases(test.calls, test.then ?? {});
-    const methods = Object.keys({ ...test.calls, ...test.then });
+    const listed =
+      typeof test.every === 'object' ? test.every.flat().map(([method]) => method) : null;
+    const methods = [
+      ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listed ?? [])]),
+    ];
+    this.#exercise = new Exercise({
+      methods: listed === null ? methods : Object.keys(test.then ?? {}),
+      acceptsErrors: (test.like ?? test.model ?? test.again) !== undefined || test.runs === 0,
+      isExhaustive: Boolean(test.every),
+    });
     this.#methods = methods;
     const object = having('object', test.object, methods);
-    this.#subject = { make: object, mayRefuse: test.mayRefuse ?? (() => false), later };
+    this.#subject = {
+      make: object,
+      mayRefuse: test.mayRefuse ?? (() => false),
+      later,
+      onLateReturn: (method) => (this.#exercise.lateMethod ??= method),
+    };
     const make = test.like === undefined ? object : having('like', test.like, methods);
     this.#itself =
       test.model === undefined ? oneAtATime({ make, later }, test.like !== undefined) : null;
@@ -112,77 +138,126 @@ class Search {
     if (again !== undefined) {
       const plan = read(again);
       mustCall('again', plan, this.#methods);
-      await this.#mustPass(plan, [], true);
-      return { runs: 1, complete: false };
+      const { run, fault } = await this.#replay(plan, false);
+      if (fault !== null) throw this.#unshrunk(run, await headline(this.#judge, { run, fault }));
+      this.#exercise.see(run);
+      return this.#conclude({ runs: 1, complete: false }, true);
     }
     await this.#passKept();
+    this.#delayLimitMs = this.#test.lateMs;
     const raced =
       every === false
         ? await this.#byChance()
         : await this.#inEveryOrder(every === true ? null : planned(every));
-    const doubt = raced.runs > 0 ? this.#exercise.doubt(this.#test.inMemory === true) : null;
+    return this.#conclude(raced, raced.runs === 0);
+  }
+
+  /** A replay covers one case, so any completed call is enough evidence for it. */
+  #conclude(raced: Raced, isReplay: boolean): Raced {
+    const { evidence } = this.#exercise;
+    const gaps = isReplay && evidence.completed > 0 ? [] : this.#exercise.gaps();
+    if (gaps.length > 0 && this.#test.allowInconclusive !== true)
+      throw new InconclusiveError(gaps, evidence);
+    const doubt = isReplay ? null : this.#exercise.doubt(this.#test.inMemory === true);
     if (doubt !== null) console.warn(doubt);
-    return raced;
+    const name = this.#name === null ? '' : ` "${this.#name}"`;
+    const verdict = gaps.length === 0 ? 'passed' : 'inconclusive (allowed)';
+    const runs = `${raced.runs} ${raced.runs === 1 ? 'run' : 'runs'}`;
+    process.stderr.write(`race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}\n`);
+    return Object.defineProperty(raced, 'evidence', { value: evidence });
   }
 
   async #byChance(): Promise<Raced> {
-    const { runs = RUNS, clients = SIZE.clients } = this.#test;
+    const { runs = RUNS, clients = SIZE.clients, allowInconclusive = false } = this.#test;
     const size = { ...SIZE, clients };
     const since = performance.now();
+    let done = 0;
     const isLate = (): boolean =>
       this.#test.runs === undefined && performance.now() - since > RUNS_MS;
-    for (let from = 0; from < runs; from += DRAWN) {
-      const plans = await this.#cases.draw(size, this.#seed + from, Math.min(DRAWN, runs - from));
-      for (const [at, plan] of plans.entries()) {
-        const tried = await this.#attempt(plan, this.#chance(this.#seed + from + at));
-        if (tried.fault !== null) await this.#found(tried as Failed, from + at + 1);
-        this.#looks ||= tried.run.looked;
-        this.#exercise.see(tried.run);
-        if (!isLate()) continue;
-        const done = from + at + 1;
-        if (done < RUNS_ENOUGH) this.#exercise.cut(done);
+    const needsEvidence = (): boolean =>
+      !allowInconclusive && done < RUNS_FOR_EVIDENCE && this.#exercise.gaps().length > 0;
+    if (runs === 0) return { runs, complete: false };
+    for (;;) {
+      for (const plan of await this.#cases.draw(size, this.#seed + done, DRAWN)) {
+        const tried = await this.#attempt(plan, this.#chance(this.#seed + done, done % 3 === 2));
+        await this.#record(tried, ++done);
+        if ((done < runs && !isLate()) || needsEvidence()) continue;
+        if (done < Math.min(runs, RUNS_ENOUGH)) this.#exercise.cut(done);
         return { runs: done, complete: false };
       }
       this.#itself?.forget('too many');
     }
-    return { runs, complete: false };
   }
 
   async #inEveryOrder(calls: Plan['calls'] | null): Promise<Raced> {
-    const { runs: runsMax = RUNS_OF_EVERY } = this.#test;
+    const { runs: runsMax = RUNS_OF_EVERY, clients = SMALL.clients } = this.#test;
+    const size = { ...SMALL, clients: Math.min(clients, SMALL.clients) };
     const plans =
       calls === null
-        ? await this.#cases.draw(SMALL, this.#seed, SMALL_CASES)
-        : [{ calls, last: [], order: [] }];
+        ? await this.#cases.draw(size, this.#seed, SMALL_CASES)
+        : [{ calls, last: await this.#cases.finalCalls(calls, this.#seed), order: [] }];
+    const { later } = this.#subject;
     let runs = 0;
     for (const plan of plans) {
-      const orders = new EveryOrder();
-      do {
-        if (runs === runsMax) throw new Error(tooMany(runs));
-        const tried = await this.#attempt(plan, orders.schedule);
-        runs++;
-        if (tried.fault !== null) await this.#found(tried as Failed, runs);
-        this.#exercise.see(tried.run);
-      } while (orders.advance());
+      for (let orders = new EveryOrder(); ;) {
+        if (runs >= runsMax) throw new Error(tooMany(runs));
+        const facts = later.size;
+        await this.#record(await this.#attempt(plan, orders.schedule), ++runs);
+        // A discovery about a dependency changes the events of the case, and so its orders.
+        if (later.size !== facts) orders = new EveryOrder();
+        else if (!orders.advance()) break;
+      }
     }
     return { runs, complete: true };
   }
 
-  #chance(seed: number): Schedule {
-    return chance(seed, this.#looks ? (this.#test.lateMs ?? LATE_MS) : 0);
+  /** Reports a failed run, or counts a passed one as evidence. */
+  async #record(tried: Tried, nth: number | null): Promise<void> {
+    if (tried.fault !== null) await this.#found(tried as Failed, nth);
+    this.#looks ||= tried.run.looked;
+    this.#exercise.see(tried.run);
+  }
+
+  #chance(seed: number, overlapsRequests = false): Schedule {
+    const { lateMs = LATE_MS } = this.#test;
+    const longestMs = Number.isFinite(lateMs) ? Math.floor(lateMs) : LATE_MS;
+    return chance(seed, this.#looks ? longestMs : 0, overlapsRequests);
+  }
+
+  async #execute(plan: Plan, schedule = inOrder(plan.order), stepsMax?: number): Promise<Run> {
+    const limitMs = this.#delayLimitMs;
+    const limited =
+      limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
+    const run = await execute(this.#subject, plan, limited, stepsMax);
+    if (run.timedOut === null || this.#test.allowInconclusive === true) return run;
+    // The call may still hold locks or connections, so further runs would be meaningless.
+    const { path, timeoutMs } = run.timedOut;
+    const head = `${path} is never answered: it did not finish within ${timeoutMs} ms, and no other call could continue.`;
+    throw this.#unshrunk(run, head, TIMED_OUT);
+  }
+
+  #unshrunk(run: Run, head: string, ...notes: string[]): Error {
+    const again = written(run.plan);
+    return failure({ run, again, file: null, seed: this.#seed, headline: head, notes });
   }
 
   async #attempt(plan: Plan, schedule?: Schedule): Promise<Tried> {
     const tried = await this.#glance(plan, schedule);
     if (tried.fault?.kind !== 'endless') return tried;
-    const longer = await execute(this.#subject, tried.run.plan, undefined, STEPS_MAX * PATIENCE);
+    const longer = await this.#execute(tried.run.plan, undefined, STEPS_MAX * PATIENCE);
     const fault = await this.#judged(longer);
     return fault?.kind === 'endless' ? tried : { run: longer, fault };
   }
 
   /** What seems to go on for ever may yet end. */
   async #glance(plan: Plan, schedule?: Schedule): Promise<Tried> {
-    const run = await execute(this.#subject, plan, schedule);
+    const run = await this.#execute(plan, schedule);
+    const fault = await this.#judged(run);
+    const facts = this.#subject.later.size;
+    if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
+    // The model may have cached results from before a discovery about a dependency.
+    this.#modelFacts = facts;
+    this.#itself?.forget('outdated');
     return { run, fault: await this.#judged(run) };
   }
 
@@ -191,7 +266,7 @@ class Search {
       return await faultOf(this.#judge, run);
     } catch (error) {
       if (error instanceof Undecided) {
-        this.#exercise.giveUp();
+        this.#exercise.giveUp(run);
         return null;
       }
       if (!(error instanceof Fickle)) throw error;
@@ -209,21 +284,28 @@ class Search {
     if (again === null) return;
     const plan = read(again);
     mustCall(String(file), plan, this.#methods);
-    const notes = [`This failure was kept in ${String(file)}.`];
-    await this.#mustPass(plan, notes, false);
-    for (let nth = 0; nth < ORDERS_OF_KEPT; nth++) {
-      const tried = await this.#attempt(plan, this.#chance(nth));
-      if (tried.fault !== null) await this.#found(tried as Failed, null);
-    }
+    const replayed = await this.#replay(plan, true);
+    await this.#record(replayed, null);
+    this.#delayLimitMs = this.#test.lateMs;
+    const deadlineMs = replayed.run.isReal ? performance.now() + RUNS_MS : Infinity;
+    for (let nth = 0; nth < ORDERS_OF_KEPT && performance.now() < deadlineMs; nth++)
+      await this.#record(await this.#attempt(plan, this.#chance(nth, nth % 3 === 2)), null);
   }
 
-  async #mustPass(plan: Plan, notes: readonly string[], isExact: boolean): Promise<void> {
-    const tried = await this.#attempt(plan);
-    if (tried.fault === null) return;
-    const found = tried as Failed;
-    if (!isExact) await this.#found(found, null);
-    const told = { run: found.run, again: written(plan), file: null, seed: this.#seed, notes };
-    throw failure({ ...told, headline: await headline(this.#judge, found) });
+  /** Replays a saved plan. If it passes, varies the steps that name no event any more, or all steps. */
+  async #replay(plan: Plan, variesAll: boolean): Promise<Tried> {
+    const exact = await this.#attempt(plan);
+    if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
+    const events = exact.run.plan.order;
+    const steps = plan.order.filter(
+      (step) => variesAll || !events.some(({ name }) => name === step.name),
+    );
+    const repeats = new Array<Plan>(exact.run.hasRealOverlap ? REAL_REPEATS : 0).fill(plan);
+    for (const other of [...repeats, ...renamings(plan, steps, events)].slice(0, ORDERS_OF_KEPT)) {
+      const tried = await this.#attempt(other);
+      if (tried.fault !== null) return tried;
+    }
+    return exact;
   }
 
   async #found(found: Failed, nth: number | null): Promise<never> {
@@ -238,6 +320,8 @@ class Search {
     const message = failure({ ...told, file: null, headline: head }).message.split('\n');
     const content = { name: this.#name ?? 'race', message, scene: sceneOf(small.run) };
     const isKept = file !== null && again !== null && keep(file, { ...content, again });
+    if (file !== null && again !== null && !isKept)
+      notes.push(`The failure could not be saved to ${file}. Set \`keep\` to a writable folder.`);
     throw failure({ ...told, file: isKept ? file : null, headline: head });
   }
 
@@ -250,17 +334,20 @@ class Search {
 
   /** What does not happen again in the same order hangs on something that the race does not know of. */
   async #mustRepeat({ run, fault }: Failed): Promise<void> {
-    const again = await this.#glance(run.plan);
     const seen = (one: Run): unknown[] => one.history.map(({ output }) => output);
-    const isSame =
-      again.fault?.kind === fault.kind && isDeepStrictEqual(seen(again.run), seen(run));
+    let isSame = false;
+    for (let nth = 0; nth < (run.isReal ? REAL_REPEATS : 1) && !isSame; nth++) {
+      const again = await this.#glance(run.plan);
+      isSame =
+        again.fault?.kind === fault.kind &&
+        (run.hasRealOverlap || isDeepStrictEqual(seen(again.run), seen(run)));
+    }
     if (isSame && fault.kind !== 'stuck') return;
     const [work] = await realWorkOf(() => this.#glance(run.plan));
     if (work !== undefined) throw new RealWorkError(work);
     if (isSame) return;
     const head = `a failure that does not repeat: ${await headline(this.#judge, { run, fault })}`;
-    const told = { run, again: written(run.plan), file: null, seed: this.#seed };
-    throw failure({ ...told, headline: head, notes: [UNREPEATED] });
+    throw this.#unshrunk(run, head, run.hasRealOverlap ? REAL_TIMING : UNREPEATED);
   }
 
   /** Before anything is called wrong: whether the object can be its own model at all. */
@@ -286,6 +373,12 @@ class Search {
 
 const UNREPEATED =
   'The same calls in the same order came to something else the second time. Something in it is neither a call, nor an answer of what is behind `slow`, nor a timer: state that is shared between runs, say.';
+
+const REAL_TIMING =
+  'Calls overlapped inside a real dependency, whose timing cannot be replayed. Also check that `object` resets its state.';
+
+const TIMED_OUT =
+  'This is a deadlock, unless the call is only slow: then raise `timeoutMs` in `slow(target, { real: true, timeoutMs })`. If it may block for ever, lower `timeoutMs` and set `allowInconclusive: true`.';
 
 const tooMany = (runs: number): string =>
   `race: not every order was tried: there are more than ${runs}. Nothing was found in these. Raise \`runs\`, or take fewer calls.`;

@@ -28,7 +28,7 @@ export interface RealWork {
 export class RealWorkError extends TypeError {
   constructor({ type, place }: RealWork) {
     super(
-      `race: the object does real input or output (${type}, at ${place}), which a race cannot order. Give it what it uses behind \`slow(target)\`; \`slow(target, { real: true })\` for what must be real.`,
+      `race: the object does real input or output (${type}, at ${place}), which a race cannot order. Pass the dependency that does the I/O, not the whole object, through \`slow(dependency, { real: true })\`, or replace it with a fake behind \`slow(fake)\`.`,
     );
   }
 }

@@ -3,15 +3,18 @@
  * every plan that is tried, and by shrink.ts.
  */
 
+import { types } from 'node:util';
 import type { HistoryEvent } from '../index.ts';
-import { copied } from './data.ts';
+import { snapshot } from './copy.ts';
 import type { Plan, Planned } from './plan.ts';
-import { LAST, argumentsOf, clientsOf, inOrder, tellCall } from './plan.ts';
+import { LAST, argumentsOf, clientsOf, tellCall } from './plan.ts';
+import type { RealCall } from './real-calls.ts';
 import type { Later, Slow } from './slow.ts';
 import { slowIn } from './slow.ts';
 import type { Schedule, Step, Turn } from './turn.ts';
 import { quiet } from './turn.ts';
-import { MAKING, Taken, World, reallyWait } from './world.ts';
+import { isThenable } from './values.ts';
+import { MAKING, Taken, World, reallyWait, untilIdle } from './world.ts';
 
 /** What an object answers that throws. */
 export interface Thrown {
@@ -31,6 +34,8 @@ export interface Subject {
   /** An answer or an error that is always allowed, such as "busy": the call had no effect. */
   readonly mayRefuse: (answer: unknown) => boolean;
   readonly later: Later;
+  /** Called when a method returns after its run has ended. */
+  readonly onLateReturn: (method: string) => void;
 }
 
 export interface Run {
@@ -47,6 +52,15 @@ export interface Run {
   readonly looked: boolean;
   readonly drew: boolean;
   readonly waited: boolean;
+  readonly isReal: boolean;
+  readonly hasRealOverlap: boolean;
+  /** Every call had finished when its method returned. */
+  readonly isSynchronous: boolean;
+  /** The object is itself a real dependency, and executed one call at a time. */
+  readonly isSerialized: boolean;
+  readonly faults: ReadonlyMap<string, number>;
+  /** A real call that timed out and left a client waiting. */
+  readonly timedOut: RealCall | null;
 }
 
 /** Things that happen in a run at most, where it does not end by itself. */
@@ -61,13 +75,13 @@ const SETTLING_STEPS = 100;
 export async function execute(
   subject: Subject,
   plan: Plan,
-  schedule?: Schedule,
+  schedule: Schedule,
   stepsMax = STEPS_MAX,
 ): Promise<Run> {
   for (;;) {
     const world = new World();
-    const run = await once(subject, plan, schedule ?? inOrder(plan.order), world, stepsMax);
-    if (!world.learned) return run;
+    const run = await once(subject, plan, schedule, world, stepsMax);
+    if (!world.learned || run.timedOut !== null) return run;
   }
 }
 
@@ -79,17 +93,25 @@ async function once(
   stepsMax: number,
 ): Promise<Run> {
   const object = await made(subject, world);
+  world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
   const clients = new Clients(subject, world, object);
   clients.begin(plan.calls);
   let isOver = await world.run(schedule, () => clients.busy === 0, stepsMax);
   if (plan.last.length > 0 && isOver && clients.busy === 0) {
     // What goes on in the background may race as well; what it has not ended by then, it ends in peace.
-    await world.run(schedule, () => false, world.trace.length + SETTLING_STEPS);
+    await world.run(schedule, untilIdle, world.trace.length + SETTLING_STEPS);
     await settle(world);
     clients.begin(plan.last);
     isOver = await world.run(quiet, () => clients.busy === 0, world.trace.length + stepsMax);
   }
-  const { trace, loose, looked, drew, waited } = world;
+  const { trace, loose, isReal, realCalls, faults } = world;
+  if (isReal && clients.busy === 0) {
+    // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
+    const isDrained = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
+    await world.run(quiet, isDrained, trace.length + SETTLING_STEPS);
+  }
+  clients.hasEnded = true;
+  const { looked, drew, waited } = world;
   const { history, places } = clients;
   const left = [...world.pending];
   return {
@@ -103,12 +125,18 @@ async function once(
     looked,
     drew,
     waited,
+    isReal,
+    hasRealOverlap: realCalls.hasOverlapped,
+    isSynchronous: clients.isSynchronous,
+    isSerialized: world.wrappedObject?.isReal === true && !realCalls.hasOverlapped,
+    faults,
+    timedOut: clients.busy > 0 ? realCalls.timedOut : null,
   };
 }
 
 /** Lets everything in the background come to its end. */
 export const settle = (world: World): Promise<boolean> =>
-  world.run(quiet, () => false, world.trace.length + SETTLING_STEPS);
+  world.run(quiet, untilIdle, world.trace.length + SETTLING_STEPS);
 
 /** A plan with the order in which things happened: only a run that fails is asked for it. */
 class Followed implements Plan {
@@ -138,11 +166,17 @@ const stepOf = (one: Taken | Turn): Step => {
   return { name, ticks, lateMs, mishap };
 };
 
+let newestWorld: World | undefined;
+
+/** Creating an object may reset a store that all objects share, so only the newest one is usable. */
+export const hasNewestObject = (world: World): boolean => world === newestWorld;
+
 /** The object, once it is there: functions that make one may be asynchronous. */
 export async function made(
   { make, later }: Pick<Subject, 'make' | 'later'>,
   world: World,
 ): Promise<object> {
+  newestWorld = world;
   let object: unknown;
   let error: { readonly thrown: unknown } | undefined;
   let isThere = false;
@@ -170,11 +204,17 @@ export async function made(
 }
 
 /** Calls a method by its name; whatever becomes of it is an answer. */
-export async function answerOf(object: object, planned: Planned): Promise<unknown> {
+export async function answerOf(
+  object: object,
+  planned: Planned,
+  onReturn?: (result: unknown) => void,
+): Promise<unknown> {
   const [method] = planned.call;
   const code: unknown = Reflect.get(object, method);
   if (typeof code !== 'function') throw new TypeError(`race: the object has no method ${method}`);
-  return Reflect.apply(code, object, argumentsOf(planned.call)) as unknown;
+  const result: unknown = Reflect.apply(code, object, argumentsOf(planned.call));
+  onReturn?.(result);
+  return result;
 }
 
 export const thrown = (error: unknown): Thrown => ({ throws: String(error) });
@@ -184,6 +224,8 @@ class Clients {
   readonly history: Seen[] = [];
   readonly places: number[] = [];
   busy = 0;
+  isSynchronous = true;
+  hasEnded = false;
   #processes = 0;
   readonly #subject: Subject;
   readonly #world: World;
@@ -230,7 +272,8 @@ class Clients {
     const isRefusal = (answer: unknown): boolean =>
       planned.client !== LAST && this.#subject.mayRefuse(answer);
     try {
-      const output = copied(await answerOf(this.#object, planned));
+      const output = snapshot(await answerOf(this.#object, planned, this.#noteSuspension));
+      if (this.hasEnded) this.#subject.onLateReturn(planned.call[0]);
       this.#see({
         process,
         type: isRefusal(output) ? 'fail' : 'ok',
@@ -247,7 +290,17 @@ class Clients {
     }
   }
 
+  /** An async method that never awaits counts as synchronous: its promise is already settled. */
+  readonly #noteSuspension = (result: unknown): void => {
+    if (!this.isSynchronous || !isThenable(result)) return;
+    let isSettled = false;
+    const mark = (): boolean => (isSettled = true);
+    if (types.isPromise(result)) result.then(mark, mark);
+    void Promise.resolve().then(() => (this.isSynchronous &&= isSettled));
+  };
+
   #see(event: Seen): void {
+    if (this.hasEnded) return;
     this.history.push(event);
     this.places.push(this.#world.trace.length);
   }

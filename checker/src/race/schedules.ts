@@ -16,9 +16,11 @@ const JOINS_OF_INTRUDERS = 0.8;
 const INTRUDERS_WAIT = 0.7;
 /** Steps of promises before it does, where something is going on; those who call together call at once. */
 const TICKS = [1, 1, 1, 2, 2, 3, 4, 6] as const;
+/** The head start of a request over one that overlaps it. */
+const REQUEST_TICKS = [0, 0, 0, 1, 2, 4] as const;
 /** How often an answer, or a question, takes much longer than everything else. */
 const LATE = 0.1;
-const LATE_MS = [1, 30, 300, 3_000, 60_000] as const;
+const LATE_MS = [1, 30, 300, 3_000, Infinity] as const;
 const MISHAP = 0.15;
 
 type Chooser = (ready: readonly Turn[]) => Turn;
@@ -49,12 +51,13 @@ const walk =
 const WAYS = [walk, priorities, intruders, priorities] as const;
 
 /** `lateMs`: how long an answer may take at most; 0 where nobody looks at a clock. */
-export function chance(seed: number, lateMs: number): Schedule {
+export function chance(seed: number, lateMs: number, overlapsRequests = false): Schedule {
   const roll = dice(seed);
-  const way = WAYS[seed % WAYS.length] ?? walk;
+  const way = WAYS[Math.abs(seed) % WAYS.length] ?? walk;
   const choose = way(roll);
   const joins = way === intruders ? JOINS_OF_INTRUDERS : pick(roll, JOINS);
   return {
+    overlapsRequests,
     next(ready): Choice {
       const turn = ready.length === 1 ? first(ready) : choose(ready);
       const hasMishap = turn.mishaps.length > 0 && roll() < MISHAP;
@@ -66,10 +69,31 @@ export function chance(seed: number, lateMs: number): Schedule {
       };
     },
     joins(candidates, before): Joined | null {
+      const request = candidates.find(({ kind }) => kind === 'question');
+      if (request !== undefined) return { turn: request, ticks: pick(roll, REQUEST_TICKS) };
       if (candidates.length === 0 || roll() >= joins) return null;
       const turn = pick(roll, candidates);
       const isNews = turn.kind === 'call' && before.kind !== 'call';
       return { turn, ticks: isNews ? pick(roll, TICKS) : 0 };
+    },
+  };
+}
+
+/** Restricts a schedule so that time does not advance past `limitMs` after any undelivered message. */
+export function withDelayLimit(schedule: Schedule, limitMs: number): Schedule {
+  return {
+    ...schedule,
+    next(ready, nowMs): Choice {
+      const messages = ready.filter(({ of }) => of !== '');
+      const deadlineMs = Math.max(
+        nowMs,
+        Math.min(...messages.map(({ sinceMs }) => sinceMs)) + limitMs,
+      );
+      const choice = schedule.next(
+        ready.filter(({ dueMs }) => (dueMs ?? 0) <= deadlineMs),
+        nowMs,
+      );
+      return { ...choice, lateMs: Math.min(choice.lateMs ?? 0, deadlineMs - nowMs) };
     },
   };
 }

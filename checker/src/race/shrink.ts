@@ -7,6 +7,7 @@ import { minimize } from '../index.ts';
 import type { Fault } from './judge.ts';
 import type { Plan, Planned } from './plan.ts';
 import { LAST, clientsOf, letterOf } from './plan.ts';
+import { realNow } from './real-calls.ts';
 import type { Run } from './run.ts';
 import type { Schedule, Step } from './turn.ts';
 
@@ -34,6 +35,9 @@ const OTHER_ORDERS = 50;
 
 /** Things that happen in all runs together, after which what was reached is good enough. */
 const STEPS_MAX = 100_000;
+
+/** Runs with real I/O can take seconds each, so shrinking them also has a time limit. */
+const REAL_MS_MAX = 3_000;
 
 export async function shrink(lab: Lab, found: Failed): Promise<Failed> {
   const work = new Shrinking(lab, found);
@@ -64,6 +68,7 @@ function sizeOf({ plan, trace }: Run): number {
 class Shrinking {
   best: Failed;
   #steps = 0;
+  readonly #startMs = realNow();
   readonly #lab: Lab;
 
   constructor(lab: Lab, found: Failed) {
@@ -72,7 +77,11 @@ class Shrinking {
   }
 
   get isTired(): boolean {
-    return this.#steps >= STEPS_MAX;
+    return this.#steps >= STEPS_MAX || this.#isOutOfTime;
+  }
+
+  get #isOutOfTime(): boolean {
+    return this.best.run.isReal && realNow() - this.#startMs > REAL_MS_MAX;
   }
 
   get size(): number {
@@ -165,7 +174,9 @@ class Shrinking {
       const [owner = '', ...label] = name.split(':');
       return { ...rest, name: [ids.get(owner) ?? owner, ...label].join(':') };
     };
-    await this.#keep({ ...this.#with(renamed), order: order.map(rename) }, undefined, true);
+    // The replay text numbers calls by position, so this step is needed even when the budget is spent.
+    const { run, fault } = await this.#try({ ...this.#with(renamed), order: order.map(rename) });
+    if (fault?.kind === this.best.fault.kind) this.best = { run, fault };
   }
 
   /** Leaves out of the order all that would happen at that moment anyway. */
@@ -175,6 +186,7 @@ class Shrinking {
     const names = trace.map(({ name }) => name).join();
     let { best } = this;
     const order = await minimize(plan.order, async (kept) => {
+      if (this.#isOutOfTime) return false;
       const { run, fault } = await this.#try({ ...plan, order: kept });
       if (fault?.kind !== best.fault.kind || run.trace.map(({ name }) => name).join() !== names)
         return false;

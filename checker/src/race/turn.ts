@@ -66,6 +66,8 @@ export interface Schedule {
   next(ready: readonly Turn[], nowMs: number): Choice;
   /** Whether nobody is starved who tries again and again, as where everything takes its time. */
   readonly isFair?: boolean;
+  /** Whether `joins` is also offered requests, which then execute concurrently in their dependency. */
+  readonly overlapsRequests?: boolean;
   joins(candidates: readonly Turn[], before: Turn): Joined | null;
 }
 

@@ -2,8 +2,8 @@
  * What a test says of its object, typed by the object's own methods.
  */
 
-import type { Arbitrary } from 'fast-check';
-import type { UNKNOWN } from '../index.ts';
+import type { Evidence, UNKNOWN } from '../index.ts';
+import type { Arbitrary } from './arbitrary.ts';
 import type { Slow } from './slow.ts';
 
 type Method = (...args: never[]) => unknown;
@@ -72,7 +72,9 @@ export interface Race<C extends object, I = unknown> {
    * race that finds nothing in such an object says so on the console.
    */
   readonly inMemory?: boolean;
-  /** Clients at once. Default 3. */
+  /** Pass even if the runs could not have shown a failure. Default: reject with an InconclusiveError. */
+  readonly allowInconclusive?: boolean;
+  /** The largest number of concurrent clients. Each case has from 2 to this many. Default: 3. */
   readonly clients?: number;
   /** Default: 1,000, or what a slow machine does in 1.5 s. */
   readonly runs?: number;
@@ -85,7 +87,7 @@ export interface Race<C extends object, I = unknown> {
    * chance. Rejects if `runs` (then 100,000) do not suffice.
    */
   readonly every?: boolean | readonly (readonly CallOf<NoInfer<C>>[])[];
-  /** How long an answer may take at most. Default 60,000. */
+  /** The longest delay of one request or response. Default: 60,000 ms, and any timer may fire first. */
   readonly lateMs?: number;
   /** What the kept failure is called. Default: the name of the test, where the runner tells it. */
   readonly name?: string;
@@ -98,4 +100,6 @@ export interface Raced {
   readonly runs: number;
   /** Whether every order was tried of every case. */
   readonly complete: boolean;
+  /** Totals over all runs. The property is not enumerable, so equality assertions ignore it. */
+  readonly evidence?: Evidence;
 }

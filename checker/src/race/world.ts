@@ -4,19 +4,19 @@
  * asks and waits for.
  */
 
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
+import type { RealCall } from './real-calls.ts';
+import { RealCalls } from './real-calls.ts';
 import type { Choice, Joined, Mishap, Schedule, Step, Turn, TurnKind } from './turn.ts';
 import { first } from './turn.ts';
+import { isThenable, thenableKind } from './values.ts';
 
 /** Taken before anybody, a test runner among them, puts clocks of their own in their place. */
-const { setImmediate: macrotask, setTimeout: wait, clearTimeout: cancel } = timers;
+const { setImmediate: macrotask, setTimeout: wait } = timers;
 
 /** From here on everything takes its turn, so that nobody who tries again is starved for ever. */
 const FAIR_FROM = 150;
-
-/** A dependency that really works may wait for another one to be asked: not longer than this. */
-const REAL_WORK_MS = 200;
 
 /** How often it may begin real work again and again before something else happens. */
 const REAL_ROUNDS_MAX = 1_000;
@@ -32,7 +32,7 @@ interface Place {
   readonly owner: string;
 }
 
-const place = new AsyncLocalStorage<Place>();
+const place = new AsyncLocalStorage<Place | undefined>();
 
 /** The world whose code is running now; undefined for everybody outside a race. */
 export const currentWorld = (): World | undefined => place.getStore()?.world;
@@ -87,6 +87,8 @@ class Open implements Turn {
   readonly mishaps: Turn['mishaps'];
   readonly #place: Place;
   readonly #plan: Plan;
+  /** Carries the application's AsyncLocalStorage values to the event. */
+  readonly #context = new AsyncResource('AsyncContext');
 
   constructor(plan: Plan, inside: Place) {
     const { world } = inside;
@@ -120,11 +122,18 @@ class Open implements Turn {
   }
 
   fire(mishap: Mishap | null): void {
-    place.run(this.#place, this.#plan.fire, mishap);
+    this.#context.runInAsyncScope(() => place.run(this.#place, this.#plan.fire, mishap));
   }
 }
 
 const NO_MISHAPS: Turn['mishaps'] = [];
+
+interface SlowDependency {
+  readonly name: string;
+  readonly proxy: object;
+  readonly isReal: boolean;
+  readonly inOrder: boolean;
+}
 
 export class World {
   nowMs = 0;
@@ -143,6 +152,12 @@ export class World {
   /** Whether answers come at once: for an object that is called one call at a time. */
   readonly direct: boolean;
   readonly seed: number;
+  readonly realCalls = new RealCalls(() => this.trace.length);
+  readonly dependencies: SlowDependency[] = [];
+  /** The dependency that is itself the object under test, if there is one. */
+  wrappedObject: SlowDependency | undefined;
+  /** The number of faults applied to each dependency that may fail. */
+  readonly faults = new Map<string, number>();
   #pending: Turn[] = [];
   #draws = 0;
   #looks = 0;
@@ -151,7 +166,6 @@ export class World {
   readonly #added: Open[] = [];
   readonly #nths = new Map<Turn, number>();
   readonly #seen = new Map<string, number>();
-  readonly #outside = new Set<Promise<unknown>>();
 
   constructor(options: { readonly direct?: boolean; readonly seed?: number } = {}) {
     this.direct = options.direct ?? false;
@@ -178,6 +192,7 @@ export class World {
     const turn = new Open(plan, inside);
     this.#added.push(turn);
     this.#pending.push(turn);
+    if (this.isReal) this.realCalls.interrupt();
     return turn;
   }
 
@@ -201,16 +216,12 @@ export class World {
     return at >= 0;
   }
 
-  /** Real work, with the clocks of the machine: nothing else happens before it has ended. */
-  outside(run: () => unknown): unknown {
+  /** Runs real work with the machine's clocks. The scheduler waits for the promise that it returns. */
+  outside(run: () => unknown, call: RealCall = this.realCalls.create('', this.owner)): unknown {
     this.isReal = true;
-    const answer = place.exit(run);
-    if (!(answer instanceof Promise)) return answer;
-    const work: Promise<unknown> = answer;
-    const ended = (): boolean => this.#outside.delete(work);
-    this.#outside.add(work);
-    work.then(ended, ended);
-    return work;
+    const result = place.run(undefined, run);
+    if (isThenable(result) && thenableKind(result) !== 'lazy') this.realCalls.track(call, result);
+    return result;
   }
 
   /** Kept when so much time has passed. */
@@ -240,7 +251,7 @@ export class World {
   async run(schedule: Schedule, isOver: () => boolean, stepsMax: number): Promise<boolean> {
     for (;;) {
       await rest();
-      if (this.#outside.size > 0) await this.#realWork();
+      if (this.isReal) await this.#realWork(isOver);
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
@@ -249,7 +260,9 @@ export class World {
       if (choice.turn.kind === 'timer') await outsideMicrotasks(() => this.#take(choice, null));
       else this.#take(choice, null);
       for (let joined = isHelped ? null : this.#joined(schedule); joined !== null;) {
-        for (let tick = 0; tick < joined.ticks; tick++) await null;
+        // Real I/O advances in turns of the event loop, not in microtasks.
+        const isIo = this.isReal && joined.turn.kind === 'question';
+        for (let tick = 0; tick < joined.ticks; tick++) await (isIo ? reallyWait(0) : null);
         this.#take({ turn: joined.turn }, joined.ticks);
         joined = this.#joined(schedule);
       }
@@ -276,14 +289,21 @@ export class World {
   /** What happens before everything has come to rest after the last thing that happened. */
   #joined(schedule: Schedule): Joined | null {
     const { turn: before } = last(this.trace);
-    return schedule.joins(this.#joinable(before), before);
+    return schedule.joins(this.#joinable(before, schedule), before);
   }
 
-  /** Anybody may call at any moment; one packet may bring several answers. */
-  #joinable(before: Turn): readonly Turn[] {
-    const isAnswer = before.kind === 'answer';
+  /**
+   * A call may start at any moment, and one packet may bring several responses. Requests may overlap
+   * in a dependency whose inner steps the scheduler cannot see.
+   */
+  #joinable(before: Turn, { overlapsRequests = false }: Schedule): readonly Turn[] {
+    const mayOverlap = (one: SlowDependency): boolean =>
+      one.name === before.of && !one.inOrder && (one.isReal || one === this.wrappedObject);
+    const isBatched =
+      before.kind === 'answer' ||
+      (before.kind === 'question' && overlapsRequests && this.dependencies.some(mayOverlap));
     return this.#pending.filter(
-      ({ kind, of }) => kind === 'call' || (isAnswer && kind === 'answer' && of === before.of),
+      ({ kind, of }) => kind === 'call' || (isBatched && kind === before.kind && of === before.of),
     );
   }
 
@@ -307,14 +327,27 @@ export class World {
   }
 
   /** Waits for what began outside, and for what comes of it. */
-  async #realWork(): Promise<void> {
-    for (let round = 0; this.#outside.size > 0 && round < REAL_ROUNDS_MAX; round++) {
-      const hasEnded = await within(REAL_WORK_MS, Promise.allSettled(this.#outside));
+  async #realWork(isOver: () => boolean): Promise<void> {
+    const { realCalls } = this;
+    const canContinue = (): boolean =>
+      isOver() || this.#pending.some(({ dueMs }) => dueMs === null);
+    for (
+      let round = 0;
+      round < REAL_ROUNDS_MAX || (isOver !== untilIdle && !isOver() && this.#pending.length === 0);
+      round++
+    ) {
+      if (!(await realCalls.waitForRunning())) {
+        if (canContinue()) return;
+        const timerMs = this.#firstTimerMs() - this.nowMs;
+        if (!(await realCalls.waitWhileIdle(timerMs, isOver !== untilIdle))) return;
+      }
       await rest();
-      if (!hasEnded) return;
     }
   }
 }
+
+/** The end condition for background work, for which no call is waiting. */
+export const untilIdle = (): boolean => false;
 
 /** Turns of the event loop cost more than what happens in them: so many rests are asked for in one. */
 const RESTS_AT_ONCE = 16;
@@ -353,15 +386,6 @@ function arrive(): void {
 }
 
 export const reallyWait = (ms: number): Promise<void> => new Promise((go) => void wait(go, ms));
-
-/** Whether it ended in time. */
-async function within(ms: number, work: Promise<unknown>): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const over = new Promise<boolean>((go) => (timer = wait(go, ms, false)));
-  const hasEnded = await Promise.race([work.then(() => true), over]);
-  cancel(timer);
-  return hasEnded;
-}
 
 /** As on a network where everything takes a millisecond: whoever came first is first. */
 function fairest(ready: readonly Turn[]): Choice {

@@ -33,18 +33,6 @@ it('one that asks, or waits for a timer, is not', async () => {
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('an object that cannot do anything is told of', async () => {
-  const closed = {
-    add: async (): Promise<number> => {
-      throw new Error('not connected');
-    },
-  };
-  await race({ object: (slow) => slow(closed), ...few });
-  expect(warn).toHaveBeenCalledExactlyOnceWith(
-    expect.stringContaining('every call throws Error: not connected'),
-  );
-});
-
 it('so many calls at once that nobody can try all their orders are told of', async () => {
   class Table {
     readonly #rows = new Map<string, string>();
@@ -59,7 +47,7 @@ it('so many calls at once that nobody can try all their orders are told of', asy
   await race({
     object: (slow) => slow(new Table()),
     calls: { get: [key], put: [key, fc.constantFrom('1', '2')] },
-    ...{ clients: 12, seed: 5, runs: 1, keep: false },
+    ...{ clients: 25, seed: 5, runs: 3, allowInconclusive: true, keep: false },
   });
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('Take fewer `clients`'));
 });

@@ -47,6 +47,7 @@ const keyOf = ({ from, to, message, about, occurrence }: MessageAddress): string
 
 export class Latency implements Schedule {
   readonly isFair = true;
+  overlapsRequests = false;
   /** Everything that did not go as on the quiet network. */
   readonly deviations: Override[] = [];
   readonly #scenario: Scenario;

@@ -21,6 +21,11 @@ import { Endless, watched } from './watchdog.ts';
 const STEPS_MIN = 1_000;
 const STEPS_EACH = 200;
 
+const NO_DEPENDENCY =
+  'the object called nothing behind slow(); wrap its dependencies in slow(), or remove `faults`';
+const SERIALIZED =
+  'the whole object is behind slow() with `real` and `inOrder`, so its calls never overlapped; wrap only its dependencies';
+
 interface Ran {
   readonly world: World;
   readonly clients: Clients;
@@ -46,6 +51,9 @@ async function run(subject: AnyObject, scenario: Scenario, stepsMax: number): Pr
   return inVirtualTime({ open, seed: scenario.seed }, async (object, world) => {
     const clients = new Clients(world, (operation) => perform(object, operation), scenario);
     const latency = new Latency(scenario, clients.askers, clients.startOf);
+    // Otherwise an object that is itself a real dependency would execute one call at a time.
+    world.wrappedObject = world.dependencies.find((one) => one.isReal && one.proxy === object);
+    latency.overlapsRequests = world.wrappedObject !== undefined;
     const isCrashed = (): boolean => world.loose.length > 0;
     const isIdle = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
     const isDone = (): boolean => isCrashed() || (clients.busy === 0 && isIdle());
@@ -123,12 +131,17 @@ export async function execute(
     if (atMs > world.nowMs) return [];
     return [{ fault, fromMs: atMs, toMs: toMs > world.nowMs ? null : toMs }];
   });
+  const isSerialized = world.wrappedObject?.inOrder === true && scenario.clients.length > 1;
+  const usesDependency = world.trace.some(({ turn }) => turn.of !== '');
+  const ineffectiveFaults = faultPeriods.map(({ fault }) => ({ fault, reason: NO_DEPENDENCY }));
   const isMute = error !== null && !history.some(({ type }) => type === 'ok');
   return {
     history: history as unknown as RunOutcome['history'],
     model,
     failures,
     ...(isOver ? {} : { isCutShort: true }),
+    ...(isSerialized ? { undecided: SERIALIZED } : {}),
+    ...(usesDependency || faultPeriods.length === 0 ? {} : { ineffectiveFaults }),
     ...(isMute
       ? { undecided: `no operation was answered; the first one threw ${messageOf(error)}` }
       : {}),
@@ -152,6 +165,6 @@ async function refuseRealWork(once: () => Promise<unknown>): Promise<void> {
   const { type, place } = work;
   throw new HostError(
     'real-work',
-    `the object does real input or output (${type}, at ${place}), which virtual time cannot order; give it what it uses as slow(target), or slow(target, { real: true }) where it must be real`,
+    `the object does real input or output (${type}, at ${place}), which virtual time cannot order; pass the dependency that does the I/O, not the whole object, through slow(target, { real: true }), or use a fake behind slow(target)`,
   );
 }

@@ -211,6 +211,44 @@ it.each([
   expect(outcome.faultPeriods).toHaveLength(1);
 });
 
+it('reports a fault as ineffective if the object has no dependency', async () => {
+  const fault = { kind: 'crash', target: 0, atMs: 5, forMs: 200 } as const;
+  const scenario = { ...scenarioOf([[[10, get]]]), faults: [fault] };
+  expect(
+    (
+      await execute(
+        storeThat(() => null),
+        scenario,
+      )
+    ).ineffectiveFaults,
+  ).toHaveLength(1);
+  expect((await execute(mended, scenario)).ineffectiveFaults).toBeUndefined();
+});
+
+it('overlaps the calls of a real object wrapped whole, or is undecided', async () => {
+  let active = 0;
+  const object = {
+    async get(): Promise<string> {
+      const seen = String(++active);
+      await Promise.resolve();
+      active--;
+      return seen;
+    },
+  };
+  const run = (inOrder: boolean) =>
+    execute(
+      defineSystem({
+        name: 'store',
+        model: kvModel,
+        operations: { get: { key } },
+        open: ({ slow }) => slow(object, { real: true, inOrder }),
+      }),
+      scenarioOf([[[10, get]], [[10, get]]]),
+    );
+  expect((await run(false)).history.map(({ output }) => output)).toContain('2');
+  expect((await run(true)).undecided).toContain('never overlapped');
+});
+
 describe('an endless loop', () => {
   const loops = {
     'that lets nobody else do anything': function spin() {

@@ -1,0 +1,92 @@
+/** The simulated connection to one dependency. The scheduler decides when each message is delivered. */
+
+import { AsyncResource } from 'node:async_hooks';
+import { tell } from './data.ts';
+import type { Mishap } from './turn.ts';
+import type { Plan, World } from './world.ts';
+
+export interface Request {
+  readonly path: string;
+  readonly faults: readonly Mishap[];
+  describe(): string;
+  execute(): unknown;
+  /** Converts the result for the client. */
+  receive(result: unknown): unknown;
+}
+
+export class Channel {
+  readonly name: string;
+  readonly #world: World;
+  readonly #isOrdered: boolean;
+  readonly #onFault: () => void;
+  readonly #queues = new Map<string, (() => void)[]>();
+
+  constructor(world: World, name: string, isOrdered: boolean, onFault: () => void) {
+    this.#world = world;
+    this.name = name;
+    this.#isOrdered = isOrdered;
+    this.#onFault = onFault;
+  }
+
+  /** Schedules a request and, once it has executed, its response. */
+  request({ path, faults, describe, execute, receive }: Request): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const respond = (result: () => string, fire: () => void): void =>
+        this.send({
+          kind: 'answer',
+          of: this.name,
+          label: `${path}=`,
+          tell: () => `${describe()} ⇒ ${result()}`,
+          fire,
+        });
+      const serve = async (fault: Mishap | null): Promise<void> => {
+        if (fault !== null) this.#onFault();
+        try {
+          if (fault === 'refused') throw networkError(`${path} was refused`, 'ECONNREFUSED');
+          const value = await execute();
+          if (fault === 'twice') await execute();
+          if (fault === 'lost') throw networkError(`${path} timed out`, 'ETIMEDOUT');
+          const result = receive(value);
+          respond(
+            () => (result === undefined ? 'done' : tell(result)),
+            () => resolve(result),
+          );
+        } catch (error) {
+          respond(
+            () => String(error),
+            () => reject(error),
+          );
+        }
+      };
+      this.send({
+        kind: 'question',
+        of: this.name,
+        label: `${path}?`,
+        mishaps: faults,
+        tell: describe,
+        fire: (fault) => void serve(fault),
+      });
+    });
+  }
+
+  /** Notifications keep their order. Requests and responses do so only on an ordered channel. */
+  send(message: Plan): void {
+    if (!this.#isOrdered && message.kind !== 'push') {
+      this.#world.add(message);
+      return;
+    }
+    const queue = this.#queues.get(message.kind) ?? [];
+    this.#queues.set(message.kind, queue);
+    const fire: Plan['fire'] = (fault) => {
+      queue.shift();
+      queue[0]?.();
+      message.fire(fault);
+    };
+    const sender = new AsyncResource('AsyncContext');
+    queue.push(() => sender.runInAsyncScope(() => this.#world.add({ ...message, fire })));
+    if (queue.length === 1) queue[0]?.();
+  }
+}
+
+const networkError = (message: string, code: string): Error =>
+  Object.assign(new Error(message), { code });

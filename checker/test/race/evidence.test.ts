@@ -1,0 +1,158 @@
+import * as fc from 'fast-check';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { ObservedCall } from '../../src/index.ts';
+import { EvidenceCounter } from '../../src/index.ts';
+import type { Race, Slow } from '../../src/race/index.ts';
+import { InconclusiveError, race } from '../../src/race/index.ts';
+import { Counter, SHORT_SEARCH, racyIncrement, sleep } from './counter.ts';
+
+type Options = Partial<Race<Record<string, () => unknown>>>;
+
+const atomic = (slow: Slow, options = {}) => {
+  const store = slow(new Counter(), options);
+  return { op: () => store.increment() };
+};
+const search = (options: object) => race({ ...SHORT_SEARCH, object: atomic, ...options });
+const hang = (): Promise<never> => new Promise(() => undefined);
+const throwing = (error: Error) => () => ({ op: () => Promise.reject(error) });
+const every = [[['op']], [['op']]] as const;
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe('a race without a failure', () => {
+  it.each<[string, Options, string]>([
+    ['no call returns', { object: () => ({ op: hang }) }, 'op never returns'],
+    [
+      'no replayed call returns',
+      { object: () => ({ op: hang }), again: '[["op"]]' },
+      'op never returns',
+    ],
+    [
+      'one method never returns',
+      { object: (slow) => ({ ...atomic(slow), hang }), calls: { op: [], hang: [] } },
+      'no hang operation',
+    ],
+    ['every call throws', { object: throwing(new Error('closed')) }, 'op throws Error: closed'],
+    [
+      '`like` has the same TypeError',
+      { object: throwing(new TypeError('x')), like: throwing(new TypeError('x')) },
+      'every call threw',
+    ],
+    ['every call is refused', { mayRefuse: () => true }, 'op is always refused'],
+    ['nothing runs', { runs: 0 }, 'there were no operations'],
+    [
+      'no fault is applied',
+      { object: (slow) => atomic(slow, { fails: true }), every },
+      'no fault was ever applied to db',
+    ],
+    [
+      'a wrapped object runs one call at a time',
+      { object: (slow) => slow({ op: () => sleep(0) }, { real: true }), every, runs: 100 },
+      'Wrap only its dependencies',
+    ],
+    [
+      'asynchronous calls never overlap',
+      { object: () => ({ op: () => racyIncrement(new Counter()) }), every },
+      'never overlapped',
+    ],
+  ])('is inconclusive if %s', async (_, options, reason) => {
+    vi.spyOn(console, 'warn').mockReturnValue();
+    const result = search(options);
+    await expect(result).rejects.toThrow(reason);
+    await expect(result).rejects.toBeInstanceOf(InconclusiveError);
+    await expect(search({ ...options, allowInconclusive: true })).resolves.toHaveProperty('runs');
+  });
+
+  it('is inconclusive if some calls return after their run', async () => {
+    const waiting: (() => void)[] = [];
+    const object = () => {
+      for (const resume of waiting.splice(0)) resume();
+      let calls = 0;
+      return { op: () => calls++ > 0 && new Promise<void>((resume) => waiting.push(resume)) };
+    };
+    await expect(search({ object })).rejects.toThrow('op returned after its run had ended');
+  });
+
+  it.each<[string, Options]>([
+    ['one client and final calls', { clients: 1, then: { op: [] } }],
+    ['a synchronous object', { object: () => ({ op: () => 1 }), every, inMemory: true }],
+    [
+      'async methods that never await',
+      { object: () => ({ op: async () => 1 }), every, inMemory: true },
+    ],
+    [
+      'an expected error',
+      { object: throwing(new Error('no')), like: throwing(new Error('no')), inMemory: true },
+    ],
+    ['a single requested run', { runs: 1, object: (slow) => atomic(slow, { fails: true }) }],
+  ])('passes with %s', async (_, options) => {
+    expect((await search(options)).evidence?.completed).toBeGreaterThan(0);
+  });
+
+  it('prints one line of evidence', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await search({ name: 'n', object: (slow: Slow) => atomic(slow, { fails: true }) });
+    expect(write).toHaveBeenCalledExactlyOnceWith(
+      expect.stringMatching(
+        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n$/,
+      ),
+    );
+  });
+});
+
+describe('the options of race', () => {
+  it.each([
+    [{ numRuns: 5 }, '`numRuns` has no effect'],
+    [{ input: String }, '`input` has no effect without `model`'],
+    [{ again: '[["op"]]' }, '`runs`, `seed` have no effect with `again`'],
+    [{ every, clients: 4 }, '`clients`, `seed` have no effect when `every`'],
+    [{ object: (slow: Slow) => atomic(slow, { fail: true }) }, '`fail` has no effect'],
+    [{ object: (slow: Slow) => atomic(slow, { timeoutMs: 1 }) }, 'without `real: true`'],
+  ])('warn once about %o', async (options, warning) => {
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    await search(options);
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(warning));
+  });
+
+  it.each([
+    [{ lateMs: -1 }, '`lateMs` must be at least 0, not -1'],
+    [{ keep: true }, '`keep` must be a folder or false'],
+    [{ allowInconclusive: 'yes' }, 'must be a boolean, not "yes"'],
+    [{ every: [['op']] }, '`every` must be true or a list'],
+    [{ every: [[['typo']]] }, 'has no method typo'],
+  ])('reject %j', async (options, message) => {
+    await expect(search(options)).rejects.toThrow(message);
+  });
+
+  it('apply `lateMs` to timeouts', async () => {
+    const object = (slow: Slow) => {
+      const store = slow(new Counter());
+      return { op: () => Promise.race([store.get(), sleep(100)]) };
+    };
+    await expect(search({ object, lateMs: 200 })).rejects.toThrow('not linearizable');
+    await expect(search({ object, lateMs: 10 })).resolves.toMatchObject({ runs: 30 });
+  });
+});
+
+it('EvidenceCounter counts the same overlaps as a pairwise comparison', () => {
+  const intervals = fc.array(fc.tuple(fc.nat(2), fc.option(fc.nat(4))));
+  fc.assert(
+    fc.property(intervals, (drawn) => {
+      const calls = drawn.map(([process, length], call): ObservedCall => ({
+        type: 'op',
+        process,
+        call,
+        return: length === null ? null : call + length,
+        outcome: 'completed',
+      }));
+      const overlapping = calls.filter((b) =>
+        calls.some(
+          (a) => a.process !== b.process && a.call < b.call && b.call <= (a.return ?? Infinity),
+        ),
+      );
+      expect(new EvidenceCounter().addHistory(calls.toReversed()).evidence.overlaps).toBe(
+        overlapping.length,
+      );
+    }),
+  );
+});

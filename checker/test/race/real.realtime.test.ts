@@ -1,0 +1,65 @@
+/** Dependencies with `{ real: true }`, which use the machine's timers. */
+
+import { Mutex } from 'async-mutex';
+import { describe, expect, it } from 'vitest';
+import type { Slow } from '../../src/race/index.ts';
+import { race } from '../../src/race/index.ts';
+import { Counter, SHORT_SEARCH, racyIncrement, sleep } from './counter.ts';
+
+const real = { real: true };
+const once = { calls: { op: [] }, like: () => ({ op: () => 1 }), again: '[["op"]]' } as const;
+
+describe('a real dependency', () => {
+  it('may respond slowly without expiring a longer virtual timeout', async () => {
+    const object = (slow: Slow) => {
+      const query = slow(async () => sleep(600).then(() => 1), real);
+      return { op: () => Promise.race([query(), sleep(60_000).then(() => 0)]) };
+    };
+    await expect(race({ ...once, object })).resolves.toMatchObject({ runs: 1 });
+  });
+
+  it('may respond through a callback', async () => {
+    const object = (slow: Slow) => {
+      const query = slow((done: (n: number) => void) => void setTimeout(done, 20, 1), real);
+      return { op: () => new Promise<number>((resolve) => query(resolve)) };
+    };
+    await expect(race({ ...once, object })).resolves.toMatchObject({ runs: 1 });
+  });
+
+  it('may block one transaction until another has finished', async () => {
+    const object = (slow: Slow) => {
+      const mutex = new Mutex();
+      const store = new Counter();
+      const transaction = slow(
+        (body: typeof racyIncrement) => mutex.runExclusive(() => body(store)),
+        real,
+      );
+      return { op: () => transaction(racyIncrement) };
+    };
+    const { evidence } = await race({ ...SHORT_SEARCH, runs: 6, object });
+    expect(evidence?.completed).toBe(evidence?.calls);
+  });
+
+  it('is reported as deadlocked after `timeoutMs`', async () => {
+    const object = (slow: Slow) => {
+      const mutex = slow(new Mutex(), { real: true, timeoutMs: 30 });
+      return { op: () => mutex.runExclusive(() => mutex.runExclusive(() => 1)) };
+    };
+    await expect(race({ ...once, object })).rejects.toThrow('did not finish within 30 ms');
+  });
+
+  it('receives a request that the last call did not await', async () => {
+    const store = new Counter();
+    const object = (slow: Slow) => ({
+      op() {
+        const client = slow(store, real);
+        return client.get().then(() => {
+          void client.set(7);
+          return 1;
+        });
+      },
+    });
+    await race({ ...once, object });
+    expect(store.value).toBe(7);
+  });
+});
