@@ -64,7 +64,7 @@ export class OrderlyBank extends Bank {
 const account = fc.constantFrom('Ann', 'Bo');
 
 export const raceOf = (Subject: typeof Bank, options: Partial<Race<Bank>> = {}) =>
-  race({
+  race<Bank>({
     object: (slow) => new Subject(slow(new Table())),
     calls: { transfer: [account, account, fc.constantFrom(1, 7)], balance: [account] },
     ...options,

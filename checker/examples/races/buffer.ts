@@ -70,7 +70,7 @@ export class DoubleBuffer extends Buffer {
 const key = fc.constantFrom('x', 'y');
 
 export const raceOf = (Subject: typeof Buffer, options: Partial<Race<Buffer>> = {}) =>
-  race({
+  race<Buffer>({
     object: (slow) => new Subject(slow(new Table())),
     calls: { get: [key], put: [key, fc.constantFrom('1', '2')] },
     ...options,

@@ -96,7 +96,7 @@ const key = fc.constantFrom('x', 'y');
 const value = fc.constantFrom('1', '2');
 
 export const raceOf = (Store: typeof CachedStore, options: Partial<Race<CachedStore>> = {}) =>
-  race({
+  race<CachedStore>({
     object: (slow) => new Store(slow(new Table())),
     calls: { get: [key], put: [key, value] },
     ...options,

@@ -65,7 +65,7 @@ export class ClaimingQueue extends Queue {
 }
 
 export const raceOf = (Subject: typeof Queue, options: Partial<Race<Queue>> = {}) =>
-  race({
+  race<Queue>({
     object: (slow) => new Subject(slow(new Table())),
     calls: { add: [fc.constantFrom('mail', 'bill')], take: [] },
     ...options,

@@ -66,7 +66,7 @@ function plainLimiter(): { allow(user: string): boolean } {
 }
 
 export const raceOf = (Subject: typeof Limiter, options: Partial<Race<Limiter>> = {}) =>
-  race({
+  race<Limiter>({
     object: (slow) => new Subject(slow(new Counters(), 'redis')),
     calls: { allow: [fc.constant('Ann')] },
     like: plainLimiter,

@@ -105,7 +105,7 @@ export class FencedCounter extends Counter {
 }
 
 export const raceOf = (Subject: typeof Counter, options: Partial<Race<Counter>> = {}) =>
-  race({
+  race<Counter>({
     object: (slow) => new Subject(slow(new Locks(), 'locks'), slow(new Table(), 'table')),
     calls: { add: [fc.constant('visits')] },
     ...options,

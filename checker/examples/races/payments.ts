@@ -62,7 +62,7 @@ export class OncePayments extends Payments {
 }
 
 export const raceOf = (Subject: typeof Payments, options: Partial<Race<Payments>> = {}) =>
-  race({
+  race<Payments>({
     object: (slow) => new Subject(slow(new Card(), 'card'), slow(new Table())),
     calls: { pay: [fc.constantFrom('order-1', 'order-2'), fc.constantFrom(5)] },
     ...options,

@@ -79,7 +79,7 @@ export class CountingPool extends Pool {
 }
 
 export const raceOf = (Subject: typeof Pool, options: Partial<Race<Pool>> = {}) =>
-  race({
+  race<Pool>({
     object: (slow) => new Subject(slow(new Server(), 'server')),
     calls: { query: [fc.constantFrom('users', 'orders')] },
     ...options,

@@ -1,7 +1,7 @@
 /** Deep copies that keep prototypes and cycles, and the transfer of changes back to an original. */
 
 import { types } from 'node:util';
-import { isContainer, isRecord, isReference, unwrap } from './values.ts';
+import { className, isContainer, isPlain, isRecord, isReference, unwrap } from './values.ts';
 
 /** Returns the replacement for an object, or undefined to have it copied. */
 type Replacer = (value: object, path: string) => unknown;
@@ -41,9 +41,10 @@ function emptyLike(value: object): object {
   if (types.isMap(value)) return new Map();
   if (types.isSet(value)) return new Set(value);
   const prototype = Reflect.getPrototypeOf(value);
+  // Under jest, literals and arrays come from several realms. Their copies must compare as equal.
+  if (isPlain(value) && className(value) === 'Object') return {};
   if (!Array.isArray(value)) return Object.create(prototype) as object;
   const items = new Array<unknown>(value.length);
-  // Only a subclass is kept, so that arrays from different realms compare as equal.
   if (!Array.isArray(prototype)) Reflect.setPrototypeOf(items, prototype);
   return items;
 }
@@ -71,13 +72,13 @@ function entriesOf(value: object): Map<unknown, unknown> {
 }
 
 function setEntry(target: object, key: unknown, value: unknown): void {
-  if (target instanceof Map) target.set(key, value);
-  else if (target instanceof Set) target.add(key);
+  if (types.isMap(target)) target.set(key, value);
+  else if (types.isSet(target)) target.add(key);
   else Reflect.set(target, String(key), value);
 }
 
 function deleteEntry(target: object, key: unknown): void {
-  if (target instanceof Map || target instanceof Set) target.delete(key);
+  if (types.isMap(target) || types.isSet(target)) target.delete(key);
   else Reflect.deleteProperty(target, String(key));
 }
 

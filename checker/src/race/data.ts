@@ -1,5 +1,6 @@
 /** Short descriptions of values for failure reports. */
 
+import { types } from 'node:util';
 import { className, isPlain, unwrap } from './values.ts';
 
 /** What a text shows of one value at most. */
@@ -30,12 +31,12 @@ function written(value: unknown): string {
 }
 
 function ofObject(value: object): string {
-  if (value instanceof Error) return String(value);
-  if (value instanceof Date)
+  if (value instanceof Error || types.isNativeError(value)) return String(value);
+  if (types.isDate(value))
     return Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString();
-  if (value instanceof Map)
+  if (types.isMap(value))
     return `Map {${[...value].map((one) => one.map(tell).join(' => ')).join(', ')}}`;
-  if (value instanceof Set) return `Set {${[...value].map(tell).join(', ')}}`;
+  if (types.isSet(value)) return `Set {${[...value].map(tell).join(', ')}}`;
   if (!Array.isArray(value) && !isPlain(value)) return className(value);
   try {
     const text = JSON.stringify(value, (_, one: unknown) =>

@@ -59,7 +59,7 @@ const PATIENCE = 20;
  * effect one at a time. Otherwise rejects with a RaceError that shows the shortest failure.
  * Rejects with an InconclusiveError if the runs could not have shown a failure.
  */
-export function race<C extends object, const I>(test: Race<C, I>): Promise<Raced> {
+export function race<C extends object, const I = unknown>(test: Race<C, I>): Promise<Raced> {
   const name = test.name ?? testName();
   return alone(async () => {
     mustMakeSense(test as unknown as AnyRace);

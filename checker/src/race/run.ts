@@ -6,6 +6,7 @@
 import { types } from 'node:util';
 import type { HistoryEvent } from '../index.ts';
 import { snapshot } from './copy.ts';
+import { reallyWait } from './event-loop.ts';
 import type { Plan, Planned } from './plan.ts';
 import { LAST, argumentsOf, clientsOf, tellCall } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
@@ -14,7 +15,7 @@ import { slowIn } from './slow.ts';
 import type { Schedule, Step, Turn } from './turn.ts';
 import { quiet } from './turn.ts';
 import { isThenable } from './values.ts';
-import { MAKING, Taken, World, reallyWait, untilIdle } from './world.ts';
+import { MAKING, Taken, World, untilIdle } from './world.ts';
 
 /** What an object answers that throws. */
 export interface Thrown {

@@ -5,15 +5,12 @@
  */
 
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import timers from 'node:timers';
+import { outsideMicrotasks, reallyWait, rest } from './event-loop.ts';
 import type { RealCall } from './real-calls.ts';
 import { RealCalls } from './real-calls.ts';
 import type { Choice, Joined, Mishap, Schedule, Step, Turn, TurnKind } from './turn.ts';
 import { first } from './turn.ts';
 import { isThenable, thenableKind } from './values.ts';
-
-/** Taken before anybody, a test runner among them, puts clocks of their own in their place. */
-const { setImmediate: macrotask, setTimeout: wait } = timers;
 
 /** From here on everything takes its turn, so that nobody who tries again is starved for ever. */
 const FAIR_FROM = 150;
@@ -348,44 +345,6 @@ export class World {
 
 /** The end condition for background work, for which no call is waiting. */
 export const untilIdle = (): boolean => false;
-
-/** Turns of the event loop cost more than what happens in them: so many rests are asked for in one. */
-const RESTS_AT_ONCE = 16;
-const waiting: (() => void)[] = [];
-let restsAhead = 0;
-
-/**
- * Node runs what `setImmediate` was given when every promise and every `nextTick` is through, and so it does
- * between several that were given at once.
- */
-function rest(): Promise<void> {
-  return new Promise((go) => {
-    waiting.push(go);
-    if (restsAhead >= waiting.length) return;
-    for (let nth = 0; nth < RESTS_AT_ONCE; nth++) macrotask(arrive);
-    restsAhead += RESTS_AT_ONCE;
-  });
-}
-
-/**
- * Node calls a timer outside the microtask queue, so its `nextTick` callbacks precede its promises. The
- * returned promise resolves ahead of any microtask that `run` queues.
- */
-function outsideMicrotasks(run: () => void): Promise<void> {
-  return new Promise((resolve) => {
-    process.nextTick(() => {
-      resolve();
-      run();
-    });
-  });
-}
-
-function arrive(): void {
-  restsAhead--;
-  waiting.shift()?.();
-}
-
-export const reallyWait = (ms: number): Promise<void> => new Promise((go) => void wait(go, ms));
 
 /** As on a network where everything takes a millisecond: whoever came first is first. */
 function fairest(ready: readonly Turn[]): Choice {

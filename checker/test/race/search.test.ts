@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Cases } from '../../src/race/draw.ts';
@@ -92,6 +93,16 @@ describe('race', () => {
     };
     const result = race({ ...SHORT_SEARCH, object, calls: { op: [command] }, runs: 300 });
     await expect(result).rejects.toThrow('not linearizable');
+  });
+
+  it('treats equal results from different realms as equal', async () => {
+    const foreign: unknown = runInNewContext('({ list: [{}], date: new Date(0), map: new Map() })');
+    const result = race({
+      ...SHORT_SEARCH,
+      object: (slow) => slow({ op: async () => foreign }),
+      like: () => ({ op: () => ({ list: [{}], date: new Date(0), map: new Map() }) }),
+    });
+    await expect(result).resolves.toMatchObject({ runs: 30 });
   });
 
   it('varies the number of clients between cases', async () => {
