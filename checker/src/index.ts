@@ -51,6 +51,8 @@ export type {
   PendingOperation,
 } from './history.ts';
 export { EvidenceCounter, describeEvidence, evidenceGaps } from './check/evidence.ts';
+export { evidenceOfEvents, evidenceOfOperations } from './check/history-evidence.ts';
+export type { HistoryEvidence } from './check/history-evidence.ts';
 export type { Evidence, EvidenceGap, ObservedCall } from './check/evidence.ts';
 export { HistoryError } from './history-error.ts';
 export { ILLEGAL, isOfPartition, UNKNOWN } from './model.ts';

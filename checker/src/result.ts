@@ -31,7 +31,7 @@ export interface CheckOptions {
   readonly signal?: StopSignal;
   /** Called while the search goes on, at most every `progressEveryMs`; never for what is over sooner. */
   readonly onProgress?: (progress: CheckProgress) => void;
-  /** Default: 100. */
+  /** Default: 100. It has no effect without `onProgress`. */
   readonly progressEveryMs?: number;
 }
 

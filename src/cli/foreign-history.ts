@@ -1,15 +1,12 @@
 // Histories that other tools wrote, as those of this lab. Called by judged-history.ts.
 
 import { detectFormat, FormatError, readHistory, writeLinlab } from 'linlab/porcupine/formats';
-import type { HistoryFile } from 'linlab/porcupine/formats';
+import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { InputError } from '../base/input-error.ts';
-import type { SpecName } from '../schemas/specs.ts';
 import { CliError } from './errors.ts';
 
-/** The text of the same history in linlab's format; a text of no known format stays as it is. */
-export function asOwnHistory(text: string, name: string, spec: SpecName): string {
-  if (!isForeign(text, name)) return text;
-  const history = read(text, name, spec);
+/** Returns the history in linlab's format. Throws CliError if that format cannot hold it. */
+export function asOwnHistory(history: HistoryFile, name: string): string {
   try {
     return writeLinlab(history);
   } catch (error) {
@@ -19,7 +16,7 @@ export function asOwnHistory(text: string, name: string, spec: SpecName): string
   }
 }
 
-function isForeign(text: string, name: string): boolean {
+export function isForeign(text: string, name: string): boolean {
   try {
     return text.trim() !== '' && detectFormat(text, name) !== 'linlab';
   } catch (error) {
@@ -29,9 +26,9 @@ function isForeign(text: string, name: string): boolean {
 }
 
 /** Throws InputError. */
-function read(text: string, name: string, spec: SpecName): HistoryFile {
+export function readForeign(text: string, name: string, options: ReadOptions): HistoryFile {
   try {
-    return readHistory(text, name, { model: spec });
+    return readHistory(text, name, options);
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
     const { line, column, expected, message } = error;

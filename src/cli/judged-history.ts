@@ -1,8 +1,19 @@
 // A history and what a checker says of it, for people and for programs. Called by `check` and
 // `recheck`.
 
-import type { CheckResult, History } from 'linlab/porcupine';
-import { checkOperations, minimalCore, models, operationsOf, pairEvents } from 'linlab/porcupine';
+import type { CheckResult, Evidence, History, HistoryEvidence } from 'linlab/porcupine';
+import {
+  checkOperations,
+  describeEvidence,
+  evidenceOfEvents,
+  evidenceOfOperations,
+  minimalCore,
+  models,
+  operationsOf,
+  pairEvents,
+} from 'linlab/porcupine';
+import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
+import { nilWarnings } from 'linlab/porcupine/formats';
 import { jsonOf } from 'linlab/porcupine/text';
 import { judgedBy } from '../systems/kvpaxos/judged-by.ts';
 import type { KvOperation } from '../systems/kvpaxos/kv/operation.ts';
@@ -16,7 +27,7 @@ import type { SpecName } from '../schemas/specs.ts';
 import { parseHistory } from '../schemas/history.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { exitCodeOfVerdict } from './exit-codes.ts';
-import { asOwnHistory } from './foreign-history.ts';
+import { asOwnHistory, isForeign, readForeign } from './foreign-history.ts';
 import type { Io } from './io.ts';
 import { colorsFor, print, printJson } from './io.ts';
 import { counted, keptLines, paintVerdict } from './words.ts';
@@ -34,6 +45,11 @@ export interface CheckOutput {
   readonly explanation: string;
   /** Which hold, where others than linearizability were asked for. */
   readonly guarantees?: readonly GuaranteeOutput[];
+  /** Present if the check passed. */
+  readonly evidence?: Evidence;
+  /** True if the check passed, but the history lacks evidence. */
+  readonly inconclusive?: boolean;
+  readonly warnings?: readonly string[];
 }
 
 /** One guarantee of a history. */
@@ -58,15 +74,16 @@ const BY_PROCESS: Promised = {
   statesMax: null,
 };
 
-/** By the flags of `check` and `recheck`. */
-export function promisedBy(
-  flags: {
-    readonly guarantee?: readonly Guarantee[];
-    readonly clients?: number;
-    readonly checkBudget?: number;
-  },
-  otherwise: Promised = BY_PROCESS,
-): Promised {
+/** The flags that `check` and `recheck` share. */
+export interface HistoryFlags {
+  readonly guarantee?: readonly Guarantee[];
+  readonly clients?: number;
+  readonly checkBudget?: number;
+  readonly strict?: true;
+  readonly json?: true;
+}
+
+export function promisedBy(flags: HistoryFlags, otherwise: Promised = BY_PROCESS): Promised {
   const { guarantee: guarantees = otherwise.guarantees, clients, checkBudget = null } = flags;
   const sessionOf: SessionOf =
     clients === undefined ? otherwise.sessionOf : (process) => process % clients;
@@ -76,6 +93,9 @@ export function promisedBy(
 export interface JudgedHistory {
   readonly output: CheckOutput;
   readonly history: History<unknown, unknown>;
+  /** The history as another tool wrote it. `history` lacks its failed operations. */
+  readonly foreign?: HistoryFile;
+  readonly warnings?: readonly string[];
 }
 
 /** States that one check may cost: some minutes, and memory for each. */
@@ -134,13 +154,41 @@ function judgeUnder(
 
 /** Reads a history file and judges it. Throws InputError. */
 export function checkText(
-  given: string,
+  text: string,
+  fileName: string,
+  spec: SpecName,
+  promised: Promised,
+  nil?: ReadOptions['nil'],
+): JudgedHistory {
+  if (!isForeign(text, fileName)) {
+    const warnings = nil ? ['--nil has no effect: the linlab format does not use it'] : [];
+    return { ...checkOwnText(text, fileName, spec, promised), warnings };
+  }
+  const read = (options: ReadOptions): HistoryFile =>
+    readForeign(text, fileName, { model: spec, ...options });
+  const foreign = read(nil ? { nil } : {});
+  const judged = checkOwnText(asOwnHistory(foreign, fileName), fileName, spec, promised);
+  const { verdict } = judged.output;
+  const doubts: string[] = [];
+  if (isDefault(promised.guarantees) && verdict !== 'holds') {
+    doubts.push(
+      ...nilWarnings(foreign, verdict, read, { maxStates: promised.statesMax ?? STATES_MAX }),
+    );
+  } else if (foreign.nil) {
+    doubts.push(
+      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
+    );
+  }
+  return { ...judged, foreign, warnings: [...(foreign.warnings ?? []), ...doubts] };
+}
+
+function checkOwnText(
+  text: string,
   fileName: string,
   spec: SpecName,
   promised: Promised,
 ): JudgedHistory {
   const { guarantees, statesMax } = promised;
-  const text = asOwnHistory(given, fileName, spec);
   if (isDefault(guarantees)) {
     return judgeUnder(spec, parseHistory(text, fileName, spec), statesMax);
   }
@@ -238,10 +286,32 @@ function conflictLine(history: History<unknown, unknown>, invokeIndex: number): 
   return `  ${who}: ${jsonOf(invocation?.input)} → ${answer} (${when})`;
 }
 
+function evidenceOf({ history, foreign }: JudgedHistory): HistoryEvidence {
+  if (foreign === undefined) return evidenceOfEvents(history);
+  return evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed);
+}
+
+/** Adds the warnings and the evidence of a pass, and applies `--strict`. */
+function finalOutput(judged: JudgedHistory, { clients, strict }: HistoryFlags): CheckOutput {
+  const { output } = judged;
+  const warnings = [...(judged.warnings ?? [])];
+  if (clients !== undefined && output.guarantees === undefined) {
+    warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
+  }
+  const isPass = output.verdict === 'linearizable' || output.verdict === 'holds';
+  if (!isPass) return { ...output, inconclusive: false, warnings };
+  const { evidence, warnings: gaps } = evidenceOf(judged);
+  const inconclusive = gaps.length > 0;
+  const pass = { ...output, evidence, inconclusive, warnings: [...warnings, ...gaps] };
+  if (!inconclusive || !strict) return pass;
+  return { ...pass, verdict: 'unknown', explanation: 'no violation, but too little evidence' };
+}
+
 /** Prints what was found; returns the exit code. */
-export function printJudged(io: Io, { output, history }: JudgedHistory, json: boolean): ExitCode {
+export function printJudged(io: Io, judged: JudgedHistory, flags: HistoryFlags): ExitCode {
+  const output = finalOutput(judged, flags);
   const { verdict, anomaly, operations, explanation, conflict, guarantees = [] } = output;
-  if (json) {
+  if (flags.json) {
     printJson(io, output);
     return exitCodeOfVerdict(verdict);
   }
@@ -249,7 +319,11 @@ export function printJudged(io: Io, { output, history }: JudgedHistory, json: bo
   print(io, paintVerdict(colorsFor(io, io.stdout), verdict, verdict + why));
   print(io, `${counted(operations, 'operation')}; ${explanation}`);
   if (conflict.length > 0) print(io, 'In conflict:');
-  for (const index of conflict) print(io, conflictLine(history, index));
+  for (const index of conflict) print(io, conflictLine(judged.history, index));
   for (const line of keptLines(colorsFor(io, io.stdout), guarantees)) print(io, line);
+  if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
+  for (const warning of output.warnings ?? []) print(io, `warning: ${warning}`);
+  if (output.inconclusive && !flags.strict)
+    print(io, 'With --strict, an inconclusive pass exits with 2.');
   return exitCodeOfVerdict(verdict);
 }

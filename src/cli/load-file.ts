@@ -10,6 +10,7 @@ import type { Scenario } from '../lab/scenario/scenario.ts';
 import { OF_ANY_SYSTEM } from '../lab/scenario/scenario.ts';
 import type { CampaignOutput } from '../schemas/output.ts';
 import { parseCampaign } from '../schemas/output.ts';
+import { declaredFormat } from '../schemas/format.ts';
 import { parseRun } from '../schemas/run.ts';
 import { isCommandLine } from '../systems/maelstrom/named.ts';
 import { CliError } from './errors.ts';
@@ -21,15 +22,11 @@ import { checkVocabulary } from './vocabulary.ts';
 
 export type FileKind = 'scenario' | 'run' | 'history' | 'campaign' | 'zoo' | 'race' | 'unknown';
 
-const FORMAT =
-  /["']?format["']?\s*:\s*["']?linlab\/(?:system-)?(scenario|run|history|campaign|zoo)@/;
-
-/** The format stands at the top of every file that linlab writes. */
-const TOP_CHARACTERS = 4096;
+const FORMAT = /^linlab\/(?:system-)?(scenario|run|history|campaign|zoo)@/;
 
 export function kindOf(text: string): FileKind {
   if (isRaceFile(text)) return 'race';
-  const kind = FORMAT.exec(text.slice(0, TOP_CHARACTERS))?.[1];
+  const kind = FORMAT.exec(declaredFormat(text))?.[1];
   return (kind as FileKind | undefined) ?? 'unknown';
 }
 

@@ -14,6 +14,7 @@ import { storeScenarioSchema } from '../systems/kvpaxos/scenario-schema.ts';
 import { anyEventSchema, checkHistory, kvEventSchema } from './history.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
 import { traceEntrySchema } from './trace.ts';
+import { declaredFormat } from './format.ts';
 
 const place = {
   replica: z.int().describe('Where it was found.'),
@@ -157,13 +158,10 @@ sameType<Omit<z.output<typeof runSchema>, 'trace'>, Omit<RunRecord, 'trace'>>(tr
 sameType<z.output<typeof failureSchema>, RunFailure>(true);
 sameType<z.output<typeof judgementSchema>, Judgement>(true);
 
-/** The format stands at the top of every file that linlab writes. */
-const TOP_CHARACTERS = 4096;
-
 /** The run record in a file. Throws InputError. */
 export function parseRun(text: string, fileName: string): RunRecord {
   // Of a step only what people are shown is checked, and numbers have no brands in a file.
-  const isOfAnySystem = text.slice(0, TOP_CHARACTERS).includes(RUN_OF_ANY_SYSTEM);
+  const isOfAnySystem = declaredFormat(text, fileName) === RUN_OF_ANY_SYSTEM;
   return readAs(
     isOfAnySystem ? systemRunSchema : runSchema,
     text,

@@ -7,6 +7,7 @@ import { OF_ANY_SYSTEM } from '../lab/scenario/scenario.ts';
 import { readAs } from '../lab/scenario/read.ts';
 import { storeScenarioSchema } from '../systems/kvpaxos/scenario-schema.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
+import { declaredFormat } from './format.ts';
 
 /** A scenario as a file has it: what may be left out has a default. */
 export const scenarioSchema = z.discriminatedUnion('format', [
@@ -14,15 +15,12 @@ export const scenarioSchema = z.discriminatedUnion('format', [
   systemScenarioSchema,
 ]) as unknown as z.ZodType<Scenario>;
 
-/** The format stands at the top of every file that linlab writes. */
-const TOP_CHARACTERS = 4096;
-
 /**
  * The scenario in a file. A name that ends in `.json` must hold strict JSON, `.yaml` or `.yml` YAML;
  * any other is JSON if it begins like it. Fields left out get their defaults. Throws InputError.
  */
 export function parseScenario(text: string, fileName: string): Scenario {
-  const isOfAnySystem = text.slice(0, TOP_CHARACTERS).includes(OF_ANY_SYSTEM);
+  const isOfAnySystem = declaredFormat(text, fileName) === OF_ANY_SYSTEM;
   const schema = isOfAnySystem ? systemScenarioSchema : storeScenarioSchema;
   return readAs(schema as unknown as z.ZodType<Scenario>, text, fileName);
 }

@@ -23,6 +23,7 @@ const FLAGS = {
   'max-ms': { type: 'string' },
   'max-memory': { type: 'string' },
   json: { type: 'boolean' },
+  strict: { type: 'boolean' },
   html: { type: 'string' },
   'no-explain': { type: 'boolean' },
   to: { type: 'string' },
@@ -46,7 +47,7 @@ const ALWAYS: readonly Flag[] = ['json', 'help', 'version'];
 
 /** Commands with the flags that they take besides those that always go. */
 const COMMANDS = {
-  check: [...READING, 'max-states', 'max-ms', 'max-memory', 'html', 'no-explain'],
+  check: [...READING, 'max-states', 'max-ms', 'max-memory', 'strict', 'html', 'no-explain'],
   convert: [...READING, 'to', 'out'],
   page: ['out'],
   models: [],
@@ -66,6 +67,9 @@ export interface Arguments {
   readonly limits: Limits;
   readonly isJson: boolean;
   readonly isExplained: boolean;
+  readonly isStrict: boolean;
+  /** Arguments that were accepted but have no effect. */
+  readonly warnings: readonly string[];
   readonly html: string | null;
   readonly to: WrittenFormat | null;
   readonly out: string | null;
@@ -84,6 +88,8 @@ export function readArguments(argv: readonly string[]): Arguments {
     limits: limitsOf(values),
     isJson: values.has('json'),
     isExplained: !values.has('no-explain'),
+    isStrict: values.has('strict'),
+    warnings: warningsOf(command, files, values),
     html: values.get('html') ?? null,
     to: choice(values, 'to', WRITTEN_FORMATS),
     out: values.get('out') ?? null,
@@ -156,6 +162,24 @@ function refuseForeign(command: CommandName, values: Values): void {
   for (const flag of values.keys()) {
     if (!own.includes(flag)) throw refuse(`${command} takes no --${flag}`, `--${flag}`);
   }
+}
+
+function warningsOf(
+  command: Arguments['command'],
+  files: readonly string[],
+  values: Values,
+): string[] {
+  const warnings: string[] = [];
+  if (values.has('independent') && values.has('no-independent')) {
+    warnings.push('--independent has no effect: --no-independent overrides it');
+  }
+  if (values.has('json') && ['help', 'version'].includes(command)) {
+    warnings.push(`--json has no effect on the output of ${command}`);
+  }
+  if (command === 'models' && files.length > 0) {
+    warnings.push(`${files.join(' ')} has no effect: models takes no arguments`);
+  }
+  return warnings;
 }
 
 /** Other names that people use. */

@@ -64,9 +64,16 @@ async function answerOf(
   onVerdict: (verdict: Judged) => void,
 ): Promise<Answer> {
   if (entry === undefined) throw new RangeError('there are no more');
-  const { reading, limits, isExplained, html } = args;
+  const { reading, limits, isExplained, isStrict, html } = args;
   const { name } = entry;
-  const request: JudgeRequest = { name, reading, limits, isExplained, wantsPage: html !== null };
+  const request: JudgeRequest = {
+    name,
+    reading,
+    limits,
+    isExplained,
+    isStrict,
+    wantsPage: html !== null,
+  };
   try {
     const answer = await judge.ask(request, await entry.open(), onVerdict);
     if (html === null || answer.kind !== 'judged') return answer;

@@ -6,7 +6,7 @@ import { readSources, WRITTEN_FORMATS, writeHistory } from '../formats/index.ts'
 import type { Arguments } from './arguments.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
-import { printData } from './io.ts';
+import { printData, warn } from './io.ts';
 import type { Io } from './io.ts';
 import { entriesOf, textsOf } from './load.ts';
 import { Refusal } from './refusal.ts';
@@ -23,7 +23,11 @@ export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode>
   if (entry === undefined || second !== undefined) {
     throw new Refusal('arguments', 'convert needs one FILE, or - for standard input', '');
   }
-  const text = writeHistory(readSources(textsOf(await entry.open()), reading), to);
+  const history = readSources(textsOf(await entry.open()), reading);
+  const text = writeHistory(history, to);
+  warn(io, history.warnings ?? []);
+  if (history.nil === 'anything') warn(io, ['reads of nil were left out; --nil absent keeps them']);
+  if (args.isJson) warn(io, ['--json has no effect on the output of convert, only on errors']);
   if (out === null) printData(io, text);
   else await save(out, text);
   return EXIT.linearizable;

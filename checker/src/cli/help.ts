@@ -21,7 +21,8 @@ What is read
   --model NAME       the data type, where the file leaves it open (see models)
   --initial V        what objects hold in the beginning, as JSON or text
   --nil anything|absent
-                     what a read of nil saw: EDN means anything, as Knossos does
+                     what a read of nil saw. Default: anything for a register or cas-register in
+                     Jepsen's EDN or text, as in Knossos; otherwise absent
   --independent      values are pairs of key and value, as jepsen.independent makes them
   --no-independent   they are not, although they look so
   --failures observed|ignored
@@ -37,6 +38,8 @@ Limits
 
 Output
   --json             exactly one JSON object for every history, also for an error
+  --strict           exit with 2 if a pass lacks evidence: an operation type never completed, or
+                     clients never overlapped. Default: a warning and exit code 0
   --html FILE        the history as a page of its own
   --no-explain       the verdict alone
   --to NAME          convert: ${WRITTEN_FORMATS.join(', ')}

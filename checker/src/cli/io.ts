@@ -75,3 +75,8 @@ export function statusLine({ stderr }: Io): StatusLine {
     },
   };
 }
+
+/** Prints warnings on standard error. */
+export function warn(io: Io, warnings: readonly string[]): void {
+  for (const warning of warnings) tell(io, `porcupine-ts: warning: ${warning}`);
+}

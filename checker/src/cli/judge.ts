@@ -3,12 +3,21 @@
  * judge-thread.ts, so that an interrupt is heard while it is at work.
  */
 
-import { checkable, placeAt, readSources } from '../formats/index.ts';
-import type { HistoryFile, ModelName, Note, ReadOptions, Source } from '../formats/index.ts';
-import { checkOperations, explain, UNKNOWN } from '../index.ts';
-import type { CheckOptions, CheckResult, Explanation, Model, Operation } from '../index.ts';
+import { checkable, nilWarnings, placeAt, readSources } from '../formats/index.ts';
+import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
+import { checkOperations, evidenceOfOperations, explain, UNKNOWN } from '../index.ts';
+import type {
+  CheckOptions,
+  CheckResult,
+  Evidence,
+  Explanation,
+  HistoryEvidence,
+  Model,
+  Operation,
+} from '../index.ts';
 import { isRaceFile } from '../page/index.ts';
 import type { Limits } from './arguments.ts';
+import { hintsOf } from './hints.ts';
 import { pageOf } from './html.ts';
 import { Refusal } from './refusal.ts';
 
@@ -17,6 +26,7 @@ export interface JudgeRequest {
   readonly reading: ReadOptions;
   readonly limits: Limits;
   readonly isExplained: boolean;
+  readonly isStrict: boolean;
   readonly wantsPage: boolean;
 }
 
@@ -55,6 +65,11 @@ export interface CheckOutput {
   readonly file: string;
   /** What the reader left out, and how often. */
   readonly notes: readonly Note[];
+  /** Null unless the check found a legal order. */
+  readonly evidence: Evidence | null;
+  /** True if the check found a legal order, but the history lacks evidence. */
+  readonly inconclusive: boolean;
+  readonly warnings: readonly string[];
 }
 
 export interface Judged {
@@ -101,26 +116,45 @@ export async function judge(
     signal: watch.signal,
     onProgress: ({ states, elapsedMs }) => watch.tell({ kind: 'searching', states, elapsedMs }),
   });
-  const judgedAs = (found: Found): Judged => ({
-    output: outputOf({ model, operations }, found, { request, history, sources, ms: msSoFar() }),
+  const checkMs = msSoFar();
+  const isPass = result.verdict === 'linearizable';
+  const support = isPass
+    ? evidenceOfOperations<unknown, unknown>(operations, history.failed)
+    : null;
+  const judgedAs = (found: Found, ms: number, doubts: readonly string[] = []): Judged => ({
+    output: outputOf({ model, operations }, found, {
+      request,
+      history,
+      sources,
+      ms,
+      support,
+      doubts,
+    }),
     sentences: found.sentences,
     page: null,
   });
-  const verdict = judgedAs({ ...NO_REASONS, result });
-  const isExplained = request.isExplained && result.verdict !== 'linearizable';
-  if (!isExplained && !request.wantsPage) return verdict;
+  const verdict = judgedAs({ ...NO_REASONS, result }, checkMs);
+  const isExplained = request.isExplained && !isPass;
+  if (!isExplained && !request.wantsPage && history.nil === undefined) return verdict;
   watch.tellVerdict(verdict);
   watch.tell({ kind: 'explaining' });
   const { maxMs = Infinity } = request.limits;
-  const limits = { ...request.limits, maxMs: Math.min(REASONS_MS, maxMs - msSoFar()) };
-  const options = { ...limits, signal: watch.signal, failed: history.failed, result };
+  const limits = { ...request.limits, signal: watch.signal };
+  const remaining = (): CheckOptions => ({
+    ...limits,
+    maxMs: Math.min(REASONS_MS, maxMs - msSoFar()),
+  });
+  const options = { ...remaining(), failed: history.failed, result };
   const found = isExplained
     ? reasonsOf(explain(model, operations, options), result)
     : { ...NO_REASONS, result };
-  const judged = judgedAs(found);
+  const ms = isExplained ? msSoFar() : checkMs;
+  const reread = (other: ReadOptions): HistoryFile =>
+    readSources(sources, { ...request.reading, ...other });
+  const judged = judgedAs(found, ms, nilWarnings(history, result.verdict, reread, remaining()));
   if (!request.wantsPage) return judged;
   const { faults = [] } = history;
-  const shown = { title: request.name, model, operations, faults, signal: watch.signal, ...found };
+  const shown = { title: request.name, model, operations, faults, limits, ...found };
   return { ...judged, page: await pageOf(shown) };
 }
 
@@ -129,13 +163,17 @@ interface About {
   readonly history: HistoryFile;
   readonly sources: readonly Source[];
   readonly ms: number;
+  readonly support: HistoryEvidence | null;
+  readonly doubts: readonly string[];
 }
 
 function outputOf(
   { model, operations }: Checked,
   { result, anomaly, sentences, core, minimal, closeUp }: Found,
-  { request, history, sources, ms }: About,
+  { request, history, sources, ms, support, doubts }: About,
 ): CheckOutput {
+  const gaps = support?.warnings ?? [];
+  const inconclusive = gaps.length > 0;
   const items = (ids: readonly number[]): CoreItem[] =>
     ids.map((id) => itemOf(model, operations, id, history, sources));
   return {
@@ -154,37 +192,11 @@ function outputOf(
     states: result.states,
     file: request.name,
     notes: [...history.notes, ...hintsOf(history, anomaly)],
+    evidence: support?.evidence ?? null,
+    inconclusive,
+    warnings: [...(history.warnings ?? []), ...doubts, ...gaps],
+    ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
-}
-
-const BEGINNING: readonly ModelName[] = [
-  'register',
-  'cas-register',
-  'kv',
-  'counter',
-  'multi-register',
-  'swap-register',
-];
-
-/** Models that say little before it is known what there was in the beginning. */
-const EXAMPLES: Partial<Record<ModelName, string>> = {
-  'multi-register': `'{"x":0}'`,
-  bank: `'{"a":100,"b":0}'`,
-  semaphore: '3',
-};
-
-/** What may be wrong with the question rather than with the history. */
-function hintsOf({ model, initial, operations }: HistoryFile, anomaly: string | null): Note[] {
-  if (operations.length === 0) return [{ count: 0, text: 'operations: was anything recorded?' }];
-  const isOdd =
-    model === 'bank' || model === 'semaphore'
-      ? anomaly !== null
-      : anomaly === (model === 'counter' ? 'impossible-count' : 'value-never-written') &&
-        BEGINNING.includes(model);
-  if (!isOdd || initial !== undefined) return [];
-  const example = EXAMPLES[model] ?? '0';
-  const text = `hint: what was there in the beginning can be given, such as --initial ${example}`;
-  return [{ count: 1, text }];
 }
 
 interface Checked {

@@ -13,7 +13,7 @@ import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { HELP, MODEL_TEXTS } from './help.ts';
 import type { Io } from './io.ts';
-import { print } from './io.ts';
+import { print, warn } from './io.ts';
 import { pageCommand } from './page.ts';
 import { errorOutput } from './refusal.ts';
 import { printError } from './teller.ts';
@@ -22,6 +22,7 @@ import { printError } from './teller.ts';
 export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
   try {
     const args = readArguments(argv);
+    warn(io, args.warnings);
     return await run(io, args);
   } catch (error) {
     return printError(io, errorOutput(error), argv.includes('--json'));

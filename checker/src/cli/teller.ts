@@ -3,6 +3,7 @@
  * its reasons when they have been found. Called by check.ts.
  */
 
+import { describeEvidence } from '../index.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
@@ -94,6 +95,10 @@ function printReasons(io: Io, { output, sentences }: Judged, isOneOfMany: boolea
   print(io, why === null ? '' : paint(io, colour, `: ${why}`));
   print(io, countsOf(output));
   for (const { text, count } of output.notes) print(io, `  ${counted(count, text)}`);
+  if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
+  for (const warning of output.warnings) print(io, `${paint(io, 'yellow', 'warning')}: ${warning}`);
+  if (output.inconclusive && output.verdict === 'linearizable')
+    print(io, 'With --strict, an inconclusive pass exits with 2.');
   if (sentences.length > 0) print(io, `\n${sentences.join('\n')}`);
   const timeline = drawTimeline(output.closeUp ?? output.core);
   if (timeline.length > 0) print(io, `\n${timeline.join('\n')}`);
@@ -148,6 +153,7 @@ function lostOutput(file: string, cause: string): Partial<CheckOutput> {
     core: [],
     file,
     notes: [],
+    warnings: [],
   };
 }
 

@@ -140,6 +140,8 @@ const setall: Dialects['setall'] = {
   },
   output({ answer }, { kind }) {
     if (kind === 'add') return null;
+    // Go and Clojure clients often send an empty collection as nil.
+    if (answer === null) return [];
     const what = 'the elements that were read, a list';
     if (!Array.isArray(answer)) throw new PhraseError(found(answer), what);
     return answer.map((element: Plain) => scalar(element, 'an element'));

@@ -32,7 +32,7 @@ export function readEtcdLog(source: Source, options: ReadOptions): HistoryFile {
   if (events.length === 0 && text.trim() !== '') {
     throw errorAt(source, 0, 'no line with an operation', `lines with "${LOG_MARK}"`);
   }
-  const implied = { model: 'cas-register', nil: 'absent', failures: 'observed' } as const;
+  const implied = { model: 'cas-register', failures: 'observed' } as const;
   const asked: ReadOptions = { independent: false, ...implied, ...options };
   return sayEvents(source, 'etcd-log', pairRaw(source, events), asked, tally);
 }

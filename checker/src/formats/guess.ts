@@ -47,7 +47,7 @@ export function checkPair(source: Source, { invocation, completion }: RawOperati
   throw errorAt(source, at, found, `a pair of the same key and the value, [${asked} ...]`);
 }
 
-function isSame(a: Edn, b: Edn): boolean {
+export function isSame(a: Edn, b: Edn): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && ednText(a) === ednText(b));
 }
 

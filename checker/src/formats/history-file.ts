@@ -77,6 +77,16 @@ export type ModelName = (typeof MODEL_NAMES)[number];
 /** Models whose operations take several things by name. */
 export const WITH_FIELDS: readonly ModelName[] = ['bank', 'job', 'lease'];
 
+/** Models to whose reads the `nil` option applies. */
+export const NIL_MODELS: readonly ModelName[] = [
+  'register',
+  'cas-register',
+  'swap-register',
+  'kv',
+  'multi-register',
+  'setall',
+];
+
 /** What operations ask and answer, model by model. */
 export interface Shapes {
   readonly register: readonly [RegisterInput, RegisterOutput];
@@ -123,6 +133,10 @@ export interface HistoryOf<M extends ModelName> {
   readonly places: ArrayLike<number>;
   /** What a Jepsen history tells of its nemesis; absent where it tells nothing. */
   readonly faults?: readonly Fault[];
+  /** The meaning given to reads of nil. Absent if the `nil` option cannot change this history. */
+  readonly nil?: 'absent' | 'anything';
+  /** Options that had no effect, and assumptions that may make the verdict wrong. */
+  readonly warnings?: readonly string[];
 }
 
 export type HistoryFile = { [M in ModelName]: HistoryOf<M> }[ModelName];
@@ -138,7 +152,8 @@ export interface ReadOptions {
   readonly format?: FormatName;
   /**
    * What an answer of nil says to a reader of Jepsen's histories: 'absent': there is no value;
-   * 'anything': nothing at all, as in Knossos. Default: 'anything' for EDN, 'absent' for etcd logs.
+   * 'anything': nothing at all, as in Knossos. Default: 'anything' for a register or cas-register in
+   * Jepsen's EDN or text, and 'absent' for every other model and format.
    */
   readonly nil?: 'absent' | 'anything';
   /** Values are pairs of a key and a value, as Jepsen's `independent` makes them. Default: found out. */

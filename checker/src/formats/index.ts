@@ -21,6 +21,7 @@ export type {
 export { placeAt } from './format-error.ts';
 export { checkable, InitialError } from './model-of.ts';
 export type { Checkable } from './model-of.ts';
+export { nilWarnings } from './nil-warnings.ts';
 export { detectFormat, readHistory, readSources } from './read.ts';
 export { WRITTEN_FORMATS, writeEdn, writeHistory, writeLinHist, writeLinlab } from './write.ts';
 export type { WrittenFormat } from './write.ts';

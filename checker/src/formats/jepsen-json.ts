@@ -51,7 +51,7 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   }
   const ordered = inOrder(source, events, options, tally);
   const paired = pairRaw(source, ordered);
-  const history = sayEvents(source, 'jepsen-json', paired, { nil: 'anything', ...options }, tally);
+  const history = sayEvents(source, 'jepsen-json', paired, options, tally);
   return withFaults(history, acts, events, ordered);
 }
 

@@ -68,8 +68,7 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
     throw errorAt(source, 0, 'no operation of a client', LINE);
   }
   const paired = pairRaw(source, events);
-  const asked = { nil: 'anything', ...options } as const;
-  return withFaults(sayEvents(source, 'jepsen-text', paired, asked, tally), acts, events);
+  return withFaults(sayEvents(source, 'jepsen-text', paired, options, tally), acts, events);
 }
 
 const LINE = `lines with process, type (${EVENT_KINDS.map((kind) => `:${kind}`).join(', ')}), function and value`;

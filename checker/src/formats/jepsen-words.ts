@@ -13,6 +13,7 @@ import type { Edn, EdnMap, Plain } from './edn.ts';
 import type { Source } from './format-error.ts';
 import {
   checkPair,
+  isSame,
   looksIndependent,
   modelOf,
   READS,
@@ -20,15 +21,17 @@ import {
   TAKES,
   valueIn,
 } from './guess.ts';
-import { WITH_FIELDS } from './history-file.ts';
+import { NIL_MODELS, WITH_FIELDS } from './history-file.ts';
 import type { FormatName, HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
 import { isTransaction, nameOfKey, transaction } from './transaction.ts';
+import { completeWrites, WRITES } from './written-values.ts';
 
-/** Operations whose answer repeats the argument. */
-const ECHOES = ['write', 'w', 'put', 'append', 'delete', 'enq', 'enqueue', 'push', 'insert'];
+/** Jepsen checks these histories with Knossos, whose registers let a read of nil match any value. */
+const KNOSSOS_FORMATS: readonly FormatName[] = ['jepsen-edn', 'jepsen-text', 'maelstrom'];
+const KNOSSOS_MODELS: readonly ModelName[] = ['register', 'cas-register'];
 
-/** Models whose operations are done where they end in `:ok`. */
+/** Models whose operations are done where they end in `:ok`, unless its value is false. */
 const ALWAYS_DONE: readonly ModelName[] = ['mutex', 'reentrant-mutex', 'semaphore', 'job', 'lease'];
 
 /** The history of paired events. Throws FormatError. */
@@ -41,12 +44,26 @@ export function sayEvents(
 ): HistoryFile {
   const isPairs = options.independent ?? looksIndependent(recorded);
   if (isPairs) for (const one of recorded) checkPair(source, one);
-  const operations = withoutDrains(source, recorded, isPairs, tally);
+  const completed = completeWrites(source, recorded, isPairs, tally);
+  const operations = withoutDrains(source, completed, isPairs, tally);
   const model = options.model ?? modelOf(source, operations, isPairs, tally);
   refuseTransactions(source, model, operations, isPairs);
   const isKeyed = isPairs && model !== 'kv';
   if (isPairs) tally.count('history of independent keys: every value is a pair of key and value');
-  const speech = { source, model, isPairs, isKeyed, options, tally, valueKind: '', keyKind: '' };
+  const isKnossos = KNOSSOS_FORMATS.includes(format) && KNOSSOS_MODELS.includes(model);
+  const { nil = isKnossos ? 'anything' : 'absent' } = options;
+  const speech: Speech = {
+    source,
+    model,
+    isPairs,
+    isKeyed,
+    options,
+    tally,
+    nil,
+    hasNilRead: false,
+    valueKind: '',
+    keyKind: '',
+  };
   const about = {
     source,
     format,
@@ -54,7 +71,19 @@ export function sayEvents(
     isKeyed,
     notes: () => tally.notes(),
   };
-  return historyOf(model, sayAll(speech, operations), about);
+  const history = historyOf(model, sayAll(speech, operations), about);
+  const ignoresKeys = model !== 'kv' && hasSeveralKeys(operations);
+  const warning = `the ${model} model ignores :key, so all keys were checked as one object. Use the kv model, or record [key value] pairs.`;
+  return {
+    ...history,
+    ...(speech.hasNilRead && { nil }),
+    ...(ignoresKeys && { warnings: [warning] }),
+  };
+}
+
+function hasSeveralKeys(operations: readonly RawOperation[]): boolean {
+  const first = operations[0]?.invocation.key ?? null;
+  return operations.some(({ invocation }) => !isSame(invocation.key ?? null, first));
 }
 
 interface Speech {
@@ -64,6 +93,8 @@ interface Speech {
   readonly isKeyed: boolean;
   readonly options: ReadOptions;
   readonly tally: Tally;
+  readonly nil: 'absent' | 'anything';
+  hasNilRead: boolean;
   /** What the values and keys of a kv history have been so far: strings, or something else. */
   valueKind: string;
   keyKind: string;
@@ -82,7 +113,9 @@ function say(speech: Speech, operation: RawOperation): Said | null {
   const outcome = outcomeOf(speech, operation);
   try {
     const phrase = phraseOf(speech, operation, outcome);
-    if (phrase === null || isSilent(speech, phrase)) return null;
+    if (phrase === null) return null;
+    // A read that failed with "key does not exist" observed the absence, whatever nil means.
+    if (outcome === 'ok' && isNilRead(speech, phrase) && ignoreNilRead(speech)) return null;
     return {
       process: invocation.process,
       phrase,
@@ -118,7 +151,7 @@ function outcomeOf({ options, tally }: Speech, { invocation, completion }: RawOp
 }
 
 /** Names and codes (Maelstrom's) of a precondition that was false. */
-const PRECONDITIONS = [':precondition-failed', ':did-not-succeed', '22'];
+const PRECONDITIONS = /^[:"]*(?:nil|precondition-failed|did-not-succeed|22)"?$/;
 const KEY_ABSENT = '20';
 
 /** Some clients put the reason in place of the value. */
@@ -129,7 +162,7 @@ function saysSomething(f: string, { error, value }: RawEvent): boolean {
   const why = ednText(isList(error) ? (error[0] ?? null) : error);
   if (TAKES.includes(f)) return EMPTY.test(why) || EMPTY.test(ednText(value));
   if (READS.includes(f)) return why === KEY_ABSENT;
-  return f === 'cas' && ['nil', KEY_ABSENT, ...PRECONDITIONS].includes(why);
+  return f === 'cas' && (why === KEY_ABSENT || PRECONDITIONS.test(why));
 }
 
 function keyOf({ isPairs }: Speech, { value, key }: RawEvent): Edn {
@@ -150,14 +183,15 @@ function phraseOf(speech: Speech, operation: RawOperation, outcome: Told): Phras
   const asked = valueIn(invocation.value, speech.isPairs);
   const told = completion === null ? null : valueIn(completion.value, speech.isPairs);
   if (speech.model === 'multi-register' && (invocation.f === 'txn' || isTransaction(asked))) {
-    return transaction(asked, outcome === 'ok' ? told : null, speech.options.nil === 'anything');
+    return transaction(asked, outcome === 'ok' ? told : undefined, () => ignoreNilRead(speech));
   }
   const isKv = speech.model === 'kv';
   return {
     f: invocation.f,
     key: isKv ? stringOf(speech, 'keyKind', keyOf(speech, invocation)) : null,
     given: saidBy(speech, invocation.f, asked),
-    answer: outcome === 'refused' ? refusal(invocation.f) : answerOf(speech, invocation.f, told),
+    answer:
+      outcome === 'refused' ? refusal(invocation.f) : answerOf(speech, invocation.f, asked, told),
     isAnswered: outcome === 'ok' || outcome === 'refused',
   };
 }
@@ -205,11 +239,11 @@ function refusal(f: string): Plain {
 }
 
 /** What an ok event answers; many only repeat what was asked, some in a pair with the answer. */
-function answerOf(speech: Speech, f: string, told: Edn): Plain {
+function answerOf(speech: Speech, f: string, asked: Edn, told: Edn): Plain {
   const { model } = speech;
-  if (f === 'cas') return true;
-  if (ECHOES.includes(f)) return null;
-  if (ALWAYS_DONE.includes(model) || f === 'transfer') return true;
+  if (WRITES.includes(f) || f === 'delete') return null;
+  if (ALWAYS_DONE.includes(model) || f === 'cas' || f === 'transfer')
+    return told !== false || told === asked;
   if (f === 'swap') return isList(told) ? scalarOf(told[1] ?? null) : scalarOf(told);
   if (model === 'set' || (model === 'counter' && !READS.includes(f))) {
     if (isList(told)) return scalarOf(told[1] ?? null);
@@ -218,11 +252,14 @@ function answerOf(speech: Speech, f: string, told: Edn): Plain {
   return saidBy(speech, f, told);
 }
 
-/** An answer of nil where that says nothing. */
-function isSilent({ options, model, tally }: Speech, phrase: Phrase): boolean {
-  const isValue = model === 'register' || model === 'cas-register' || model === 'kv';
-  if (!isValue || options.nil !== 'anything' || !phrase.isAnswered) return false;
-  if (!READS.includes(phrase.f) || phrase.answer !== null) return false;
-  tally.count('reads of nil, which may have seen anything');
+function isNilRead({ model }: Speech, { f, answer }: Phrase): boolean {
+  return answer === null && READS.includes(f) && NIL_MODELS.includes(model);
+}
+
+/** Records a read of nil, and returns whether it matches any value. */
+function ignoreNilRead(speech: Speech): boolean {
+  speech.hasNilRead = true;
+  if (speech.nil === 'absent') return false;
+  speech.tally.count('reads of nil, which may have seen anything (to check: --nil absent)');
   return true;
 }

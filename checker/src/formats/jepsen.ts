@@ -44,8 +44,8 @@ export function readJepsen(
   const operations = pairRaw(source, ordered);
   const implied: ReadOptions =
     format === 'kv-text'
-      ? { model: 'kv', nil: 'absent', initial: beginningOf(operations), independent: false }
-      : { nil: 'anything' };
+      ? { model: 'kv', initial: beginningOf(operations), independent: false }
+      : {};
   const history = sayEvents(source, format, operations, { ...implied, ...options }, tally);
   return withFaults(history, acts, events, ordered);
 }

@@ -16,7 +16,7 @@ import {
 } from '../index.ts';
 import type { Balances, Model, Operation, Registers } from '../index.ts';
 import { isScalar } from './phrase.ts';
-import type { HistoryFile, ModelName } from './history-file.ts';
+import type { HistoryFile, HistoryOf, ModelName } from './history-file.ts';
 
 /** A history with its model, of a type that nobody has to know. */
 export interface Checkable {
@@ -46,7 +46,7 @@ export function checkable(history: HistoryFile): Checkable {
   return { model: history.isKeyed ? many() : model, operations };
 }
 
-function baseModel({ model, initial }: HistoryFile): unknown {
+function baseModel({ model, initial, operations }: HistoryFile): unknown {
   switch (model) {
     case 'kv':
       if (initial === undefined) return models.kv;
@@ -54,7 +54,7 @@ function baseModel({ model, initial }: HistoryFile): unknown {
       throw new InitialError(model, 'a string, or null for absent');
     case 'multi-register':
       if (initial === undefined) return models[model];
-      if (isRegisters(initial)) return multiRegister({ initial });
+      if (isRegisters(initial)) return multiRegister({ initial: byUsedNames(initial, operations) });
       throw new InitialError(model, 'an object with the value of every register');
     case 'register':
     case 'cas-register':
@@ -89,6 +89,24 @@ function baseModel({ model, initial }: HistoryFile): unknown {
 }
 
 const REGISTERS = { register, 'cas-register': casRegister, 'swap-register': swapRegister };
+
+/** The reader names the string key "x" with its quotes, to keep it apart from :x. `initial` need not. */
+function byUsedNames(
+  initial: Registers,
+  operations: HistoryOf<'multi-register'>['operations'],
+): Registers {
+  const read = new Set(
+    operations.flatMap(({ input }) => {
+      const steps = 'steps' in input ? (input.steps ?? []) : [];
+      return [...(input.keys ?? []), ...steps.map(({ key }) => key)];
+    }),
+  );
+  const entries = Object.entries(initial).map(([name, value]) => {
+    const quoted = JSON.stringify(name);
+    return [read.has(quoted) && !read.has(name) && !(quoted in initial) ? quoted : name, value];
+  });
+  return Object.fromEntries(entries) as Registers;
+}
 
 function isBalances(value: unknown): value is Balances {
   return isRegisters(value) && Object.values(value).every((held) => typeof held === 'number');

@@ -12,8 +12,10 @@ import type { FormatName, HistoryFile, ReadOptions } from './history-file.ts';
 import { isJsonOperations, readJepsenJson } from './jepsen-json.ts';
 import { isPrinted, readJepsenLines } from './jepsen-lines.ts';
 import { hasKeys, readJepsen } from './jepsen.ts';
-import { LINLAB, readLinlab } from './linlab.ts';
+import { readLinlab } from './linlab.ts';
 import { readLinHist } from './lin-hist.ts';
+import { unusedOptionWarnings, validateOptions } from './options.ts';
+import { checkSums } from './sums.ts';
 
 /** As much of a text as is looked at to find out what it is. */
 const LOOK = 1 << 16;
@@ -25,8 +27,20 @@ export function readHistory(text: string, name: string, options: ReadOptions = {
 
 /** Reads the texts that together make one history: only etcd reports have several. */
 export function readSources(sources: readonly Source[], options: ReadOptions = {}): HistoryFile {
-  const [source, second] = sources;
+  const [source] = sources;
   if (source === undefined) throw new TypeError('no text to read');
+  const valid = validateOptions(options);
+  const history = readFormat(source, sources, valid);
+  const warnings = [
+    ...unusedOptionWarnings(valid, history),
+    ...(history.warnings ?? []),
+    ...checkSums(source, history),
+  ];
+  return warnings.length === 0 ? history : { ...history, warnings };
+}
+
+function readFormat(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
+  const second = sources[1];
   const format = options.format ?? detectFormat(source.text, source.name);
   if (second !== undefined && format !== 'etcd-report') {
     throw errorAt(second, 0, 'a second text', 'one: only an etcd-report has several');
@@ -54,16 +68,17 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
 /** What a text is, by how it begins; by its name where it is empty. Throws FormatError. */
 export function detectFormat(text: string, name: string): FormatName {
   const head = text.slice(0, LOOK);
-  const format = head.trim() === '' ? formatOfName(name) : formatOfHead(head);
+  const format = head.trim() === '' ? formatOfName(name) : formatOfText(text, head);
   if (format !== undefined) return format;
   const found = head.trim() === '' ? 'an empty text' : shown(head.trimStart().slice(0, 20));
   throw errorAt({ name, text: head }, 0, found, `a history: ${FORMATS.join(', ')}`);
 }
 
-function formatOfHead(head: string): FormatName | undefined {
+function formatOfText(text: string, head: string): FormatName | undefined {
   if (/^\s*\{\s*"/.test(head)) {
-    if (/"format"\s*:\s*"lin-hist\//.test(head)) return 'lin-hist';
-    if (head.includes(`"${LINLAB}"`)) return 'linlab';
+    // JSON keys have no order, so the format may come after all the events.
+    if (/"format"\s*:\s*"lin-hist\\?\//.test(text)) return 'lin-hist';
+    if (/"format"\s*:\s*"linlab\\?\/history@/.test(text)) return 'linlab';
     if (/"clientid"\s*:/i.test(head)) return 'etcd-report';
   }
   if (isJsonOperations(head)) return 'jepsen-json';

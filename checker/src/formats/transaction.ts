@@ -5,7 +5,7 @@
  */
 
 import type { Scalar } from '../index.ts';
-import { PhraseError } from './phrase.ts';
+import { found, PhraseError } from './phrase.ts';
 import type { Phrase } from './phrase.ts';
 import { ednText, isList, scalarOf } from './edn.ts';
 import type { Edn } from './edn.ts';
@@ -18,22 +18,27 @@ interface Step {
 
 /**
  * The phrase of a transaction, or null for one that neither asks nor changes anything. `told` is what
- * it answered, null for no answer. With `nilIsAnything` a nil that was read leaves its register out.
+ * it answered, undefined for no answer. A read of nil is left out if `ignoreNilRead` returns true.
  */
-export function transaction(asked: Edn, told: Edn, nilIsAnything: boolean): Phrase | null {
-  const all = told === null ? stepsOf(asked) : answered(stepsOf(asked), stepsOf(told));
+export function transaction(
+  asked: Edn,
+  told: Edn | undefined,
+  ignoreNilRead: () => boolean,
+): Phrase | null {
+  const isAnswered = told !== undefined;
+  const all = isAnswered ? answered(stepsOf(asked), told) : stepsOf(asked);
   const isSilent = ({ isRead, value }: Step): boolean =>
-    told !== null && isRead && nilIsAnything && value === null;
+    isAnswered && isRead && value === null && ignoreNilRead();
   const steps = all.filter((step) => !isSilent(step));
   if (steps.length === 0) return null;
-  const said = { key: null, isAnswered: told !== null };
+  const said = { key: null, isAnswered };
   if (new Set(steps.map(({ key }) => key)).size < steps.length) {
     return { ...said, ...stepByStep(steps), f: 'txn' };
   }
   const reads = steps.filter(({ isRead }) => isRead);
   const values = valuesOf(steps.filter(({ isRead }) => !isRead));
   const keys = reads.map(({ key }) => key);
-  const answer = told === null ? null : valuesOf(reads);
+  const answer = isAnswered ? valuesOf(reads) : null;
   if (keys.length === steps.length) return { ...said, f: 'read', given: keys, answer };
   if (keys.length === 0) return { ...said, f: 'write', given: values, answer };
   return { ...said, f: 'txn', given: [keys, values], answer };
@@ -56,12 +61,21 @@ function stepByStep(steps: readonly Step[]): Pick<Phrase, 'given' | 'answer'> {
 }
 
 /** The steps as they were answered; they must be those that were asked. */
-function answered(asked: readonly Step[], told: readonly Step[]): readonly Step[] {
+function answered(asked: readonly Step[], response: Edn): readonly Step[] {
+  if (response === null && !asked.some(({ isRead }) => isRead)) return asked;
+  const told = stepsOf(response);
   const isSame =
     asked.length === told.length &&
     told.every((step, at) => step.key === asked[at]?.key && step.isRead === asked[at]?.isRead);
-  if (isSame) return told;
-  throw new PhraseError('an answer to another transaction', 'the steps that were asked');
+  if (!isSame)
+    throw new PhraseError('an answer to another transaction', 'the steps that were asked');
+  return told.map((step, at) => {
+    const value = asked[at]?.value ?? null;
+    if (step.isRead || value === null || value === step.value) return step;
+    if (step.value === null) return { ...step, value };
+    const conflict = `a write of ${found(value)} that was answered as a write of ${found(step.value)}`;
+    throw new PhraseError(conflict, 'the same value in both');
+  });
 }
 
 function stepsOf(value: Edn): Step[] {

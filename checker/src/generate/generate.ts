@@ -46,7 +46,16 @@ export interface Generated<K extends ClassName> {
  * of that size and seed offers no place for a provable violation, or the class knows none.
  */
 export function generate<K extends ClassName>(kind: K, options: GenerateOptions): Generated<K> {
-  const { operations, clients = 5, seed = 1, unknownPercent = 0 } = options;
+  const {
+    operations,
+    clients = 5,
+    seed = 1,
+    unknownPercent = 0,
+    verdict = 'linearizable',
+  } = options;
+  if (!['linearizable', 'violation'].includes(verdict)) {
+    throw new RangeError(`verdict is ${verdict}, must be linearizable or violation`);
+  }
   refuse(operations, 'operations', 0, 2 ** 22);
   refuse(clients, 'clients', 1, 10_000);
   refuse(unknownPercent, 'unknownPercent', 0, 100);
@@ -55,7 +64,7 @@ export function generate<K extends ClassName>(kind: K, options: GenerateOptions)
   const draw = drawFrom(seed);
   const schedule = scheduleOf({ operations, clients, unknownPercent }, draw);
   const made = perform(row.machine(), schedule, draw);
-  if (options.verdict !== 'violation') return { model: row.model, operations: made };
+  if (verdict !== 'violation') return { model: row.model, operations: made };
   const spoiled = row.spoil?.(made);
   if (spoiled !== undefined) return { model: row.model, operations: spoiled };
   const why = row.spoil === null ? 'the class has none that is provable' : 'no place for one';

@@ -55,6 +55,12 @@ export function checkSessionGuarantees(
 ): SessionResult {
   operations.forEach(refuseMalformed);
   const { guarantees = SESSION_GUARANTEES } = options;
+  for (const name of guarantees) {
+    if (SESSION_GUARANTEES.includes(name)) continue;
+    throw new RangeError(
+      `a guarantee must be one of ${SESSION_GUARANTEES.join(', ')}; got ${name}`,
+    );
+  }
   const budget = newBudget(options, 1);
   const check: Check = { operations, guarantees, options, budget, cause: null };
   if (!hasRoom(check)) return undecided('memory', 0);

@@ -34,7 +34,8 @@ export interface RaceFile {
   readonly scene?: Scene;
 }
 
-export const isRaceFile = (text: string): boolean => text.slice(0, 200).includes(`"${FORMAT}"`);
+export const isRaceFile = (text: string): boolean =>
+  /^\s*\{\s*"/.test(text) && /"format"\s*:\s*"porcupine-ts\\?\/race@1"/.test(text);
 
 /** Throws a SyntaxError that names the file. */
 export function parseRaceFile(text: string, file: string): RaceFile {

@@ -6,8 +6,20 @@
  */
 
 import { expect } from 'vitest';
-import { checkOperations, explain, operationsOf, tellOperation } from '../index.ts';
+import {
+  checkOperations,
+  evidenceOfEvents,
+  evidenceOfOperations,
+  explain,
+  operationsOf,
+  tellOperation,
+} from '../index.ts';
 import type { ExplainOptions, Explanation, History, Model, Operation } from '../index.ts';
+
+interface MatcherOptions<I> extends ExplainOptions<I> {
+  /** Handles a pass without evidence: true fails the test, false accepts it. The default warns. */
+  readonly strict?: boolean;
+}
 
 interface Judged {
   readonly pass: boolean;
@@ -22,7 +34,7 @@ declare global {
        * Passes when the history (events, or operations with stamps) is linearizable. The message of a
        * failure is the explanation; an undecided history fails too, negated or not.
        */
-      toBeLinearizable<S, I, O>(model: Model<S, I, O>, options?: ExplainOptions<I>): void;
+      toBeLinearizable<S, I, O>(model: Model<S, I, O>, options?: MatcherOptions<I>): void;
     }
   }
 }
@@ -36,10 +48,19 @@ function toBeLinearizable<S, I, O>(
   this: { readonly isNot: boolean },
   received: unknown,
   model: Model<S, I, O>,
-  options: ExplainOptions<I> = {},
+  { strict, ...options }: MatcherOptions<I> = {},
 ): Judged {
   const operations = operationsIn<I, O>(received);
-  const result = checkOperations(model, operations, options);
+  const result = options.result ?? checkOperations(model, operations, options);
+  if (result.verdict === 'linearizable' && !this.isNot && strict !== false) {
+    const { warnings } =
+      received === operations
+        ? evidenceOfOperations(operations, options.failed)
+        : evidenceOfEvents(received as History<I, O>);
+    if (strict && warnings.length > 0) return { pass: false, message: () => warnings.join('\n') };
+    for (const warning of warnings)
+      console.warn(`toBeLinearizable: ${warning} Set { strict: false } to accept this.`);
+  }
   // Reasons are looked for when somebody wants to read them.
   const message = (): string =>
     textOf(model, operations, explain(model, operations, { ...options, result }));

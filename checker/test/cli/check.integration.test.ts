@@ -44,7 +44,9 @@ describe('porcupine-ts check', () => {
   it('says linearizable and ends with 0', async () => {
     const { code, stdout, stderr } = await run(['check', file('good.jsonl', GOOD)]);
     expect([code, stderr]).toEqual([0, '']);
-    expect(stdout).toMatch(/^linearizable\nregister, 2 operations, \d+ states, [\d.]+ ms\n$/);
+    expect(stdout).toMatch(
+      /^linearizable\nregister, 2 operations, \d+ states, [\d.]+ ms\nevidence: /,
+    );
   });
 
   it('says why not, draws it, and ends with 1', async () => {
@@ -62,6 +64,9 @@ describe('porcupine-ts check', () => {
     expect(jsonOf(ran)).toEqual({
       format: 'porcupine-ts/check@1',
       verdict: 'violation',
+      evidence: null,
+      inconclusive: false,
+      warnings: [],
       cause: null,
       model: 'kv',
       operations: 3,

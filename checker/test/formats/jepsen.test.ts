@@ -130,9 +130,9 @@ describe('Jepsen histories', () => {
       {:process 0 :type :invoke :f :txn :value [[:write :x 1] [:write :y 1]]} {:process 0 :type :ok :f :txn :value [[:write :x 1] [:write :y 1]]}
       {:process 0 :type :invoke :f :txn :value [[:read :x nil] [:write :y 2]]} {:process 0 :type :ok :f :txn :value [[:read :x ${seen}] [:write :y 2]]}
       {:process 0 :type :invoke :f :txn :value [[:read :y nil] [:read :x nil]]} {:process 0 :type :ok :f :txn :value [[:read :y 2] [:read :x nil]]}`;
-    expect(verdict(text('1'))).toBe('linearizable');
-    expect(verdict(text('2'))).toBe('violation');
-    expect(verdict(text('nil'))).toBe('linearizable');
+    expect(verdict(text('1'), { nil: 'anything' })).toBe('linearizable');
+    expect(verdict(text('2'), { nil: 'anything' })).toBe('violation');
+    expect(verdict(text('nil'), { nil: 'anything' })).toBe('linearizable');
     expect(verdict(text('1'), { nil: 'absent' })).toBe('violation');
   });
 

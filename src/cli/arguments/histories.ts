@@ -5,10 +5,13 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { SPECS } from '../../schemas/specs.ts';
 import type { CheckFlags } from '../commands/check.ts';
-import type { RecheckFlags } from '../commands/recheck.ts';
 import type { Context } from '../context.ts';
 import { checkBudgetFlag, clientsFlag, guaranteeFlag, jsonFlag } from '../flags.ts';
 import { examples } from '../help.ts';
+import type { HistoryFlags } from '../judged-history.ts';
+
+const strictFlag = (): Option =>
+  new Option('--strict', 'exit with 2 if a pass lacks evidence, such as completed operations');
 
 function addCheck(program: Command, context: Context): void {
   program
@@ -20,9 +23,16 @@ function addCheck(program: Command, context: Context): void {
     .addOption(
       new Option('--spec <name>', 'what the object is').choices(SPECS).makeOptionMandatory(),
     )
+    .addOption(
+      new Option('--nil <meaning>', 'what a read of nil saw in a Jepsen history').choices([
+        'absent',
+        'anything',
+      ]),
+    )
     .addOption(guaranteeFlag())
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
+    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab check history.edn --spec cas-register'))
     .action(async (file: string, flags: CheckFlags) => {
@@ -39,9 +49,10 @@ function addRecheck(program: Command, context: Context): void {
     .addOption(guaranteeFlag())
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
+    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab recheck run.json --guarantee sequential'))
-    .action(async (file: string, flags: RecheckFlags) => {
+    .action(async (file: string, flags: HistoryFlags) => {
       const { recheckCommand } = await import('../commands/recheck.ts');
       await recheckCommand(context, file, flags);
     });

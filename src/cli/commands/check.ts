@@ -1,17 +1,14 @@
 // `linlab check`: a history from anywhere, against a sequential specification.
 
-import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import type { SpecName } from '../../schemas/specs.ts';
 import type { Context } from '../context.ts';
 import { readText } from '../files.ts';
+import type { HistoryFlags } from '../judged-history.ts';
 import { checkText, printJudged, promisedBy } from '../judged-history.ts';
 
-export interface CheckFlags {
+export interface CheckFlags extends HistoryFlags {
   readonly spec: SpecName;
-  readonly guarantee?: readonly Guarantee[];
-  readonly clients?: number;
-  readonly checkBudget?: number;
-  readonly json?: true;
+  readonly nil?: 'absent' | 'anything';
 }
 
 export async function checkCommand(
@@ -19,8 +16,8 @@ export async function checkCommand(
   file: string,
   flags: CheckFlags,
 ): Promise<void> {
-  const { spec, json } = flags;
+  const { spec, nil } = flags;
   const name = file === '-' ? 'standard input' : file;
-  const judged = checkText(await readText(io, file), name, spec, promisedBy(flags));
-  endWith(printJudged(io, judged, json === true));
+  const judged = checkText(await readText(io, file), name, spec, promisedBy(flags), nil);
+  endWith(printJudged(io, judged, flags));
 }

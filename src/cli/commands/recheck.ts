@@ -2,7 +2,6 @@
 
 import type { Judged, Judgement } from '../../lab/run/judge.ts';
 import { sessionsIn } from '../../lab/run/guarantees.ts';
-import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseHistory } from '../../schemas/history.ts';
 import { parseRun } from '../../schemas/run.ts';
@@ -11,7 +10,7 @@ import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { readText } from '../files.ts';
 import { tell } from '../io.ts';
-import type { Promised } from '../judged-history.ts';
+import type { HistoryFlags, Promised } from '../judged-history.ts';
 import { judgeBy, printJudged, promisedBy } from '../judged-history.ts';
 import { kindOf } from '../load-file.ts';
 
@@ -22,10 +21,24 @@ interface Left extends Judged {
   readonly promised?: Promised;
 }
 
+const KV_KINDS = ['get', 'put', 'append', 'delete', 'cas'];
+
+/** A run record does not name its model, and only key-value operations imply one. Throws CliError. */
+function requireKeyValue({ history, failures }: Judged, file: string): void {
+  if (failures.length > 0 || judgedBy(history).model !== undefined) return;
+  const other = history.find(
+    ({ input }) => input && !(KV_KINDS.includes(input.kind) && 'key' in input),
+  );
+  if (other === undefined) return;
+  const text = `recheck knows only the key-value model, but ${file} has the operation ${JSON.stringify(other.input)}. To use the system's own model, run linlab replay with --system`;
+  throw new CliError('input', text, file);
+}
+
 function leftIn(text: string, file: string): Left {
   switch (kindOf(text)) {
     case 'run': {
       const { judgement, scenario, ...left } = parseRun(text, file);
+      requireKeyValue(left, file);
       const asked = judgement.guarantees?.map(({ guarantee }) => guarantee);
       const promised = {
         guarantees: asked ?? LINEARIZABLE,
@@ -51,24 +64,17 @@ function leftIn(text: string, file: string): Left {
   }
 }
 
-export interface RecheckFlags {
-  readonly guarantee?: readonly Guarantee[];
-  readonly clients?: number;
-  readonly checkBudget?: number;
-  readonly json?: true;
-}
-
 export async function recheckCommand(
   { io, endWith }: Context,
   file: string,
-  flags: RecheckFlags,
+  flags: HistoryFlags,
 ): Promise<void> {
   const name = file === '-' ? 'standard input' : file;
   const left = leftIn(await readText(io, file), name);
   const { history, before, promised } = left;
   const by = promisedBy(flags, promised);
   const { output } = judgeBy(history, 'kv', by, { ...left, ...judgedBy(history) });
-  endWith(printJudged(io, { output, history }, flags.json === true));
+  endWith(printJudged(io, { output, history }, flags));
   if (before === null || before.verdict === output.verdict) return;
   if (flags.guarantee !== undefined || before.gaveUp !== undefined) return;
   tell(io, `the record says ${before.verdict}: it was made by another checker, or changed`);

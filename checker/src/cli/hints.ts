@@ -1,0 +1,51 @@
+/** Suggests `--initial` when a violation may come from a missing initial value. */
+
+import { checkable } from '../formats/index.ts';
+import type { HistoryFile, HistoryOf, ModelName, Note } from '../formats/index.ts';
+import { checkOperations } from '../index.ts';
+
+const STATES_MAX = 20_000;
+
+const EXAMPLES: Partial<Record<ModelName, string>> = {
+  register: '0',
+  'cas-register': '0',
+  'swap-register': '0',
+  kv: `'""'`,
+  'multi-register': `'{"x":0}'`,
+  bank: `'{"a":100,"b":0}'`,
+  semaphore: '3',
+};
+
+/** Returns a positive initial count that makes the history linearizable, if the first count implies one. */
+function initialCount(history: HistoryOf<'counter'>): number | undefined {
+  const completed = history.operations.filter((one) => one.return !== null);
+  const first = completed.find(({ output }) => output !== null);
+  if (first === undefined) return undefined;
+  const initial = completed
+    .filter((one) => one === first || one.return < first.call)
+    .reduce(
+      (rest, { input }) => rest - (input.kind === 'add' ? input.amount : 0),
+      first.output ?? 0,
+    );
+  if (initial <= 0) return undefined;
+  const { model, operations } = checkable({ ...history, initial });
+  const { verdict } = checkOperations(model, operations, { maxStates: STATES_MAX });
+  return verdict === 'violation' ? undefined : initial;
+}
+
+function exampleFor(history: HistoryFile, anomaly: string): string | number | undefined {
+  const { model } = history;
+  if (model === 'counter') return initialCount(history);
+  const isLikely = model === 'bank' || model === 'semaphore' || anomaly === 'value-never-written';
+  return isLikely ? EXAMPLES[model] : undefined;
+}
+
+export function hintsOf(history: HistoryFile, anomaly: string | null): Note[] {
+  const { operations, initial } = history;
+  if (operations.length === 0) return [{ count: 0, text: 'operations: was anything recorded?' }];
+  if (anomaly === null || initial !== undefined) return [];
+  const example = exampleFor(history, anomaly);
+  if (example === undefined) return [];
+  const text = `hint: what was there in the beginning can be given, such as --initial ${example}`;
+  return [{ count: 1, text }];
+}

@@ -1,0 +1,61 @@
+/** Finds out whether a verdict depends on the meaning of nil, by checking the other meaning too. */
+
+import { checkOperations } from '../index.ts';
+import type { CheckOptions, CheckResult } from '../index.ts';
+import { FormatError } from './format-error.ts';
+import type { HistoryFile, ReadOptions } from './history-file.ts';
+import { checkable } from './model-of.ts';
+
+type Verdict = CheckResult['verdict'];
+type Reread = (options: Pick<ReadOptions, 'nil'>) => HistoryFile;
+
+/** Limits of the second check. Beyond them the warning says that the verdict may differ. */
+const OPERATIONS_MAX = 50_000;
+const STATES_MAX = 100_000;
+
+/** Ignoring reads can only turn a violation into a pass, so each meaning puts one verdict in doubt. */
+const DOUBTS = {
+  anything: {
+    verdict: 'linearizable',
+    other: 'absent',
+    assumption: 'a read of nil was taken to match any value',
+    outcome: 'a violation',
+  },
+  absent: {
+    verdict: 'violation',
+    other: 'anything',
+    assumption: 'a read of nil was taken to mean that there is no value',
+    outcome: 'linearizable',
+  },
+} as const;
+
+function verdictOf(read: () => HistoryFile, limits: CheckOptions): Verdict {
+  try {
+    const { model, operations } = checkable(read());
+    const maxStates = Math.min(STATES_MAX, limits.maxStates ?? Infinity);
+    return checkOperations(model, operations, { ...limits, maxStates }).verdict;
+  } catch (error) {
+    if (error instanceof FormatError) return 'unknown';
+    throw error;
+  }
+}
+
+/**
+ * Returns a warning unless `verdict` is known to hold under both meanings of nil. `reread` must read the
+ * same text again, with the given options overriding the original ones.
+ */
+export function nilWarnings(
+  history: HistoryFile,
+  verdict: Verdict,
+  reread: Reread,
+  limits: CheckOptions = {},
+): string[] {
+  const doubt = history.nil && DOUBTS[history.nil];
+  if (doubt?.verdict !== verdict) return [];
+  const { other, assumption, outcome } = doubt;
+  const isSmall = history.operations.length <= OPERATIONS_MAX;
+  const second = isSmall ? verdictOf(() => reread({ nil: other }), limits) : 'unknown';
+  if (second === verdict) return [];
+  const verb = second === 'unknown' ? 'may be' : 'is';
+  return [`${assumption}. With --nil ${other} the history ${verb} ${outcome}.`];
+}

@@ -1,0 +1,59 @@
+/** Decides which value a write wrote when its invocation and its response disagree. */
+
+import { ednText } from './edn.ts';
+import type { Edn } from './edn.ts';
+import { errorAt } from './format-error.ts';
+import type { Source } from './format-error.ts';
+import { isSame, valueIn } from './guess.ts';
+import type { Tally } from './history-file.ts';
+import type { RawEvent, RawOperation } from './pairing.ts';
+import { isTransaction } from './transaction.ts';
+
+/** Operations whose response normally repeats the argument. */
+export const WRITES = ['write', 'w', 'put', 'append', 'enq', 'enqueue', 'push', 'insert'];
+
+const ACKNOWLEDGEMENT = /^[:"]ok"?$/i;
+
+/**
+ * Copies the value of a response to an invocation that has none, as Knossos does. If some responses
+ * contradict their invocations, then responses hold something else, such as a revision, and none is
+ * used. Throws FormatError if the value of a write that may have taken effect is unknown.
+ */
+export function completeWrites(
+  source: Source,
+  operations: readonly RawOperation[],
+  isPairs: boolean,
+  tally: Tally,
+): readonly RawOperation[] {
+  const valueOf = (event: RawEvent): Edn => valueIn(event.value, isPairs);
+  const late = new Map<RawEvent, Edn>();
+  let unknown: RawEvent | undefined;
+  let hasConflict = false;
+  for (const { invocation, completion } of operations) {
+    if (!WRITES.includes(invocation.f) || completion?.type === 'fail') continue;
+    const argument = valueOf(invocation);
+    if (completion?.type !== 'ok') {
+      if (argument === null) unknown ??= invocation;
+      continue;
+    }
+    const response = valueOf(completion);
+    if (response === null || isTransaction(argument) || isSame(argument, response)) continue;
+    if (ACKNOWLEDGEMENT.test(ednText(response))) continue;
+    if (argument === null) late.set(invocation, completion.value);
+    else {
+      hasConflict = true;
+      tally.count("writes with another value in the response: the invocation's value was used");
+    }
+  }
+  if (hasConflict || late.size === 0) return operations;
+  if (unknown !== undefined) {
+    const found = `an unanswered ${unknown.f} of nil, although other writes have their value only in the response`;
+    throw errorAt(source, unknown.at, found, 'the value in the invocation');
+  }
+  return operations.map((operation) => {
+    const value = late.get(operation.invocation);
+    if (value === undefined) return operation;
+    tally.count("writes invoked with nil: the response's value was used");
+    return { ...operation, invocation: { ...operation.invocation, value } };
+  });
+}

@@ -1,0 +1,167 @@
+/** The readers either know what a history means, or report their assumption. */
+
+import { describe, expect, it } from 'vitest';
+import { hintsOf } from '../../src/cli/hints.ts';
+import {
+  checkable,
+  detectFormat,
+  nilWarnings,
+  readHistory,
+  writeHistory,
+} from '../../src/formats/index.ts';
+import type { ReadOptions } from '../../src/formats/index.ts';
+import { generate } from '../../src/generate/index.ts';
+import { checkOperations, checkSessionGuarantees } from '../../src/index.ts';
+import { isRaceFile } from '../../src/page/index.ts';
+
+const edn = (f: string, argument: string, response = argument, type = 'ok'): string =>
+  `{:process 0 :type :invoke :f :${f} :value ${argument}} {:process 0 :type :${type} :f :${f} :value ${response}}\n`;
+
+const json = (f: string, value: unknown, response: object = {}): string =>
+  [{ type: 'invoke' }, { type: 'ok', ...response }]
+    .map((event) => `${JSON.stringify({ process: 0, f, value, ...event })}\n`)
+    .join('');
+
+function check(text: string, options: ReadOptions = {}): { verdict: string; warnings: string } {
+  const read = (other: ReadOptions) => readHistory(text, 'history', { ...options, ...other });
+  const history = read({});
+  const { model, operations } = checkable(history);
+  const { verdict } = checkOperations(model, operations);
+  const warnings = [...(history.warnings ?? []), ...nilWarnings(history, verdict, read)];
+  return { verdict, warnings: warnings.join('\n') };
+}
+
+const PASS = { verdict: 'linearizable', warnings: '' };
+
+describe('a read of nil', () => {
+  it.each([
+    ['a transaction', edn('txn', '[[:w :x 1]]') + edn('txn', '[[:r :x nil] [:w :y 1]]')],
+    ['JSON', json('write', 1) + json('read', null)],
+    ['a set', edn('broadcast', '1') + edn('read', 'nil')],
+  ])('reveals a lost write in %s', (_, text) => {
+    expect(check(text)).toEqual({
+      verdict: 'violation',
+      warnings: expect.stringContaining('With --nil anything the history is linearizable'),
+    });
+    expect(check(text, { nil: 'anything' }).verdict).toBe('linearizable');
+  });
+
+  it('matches any value of a Knossos register, with a warning if that decides the verdict', () => {
+    expect(check(edn('write', '1') + edn('read', 'nil'))).toEqual({
+      verdict: 'linearizable',
+      warnings: expect.stringContaining('With --nil absent the history is a violation'),
+    });
+    expect(check(edn('read', 'nil') + edn('write', '1'))).toEqual(PASS);
+  });
+
+  it('is an empty set', () => {
+    expect(check(edn('read', 'nil') + edn('add', '1') + edn('read', 'nil', '#{1}'))).toEqual(PASS);
+  });
+});
+
+describe('a response', () => {
+  it.each([
+    ['supplies the value of a write', edn('write', 'nil', '4') + edn('read', 'nil', '4')],
+    [
+      'supplies the value for a key',
+      edn('write', '[1 nil]', '[1 4]') + edn('read', '[1 nil]', '[1 4]'),
+    ],
+    ['supplies the value of an enqueue', edn('enqueue', 'nil', '4') + edn('dequeue', 'nil', '4')],
+    ['may be an acknowledgement', edn('write', 'nil', ':ok') + edn('read', 'nil')],
+    ['may be a revision', edn('write', '7', '1') + edn('write', 'nil', '2') + edn('read', 'nil')],
+    [
+      'may omit a written value',
+      edn('txn', '[[:w 1 4]]', '[[:w 1 nil]]') + edn('txn', '[[:r 1 4]]'),
+    ],
+    ['may report a failed cas', edn('cas', '[1 2]', 'false')],
+    ['may report a failed acquire', edn('acquire', '1') + edn('acquire', '2', 'false')],
+  ])('%s', (_, text) => {
+    expect(check(text)).toEqual(PASS);
+  });
+
+  it.each([
+    ['an unanswered write of nil', edn('write', 'nil', '4') + edn('write', 'nil', 'nil', 'info')],
+    ['a write of 4 that was answered as a write of 5', edn('txn', '[[:w 1 4]]', '[[:w 1 5]]')],
+    ['expected a list of reads or writes', edn('txn', '[[:w 1 4] [:r 1 nil]]', 'nil')],
+  ])('is refused with "%s"', (message, text) => {
+    expect(() => check(text)).toThrow(message);
+  });
+});
+
+describe('a sum', () => {
+  const max = Number.MAX_SAFE_INTEGER;
+
+  it.each<[string, string, ReadOptions]>([
+    ['a counter', edn('inc', `${max}`) + edn('inc', '2'), {}],
+    ['a negative counter', edn('dec', '2'), { initial: -max }],
+    ['a bank', edn('transfer', '{:from 0 :to 1 :amount 2}'), { initial: { 0: 2, 1: max } }],
+  ])('past 2^53 is refused for %s', (_, text, options) => {
+    expect(() => check(text, options)).toThrow('past 2^53');
+  });
+
+  it('is bounded for each key separately', () => {
+    expect(check(edn('inc', `[1 ${max}]`) + edn('inc', '[2 2]'), { independent: true })).toEqual(
+      PASS,
+    );
+  });
+
+  it('of fractions gives a warning', () => {
+    expect(check(edn('inc', '0.1')).warnings).toContain('floating point');
+  });
+
+  it('gives a hint only if an initial value explains the count', () => {
+    const hints = (count: string) =>
+      hintsOf(readHistory(edn('add', '2') + edn('read', 'nil', count), 'x'), 'impossible-count');
+    expect(hints('0')).toEqual([]);
+    expect(hints('12')[0]?.text).toMatch(/--initial 10$/);
+  });
+});
+
+describe('an option', () => {
+  const write = readHistory(edn('write', '1'), 'x');
+
+  it.each<[string, string, ReadOptions]>([
+    [
+      '--nil has no effect: the lin-hist format',
+      writeHistory(write, 'lin-hist'),
+      { nil: 'anything' },
+    ],
+    ['--no-independent has no effect', writeHistory(write, 'linlab'), { independent: false }],
+    ['--order has no effect', '0\t:invoke\t:write\t1\n', { order: 'time' }],
+    ['--nil has no effect: the stack model', edn('push', '1'), { nil: 'anything' }],
+    ['--failures has no effect', edn('acquire', '1'), { failures: 'observed' }],
+    ['inital has no effect', edn('write', '1'), { inital: 1 } as ReadOptions],
+    ['ignores :key', edn('write', '1 :key 1') + edn('write', '1 :key 2'), { model: 'register' }],
+  ])('warns "%s"', (warning, text, options) => {
+    expect(check(text, options).warnings).toContain(warning);
+  });
+
+  it.each([
+    ['a read of a missing key', edn('write', '1') + edn('read', 'nil', 'nil :error 20', 'fail')],
+    [
+      'a cas in JSON',
+      json('write', 1) + json('cas', [1, 2], { type: 'fail', error: 'precondition-failed' }),
+    ],
+  ])('observes the failure of %s', (_, text) => {
+    expect(check(text, { failures: 'observed' }).verdict).toBe('violation');
+  });
+
+  it('sets the initial value of a register whose name is a string', () => {
+    expect(check(json('txn', [['r', 'x', 0]]), { initial: { x: 0 } })).toEqual(PASS);
+  });
+
+  it('with an invalid value is refused', () => {
+    const typo = 'typo' as never;
+    expect(() => check(edn('write', '1'), { nil: typo })).toThrow('absent, anything; got typo');
+    expect(() => checkSessionGuarantees([], { guarantees: [typo] })).toThrow('got typo');
+    expect(() => generate('queue', { operations: 1, verdict: typo })).toThrow('verdict is typo');
+  });
+});
+
+it('finds the format at the end of a long JSON file', () => {
+  const events = Array.from({ length: 5000 }, () => ({ process: 0, type: 'ok' }));
+  expect(detectFormat(JSON.stringify({ events, format: 'linlab/history@1' }), 'x')).toBe('linlab');
+  expect(
+    isRaceFile(JSON.stringify({ again: 'x'.repeat(500), format: 'porcupine-ts/race@1' })),
+  ).toBe(true);
+});

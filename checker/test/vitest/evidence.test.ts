@@ -1,0 +1,43 @@
+/** The library and the matcher apply the evidence rule to recorded histories. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { evidenceOfEvents, models } from '../../src/index.ts';
+import type { History, RegisterInput } from '../../src/index.ts';
+import '../../src/vitest/index.ts';
+
+const writeThenRead = (
+  reader: number,
+  end: 'ok' | 'fail' | 'info',
+): History<RegisterInput, number | null> => [
+  { process: 0, type: 'invoke', time: 0, input: { kind: 'write', value: 1 } },
+  { process: 0, type: 'ok', time: 1, output: null },
+  { process: reader, type: 'invoke', time: 2, input: { kind: 'read' } },
+  { process: reader, type: end, time: 3, ...(end === 'ok' && { output: 1 }) },
+];
+
+it.each([
+  [0, 'fail', 'no read operation ever completed'],
+  [0, 'info', 'no read operation ever completed'],
+  [1, 'ok', 'never overlapped'],
+] as const)('warns if the read of client %i ends in %s', (reader, end, reason) => {
+  expect(evidenceOfEvents(writeThenRead(reader, end)).warnings).toEqual([
+    expect.stringContaining(reason),
+  ]);
+});
+
+it('accepts a single client under strict', () => {
+  expect(writeThenRead(0, 'ok')).toBeLinearizable(models.register, { strict: true });
+});
+
+it('fails, warns or stays silent on an inconclusive pass, depending on strict', () => {
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const history = writeThenRead(0, 'info');
+  expect(() => expect(history).toBeLinearizable(models.register, { strict: true })).toThrow(
+    'inconclusive',
+  );
+  expect(history).toBeLinearizable(models.register, { strict: false });
+  expect(warn).not.toHaveBeenCalled();
+  expect(history).toBeLinearizable(models.register);
+  expect(warn).toHaveBeenCalledOnce();
+});

@@ -1,0 +1,22 @@
+// Finds the `format` field of a JSON or YAML file, which selects the schema for the rest.
+
+import { isUnreadable, locate, withoutMark } from '../lab/scenario/text.ts';
+
+/** The start of every file that linlab writes. It saves parsing a large file twice. */
+const FIRST_FIELD = /^\s*\{\s*"format"\s*:\s*"([^"\\]*)"/;
+
+const ANY_FIELD = /format["']?\s*:\s*["']?(linlab\/[\w@-]+)/;
+
+/**
+ * Returns the top-level `format`, or '' if there is none. For a malformed file it returns the first
+ * format mentioned, so that the matching reader reports the error.
+ */
+export function declaredFormat(text: string, fileName = ''): string {
+  const first = FIRST_FIELD.exec(text)?.[1];
+  if (first !== undefined) return first;
+  if (!text.includes('linlab')) return '';
+  const parsed = locate(withoutMark(text), fileName, true);
+  if (isUnreadable(parsed)) return ANY_FIELD.exec(text)?.[1] ?? '';
+  const { format } = Object(parsed.value) as { readonly format?: unknown };
+  return typeof format === 'string' ? format : '';
+}

@@ -1,0 +1,81 @@
+// `check` and `recheck` report evidence and assumptions, and files are recognized in any key order.
+
+import { afterAll, describe, expect, it } from 'vitest';
+import { executeOnce } from '../../src/cli/execute.ts';
+import { kindOf } from '../../src/cli/load-file.ts';
+import { parseScenario } from '../../src/schemas/scenario.ts';
+import { SOUND_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { newDesk, onlyObject } from './captured.ts';
+
+const desk = newDesk();
+afterAll(desk.clear);
+
+const invoke = (input: object) => ({ process: 0, type: 'invoke', time: 0, input });
+
+describe.each(['check --spec kv', 'recheck'])('%s', (command) => {
+  const events = [invoke({ kind: 'get', key: 'x' })];
+  const text = JSON.stringify({ events, format: 'linlab/history@1' });
+  const run = (...flags: string[]) =>
+    desk.run(...command.split(' '), desk.write('open.json', text), ...flags);
+
+  it('warns about a pass without evidence, and about --clients', async () => {
+    const { code, stdout } = await run('--clients', '2');
+    expect(code).toBe(0);
+    expect(stdout).toMatch(
+      /evidence: 0 of 1 .*--clients has no effect.*no get operation ever completed/s,
+    );
+  });
+
+  it.each(['linearizable', 'sequential'])('exits with 2 under --strict for %s', async (name) => {
+    const ended = await run('--guarantee', name, '--strict', '--json');
+    expect(ended.code).toBe(2);
+    expect(onlyObject(ended)).toMatchObject({ verdict: 'unknown', inconclusive: true });
+  });
+});
+
+describe('check on a Jepsen history', () => {
+  const run = (end: string, ...flags: string[]) => {
+    const text = `0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :${end} :read nil\n`;
+    return desk.run('check', desk.write('history.txt', text), '--spec', 'register', ...flags);
+  };
+
+  it('names --nil if it decides the verdict', async () => {
+    expect((await run('ok')).stdout).toContain('With --nil absent the history is a violation');
+    expect((await run('ok', '--nil', 'absent')).code).toBe(1);
+  });
+
+  it('counts failed operations as missing evidence', async () => {
+    expect((await run('fail', '--strict')).code).toBe(2);
+  });
+});
+
+describe('the format of a file', () => {
+  const format = 'linlab/system-scenario@1';
+  const clients = [{ operations: Array(200).fill({ afterMs: 1, operation: { kind: 'pop' } }) }];
+  const scenario = { clients, replicas: 1, format };
+
+  it.each([
+    ['last.json', JSON.stringify(scenario)],
+    ['escaped.json', JSON.stringify(scenario).replace('/', '\\/')],
+    [
+      'comment.yaml',
+      `# format: linlab/run@1\nclients: ${JSON.stringify(clients)}\nreplicas: 1\nformat: ${format}`,
+    ],
+  ])('is found in %s', (name, text) => {
+    expect(kindOf(text)).toBe('scenario');
+    expect(parseScenario(text, name).format).toBe(format);
+  });
+
+  it('is not that of a nested scenario, and recheck does not guess the model', async () => {
+    const empty = parseScenario(
+      '{"format":"linlab/scenario@1","replicas":1,"clients":[{"operations":[]}]}',
+      'x',
+    );
+    const { format: _, scenario: __, ...record } = await executeOnce(SOUND_STORE, 'sim', empty);
+    const history = [invoke({ kind: 'pop' })];
+    const text = JSON.stringify({ scenario, ...record, history, format: 'linlab/system-run@1' });
+    const { code, stderr } = await desk.run('recheck', desk.write('run.json', text));
+    expect(stderr).toContain('recheck knows only the key-value model');
+    expect(code).toBe(254);
+  });
+});
