@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../src/schemas/scenario.schema.json
+# yaml-language-server: $schema=../../dist/schemas/scenario.schema.json
 format: linlab/scenario@1
 name: paxos-forget-mem
 about: >-
