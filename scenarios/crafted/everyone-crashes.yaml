@@ -27,4 +27,4 @@ faults:
   - { kind: crash, atMs: 900, forMs: 50, target: 4 }
 progressWithinMs: 5000
 expected:
-  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "18cbbf3bbe53dd0b", "protocolVersion": 10 }
+  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "18cbbf3bbe53dd0b", "protocolVersion": 11 }

@@ -10,7 +10,7 @@ import { newDesk } from './captured.ts';
 const desk = newDesk();
 afterAll(desk.clear);
 
-describe.each([3, 4, 5, 6, 7, 8, 9])('of protocol %i', (version) => {
+describe.each([3, 4, 5, 6, 7, 8, 9, 10])('of protocol %i', (version) => {
   function saved(name: string): string {
     const file = new URL(`fixtures/protocol-${String(version)}/${name}`, import.meta.url);
     copyFileSync(file, join(desk.folder, name));

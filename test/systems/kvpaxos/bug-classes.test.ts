@@ -32,6 +32,7 @@ const FOUND: Readonly<Record<string, string>> = {
   'below-what-it-follows': 'rounds-start-anew',
   'decided-beyond-what-it-proposed': 'leads-though-overtaken',
   'gap-below-decided': 'gap-unnoticed',
+  'lease-after-restart': 'lease-ballot-in-memory',
   'lease-of-an-empty-disk': 'lease-unpromised',
   'promise-over-forgotten': 'promise-what-is-gone',
   'questions-unanswered': 'reads-wait-for-ever',

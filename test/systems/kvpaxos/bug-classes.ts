@@ -29,6 +29,7 @@ export const BUG_CLASSES: readonly BugClass[] = [
     'lease-not-honoured',
     'lease-forgotten',
     'lease-unpromised',
+    'lease-ballot-in-memory',
     'lease-outlives-transfer',
     'late-transfer',
   ),

@@ -55,6 +55,7 @@ const REPLICA: Readonly<Record<keyof Rules, string>> = {
   leaseLastsMs: 'For how many milliseconds may a leader rely on its lease?',
   isBoundByLease: 'Does a lease forbid to help this ballot?',
   promisesWithLease: 'Must a lease’s ballot be promised on disk before it is granted?',
+  persistsRaisedBallot: 'Is a ballot written to disk when none of its proposals is accepted?',
   bindsSuccessor: 'Does a lease bind the one, too, to whom a lead is handed over?',
   graceAfterRestartMs: 'For how many milliseconds is an acceptor bound after a restart?',
   transferEndsLease: 'Does handing over the lead end the lease?',

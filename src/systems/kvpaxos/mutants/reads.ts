@@ -70,6 +70,15 @@ export const READ_MUTANTS: readonly Mutant[] = [
     rules: { promisesWithLease: () => false },
   },
   {
+    name: 'lease-ballot-in-memory',
+    description:
+      'a voter learns a ballot from proposals that it skips, and grants a lease without writing that ballot to disk',
+    cites:
+      'Gray and Cheriton, Leases (1989): after a restart, wait out every lease; found in this store',
+    shows: ['stale-read'],
+    rules: { persistsRaisedBallot: () => false },
+  },
+  {
     name: 'late-transfer',
     description: 'a transfer that arrives late ends the lease of a later reign',
     cites:

@@ -215,6 +215,11 @@ export interface Rules extends Partial<FolderRules> {
    */
   promisesWithLease(promised: Ballot, isSynced: boolean): boolean;
   /**
+   * With leases: does a voter write a promise when an `accept` raises its ballot above `previous`
+   * although it takes none of the proposals? Default: true.
+   */
+  persistsRaisedBallot?(previous: Ballot): boolean;
+  /**
    * Does a lease that was not given up, or that was forgotten in a restart, bind the one, too, to whom
    * the leader of `ballot` hands over, and who has promised `promised`?
    */
@@ -372,6 +377,7 @@ export const SOUND_RULES: Rules = {
     !(revokes !== null && sameBallot(lease.ballot, revokes)),
   // One that has promised nothing restarts as if nobody could lead yet, and so is not bound.
   promisesWithLease: () => true,
+  persistsRaisedBallot: () => true,
   // A transfer may be late: it gives up the lease of a reign that is over, not of the one after it.
   bindsSuccessor: () => true,
   graceAfterRestartMs: (leaseMs) => leaseMs,

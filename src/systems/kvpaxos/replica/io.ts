@@ -24,6 +24,11 @@ export type Input =
        * from `freshLife`, which is then another one at each start, and rounds from 0 in every reign.
        */
       readonly namesAfter?: number;
+      /**
+       * The disk may be an old copy that the host failed to detect. The replica then waits out one
+       * lease even if the disk looks unused.
+       */
+      readonly mayBeRestored?: true;
     }
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: PeerMessage }
   | { readonly kind: 'client'; readonly message: ClientMessage }

@@ -6,7 +6,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import { answerAccept, answerPrepare, inOrder, recoverAcceptor } from '../paxos/acceptor.ts';
 import type { Ballot } from '../protocol/ballot.ts';
-import { compareBallots } from '../protocol/ballot.ts';
+import { compareBallots, sameBallot } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
 import { HELD_UNITS, scaled } from '../protocol/limits.ts';
@@ -99,11 +99,14 @@ function onStart(step: Step, input: Input & { readonly kind: 'start' }): void {
   step.effects.push({ kind: 'live', life: replica.life });
   replica.highestRound = replica.acceptor.promised.round;
   restoreFromDisk(step, disk);
+  const hasPromised = replica.acceptor.promised.round > 0;
   const isFirst = replica.highestRound === 0 && replica.log.nextToApply === 0;
   if (replica.acceptor.accepted.size > 0) mark(step, 'restarted-with-acceptances');
-  // The next record is of a promise or an acceptance.
-  replica.bindsFrom = isFirst ? replica.written + 1 : 0;
-  if (!isFirst) replica.boundUntilMs = nowMs + rules.graceAfterRestartMs(settings.leaseMs);
+  // The next record is a promise or an acceptance. A snapshot is no substitute: it may get damaged.
+  replica.bindsFrom = hasPromised ? 0 : replica.written + 1;
+  if (!isFirst || input.mayBeRestored === true) {
+    replica.boundUntilMs = nowMs + rules.graceAfterRestartMs(settings.leaseMs);
+  }
   recallChosen(step, disk);
   // With nothing promised on disk nobody can lead yet, as far as this replica knows.
   awaitLeader(step, isFirst ? 0 : settings.electionMs);
@@ -123,12 +126,25 @@ function takenFrom(step: Step, message: Of<'accept'>): readonly Entry[] {
   return inOrder(acceptor, rules, message);
 }
 
+/**
+ * An `accept` raises the promised ballot even when none of its proposals is taken, and no acceptance
+ * then records that ballot. `grantLease` relies on every promised ballot having been written.
+ */
+function persistRaisedBallot(step: Step, previous: Ballot): void {
+  const { acceptor, rules, settings } = step.replica;
+  if (settings.reads !== 'lease' || sameBallot(previous, acceptor.promised)) return;
+  if (rules.persistsRaisedBallot?.(previous) ?? true) {
+    persist(step, rules.promiseRecords(acceptor.promised));
+  }
+}
+
 /** Phase 2b. */
 function onAccept(step: Step, from: ReplicaId, message: Of<'accept'>): void {
   const { replica } = step;
   const { ballot, decidedUpTo } = message;
   const { acceptor, rules, life } = replica;
   const entries = takenFrom(step, message);
+  const previous = acceptor.promised;
   const records = answerAccept(acceptor, rules, ballot, entries);
   if (records === 'refused') {
     mark(step, 'refused-accept');
@@ -139,6 +155,7 @@ function onAccept(step: Step, from: ReplicaId, message: Of<'accept'>): void {
   persist(step, records);
   const slots = entries.map((entry) => entry.slot);
   if (slots.length > 0) sendWhenDurable(step, from, { kind: 'accepted', ballot, life, slots });
+  else persistRaisedBallot(step, previous);
   if (from !== replica.id) learnFromLeader(step, from, ballot, decidedUpTo);
 }
 

@@ -23,6 +23,8 @@ export const OUT_OF_REACH: Readonly<Record<string, string>> = {
   'accept-beyond-gap': 'takes two replicas more, and two leaders besides the first',
   'rounds-start-anew': 'takes a quorum of replicas that never voted before, and three leaders',
   'leads-though-overtaken': 'takes five replicas, two of which hear no other but the first leader',
+  'lease-ballot-in-memory':
+    'no lease configuration has two proposals of the first leader in flight',
   'lease-outlives-clock': 'the clocks of one configuration run equally fast',
   'commit-compares-one': 'its clients ask for one key at a time',
   'commit-in-parts': 'its clients ask for one key at a time',

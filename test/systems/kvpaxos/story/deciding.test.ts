@@ -77,6 +77,7 @@ const DECIDING: Readonly<Record<string, readonly string[]>> = {
   'lease-not-honoured': ['r0 relies on its lease: r1 last answered a heartbeat of 474 ms'],
   'lease-outlives-clock': ['r0 relies on its lease: r1 last answered a heartbeat of 24 ms'],
   'lease-outlives-transfer': ['r0 sees to what the operator asks', 'r0 relies on its lease: r1'],
+  'lease-ballot-in-memory': ['knows nothing of ballot 1.0, to which it granted a lease'],
   'lease-unpromised': ['knows nothing of ballot 1.0, to which it granted a lease'],
   'local-reads': ['r0 asks nobody whether it still leads'],
   'lock-trusts-pid': [

@@ -217,7 +217,8 @@ export class ReplicaServer {
     const life = await freshLife(recovery);
     if (this.#hasEnded) return;
     this.#hasStarted = true;
-    this.#take({ kind: 'start', disk, freshLife: life, namesAfter: freshNames() });
+    const namesAfter = freshNames();
+    this.#take({ kind: 'start', disk, freshLife: life, namesAfter, mayBeRestored: true });
     layOutDensely(this.#replica);
     this.#noting.start();
   }

@@ -101,6 +101,13 @@ export const READ_TWINS: readonly Twin[] = [
     rules: { promisesWithLease: ({ round }, isSynced) => round === 0 || !isSynced },
   },
   {
+    name: 'later-ballot-in-memory',
+    twinOf: 'lease-ballot-in-memory',
+    description:
+      'a voter writes the ballot of skipped proposals only if it is its first: any ballot on disk makes it wait out a lease after a restart',
+    rules: { persistsRaisedBallot: ({ round }) => round === 0 },
+  },
+  {
     name: 'transfer-ends-older-lease',
     twinOf: 'late-transfer',
     description:

@@ -1,0 +1,90 @@
+// A voter must honor a lease that it has acknowledged, whatever happens to its memory or its disk.
+
+import { describe, expect, it } from 'vitest';
+import { ballotAbove } from '../../../../src/systems/kvpaxos/paxos/proposer.ts';
+import { SOUND_RULES } from '../../../../src/systems/kvpaxos/paxos/rules.ts';
+import { NO_OP } from '../../../../src/systems/kvpaxos/protocol/command.ts';
+import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
+import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';
+import type { DiskContents } from '../../../../src/systems/kvpaxos/protocol/record.ts';
+import { DEFAULT_SETTINGS } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
+import { firstRecords, firstSnapshot } from '../../../../src/systems/kvpaxos/replica/bootstrap.ts';
+import type { Effect } from '../../../../src/systems/kvpaxos/replica/io.ts';
+import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
+import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
+import { step } from '../../../../src/systems/kvpaxos/replica/step.ts';
+import { fire, replicaOf, smallCluster, startEmpty, without } from './small-cluster.ts';
+
+const [LEADER, RIVAL, VOTER] = [replicaId(0), replicaId(1), replicaId(2)];
+const VOTERS = [LEADER, RIVAL, VOTER];
+const SETTINGS = { ...DEFAULT_SETTINGS, reads: 'lease', leaseMs: 1000 } as const;
+const SNAPSHOT = firstSnapshot(firstConfiguration(VOTERS));
+const UNUSED: DiskContents = {
+  records: firstRecords(VOTER),
+  snapshot: SNAPSHOT,
+  compactedTo: slotAt(0),
+  isDoubtful: false,
+};
+
+const ballot = ballotAbove(0, LEADER);
+const HEARTBEAT: PeerMessage = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) };
+
+function accept(slot: number): PeerMessage {
+  const entries = [{ slot: slotAt(slot), command: NO_OP }];
+  return { kind: 'accept', ballot, entries, decidedUpTo: slotAt(0) };
+}
+
+function start(disk: DiskContents, options: { mayBeRestored?: true } = {}): Replica {
+  const voter = newReplica(VOTER, VOTERS, SOUND_RULES, SETTINGS);
+  step(voter, { kind: 'start', disk, freshLife: 1, ...options }, 0);
+  return voter;
+}
+
+const sent = (effects: readonly Effect[]): string[] =>
+  effects.flatMap((effect) => (effect.kind === 'send' ? [effect.message.kind] : []));
+
+function supportsRival(voter: Replica, nowMs: number): boolean {
+  const message = { kind: 'canvass', ballot: ballotAbove(5, RIVAL), configuration: 9 } as const;
+  return sent(step(voter, { kind: 'message', from: RIVAL, message }, nowMs)).includes('support');
+}
+
+describe.each([
+  ['an unused disk', SNAPSHOT],
+  ['a snapshot but no ballot', { ...SNAPSHOT, header: { ...SNAPSHOT.header, slot: slotAt(1) } }],
+])('a voter with %s', (_, snapshot) => {
+  it.each([
+    ['a heartbeat', HEARTBEAT],
+    ['an accepted proposal', accept(0)],
+    ['a skipped proposal', accept(5)],
+  ])('grants a lease only once the ballot of %s is durable', (_name, first) => {
+    const voter = start({ ...UNUSED, snapshot });
+    const effects = [first, HEARTBEAT].flatMap((message) =>
+      step(voter, { kind: 'message', from: LEADER, message }, 0),
+    );
+    expect(sent(effects)).not.toContain('heard');
+    expect(sent(step(voter, { kind: 'durable', upTo: voter.written }, 0))).toContain('heard');
+
+    const written = effects.flatMap((effect) => (effect.kind === 'persist' ? effect.records : []));
+    const restarted = start({ ...UNUSED, records: [...UNUSED.records, ...written] });
+    expect(supportsRival(restarted, SETTINGS.leaseMs - 1)).toBe(false);
+    expect(supportsRival(restarted, SETTINGS.leaseMs)).toBe(true);
+  });
+});
+
+it('a voter waits out a lease when its unused disk may be an old copy', () => {
+  const voter = start(UNUSED, { mayBeRestored: true });
+  expect(supportsRival(voter, SETTINGS.leaseMs - 1)).toBe(false);
+  expect(supportsRival(voter, SETTINGS.leaseMs)).toBe(true);
+});
+
+it('a voter with a wiped disk cannot elect a rival of the lease holder', () => {
+  const cluster = smallCluster(3, { settings: SETTINGS });
+  cluster.route = without(RIVAL);
+  fire(cluster, LEADER, 'election');
+  expect(replicaOf(cluster, VOTER).lease).not.toBeNull();
+  startEmpty(cluster, VOTER, 2);
+  cluster.route = without(LEADER);
+  fire(cluster, RIVAL, 'election');
+  expect(replicaOf(cluster, RIVAL).role.kind).toBe('canvasser');
+});
