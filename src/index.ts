@@ -114,6 +114,9 @@ export { runRecord } from './lab/run/record.ts';
 export type { RanOn, RunRecord } from './lab/run/record.ts';
 export { tellStory } from './systems/kvpaxos/story/story.ts';
 
+export { searchVariations } from './lab/replay/search.ts';
+export type { VariationResult, VariationSearch } from './lab/replay/search.ts';
+
 export { shrink, shrinkFlaky } from './systems/kvpaxos/shrink/shrinking.ts';
 export type { FlakyRequest, FlakyShrunk } from './lab/shrink/flaky.ts';
 export { SHRINK_RUNS_MAX } from './lab/shrink/shrink.ts';

@@ -5,6 +5,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesOfFile, TextError, textOf } from 'linlab/porcupine/text';
 import { InputError } from '../base/input-error.ts';
+import { overallResult } from '../report/report.ts';
 import type { LiveOutput } from '../schemas/live.ts';
 import { parseLive } from '../schemas/live.ts';
 import type { CampaignOutput, CorpusOutput } from '../schemas/output.ts';
@@ -27,14 +28,14 @@ export type CampaignStatus =
 export function failingIn({
   corpus = [],
 }: Pick<CampaignOutput, 'corpus'>): readonly CorpusOutput[] {
-  return corpus.filter(({ verdict }) => verdict === 'violation');
+  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'violation');
 }
 
 /** Scenarios of the corpus of which nothing is known. */
 export function undecidedIn({
   corpus = [],
 }: Pick<CampaignOutput, 'corpus'>): readonly CorpusOutput[] {
-  return corpus.filter(({ verdict }) => verdict === 'unknown');
+  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'unknown');
 }
 
 /** What `linlab run` ends with for such a result. */

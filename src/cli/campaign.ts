@@ -165,10 +165,10 @@ export function resumeLine(io: Io, { out, redis }: Pick<CampaignOrder, 'out' | '
 
 /** What the corpus comes to now, and had come to when the campaign was cut short; null for none. */
 async function corpusOf(io: Io, order: CampaignOrder): Promise<CorpusRun | null> {
-  const { corpus, system, host, guarantees, resumed } = order;
+  const { corpus, resumed } = order;
   const before = resumed?.asked.corpus ?? null;
   if (corpus === null) return before;
-  const results = await runCorpus(io, corpus, { system, host, guarantees });
+  const results = await runCorpus(io, corpus, order);
   return { ...corpus, results: joinResults([...(before?.results ?? []), ...results]) };
 }
 

@@ -4,19 +4,22 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { CampaignRequest } from '../lab/campaign/campaign.ts';
+import { defaultSearchMs, isPass, isSavedFailure, searchVariations } from '../lab/replay/search.ts';
 import { sessionsIn } from '../lab/run/guarantees.ts';
 import { judge } from '../lab/run/judge.ts';
 import type { RunningSystem } from '../lab/run/system.ts';
 import { HostError } from '../lab/run/system.ts';
-import type { Guarantee } from '../lab/scenario/guarantee.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
+import { overallResult } from '../report/report.ts';
 import type { CorpusOutput } from '../schemas/output.ts';
+import { breathingSystem } from './breathing.ts';
 import { addStatus, lineOf, placeNow, readStatus, statusOf } from './corpus-status.ts';
 import { CliError } from './errors.ts';
 import { withSystem } from './execute.ts';
 import { isFolder } from './files.ts';
 import type { Io } from './io.ts';
 import { checkNames, loadScenario } from './load-file.ts';
+import { nearbyOutput } from './nearby.ts';
 
 const SCENARIO = /\.(json|ya?ml)$/;
 
@@ -35,7 +38,14 @@ export function filesIn(io: Io, folder: string): string[] {
 export interface Corpus {
   readonly folder: string;
   readonly recordsStatus: boolean;
+  /** Skips the search of nearby schedules. */
+  readonly isExact?: true | undefined;
 }
+
+type CorpusRequest = Pick<
+  CampaignRequest,
+  'system' | 'host' | 'guarantees' | 'statesMax' | 'signal'
+>;
 
 /** What a corpus came to, and how it was asked for. */
 export interface CorpusRun extends Corpus {
@@ -46,17 +56,46 @@ export interface CorpusRun extends Corpus {
 async function resultOf(
   running: RunningSystem,
   scenario: Scenario,
-  guarantees: readonly Guarantee[],
+  { guarantees, statesMax }: CorpusRequest,
 ): Promise<Omit<CorpusOutput, 'scenario'>> {
   try {
     const outcome = await running.execute(scenario, { hash: false });
-    const { verdict, signature } = judge(outcome, guarantees, sessionsIn(scenario));
+    const { verdict, signature } = judge(outcome, guarantees, sessionsIn(scenario), statesMax);
     return { verdict, signature };
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
     const { code, message } = error;
     return { verdict: 'unknown', signature: null, broken: { code, message } };
   }
+}
+
+/** The searches of one corpus share the time of this many full searches. */
+const FULL_SEARCHES = 6;
+/** Each search still gets this fraction of a full one. */
+const SHARE_MIN = 0.1;
+
+/** Adds a search of nearby schedules to the result of each saved failure that has passed. */
+async function withSearches(
+  scenarios: readonly Scenario[],
+  exact: readonly CorpusOutput[],
+  request: CorpusRequest,
+): Promise<CorpusOutput[]> {
+  const { host, guarantees, statesMax, signal } = request;
+  const system = breathingSystem(request.system);
+  const due = exact.flatMap((result, index) => {
+    const scenario = scenarios[index];
+    const isDue =
+      scenario !== undefined && isSavedFailure(scenario, host) && isPass(result.verdict);
+    return isDue ? [{ scenario, result, index }] : [];
+  });
+  const msMax =
+    defaultSearchMs(host) * Math.min(1, Math.max(SHARE_MIN, FULL_SEARCHES / due.length));
+  const results = [...exact];
+  for (const { scenario, result, index } of due) {
+    const search = { system, scenario, host, guarantees, statesMax, msMax, signal };
+    results[index] = { ...result, nearby: nearbyOutput(await searchVariations(search)) };
+  }
+  return results;
 }
 
 /** Each scenario once, by the result that says most against the system: no failure is forgotten. */
@@ -66,7 +105,8 @@ export function joinResults(all: readonly CorpusOutput[]): CorpusOutput[] {
   const joined = new Map<string, CorpusOutput>();
   for (const one of all) {
     const known = joined.get(one.scenario);
-    if (known === undefined || weight(one) > weight(known)) joined.set(one.scenario, one);
+    if (known === undefined || weight(overallResult(one)) > weight(overallResult(known)))
+      joined.set(one.scenario, one);
   }
   return [...joined.values()];
 }
@@ -74,26 +114,28 @@ export function joinResults(all: readonly CorpusOutput[]): CorpusOutput[] {
 /** What each scenario of a folder comes to on a system. Throws CliError and InputError. */
 export async function runCorpus(
   io: Io,
-  { folder, recordsStatus }: Corpus,
-  { system, host, guarantees }: Pick<CampaignRequest, 'system' | 'host' | 'guarantees'>,
+  { folder, recordsStatus, isExact }: Corpus,
+  request: CorpusRequest,
 ): Promise<CorpusOutput[]> {
+  const { system, host } = request;
   // A damaged file is told of before anything is executed.
   const before = await readStatus(io, folder);
   const files = filesIn(io, folder);
   const scenarios = await Promise.all(files.map((file) => loadScenario(io, file)));
   for (const scenario of scenarios) checkNames(io, scenario, system);
-  const told = await withSystem(system, host, async (running) => {
+  const exact = await withSystem(system, host, async (running) => {
     const told: CorpusOutput[] = [];
     for (const [nth, scenario] of scenarios.entries()) {
-      const result = await resultOf(running, scenario, guarantees);
+      const result = await resultOf(running, scenario, request);
       told.push({ scenario: files[nth] ?? '', ...result });
     }
     return told;
   });
+  const told = isExact === true ? exact : await withSearches(scenarios, exact, request);
   const place = { ...(await placeNow(io, folder)), system: system.name, host };
   const added = scenarios.flatMap((scenario, nth) => {
     const one = told[nth];
-    return one === undefined ? [] : [lineOf(scenario, one, place)];
+    return one === undefined ? [] : [lineOf(scenario, overallResult(one), place)];
   });
   const lines = recordsStatus ? await addStatus(io, folder, added) : before;
   return told.map((one) => {

@@ -2,6 +2,8 @@
 // tells why in the checker's words.
 
 import { dirname, relative, resolve, sep } from 'node:path';
+import type { VariationSearch } from '../lab/replay/search.ts';
+import { defaultSearchMs } from '../lab/replay/search.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { formatScenario } from '../schemas/scenario.ts';
 import type { Guarantee } from '../lab/scenario/guarantee.ts';
@@ -15,11 +17,24 @@ import type { Io } from './io.ts';
 
 /** Where no two runs are the same, the test executes it so often. */
 const RUNS = 10;
-/** What all of them may take. */
-const LIVE_MS_MAX = 300_000;
+/** The test's timeout, not counting the search. */
+const REPLAY_MS_MAX = 300_000;
+
+export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsMax'> {
+  /** The value of `--system`. */
+  readonly module: string | undefined;
+  /** The search that follows a passing replay; null for none. */
+  readonly search: Pick<VariationSearch, 'signature' | 'runsMax' | 'msMax'> | null;
+}
 
 /** How the test comes by the system: by its name, or from the module that exports it. */
-function importLines(io: Io, out: string, record: RunRecord, given: string | undefined): string[] {
+function importLines(
+  io: Io,
+  out: string,
+  record: RunRecord,
+  { module: given, search }: TestOptions,
+): string[] {
+  const names = `judge, parseScenario, ${search === null ? '' : 'searchVariations, '}sessionsIn`;
   const { system } = record;
   const name = JSON.stringify(system);
   const from = (path: string): string => {
@@ -30,7 +45,7 @@ function importLines(io: Io, out: string, record: RunRecord, given: string | und
   };
   if (systemNamed(system) !== undefined) {
     return [
-      "import { judge, parseScenario, sessionsIn, systemNamed } from 'linlab';",
+      `import { ${names}, systemNamed } from 'linlab';`,
       "import { expect, it } from 'vitest';",
       '',
       `const system = systemNamed(${name});`,
@@ -39,7 +54,7 @@ function importLines(io: Io, out: string, record: RunRecord, given: string | und
   if (isCommandLine(system)) {
     return [
       "import { fileURLToPath } from 'node:url';",
-      "import { judge, maelstromNamed, parseScenario, sessionsIn } from 'linlab';",
+      `import { ${names}, maelstromNamed } from 'linlab';`,
       "import { expect, it } from 'vitest';",
       '',
       '// The program is looked for from this folder.',
@@ -52,7 +67,7 @@ function importLines(io: Io, out: string, record: RunRecord, given: string | und
     throw new CliError('arguments', text, '--system');
   }
   return [
-    "import { judge, parseScenario, sessionsIn } from 'linlab';",
+    `import { ${names} } from 'linlab';`,
     "import { expect, it } from 'vitest';",
     `import { system } from ${from(resolve(io.cwd, given))};`,
   ];
@@ -73,42 +88,47 @@ function titleOf({ judgement, system }: RunRecord): string {
 }
 
 /** The text of the test. */
-export function testText(io: Io, out: string, record: RunRecord, given?: string): string {
+function testText(io: Io, out: string, record: RunRecord, options: TestOptions): string {
   const { expected: _, ...scenario } = record.scenario;
   const title = titleOf(record);
   const isExact = record.host !== 'live';
   const asked = record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
+  const timeoutMs = REPLAY_MS_MAX + (options.search?.msMax ?? defaultSearchMs(record.host));
   return [
     ...commented([`Written by linlab. ${title}.`, '', ...tellStory(record)]),
     '',
-    ...importLines(io, out, record, given),
+    ...importLines(io, out, record, options),
     '',
     `const SCENARIO = ${formatScenario(scenario).trimEnd()};`,
     '',
     `it(${JSON.stringify(title)}, async () => {`,
     `  const running = await system?.start(${JSON.stringify(record.host)});`,
     "  const scenario = parseScenario(JSON.stringify(SCENARIO), 'SCENARIO');",
-    ...(isExact ? runLines(asked) : oftenLines(asked)),
-    isExact ? '});' : `}, ${String(LIVE_MS_MAX)});`,
+    ...(isExact ? runLines(asked, options) : oftenLines(asked, options)),
+    ...searchLines(record, asked, options),
+    `}, ${String(timeoutMs)});`,
     '',
   ].join('\n');
 }
 
-function runLines(asked: readonly Guarantee[]): string[] {
+function runLines(asked: readonly Guarantee[], options: TestOptions): string[] {
+  const { stepsMax } = options;
+  const limit = stepsMax === undefined ? '' : `, { stepsMax: ${String(stepsMax)} }`;
   return [
-    '  const outcome = await running?.execute(scenario);',
+    `  const outcome = await running?.execute(scenario${limit});`,
     '  await running?.stop();',
-    ...judgeLines(asked),
+    `  ${judgeLine(asked, options)}`,
+    `  expect(judgement?.verdict, judgement?.explanation).toBe('${isDefault(asked) ? 'linearizable' : 'holds'}');`,
   ];
 }
 
 /** The bug shows itself in some runs only. */
-function oftenLines(asked: readonly Guarantee[]): string[] {
+function oftenLines(asked: readonly Guarantee[], options: TestOptions): string[] {
   return [
     '  try {',
     `    for (let run = 0; run < ${String(RUNS)}; run++) {`,
     '      const outcome = await running?.execute(scenario);',
-    `      ${judgeLine(asked)}`,
+    `      ${judgeLine(asked, options)}`,
     // On a busy machine a run may not come to its end, which is no bug.
     "      expect(judgement?.verdict, judgement?.explanation).not.toBe('violation');",
     '    }',
@@ -118,17 +138,30 @@ function oftenLines(asked: readonly Guarantee[]): string[] {
   ];
 }
 
-const judgeLine = (asked: readonly Guarantee[]): string =>
-  `const judgement = outcome && judge(outcome, ${JSON.stringify(asked)}, sessionsIn(scenario));`;
+function judgeLine(asked: readonly Guarantee[], { statesMax }: TestOptions): string {
+  const limit = statesMax === undefined ? '' : `, ${String(statesMax)}`;
+  return `const judgement = outcome && judge(outcome, ${JSON.stringify(asked)}, sessionsIn(scenario)${limit});`;
+}
 
-function judgeLines(asked: readonly Guarantee[]): string[] {
+function searchLines(
+  { host }: RunRecord,
+  guarantees: readonly Guarantee[],
+  { search, statesMax, stepsMax }: TestOptions,
+): string[] {
+  if (search === null) return [];
+  const fields = Object.entries({ host, guarantees, statesMax, stepsMax, ...search })
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `${key}: ${value === Infinity ? 'Infinity' : JSON.stringify(value)}`);
   return [
-    `  ${judgeLine(asked)}`,
-    `  expect(judgement?.verdict, judgement?.explanation).toBe('${isDefault(asked) ? 'linearizable' : 'holds'}');`,
+    '  // An unrelated change can move the schedule away from the bug, so try nearby schedules too.',
+    `  const nearby = system && (await searchVariations({ system, scenario, ${fields.join(', ')} }));`,
+    '  const failure = nearby?.failure?.judgement;',
+    '  expect(failure?.signature, `a nearby schedule fails: ${failure?.explanation}`).toBeUndefined();',
+    "  expect(nearby?.passed, 'inconclusive: no nearby schedule reached a verdict').toBeGreaterThan(0);",
   ];
 }
 
 /** Writes the test. Throws CliError. */
-export function emitTest(io: Io, out: string, record: RunRecord, given?: string): void {
-  writeText(io, out, testText(io, out, record, given));
+export function emitTest(io: Io, out: string, record: RunRecord, options: TestOptions): void {
+  writeText(io, out, testText(io, out, record, options));
 }

@@ -55,14 +55,22 @@ function printCorpus(io: Io, output: CampaignOutput): void {
   const fails = failing.length === 0 ? 'none fails' : `${String(failing.length)} of them fail`;
   const undecided = undecidedIn(output);
   const open = undecided.length === 0 ? '' : `, ${String(undecided.length)} unknown`;
-  print(io, `  corpus: ${counted(corpus.length, 'scenario')}, ${fails}${open}`);
+  const passed = corpus.reduce(
+    (sum, { nearby }) => sum + (nearby?.verdict === 'holds' ? nearby.passed : 0),
+    0,
+  );
+  const searched = passed === 0 ? '' : `; ${counted(passed, 'variation')} of saved failures passed`;
+  print(io, `  corpus: ${counted(corpus.length, 'scenario')}, ${fails}${open}${searched}`);
   const colors = colorsFor(io, io.stdout);
-  for (const { scenario, signature, status } of failing) {
+  for (const { scenario, signature, status, nearby } of failing) {
+    const where = nearby === undefined ? '' : ' in a nearby schedule (replay --update saves it)';
     const known = status === undefined ? '' : `; ${describeStatus(status)}`;
-    print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${known}`));
+    print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${where}${known}`));
   }
-  for (const { scenario, broken } of undecided) {
-    const [line = ''] = (broken?.message ?? 'the checker gave up').split('\n');
+  for (const { scenario, broken, nearby } of undecided) {
+    const reason =
+      nearby === undefined ? 'the checker gave up' : 'no nearby schedule reached a verdict';
+    const [line = ''] = (broken?.message ?? reason).split('\n');
     const why = broken === undefined ? line : `${broken.code}: ${line}`;
     print(io, colors.yellow(`    ? ${scenario}: ${why}`));
   }

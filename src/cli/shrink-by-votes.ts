@@ -2,18 +2,20 @@
 // deterministic, and wherever somebody asks for several runs.
 
 import { resolve } from 'node:path';
+import { checkExact } from '../lab/run/exact.ts';
 import { sessionsIn } from '../lab/run/guarantees.ts';
 import { judge } from '../lab/run/judge.ts';
 import { describeRate } from '../lab/run/rate.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
 import { isRealTime } from '../lab/run/system.ts';
 import type { Guarantee } from '../lab/scenario/guarantee.ts';
+import { isDefault } from '../lab/scenario/guarantee.ts';
 import { formatScenario } from '../schemas/scenario.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { shrinkFlaky } from '../lab/shrink/flaky.ts';
 import type { ShrinkOutput } from '../schemas/output.ts';
 import { breathing } from './breathing.ts';
-import { withSystem } from './execute.ts';
+import { expectationOf, guaranteesFor, recordOf, withSystem } from './execute.ts';
 import { shownPath, writeText } from './files.ts';
 import type { Budget } from './flags.ts';
 import type { Io } from './io.ts';
@@ -46,13 +48,32 @@ async function signatureWithin(
   times: number,
 ): Promise<{ readonly signature: string | null; readonly runs: number }> {
   const signature = given.expected?.signature ?? null;
-  if (signature !== null) return { signature, runs: 0 };
+  // Other guarantees give the failure another signature.
+  const isJudgedAlike = guarantees.join() === guaranteesFor(given).join();
+  if (signature !== null && isJudgedAlike) return { signature, runs: 0 };
   for (let runs = 1; runs <= times && !signal.aborted; runs++) {
     const outcome = await running.execute(given, { hash: false });
     const judgement = judge(outcome, guarantees, sessionsIn(given));
     if (judgement.signature !== null) return { signature: judgement.signature, runs };
   }
   return { signature: null, runs: times };
+}
+
+/** Records the failure in the scenario if it repeats exactly. Otherwise there is no trace to expect. */
+async function withExpectation(
+  running: RunningSystem,
+  { system, host, guarantees, parting }: VotesRequest,
+  scenario: Scenario,
+  signature: string,
+): Promise<Scenario> {
+  const { expected: _expected, ...bare } = scenario;
+  if (host === 'live' || parting !== null) return bare;
+  const checked = await checkExact(running, bare, guarantees, signature);
+  if (!checked.isExact) return bare;
+  return {
+    ...bare,
+    expected: expectationOf(recordOf(system, host, bare, checked.outcome, guarantees)),
+  };
 }
 
 /** Shrinks where a run may be another than the last. Null where the scenario does not reproduce. */
@@ -77,8 +98,7 @@ export async function shrinkByVotes(io: Io, request: VotesRequest): Promise<Shri
     });
     if (shrunk === null) return null;
     const { scenario, rate, rateBefore, finished } = shrunk;
-    // What fails in some of its runs has no trace that a file could expect.
-    const { expected: _expected, ...small } = scenario;
+    const small = await withExpectation(running, request, scenario, signature);
     writeText(io, out, formatScenario(small));
     return {
       ...{ format: 'linlab/shrink@1', signature, anomaly: signature },
@@ -95,6 +115,7 @@ export async function printByVotes(
   io: Io,
   system: string,
   host: HostName,
+  guarantees: readonly Guarantee[],
   output: ShrinkOutput,
 ): Promise<void> {
   const { rate, rateBefore, scenario, signature, shrinkRuns } = output;
@@ -103,6 +124,7 @@ export async function printByVotes(
   const rest = output.shrunkToTheEnd === true ? '' : '; the budget was spent before the end';
   print(io, `${signature}: ${describeSize(small)}, after ${counted(shrinkRuns, 'run')}${rest}`);
   print(io, `reproduced in ${describeRate(rate)}; before: ${describeRate(rateBefore)}`);
-  const often = `--host ${host} --times ${String(rate.runs)}`;
+  const judged = isDefault(guarantees) ? '' : ` --guarantee ${guarantees.join(',')}`;
+  const often = `--host ${host} --times ${String(rate.runs)}${judged}`;
   print(io, `${io.command} replay ${quoted(scenario)} --system ${quoted(system)} ${often}`);
 }

@@ -1,8 +1,9 @@
 // Rewrites what a scenario file expects and leaves the rest of it as it is, comments included.
 
-import { isMap, isScalar, parseDocument } from 'yaml';
+import { isDeepStrictEqual } from 'node:util';
+import { isMap, isScalar, parseDocument, visit } from 'yaml';
 import { formatScenario, parseScenario } from '../schemas/scenario.ts';
-import type { Expectation } from '../lab/scenario/scenario.ts';
+import type { Expectation, Scenario } from '../lab/scenario/scenario.ts';
 
 function flat(expected: Expectation): string {
   const members = Object.entries(expected).map(
@@ -42,4 +43,18 @@ export function withExpected(text: string, fileName: string, expected: Expectati
   // The value of a block reaches over its line's end.
   const space = /\s*$/.exec(text.slice(start, end))?.[0] ?? '';
   return text.slice(0, start) + flat(expected) + space + text.slice(end);
+}
+
+/** The text of the file with another schedule. YAML keeps the comments outside the changed fields. */
+export function withSchedule(text: string, fileName: string, variation: Scenario): string {
+  const saved = parseScenario(text, fileName);
+  if (text.trimStart().startsWith('{')) return formatScenario({ ...saved, ...variation });
+  const document = parseDocument(text);
+  // An alias may point into a field that is about to be replaced.
+  visit(document, { Alias: (_, alias) => document.createNode(alias.toJS(document)) });
+  for (const key of ['clients', 'faults', 'noise', 'seed', 'overrides'] as const) {
+    if (isDeepStrictEqual(saved[key], variation[key])) continue;
+    document.set(key, document.createNode(variation[key], { aliasDuplicateObjects: false }));
+  }
+  return document.toString();
 }

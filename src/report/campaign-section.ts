@@ -9,7 +9,7 @@ import { gistOf } from '../systems/kvpaxos/story/gist.ts';
 import { describeRate } from '../lab/run/rate.ts';
 import type { CampaignFinding, CampaignSummary, FindingReport } from './campaign-summary.ts';
 import type { CorpusSummary } from './corpus-section.ts';
-import { corpusSection } from './corpus-section.ts';
+import { corpusSection, overallResult } from './corpus-section.ts';
 import { describeEnd } from './ending.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
@@ -22,12 +22,12 @@ import { describeEvidence } from '../lab/campaign/evidence.ts';
 
 /** Scenarios of the corpus that fail. */
 export function failingAgain({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
-  return corpus.filter(({ verdict }) => verdict === 'violation');
+  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'violation');
 }
 
 /** Scenarios of the corpus of which nothing is known. */
 export function undecided({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
-  return corpus.filter(({ verdict }) => verdict === 'unknown');
+  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'unknown');
 }
 
 /** How the scenarios that were executed first went; '' where there were none. */

@@ -29,6 +29,17 @@ export interface CorpusSummary {
   readonly broken?: { readonly code: string; readonly message: string } | undefined;
   /** What it came to before; missing where that is not kept. */
   readonly status?: StatusSummary | undefined;
+  /** The result of searching nearby schedules, if a saved failure passed. */
+  readonly nearby?: { readonly verdict: Verdict; readonly signature: string | null } | undefined;
+}
+
+/** The result with the verdict of its nearby schedules, unless those passed too. */
+export function overallResult<T extends Pick<CorpusSummary, 'verdict' | 'signature' | 'nearby'>>(
+  result: T,
+): T {
+  const { nearby } = result;
+  if (nearby === undefined || nearby.verdict === 'holds') return result;
+  return { ...result, verdict: nearby.verdict, signature: nearby.signature };
 }
 
 const SHOWN_NAME = 10;
@@ -51,7 +62,7 @@ export function describeStatus({ firstSeen, lastReproduced, passesSince }: Statu
 
 /** The scenarios of the corpus whose status is known. */
 export function corpusSection(corpus: readonly CorpusSummary[]): Markup {
-  const rows = corpus.map(({ scenario, verdict, status }) =>
+  const rows = corpus.map(overallResult).map(({ scenario, verdict, status }) =>
     status === undefined
       ? NOTHING
       : html`<tr>

@@ -14,7 +14,7 @@ import { visible } from './view/words.ts';
 import type { ZooPage } from './zoo-section.ts';
 import { zooSection } from './zoo-section.ts';
 
-export { describeStatus } from './corpus-section.ts';
+export { describeStatus, overallResult } from './corpus-section.ts';
 export type { ComparedCampaign } from './compare-section.ts';
 export { askedWords, differenceWords } from './compare-section.ts';
 export type { Comparison } from './comparison.ts';

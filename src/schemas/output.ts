@@ -145,6 +145,19 @@ const corpusStatusSchema = z
   })
   .describe('What status.jsonl tells of it.');
 
+const nearbySchema = z
+  .strictObject({
+    verdict: z
+      .enum(['holds', 'violation', 'unknown'])
+      .describe('violation: a variation failed. unknown: no variation reached a verdict.'),
+    signature: z.string().nullable().describe('Why a variation failed; null if none did.'),
+    variations: count('Variations that ran.'),
+    passed: count('Variations that passed.'),
+  })
+  .describe(
+    'The search of nearby schedules, present when a saved failure passed its exact replay.',
+  );
+
 export const corpusSchema = z.strictObject({
   scenario: z.string().describe('Path of the scenario, as it was given.'),
   verdict: verdictSchema,
@@ -157,6 +170,7 @@ export const corpusSchema = z.strictObject({
     .optional()
     .describe('Why the host did not bring it to an end; missing if it did.'),
   status: corpusStatusSchema.optional(),
+  nearby: nearbySchema.optional(),
 });
 
 const keptVerdictSchema = z.enum(['holds', 'violation', 'unknown']);
@@ -261,6 +275,7 @@ export const replaySchema = z
       .optional()
       .describe('There if the trace hash that the file expects is of another protocol version.'),
     rate: rateSchema.optional(),
+    nearby: nearbySchema.optional(),
   })
   .meta({ title: 'linlab replay' });
 
@@ -348,6 +363,7 @@ export const errorSchema = z
 export type CampaignOutput = z.output<typeof campaignSchema>;
 export type FindingOutput = z.output<typeof findingSchema>;
 export type OtherOutput = z.output<typeof otherSchema>;
+export type NearbyOutput = z.output<typeof nearbySchema>;
 export type CorpusOutput = z.output<typeof corpusSchema>;
 export type StatusOutput = z.output<typeof corpusStatusSchema>;
 export type CorpusFolderOutput = z.output<typeof corpusFolderSchema>;

@@ -92,6 +92,7 @@ const progressSchema = z.strictObject({
     .strictObject({
       folder: z.string().describe('As it was given.'),
       recordsStatus: z.boolean().describe('Whether its status is kept.'),
+      isExact: z.literal(true).optional().describe('Nearby schedules were not searched.'),
       results: z.array(corpusSchema),
     })
     .nullable()

@@ -18,7 +18,18 @@ afterAll(repository.clear);
 
 const inRepository = (...argv: string[]): Promise<Ended> =>
   desk.runWith({ cwd: repository.folder, env: process.env }, ...argv);
-const RUN = ['run', '--host', 'sim', '--cases', '1', '--seed', '1', '--corpus', 'corpus'];
+const RUN = [
+  'run',
+  '--host',
+  'sim',
+  '--cases',
+  '1',
+  '--seed',
+  '1',
+  '--corpus',
+  'corpus',
+  '--exact',
+];
 const BROKEN = ['--system', 'kvpaxos:no-dedup'];
 const file = join(repository.folder, 'corpus/status.jsonl');
 

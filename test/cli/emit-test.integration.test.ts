@@ -39,7 +39,8 @@ const SHRUNK = join(ROOT, 'scenarios/mutants/no-dedup.json');
 
 const ON_MUTANT = join(home, 'mutant.test.ts');
 const ON_OWN = join(home, 'mine.test.ts');
-const ON_BUSY = join(home, 'busy.realtime.test.ts');
+const ON_SHIFTED = join(home, 'shifted.test.ts');
+const ON_BUSY = join(home, 'busy.test.ts');
 
 describe('a scenario as a test', () => {
   it('is written for a mutant and for a system of the user', async () => {
@@ -54,7 +55,7 @@ export const system = kvpaxos({ name: 'mine', description: 'sound', expected: 'l
 `,
     );
     const argv = ['replay', SHRUNK, '--host', 'sim', '--system', module, '--emit-test', ON_OWN];
-    expect((await desk.run(...argv)).code).toBe(0);
+    expect((await desk.run(...argv, '--budget', '20')).code).toBe(0);
     expect(readFileSync(ON_OWN, 'utf8')).toContain('import { system } from "./system.ts";');
   });
 
@@ -69,11 +70,38 @@ export const system = { ...store, code: null, hosts: ['live'], start: async () =
 `,
     );
     const argv = ['replay', SHRUNK, '--system', module, '--emit-test', ON_BUSY];
-    expect((await desk.run(...argv)).code).toBe(2);
+    expect((await desk.run(...argv, '--exact')).code).toBe(2);
+  });
+
+  it('is written before an unrelated change moves the schedule', async () => {
+    const module = join(home, 'counter.ts');
+    const source = (version: string): string =>
+      `import { counter } from '../fixtures/racy-counter.ts';\nexport const system = counter('${version}');`;
+    const clients = ['count', 'countAndLog'].map((kind) => ({
+      operations: [{ operation: { kind } }],
+    }));
+    desk.write(
+      'race.json',
+      JSON.stringify({ format: 'linlab/system-scenario@1', replicas: 1, clients }),
+    );
+    writeFileSync(module, source('found'));
+    const ended = await desk.run(
+      'replay',
+      'race.json',
+      '--system',
+      module,
+      '--emit-test',
+      ON_SHIFTED,
+    );
+    expect(ended.code).toBe(1);
+    writeFileSync(module, source('shifted'));
   });
 
   it('fails on the mutant with the explanation, and passes where there is no bug', () => {
-    const resultOf = vitest(ON_MUTANT, ON_OWN, ON_BUSY);
+    const resultOf = vitest(ON_MUTANT, ON_OWN, ON_BUSY, ON_SHIFTED);
+    expect(resultOf(ON_SHIFTED)?.assertionResults[0]?.failureMessages.join()).toContain(
+      'a nearby schedule fails',
+    );
     expect(resultOf(ON_BUSY)?.status).toBe('passed');
     expect(resultOf(ON_OWN)?.status).toBe('passed');
     expect(resultOf(ON_MUTANT)?.status).toBe('failed');

@@ -195,7 +195,7 @@ describe('a campaign with a corpus', () => {
     expect(sound.stdout).toMatch(/corpus: \d+ scenarios, none fails/);
     // A bug that four cases do not show: what fails is the corpus alone.
     const hidden = ['--system', 'kvpaxos:lease-forgotten'];
-    const mutants = ['--corpus', join(ROOT, 'scenarios/mutants'), ...hidden];
+    const mutants = ['--corpus', join(ROOT, 'scenarios/mutants'), '--exact', ...hidden];
     const known = await desk.run(...argv.slice(0, -2), ...mutants, '--out', 'known', '--json');
     expect(known.code).toBe(1);
     const { corpus: told = [], verdicts } = parseCampaign(known.stdout, 'stdout');

@@ -80,6 +80,7 @@ function addRun(program: Command, context: Context): void {
     .addOption(guaranteeFlag())
     .addOption(allowInconclusiveFlag())
     .option('--corpus <dir>', 'execute the scenarios of this folder first')
+    .option('--exact', 'do not search nearby schedules when a saved failure of the corpus passes')
     .option('--record-status', 'keep what they came to at this commit, in status.jsonl there')
     .optionsGroup('How it explores:')
     .addOption(seedFlag())

@@ -4,6 +4,7 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import type { BisectFlags } from '../commands/bisect.ts';
+import type { CorpusFlags } from '../commands/corpus.ts';
 import type { ReplayFlags } from '../commands/replay.ts';
 import type { ShrinkFlags } from '../commands/shrink.ts';
 import type { Context } from '../context.ts';
@@ -21,6 +22,9 @@ import { examples } from '../help.ts';
 
 function addReplay(program: Command, context: Context): void {
   const alone = ['expected', 'update', 'emitTest', 'report', 'checkBudget', 'stepBudget'];
+  const searchBudget = budgetFlag().conflicts('exact');
+  searchBudget.description =
+    'limit the search of nearby schedules: 200 runs, or 90s, 10m (default: 5000 runs or 10s; 30s on real processes)';
   program
     .command('replay')
     .description('execute a scenario file again, tell its story and judge it')
@@ -31,8 +35,13 @@ function addReplay(program: Command, context: Context): void {
     .addOption(checkBudgetFlag())
     .addOption(stepBudgetFlag())
     .option('--expected', 'succeed exactly when the run is what the file expects')
+    .option('--exact', 'do not search nearby schedules when a saved failure passes')
+    .addOption(searchBudget)
     .addOption(
-      new Option('--update', 'write into the file what it gives now').conflicts('expected'),
+      new Option(
+        '--update',
+        'save the result in the file, and the nearby schedule if one fails',
+      ).conflicts('expected'),
     )
     .option(
       '--emit-test <file>',
@@ -102,14 +111,15 @@ function addCorpus(program: Command, context: Context): void {
     .command('corpus')
     .description('list the scenarios of a folder, and at which commits they failed')
     .argument('<dir>', 'folder of scenarios')
+    .option('--system <name|file>', 'list only the status on this system')
     .addOption(jsonFlag())
     .addHelpText(
       'after',
       examples('linlab run --corpus scenarios --record-status', 'linlab corpus scenarios'),
     )
-    .action(async (folder: string, flags: { readonly json?: true }) => {
+    .action(async (folder: string, flags: CorpusFlags) => {
       const { corpusCommand } = await import('../commands/corpus.ts');
-      await corpusCommand(context, folder, flags.json === true);
+      await corpusCommand(context, folder, flags);
     });
 }
 

@@ -58,8 +58,10 @@ function objectIn(stdout: string): Readonly<Record<string, unknown>> {
 }
 
 function probedOf({ code, stdout, stderr }: Ran): Probed {
-  const { anomaly, verdict, message } = objectIn(stdout);
-  if (code === EXIT.linearizable && (verdict === 'linearizable' || verdict === 'holds'))
+  const { anomaly, verdict, message, nearby } = objectIn(stdout);
+  // The exit code may be that of a nearby schedule. Only the exact one counts here.
+  const isConclusive = code === EXIT.linearizable || nearby !== undefined;
+  if (isConclusive && (verdict === 'linearizable' || verdict === 'holds'))
     return { kind: 'passes' };
   if (code === EXIT.violation && typeof anomaly === 'string') {
     return { kind: 'fails', signature: anomaly };
@@ -81,6 +83,18 @@ export async function probe(worktree: Worktree, how: Probe): Promise<Probed> {
     }
   }
   const often = host === 'live' ? ['--times', String(LIVE_RUNS)] : [];
-  const asked = ['replay', scenario, '--system', system, '--host', host, ...often, '--json'];
+  // In linlab's own repository the checkout runs itself, and may be too old to know --exact.
+  const exact = isOwnRepository(worktree.root) ? [] : ['--exact'];
+  const asked = [
+    'replay',
+    scenario,
+    '--system',
+    system,
+    '--host',
+    host,
+    ...often,
+    ...exact,
+    '--json',
+  ];
   return probedOf(await worktree.program(process.execPath, ...entryFor(worktree), ...asked));
 }

@@ -8,10 +8,23 @@ import { filesIn } from '../corpus.ts';
 import type { Context } from '../context.ts';
 import type { Io } from '../io.ts';
 import { print, printJson } from '../io.ts';
+import { loadSystem } from '../load-system.ts';
 
-async function corpusOutput(io: Io, folder: string): Promise<CorpusFolderOutput> {
+export interface CorpusFlags {
+  readonly system?: string;
+  readonly json?: true;
+}
+
+async function corpusOutput(
+  io: Io,
+  folder: string,
+  only: string | undefined,
+): Promise<CorpusFolderOutput> {
   const lines = await readStatus(io, folder);
-  const systems = [...new Set(lines.map(({ system }) => system))].sort();
+  const systems =
+    only === undefined
+      ? [...new Set(lines.map(({ system }) => system))].sort()
+      : [(await loadSystem(io, only)).name];
   const scenarios = filesIn(io, folder).map((scenario) => ({
     scenario,
     status: systems
@@ -21,9 +34,13 @@ async function corpusOutput(io: Io, folder: string): Promise<CorpusFolderOutput>
   return { format: 'linlab/corpus@1', folder, scenarios };
 }
 
-export async function corpusCommand({ io }: Context, folder: string, json: boolean): Promise<void> {
-  const output = await corpusOutput(io, folder);
-  if (json) return printJson(io, output);
+export async function corpusCommand(
+  { io }: Context,
+  folder: string,
+  flags: CorpusFlags,
+): Promise<void> {
+  const output = await corpusOutput(io, folder, flags.system);
+  if (flags.json === true) return printJson(io, output);
   for (const { scenario, status } of output.scenarios) {
     if (status.length === 0) print(io, `${basename(scenario)}: no status recorded`);
     for (const one of status) {

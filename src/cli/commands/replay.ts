@@ -1,6 +1,8 @@
 // `linlab replay`: a scenario file, executed again.
 
 import { resolve } from 'node:path';
+import type { VariationResult } from '../../lab/replay/search.ts';
+import { isPass, isSavedFailure, searchVariations } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
@@ -13,6 +15,7 @@ import { renderRunReport } from '../../report/report.ts';
 import { gistSentence, ruleIn } from '../../report/verdict.ts';
 import type { ReplayOutput } from '../../schemas/output.ts';
 import { brokenRule, tellBroken } from '../../systems/kvpaxos/explanation/broken-rule.ts';
+import { breathingSystem } from '../breathing.ts';
 import { withCommit } from '../commit.ts';
 import type { Context } from '../context.ts';
 import { emitTest } from '../emit-test.ts';
@@ -24,16 +27,19 @@ import {
   guaranteesFor,
   whyHashNotCompared,
 } from '../execute.ts';
-import { EXIT, exitCodeOf, exitCodeOfVerdict } from '../exit-codes.ts';
+import type { ExitCode } from '../exit-codes.ts';
+import { EXIT, exitCodeOfVerdict } from '../exit-codes.ts';
 import { isSameFile, readText, shownPath, writeText } from '../files.ts';
+import type { Budget } from '../flags.ts';
 import { hostOf } from '../flags.ts';
 import type { Io } from '../io.ts';
 import { colorsFor, print, printJson, tell } from '../io.ts';
 import { messageLines } from '../message-lines.ts';
 import { kindOf, loadScenario, systemFor } from '../load-file.ts';
+import { describeNearby, nearbyOutput } from '../nearby.ts';
 import { repeat } from '../repeat.ts';
 import { findingReport, SOME_MODULE } from '../report-parts.ts';
-import { withExpected } from '../update-expected.ts';
+import { withExpected, withSchedule } from '../update-expected.ts';
 import { counted, keptLines, moreWords, paintVerdict, spentBy } from '../words.ts';
 
 export interface ReplayFlags {
@@ -41,6 +47,8 @@ export interface ReplayFlags {
   readonly host?: HostName;
   readonly guarantee?: readonly Guarantee[];
   readonly expected?: true;
+  readonly exact?: true;
+  readonly budget?: Budget;
   readonly update?: true;
   readonly emitTest?: string;
   readonly report?: string;
@@ -50,7 +58,22 @@ export interface ReplayFlags {
   readonly json?: true;
 }
 
-function replayOutput(record: RunRecord, { expected }: Scenario): ReplayOutput {
+/** A loaded scenario file, and where to run it. */
+interface Replay {
+  readonly io: Io;
+  readonly file: string;
+  readonly flags: ReplayFlags;
+  readonly scenario: Scenario;
+  readonly system: SystemUnderTest;
+  readonly host: HostName;
+  readonly signal: AbortSignal;
+}
+
+function replayOutput(
+  record: RunRecord,
+  { expected }: Scenario,
+  nearby: VariationResult | null,
+): ReplayOutput {
   const { verdict, anomaly } = record.judgement;
   const matches = expected === undefined ? null : differences(expected, record).length === 0;
   const { traceHash, host } = record;
@@ -62,6 +85,7 @@ function replayOutput(record: RunRecord, { expected }: Scenario): ReplayOutput {
     ...{ format: 'linlab/replay@1', verdict, anomaly, traceHash, host, matchesExpected: matches },
     ...(guarantees === undefined ? {} : { guarantees }),
     ...(uncompared ? { hashCompared: false } : {}),
+    ...(nearby === null ? {} : { nearby: nearbyOutput(nearby) }),
   };
 }
 
@@ -101,12 +125,26 @@ function printReplay(
   if (uncompared !== null) print(io, colors.yellow(uncompared));
 }
 
-async function updateFile(io: Io, file: string, record: RunRecord): Promise<void> {
-  const text = await readText(io, file);
-  if (file === '-' || kindOf(text) === 'run') {
-    throw new CliError('arguments', '--update needs a scenario file to write to', '--update');
-  }
-  writeText(io, file, withExpected(text, file, expectationOf(record)));
+/** Writes the result, and the failing variation if there is one. Returns the file's new scenario. */
+async function updateFile(
+  { io, file }: Replay,
+  exact: RunRecord,
+  failure: RunRecord | null,
+): Promise<Scenario> {
+  const saved = await readText(io, file);
+  const text = failure === null ? saved : withSchedule(saved, file, failure.scenario);
+  // A failure that does not repeat exactly has no trace hash to expect.
+  const isUnrepeatable = failure !== null && failure.traceHash === null;
+  writeText(
+    io,
+    file,
+    isUnrepeatable ? text : withExpected(text, file, expectationOf(failure ?? exact)),
+  );
+  return loadScenario(io, file);
+}
+
+async function isUpdatable({ io, file }: Replay): Promise<boolean> {
+  return file !== '-' && kindOf(await readText(io, file)) !== 'run';
 }
 
 /** The page of the run. A report in place of the scenario would be the end of it. */
@@ -133,67 +171,170 @@ function refuseToCompare({ expected }: Scenario, file: string, flags: ReplayFlag
   throw new CliError('arguments', text, '--expected');
 }
 
-async function replay(context: Context, file: string, flags: ReplayFlags): Promise<void> {
-  const { io, endWith } = context;
+/** Refuses flags that cannot be applied, and warns about those that have no effect. */
+async function checkFlags(replay: Replay): Promise<void> {
+  const { io, file, flags, scenario, host } = replay;
+  if (flags.update === true && !(await isUpdatable(replay))) {
+    throw new CliError('arguments', '--update needs a scenario file to write to', '--update');
+  }
+  if (flags.stepBudget !== undefined && host === 'live') {
+    tell(io, '--step-budget has no effect on the host live: real processes do not run in steps');
+  }
+  if (
+    flags.budget !== undefined &&
+    flags.emitTest === undefined &&
+    !isSavedFailure(scenario, host)
+  ) {
+    tell(io, `--budget has no effect: ${file} expects no violation, so no variations are searched`);
+  }
+}
+
+/** Searches nearby schedules if a saved failure has passed. Returns null if no search is due. */
+async function searchIfPassed(replay: Replay, exact: RunRecord): Promise<VariationResult | null> {
+  const { io, flags, scenario, system, host, signal } = replay;
+  const isDue = isSavedFailure(scenario, host) && isPass(exact.judgement.verdict);
+  if (!isDue || flags.exact === true || signal.aborted) return null;
+  if (flags.json !== true) {
+    tell(io, 'the saved schedule passes; searching nearby schedules (--exact skips this)');
+  }
+  return searchVariations({
+    system: breathingSystem(system),
+    scenario,
+    host,
+    guarantees: flags.guarantee,
+    statesMax: flags.checkBudget,
+    stepsMax: flags.stepBudget,
+    signal,
+    ...flags.budget,
+  });
+}
+
+async function printNearby(replay: Replay, nearby: VariationResult | null): Promise<void> {
+  const { io, flags, scenario, signal } = replay;
+  if (nearby === null || signal.aborted) return;
+  print(io, describeNearby(nearbyOutput(nearby), scenario.expected?.signature ?? null));
+  if (nearby.failure === null || flags.update === true || !(await isUpdatable(replay))) return;
+  const instead =
+    flags.times !== undefined
+      ? ' instead of --times'
+      : flags.expected === true
+        ? ' instead of --expected'
+        : '';
+  print(io, `to save the failing schedule, run this command again with --update${instead}`);
+}
+
+function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
+  const { verdict, signature } = record.judgement;
+  const isFailure = verdict === 'violation' || isSavedFailure(scenario, host);
+  const search = { signature: signature ?? scenario.expected?.signature ?? null, ...flags.budget };
+  if (!isFailure && flags.budget !== undefined) {
+    tell(io, '--budget has no effect: the test of a passing scenario searches no variations');
+  }
+  emitTest(
+    io,
+    out,
+    { ...record, host },
+    {
+      module: flags.system,
+      statesMax: flags.checkBudget,
+      stepsMax: flags.stepBudget,
+      search: isFailure && flags.exact !== true ? search : null,
+    },
+  );
+  const fails =
+    host === 'live' ? 'fails where a run shows the bug' : 'fails for as long as the bug is there';
+  tell(io, `${out} ${fails}`);
+}
+
+function exitCodeFor(
+  { verdict, matchesExpected, nearby }: ReplayOutput,
+  flags: ReplayFlags,
+): ExitCode {
+  if (flags.expected !== true) return exitCodeOfVerdict(nearby?.verdict ?? verdict);
+  if (matchesExpected === true) return EXIT.linearizable;
+  // Where a budget ended there is nothing that differs yet.
+  return verdict === 'unknown' ? EXIT.unknown : EXIT.violation;
+}
+
+/** Applies `--update` and prints the result. */
+async function conclude(
+  replay: Replay,
+  exact: RunRecord,
+  nearby: VariationResult | null,
+): Promise<ReplayOutput> {
+  const { io, file, flags, scenario, system, signal } = replay;
+  const failure = nearby?.failure ?? null;
+  // A replay without a result must not erase a saved failure.
+  const { verdict } = nearby === null ? exact.judgement : nearbyOutput(nearby);
+  const isUnfinished =
+    signal.aborted || (verdict === 'unknown' && isSavedFailure(scenario, replay.host));
+  const updated =
+    flags.update === true && !isUnfinished ? await updateFile(replay, exact, failure) : null;
+  const shown = failure ?? exact;
+  const output =
+    updated === null ? replayOutput(exact, scenario, nearby) : replayOutput(shown, updated, nearby);
+  if (flags.json === true) printJson(io, output);
+  else {
+    printReplay(io, system, shown, updated ?? shown.scenario);
+    await printNearby(replay, nearby);
+  }
+  if (flags.update === true) {
+    tell(
+      io,
+      updated === null
+        ? `${file} was not updated: the replay was interrupted or inconclusive`
+        : `${file} now expects this`,
+    );
+  }
+  return output;
+}
+
+async function replayOnce(replay: Replay): Promise<ExitCode> {
+  const { io, file, flags, scenario, system, host } = replay;
+  const { guarantee, checkBudget = null, stepBudget: stepsMax } = flags;
+  const limits = stepsMax === undefined ? {} : { stepsMax };
+  const exact = await executeOnce(system, host, scenario, guarantee, checkBudget, limits);
+  const nearby = await searchIfPassed(replay, exact);
+  const shown = nearby?.failure ?? exact;
+  if (flags.report !== undefined) await writeReport(io, flags.report, file, shown, system, flags);
+  const output = await conclude(replay, exact, nearby);
+  if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, shown);
+  return exitCodeFor(output, flags);
+}
+
+async function replayOften(replay: Replay, times: number): Promise<ExitCode> {
+  const { io, flags, scenario, system, host, signal } = replay;
+  const guarantees = flags.guarantee ?? guaranteesFor(scenario);
+  const repeated = await repeat(system, host, scenario, guarantees, times, signal);
+  const { rate, record, signatures, unknowns, broken } = repeated;
+  const nearby = await searchIfPassed(replay, record);
+  const output = replayOutput(record, scenario, nearby);
+  if (flags.json === true) printJson(io, { ...output, rate });
+  else {
+    const shown = nearby?.failure ?? record;
+    printReplay(io, system, shown, shown.scenario);
+    print(io, `reproduced in ${describeRate(rate)}`);
+    for (const [signature, runs] of signatures)
+      print(io, `  ${signature}: ${counted(runs, 'run')}`);
+    await printNearby(replay, nearby);
+  }
+  if (broken > 0) tell(io, `${counted(broken, 'run')} without a verdict: the host failed`);
+  const code = exitCodeFor(output, flags);
+  return code === EXIT.linearizable && unknowns + broken > 0 ? EXIT.unknown : code;
+}
+
+export async function replayCommand(
+  { io, endWith }: Context,
+  file: string,
+  flags: ReplayFlags,
+): Promise<void> {
   const scenario = await loadScenario(io, file);
   refuseToCompare(scenario, file, flags);
   const system = await systemFor(io, file, scenario, flags.system);
   const signal = io.listenForInterrupt();
-  const host = hostOf(system, flags.host);
-  const { guarantee, checkBudget = null, stepBudget: stepsMax } = flags;
-  const more = stepsMax === undefined ? {} : { stepsMax };
-  const record = await executeOnce(system, host, scenario, guarantee, checkBudget, more);
-  if (flags.update === true) await updateFile(io, file, record);
-  if (flags.report !== undefined) {
-    await writeReport(io, flags.report, file, record, system, flags);
-  }
-  const now = flags.update === true ? { ...scenario, expected: expectationOf(record) } : scenario;
-  if (flags.json === true) printJson(io, replayOutput(record, now));
-  else printReplay(io, system, record, now);
-  if (flags.update === true) tell(io, `${file} now expects this`);
-  if (flags.emitTest !== undefined) {
-    emitTest(io, flags.emitTest, record, flags.system);
-    const isExact = record.host !== 'live';
-    const fails = isExact
-      ? 'fails for as long as the bug is there'
-      : 'fails where a run shows the bug';
-    tell(io, `${flags.emitTest} ${fails}`);
-  }
-  if (signal.aborted) return endWith(EXIT.interrupted);
-  if (flags.expected !== true) return endWith(exitCodeOfVerdict(record.judgement.verdict));
-  if (replayOutput(record, now).matchesExpected === true) return endWith(EXIT.linearizable);
-  // Where a budget ended there is nothing that differs yet.
-  endWith(record.judgement.verdict === 'unknown' ? EXIT.unknown : EXIT.violation);
-}
-
-async function replayOften(
-  { io, endWith }: Context,
-  file: string,
-  times: number,
-  flags: ReplayFlags,
-): Promise<void> {
-  const scenario = await loadScenario(io, file);
-  const system = await systemFor(io, file, scenario, flags.system);
-  const signal = io.listenForInterrupt();
-  const host = hostOf(system, flags.host);
-  const guarantees = flags.guarantee ?? guaranteesFor(scenario);
-  const repeated = await repeat(system, host, scenario, guarantees, times, signal);
-  const { rate, record, signatures, unknowns, broken } = repeated;
-  if (flags.json === true) printJson(io, { ...replayOutput(record, scenario), rate });
-  else {
-    printReplay(io, system, record, scenario);
-    print(io, `reproduced in ${describeRate(rate)}`);
-    for (const [signature, runs] of signatures)
-      print(io, `  ${signature}: ${counted(runs, 'run')}`);
-  }
-  if (broken > 0) tell(io, `${counted(broken, 'run')} without a verdict: the host failed`);
-  const violations = [...signatures.values()].reduce((sum, runs) => sum + runs, 0);
-  endWith(exitCodeOf({ interrupted: signal.aborted, violations, unknowns: unknowns + broken }));
-}
-
-export function replayCommand(context: Context, file: string, flags: ReplayFlags): Promise<void> {
+  const replay = { io, file, flags, scenario, system, host: hostOf(system, flags.host), signal };
+  await checkFlags(replay);
   const { times } = flags;
-  return times === undefined
-    ? replay(context, file, flags)
-    : replayOften(context, file, times, flags);
+  const code = await (times === undefined ? replayOnce(replay) : replayOften(replay, times));
+  endWith(signal.aborted ? EXIT.interrupted : code);
 }

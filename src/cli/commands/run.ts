@@ -50,6 +50,7 @@ export interface RunFlags {
   readonly findings?: number;
   readonly until?: Conditions;
   readonly corpus?: string;
+  readonly exact?: true;
   readonly checkBudget?: number;
   readonly recordStatus?: true;
   readonly json?: true;
@@ -105,6 +106,7 @@ function repeatLine(
   words.push('--cases', String(Math.max(1, cases) * of));
   if (flags.corpus !== null) words.push('--corpus', quoted(flags.corpus.folder));
   if (flags.corpus?.recordsStatus === true) words.push('--record-status');
+  if (flags.corpus?.isExact === true) words.push('--exact');
   if (flags.out !== undefined) words.push('--out', quoted(flags.out));
   if (redis !== null) words.push('--backend', redis.shown);
   return `${io.command} run ${words.join(' ')}`;
@@ -155,11 +157,14 @@ function strategiesOn(host: HostName, asked: readonly Arm[]): readonly Arm[] {
   throw new CliError('arguments', text, '--strategy');
 }
 
-function corpusIn({ corpus, recordStatus }: RunFlags): Corpus | null {
-  if (corpus !== undefined) return { folder: corpus, recordsStatus: recordStatus === true };
-  if (recordStatus !== true) return null;
-  const text = '--record-status is about the scenarios of a corpus: give it with --corpus DIR';
-  throw new CliError('arguments', text, '--record-status');
+function corpusIn({ corpus, recordStatus, exact }: RunFlags): Corpus | null {
+  if (corpus !== undefined) {
+    return { folder: corpus, recordsStatus: recordStatus === true, isExact: exact };
+  }
+  if (recordStatus !== true && exact !== true) return null;
+  const flag = recordStatus === true ? '--record-status' : '--exact';
+  const text = `${flag} is about the scenarios of a corpus: give it with --corpus DIR`;
+  throw new CliError('arguments', text, flag);
 }
 
 /** All that is to end the campaign, whichever flag says it. */

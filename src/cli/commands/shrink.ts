@@ -4,6 +4,7 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { isSavedFailure } from '../../lab/replay/search.ts';
 import { sessionsIn } from '../../lab/run/guarantees.ts';
 import { judge } from '../../lab/run/judge.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
@@ -205,7 +206,12 @@ async function printShrunk(io: Io, system: SystemUnderTest, output: ShrinkOutput
   }
 }
 
-function nothingToShrink(file: string, system: SystemUnderTest, flags: HostedFlags): CliError {
+function nothingToShrink(
+  file: string,
+  given: Scenario,
+  system: SystemUnderTest,
+  flags: HostedFlags,
+): CliError {
   const { host, times = host === 'sim' ? 1 : VOTES } = flags;
   const runs = times === 1 ? '' : ` within ${counted(times, 'run')}`;
   const within = flags.budget === undefined ? runs : ' in the runs that --budget and --times allow';
@@ -259,10 +265,11 @@ export async function shrinkCommand(
   const signal = io.listenForInterrupt();
   const output = await shrinkAsFits(io, file, system, given, flags, signal);
   if (output === null && signal.aborted) throw interruptedEarly(file);
-  if (output === null) throw nothingToShrink(file, system, flags);
+  if (output === null) throw nothingToShrink(file, given, system, flags);
   if (flags.json === true) printJson(io, output);
   else if (output.rate !== undefined) {
-    await printByVotes(io, flags.system ?? system.name, flags.host, output);
+    const guarantees = flags.guarantee ?? guaranteesFor(given);
+    await printByVotes(io, flags.system ?? system.name, host, guarantees, output);
   } else await printShrunk(io, system, output);
   if (signal.aborted) tell(io, 'interrupted: this may not be the smallest');
   endWith(signal.aborted ? EXIT.interrupted : EXIT.violation);

@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { MEMBERS_MAX } from './cluster-size.ts';
 
 /** Longest virtual time that a file may name: not quite three hours. */
-const MS_MAX = 10_000_000;
+export const MS_MAX = 10_000_000;
 
 /** A whole number within bounds, both included. */
 export function whole(min: number, max: number, description: string): z.ZodNumber {

@@ -7,7 +7,7 @@ import type { Counts } from '../../lab/campaign/counts.ts';
 import { curveOf } from '../../lab/campaign/discovery.ts';
 import type { CampaignSummary } from '../campaign-summary.ts';
 import { timeTable } from './over-time.ts';
-import { describeStatus } from '../corpus-section.ts';
+import { describeStatus, overallResult } from '../corpus-section.ts';
 import type { Cell, DataTable } from '../data-table.ts';
 
 type Row = readonly Cell[];
@@ -242,7 +242,7 @@ function otherTables({
       id: 'corpus',
       title: 'Corpus',
       columns: ['Scenario', 'Verdict', 'Signature', 'Over the commits'],
-      rows: corpus.map(({ scenario, verdict, signature, status }) => {
+      rows: corpus.map(overallResult).map(({ scenario, verdict, signature, status }) => {
         return [scenario, verdict, signature, status === undefined ? null : describeStatus(status)];
       }),
     },

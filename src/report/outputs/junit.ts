@@ -5,6 +5,7 @@ import { tellStory } from '../../systems/kvpaxos/story/story.ts';
 import type { CampaignSummary, FindingReport } from '../campaign-summary.ts';
 import { passed } from '../campaign-section.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
+import { overallResult } from '../corpus-section.ts';
 import { escapeText } from '../markup.ts';
 import { visible } from '../view/words.ts';
 import type { ToldFinding } from './campaign-words.ts';
@@ -54,7 +55,7 @@ function testsOf(campaign: CampaignSummary, told: readonly ToldFinding[]): Test[
   const held = `${String(passed(campaign))} of ${String(cases)} cases ${good}`;
   const unknown = `${String(verdicts.unknown)} cases have no verdict`;
   return [
-    ...(campaign.corpus ?? []).map(corpusTest),
+    ...(campaign.corpus ?? []).map(overallResult).map(corpusTest),
     ...told.map(findingTest),
     { name: held, outcome: '' },
     ...(verdicts.unknown === 0

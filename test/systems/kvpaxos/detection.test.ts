@@ -39,6 +39,7 @@ const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: nu
   'late-transfer': [800018, 93],
   'leads-only-once': [800011, 2],
   'leads-though-overtaken': [800024, 12],
+  'lease-ballot-in-memory': [28634, 19575],
   'lease-forgotten': [800021, 23],
   'lease-not-honoured': [800024, 0],
   'lease-outlives-clock': [800003, 1],

@@ -5,7 +5,9 @@ import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { VERDICT_SIGNS } from '../../../report/verdict.ts';
 import { visible } from '../../../report/view/words.ts';
+import { overallResult } from '../../../report/report.ts';
 import type { ReplayOutput } from '../../../schemas/output.ts';
+import { describeNearby } from '../../nearby.ts';
 import { decimal } from '../../words.ts';
 import type { Replay } from '../replays.ts';
 import { replayForm } from './campaign-page.ts';
@@ -14,7 +16,8 @@ import { address, campaignAddress, form, HOME } from './parts.ts';
 
 const HOSTS = { sim: ' in the simulator', zeromq: ' over ZeroMQ' } as const;
 
-function expectedText({ matchesExpected, hashCompared }: ReplayOutput): string {
+function expectedText({ matchesExpected, hashCompared, nearby }: ReplayOutput): string {
+  if (nearby !== undefined) return `Result: ${visible(describeNearby(nearby, null))}.`;
   if (matchesExpected === null) return 'The file expects nothing.';
   if (!matchesExpected) return 'It is NOT what the file expects.';
   const hash = hashCompared === false ? '' : ', trace hash included';
@@ -30,7 +33,11 @@ function headlineOf({ order, state }: Replay): Markup {
         <h1>Executing ${order.file}${where}.</h1>
       </header>`;
     case 'done': {
-      const { verdict, anomaly } = state.output;
+      const { output } = state;
+      const { verdict, signature: anomaly } = overallResult({
+        ...output,
+        signature: output.anomaly,
+      });
       const why = anomaly === null ? '' : `: ${visible(anomaly)}`;
       return html`<header class="verdict replayed ${verdict}" id="headline">
         <p class="badge ${verdict}">

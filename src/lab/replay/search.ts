@@ -1,0 +1,144 @@
+// A saved failure that passes may not be fixed: an unrelated change can move the schedule away from the
+// bug. This module searches nearby schedules before the failure is called fixed.
+
+import { sessionsIn } from '../run/guarantees.ts';
+import type { Verdict } from '../run/judge.ts';
+import { judge, mayBeSame } from '../run/judge.ts';
+import type { RunOptions } from '../run/outcome.ts';
+import type { RunRecord } from '../run/record.ts';
+import { runRecord } from '../run/record.ts';
+import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
+import { homeOf, HostError, versionOf } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
+import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { OF_ANY_SYSTEM } from '../scenario/scenario.ts';
+import { variationOf } from './variation.ts';
+
+export interface VariationSearch {
+  readonly system: SystemUnderTest;
+  readonly scenario: Scenario;
+  /** Default: the simulator, if the system has one. It also stands in for `zeromq`. */
+  readonly host?: HostName | undefined;
+  /** Default: those that the scenario expects, or linearizability. */
+  readonly guarantees?: readonly Guarantee[] | undefined;
+  /** The failure to look for; null accepts any. Default: the one that the scenario expects. */
+  readonly signature?: string | null | undefined;
+  /** The most variations to run. Default: 5,000. */
+  readonly runsMax?: number | undefined;
+  /** No further variation starts after this time. Default: 10 s, or 30 s on real processes. */
+  readonly msMax?: number | undefined;
+  /** The checker's budget for one run, in states. */
+  readonly statesMax?: number | null | undefined;
+  /** The most steps of one run. */
+  readonly stepsMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface VariationResult {
+  /** The number of variations that ran, including those without a verdict. */
+  readonly variations: number;
+  readonly passed: number;
+  /** A failing run, with the wanted signature if any run had it. Its scenario is the variation. */
+  readonly failure: RunRecord | null;
+}
+
+const RUNS_MAX = 5000;
+
+export const defaultSearchMs = (host: HostName): number => (host === 'live' ? 30_000 : 10_000);
+
+export const isPass = (verdict: Verdict): boolean =>
+  verdict === 'linearizable' || verdict === 'holds';
+
+/**
+ * Whether a scenario was saved because it failed. A finding that fails only in some runs has no
+ * `expected` field, and is recognized by the campaign that it came from.
+ */
+export function isSavedFailure(
+  { expected, provenance, format }: Scenario,
+  host: HostName,
+): boolean {
+  if (expected !== undefined) return expected.verdict === 'violation';
+  return provenance !== undefined && (host === 'live' || (format as string) === OF_ANY_SYSTEM);
+}
+
+/** Runs and judges a variation. Returns null if the host failed. */
+type Run = (scenario: Scenario, options: RunOptions) => Promise<RunRecord | null>;
+
+function runnerFor(search: VariationSearch, host: HostName, running: RunningSystem): Run {
+  const { system, statesMax = null, stepsMax } = search;
+  const guarantees = search.guarantees ?? search.scenario.expected?.guarantees ?? LINEARIZABLE;
+  const ranOn = { system: system.name, host, protocolVersion: versionOf(system) };
+  const limits = stepsMax === undefined ? {} : { stepsMax };
+  return async (scenario, options) => {
+    try {
+      const outcome = await running.execute(scenario, { ...options, ...limits });
+      const judgement = judge(outcome, guarantees, sessionsIn(scenario), statesMax);
+      return runRecord(ranOn, scenario, outcome, judgement);
+    } catch (error) {
+      if (error instanceof HostError) return null;
+      throw error;
+    }
+  };
+}
+
+/** Yields the schedules to try until the budget is spent. The time limit allows at least one. */
+function* candidates(search: VariationSearch, host: HostName): Generator<Scenario> {
+  const { system, signal, runsMax = RUNS_MAX, msMax = defaultSearchMs(host) } = search;
+  const { expected: _expected, ...scenario } = search.scenario;
+  const isLive = host === 'live';
+  const canDelay =
+    !isLive && (system.noise?.includes('delayMsMax') ?? system.operations === undefined);
+  const deadline = performance.now() + msMax;
+  for (let attempt = 1; attempt <= runsMax && signal?.aborted !== true; attempt++) {
+    // Real processes vary their own schedule, so the saved one deserves more runs.
+    yield isLive && attempt % 3 === 1 ? scenario : variationOf(scenario, attempt, canDelay);
+    if (performance.now() >= deadline) return;
+  }
+}
+
+/** A history in which no call completed is linearizable whatever the system does. */
+function hasEvidence({ history }: RunRecord): boolean {
+  return history.length === 0 || history.some(({ type }) => type === 'ok' || type === 'fail');
+}
+
+async function findFailure(
+  search: VariationSearch,
+  host: HostName,
+  run: Run,
+): Promise<VariationResult> {
+  const { signature: wanted = search.scenario.expected?.signature ?? null } = search;
+  const isWanted = (signature: string): boolean =>
+    wanted === null || (host === 'live' ? mayBeSame(signature, wanted) : signature === wanted);
+  let [variations, passed] = [0, 0];
+  let failure: RunRecord | null = null;
+  for (const candidate of candidates(search, host)) {
+    variations++;
+    const record = await run(candidate, { hash: false, trace: host === 'live' });
+    if (record === null) continue;
+    const { verdict, signature } = record.judgement;
+    if (isPass(verdict) && hasEvidence(record)) passed++;
+    if (signature === null) continue;
+    if (isWanted(signature)) return { variations, passed, failure: record };
+    failure ??= record;
+  }
+  return { variations, passed, failure };
+}
+
+/** Starts the system and runs variations of a scenario until one fails or the budget is spent. */
+export async function searchVariations(search: VariationSearch): Promise<VariationResult> {
+  const { system, signal } = search;
+  if (signal?.aborted === true) return { variations: 0, passed: 0, failure: null };
+  const host = search.host === 'live' ? 'live' : homeOf(system);
+  const running = await system.start(host);
+  try {
+    const run = runnerFor(search, host, running);
+    const result = await findFailure(search, host, run);
+    if (result.failure === null || host === 'live') return result;
+    const traced = await run(result.failure.scenario, { trace: true });
+    // A nondeterministic system may pass the second run. The first failure still counts.
+    return traced?.judgement.verdict === 'violation' ? { ...result, failure: traced } : result;
+  } finally {
+    await running.stop();
+  }
+}
