@@ -29,7 +29,7 @@ import {
 import type { Keeper, Resumable } from './campaign-state.ts';
 import { newKeeper } from './campaign-state.ts';
 import type { Corpus, CorpusRun } from './corpus.ts';
-import { joinResults, runCorpus } from './corpus.ts';
+import { isSearchPending, joinResults, runCorpus } from './corpus.ts';
 import { CliError } from './errors.ts';
 import type { ChosenFaults } from './faults.ts';
 import type { Io } from './io.ts';
@@ -165,11 +165,13 @@ export function resumeLine(io: Io, { out, redis }: Pick<CampaignOrder, 'out' | '
 
 /** What the corpus comes to now, and had come to when the campaign was cut short; null for none. */
 async function corpusOf(io: Io, order: CampaignOrder): Promise<CorpusRun | null> {
-  const { corpus, resumed } = order;
-  const before = resumed?.asked.corpus ?? null;
+  const before = order.resumed?.asked.corpus ?? null;
+  const earlier = before?.results ?? [];
+  const corpus = order.corpus ?? (earlier.some(isSearchPending) ? before : null);
   if (corpus === null) return before;
   const results = await runCorpus(io, corpus, order);
-  return { ...corpus, results: joinResults([...(before?.results ?? []), ...results]) };
+  const finished = earlier.filter((result) => !isSearchPending(result));
+  return { ...corpus, results: joinResults([...finished, ...results]) };
 }
 
 interface Course {

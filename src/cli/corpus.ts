@@ -74,6 +74,11 @@ const FULL_SEARCHES = 6;
 /** Each search still gets this fraction of a full one. */
 const SHARE_MIN = 0.1;
 
+const NOT_SEARCHED = { variations: 0, passed: 0, failure: null };
+
+/** Whether an interrupt cut the search short, so that a resumed campaign has to repeat it. */
+export const isSearchPending = ({ nearby }: CorpusOutput): boolean => nearby?.variations === 0;
+
 /** Adds a search of nearby schedules to the result of each saved failure that has passed. */
 async function withSearches(
   scenarios: readonly Scenario[],
@@ -85,7 +90,9 @@ async function withSearches(
   const due = exact.flatMap((result, index) => {
     const scenario = scenarios[index];
     const isDue =
-      scenario !== undefined && isSavedFailure(scenario, host) && isPass(result.verdict);
+      scenario !== undefined &&
+      isSavedFailure(scenario, host, guarantees) &&
+      isPass(result.verdict);
     return isDue ? [{ scenario, result, index }] : [];
   });
   const msMax =
@@ -93,7 +100,9 @@ async function withSearches(
   const results = [...exact];
   for (const { scenario, result, index } of due) {
     const search = { system, scenario, host, guarantees, statesMax, msMax, signal };
-    results[index] = { ...result, nearby: nearbyOutput(await searchVariations(search)) };
+    const found = signal.aborted ? NOT_SEARCHED : await searchVariations(search);
+    const isInterrupted = signal.aborted && found.failure === null;
+    results[index] = { ...result, nearby: nearbyOutput(isInterrupted ? NOT_SEARCHED : found) };
   }
   return results;
 }

@@ -33,6 +33,11 @@ describe('a replay, several times', () => {
     expect(people.stdout).toContain('  invariant:chosen-once: 4 runs');
   });
 
+  it('warns that --step-budget has no effect on real processes', async () => {
+    const { stderr } = await desk.run('replay', 'a.yaml', ...CHANCE, ...LIVE, '--step-budget', '9');
+    expect(stderr).toContain('--step-budget has no effect');
+  });
+
   it('ends with 0 where it never failed', async () => {
     desk.write('get.yaml', APPENDS.replaceAll('append', 'put'));
     const ended = await desk.run('replay', 'get.yaml', ...CHANCE, ...LIVE, '--times', '5');

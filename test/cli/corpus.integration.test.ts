@@ -31,7 +31,7 @@ beforeAll(() => {
 
 /** A planted bug that the first cases do not show: what fails is the corpus alone. */
 const RUN = ['run', '--system', 'kvpaxos:late-transfer', '--host', 'sim', '--seed', '3'];
-const CORPUS = ['--corpus', 'known'];
+const CORPUS = ['--corpus', 'known', '--exact'];
 
 function corpusIn({ stdout }: Ended): readonly CorpusOutput[] {
   return parseCampaign(stdout, 'stdout').corpus ?? [];

@@ -95,6 +95,15 @@ describe('a corpus with such a failure', () => {
     );
   });
 
+  it('is searched when an interrupted campaign resumes', async () => {
+    const interrupted = { listenForInterrupt: () => AbortSignal.abort() };
+    await desk.runWith(interrupted, ...RUN, ...on('shifted'), '--out', 'cut');
+    const { stdout } = await desk.run('run', '--resume', 'cut', '--json');
+    expect(parseCampaign(stdout, 'stdout').corpus).toMatchObject([
+      { nearby: { verdict: 'violation' } },
+    ]);
+  });
+
   it('is not searched with --exact', async () => {
     const { stdout } = await desk.run(...RUN, ...on('shifted'), '--exact', '--json', '--out', 'b');
     expect(parseCampaign(stdout, 'stdout').corpus?.[0]).not.toHaveProperty('nearby');

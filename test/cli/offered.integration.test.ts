@@ -49,7 +49,7 @@ function typed(command: string): string[] {
 }
 
 const verdictOf = async (command: string): Promise<unknown> =>
-  onlyObject(await desk.run(...typed(command), ...SIM, '--json'))['verdict'];
+  onlyObject(await desk.run(...typed(command), ...SIM, '--exact', '--json'))['verdict'];
 
 describe.skipIf(missing('bash'))('the page of a run offers what gives its verdict', () => {
   it.each([

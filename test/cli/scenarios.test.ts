@@ -163,7 +163,9 @@ describe('replay --update', () => {
     const expects = ['expected:', '  system: kvpaxos', '  verdict: violation', '  signature: x'];
     const hash = ['  traceHash: 0123456789abcdef', '  protocolVersion: 0', '', '# the end', ''];
     desk.write('hand.yaml', [...body, ...expects, ...hash].join('\n'));
-    expect((await desk.run('replay', 'hand.yaml', ...SIM, '--update')).code).toBe(0);
+    expect((await desk.run('replay', 'hand.yaml', ...SIM, '--update', '--budget', '5')).code).toBe(
+      0,
+    );
     const text = desk.read('hand.yaml');
     expect(text.startsWith(body.join('\n'))).toBe(true);
     expect(text.trimEnd().endsWith('# the end')).toBe(true);

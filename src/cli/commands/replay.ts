@@ -183,16 +183,19 @@ async function checkFlags(replay: Replay): Promise<void> {
   if (
     flags.budget !== undefined &&
     flags.emitTest === undefined &&
-    !isSavedFailure(scenario, host)
+    !isSavedFailure(scenario, host, flags.guarantee)
   ) {
-    tell(io, `--budget has no effect: ${file} expects no violation, so no variations are searched`);
+    tell(
+      io,
+      `--budget has no effect: ${file} expects no violation of these guarantees, so no variations are searched`,
+    );
   }
 }
 
 /** Searches nearby schedules if a saved failure has passed. Returns null if no search is due. */
 async function searchIfPassed(replay: Replay, exact: RunRecord): Promise<VariationResult | null> {
   const { io, flags, scenario, system, host, signal } = replay;
-  const isDue = isSavedFailure(scenario, host) && isPass(exact.judgement.verdict);
+  const isDue = isSavedFailure(scenario, host, flags.guarantee) && isPass(exact.judgement.verdict);
   if (!isDue || flags.exact === true || signal.aborted) return null;
   if (flags.json !== true) {
     tell(io, 'the saved schedule passes; searching nearby schedules (--exact skips this)');
@@ -225,7 +228,7 @@ async function printNearby(replay: Replay, nearby: VariationResult | null): Prom
 
 function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
   const { verdict, signature } = record.judgement;
-  const isFailure = verdict === 'violation' || isSavedFailure(scenario, host);
+  const isFailure = verdict === 'violation' || isSavedFailure(scenario, host, flags.guarantee);
   const search = { signature: signature ?? scenario.expected?.signature ?? null, ...flags.budget };
   if (!isFailure && flags.budget !== undefined) {
     tell(io, '--budget has no effect: the test of a passing scenario searches no variations');

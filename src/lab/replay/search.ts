@@ -52,13 +52,18 @@ export const isPass = (verdict: Verdict): boolean =>
 
 /**
  * Whether a scenario was saved because it failed. A finding that fails only in some runs has no
- * `expected` field, and is recognized by the campaign that it came from.
+ * `expected` field, and is recognized by the campaign that it came from. A failure says nothing
+ * about weaker `guarantees` than those that it was judged by.
  */
 export function isSavedFailure(
   { expected, provenance, format }: Scenario,
   host: HostName,
+  guarantees: readonly Guarantee[] = LINEARIZABLE,
 ): boolean {
-  if (expected !== undefined) return expected.verdict === 'violation';
+  if (expected !== undefined) {
+    const violated = [...LINEARIZABLE, ...(expected.guarantees ?? [])];
+    return expected.verdict === 'violation' && guarantees.some((one) => violated.includes(one));
+  }
   return provenance !== undefined && (host === 'live' || (format as string) === OF_ANY_SYSTEM);
 }
 
@@ -127,8 +132,7 @@ async function findFailure(
 
 /** Starts the system and runs variations of a scenario until one fails or the budget is spent. */
 export async function searchVariations(search: VariationSearch): Promise<VariationResult> {
-  const { system, signal } = search;
-  if (signal?.aborted === true) return { variations: 0, passed: 0, failure: null };
+  const { system } = search;
   const host = search.host === 'live' ? 'live' : homeOf(system);
   const running = await system.start(host);
   try {
