@@ -214,10 +214,7 @@ export interface Rules extends Partial<FolderRules> {
    * promised `promised`; `isSynced`: its disk knows of that.
    */
   promisesWithLease(promised: Ballot, isSynced: boolean): boolean;
-  /**
-   * With leases: does a voter write a promise when an `accept` raises its ballot above `previous`
-   * although it takes none of the proposals? Default: true.
-   */
+  /** With leases: is a ballot above `previous` written when all its proposals are skipped? */
   persistsRaisedBallot?(previous: Ballot): boolean;
   /**
    * Does a lease that was not given up, or that was forgotten in a restart, bind the one, too, to whom
