@@ -2,6 +2,7 @@
 // Called by the cli. The sum of a batch on its way between machines has the same shape.
 
 import * as z from 'zod';
+import { corpusSchema } from './corpus.ts';
 import type { BatchResult } from '../lab/campaign/batch.ts';
 import type { CampaignState } from '../lab/campaign/campaign.ts';
 import { ARMS } from '../lab/generate/strategies.ts';
@@ -16,7 +17,6 @@ import { findingSchema } from './finding.ts';
 import { knowledgeSchema } from './knowledge.ts';
 import {
   commitsSchema,
-  corpusSchema,
   coverageSchema,
   keptCountsSchema,
   shardSchema,

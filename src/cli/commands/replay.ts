@@ -33,7 +33,7 @@ import { isSameFile, readText, shownPath, writeText } from '../files.ts';
 import type { Budget } from '../flags.ts';
 import { hostOf } from '../flags.ts';
 import type { Io } from '../io.ts';
-import { colorsFor, print, printJson, tell } from '../io.ts';
+import { colorsFor, print, printJson, tell, warnNoEffect } from '../io.ts';
 import { messageLines } from '../message-lines.ts';
 import { kindOf, loadScenario, systemFor } from '../load-file.ts';
 import { describeNearby, nearbyOutput } from '../nearby.ts';
@@ -178,16 +178,17 @@ async function checkFlags(replay: Replay): Promise<void> {
     throw new CliError('arguments', '--update needs a scenario file to write to', '--update');
   }
   if (flags.stepBudget !== undefined && host === 'live') {
-    tell(io, '--step-budget has no effect on the host live: real processes do not run in steps');
+    warnNoEffect(io, '--step-budget', 'real processes do not run in steps');
   }
   if (
     flags.budget !== undefined &&
     flags.emitTest === undefined &&
     !isSavedFailure(scenario, host, flags.guarantee)
   ) {
-    tell(
+    warnNoEffect(
       io,
-      `--budget has no effect: ${file} expects no violation of these guarantees, so no variations are searched`,
+      '--budget',
+      `${file} expects no violation of these guarantees, so no variations are searched`,
     );
   }
 }
@@ -231,7 +232,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
   const isFailure = verdict === 'violation' || isSavedFailure(scenario, host, flags.guarantee);
   const search = { signature: signature ?? scenario.expected?.signature ?? null, ...flags.budget };
   if (!isFailure && flags.budget !== undefined) {
-    tell(io, '--budget has no effect: the test of a passing scenario searches no variations');
+    warnNoEffect(io, '--budget', 'the test of a passing scenario searches no variations');
   }
   emitTest(
     io,

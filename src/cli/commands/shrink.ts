@@ -215,7 +215,10 @@ function nothingToShrink(
   const { host, times = host === 'sim' ? 1 : VOTES } = flags;
   const runs = times === 1 ? '' : ` within ${counted(times, 'run')}`;
   const within = flags.budget === undefined ? runs : ' in the runs that --budget and --times allow';
-  const text = `${file} does not fail on ${system.name}${within}: there is nothing to shrink`;
+  const hint = isSavedFailure(given, host)
+    ? '; linlab replay searches nearby schedules for the saved failure'
+    : '';
+  const text = `${file} does not fail on ${system.name}${within}: there is nothing to shrink${hint}`;
   return new CliError('input', text, file);
 }
 
