@@ -7,11 +7,17 @@ import type { ValidateFunction } from 'ajv/dist/2020.js';
 import { unzipSync } from 'fflate';
 import { pathIn } from './releases.ts';
 
-type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [name: string]: Json };
 
 /** The format in which a cluster writes rises, as its type in declarations/ says. */
 const isOfFormat = (name: string, value: Json): boolean =>
-  name === 'format' && JSON.stringify(value) === '{"type":"number","enum":[1,2]}';
+  name === 'format' && JSON.stringify(value).startsWith('{"type":"number","enum":[1,2');
 
 /** The same schema where fields may come. */
 function opened(schema: Json): Json {
@@ -28,19 +34,32 @@ function opened(schema: Json): Json {
   );
 }
 
-/** By `scenario`, `run` and so on. */
-export function schemasOf(release: string): ReadonlyMap<string, ValidateFunction> {
-  const ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true });
-  const files = Object.entries(unzipSync(readFileSync(pathIn(release, 'files/schemas.zip'))));
-  return new Map(
-    files.map(([name, bytes]) => {
-      const schema = JSON.parse(new TextDecoder().decode(bytes)) as Json;
-      return [name.replace('.schema.json', ''), ajv.compile(opened(schema) as object)];
-    }),
-  );
+interface Schemas {
+  /** File names without `.schema.json`, such as `scenario`. */
+  readonly names: readonly string[];
+  /** Compiles the schema on first use, because compiling all of them takes seconds. */
+  get(name: string): ValidateFunction | undefined;
 }
 
-const kindOf = (value: Json): string => (Array.isArray(value) ? 'array' : typeof value);
+export function schemasOf(release: string): Schemas {
+  const ajv = new Ajv2020({
+    strict: false,
+    validateFormats: false,
+    validateSchema: false,
+    allErrors: true,
+    code: { optimize: false },
+  });
+  const files = unzipSync(readFileSync(pathIn(release, 'files/schemas.zip')));
+  const names = Object.keys(files).map((file) => file.replace('.schema.json', ''));
+  for (const name of names) {
+    const schema = JSON.parse(new TextDecoder().decode(files[`${name}.schema.json`])) as Json;
+    ajv.addSchema(opened(schema) as object, name);
+  }
+  return { names, get: (name) => ajv.getSchema(name) };
+}
+
+const kindOf = (value: Json): string =>
+  value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
 
 /** Fields of an object of then that one of now lacks, or has as something else; for outputs without a schema. */
 export function lost(then: Json, now: Json | undefined, path = ''): string[] {
@@ -48,6 +67,9 @@ export function lost(then: Json, now: Json | undefined, path = ''): string[] {
   if (now === undefined) return [`${path} is gone`];
   if (kindOf(then) !== kindOf(now)) return [`${path} was ${kindOf(then)}, and is ${kindOf(now)}`];
   if (typeof then !== 'object') return [];
+  // Lists of sentences or IDs may change their length.
+  if (Array.isArray(then) && then.length > 1 && typeof then[0] !== 'object')
+    return lost(then.slice(0, 1), now, path);
   const today = now as { readonly [name: string]: Json };
   return Object.entries(then as object).flatMap(([name, value]: [string, Json]) =>
     lost(value, namesakeIn(now, value) ?? today[name], `${path}/${name}`),

@@ -6,10 +6,13 @@ checkout=$(cd "$1" && pwd)
 mkdir -p "$2"
 out=$(cd "$2" && pwd)
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+trap 'kill $(jobs -p) 2>/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 linlab() { node "$checkout/dist/cli/linlab.js" "$@"; }
 kvpaxos() { node "$checkout/dist/cli/kvpaxos.js" "$@"; }
+program() { find "$checkout"/{,checker/}dist/cli -maxdepth 1 -name "$1.js"; }
+# record PROGRAM ARGUMENT...: runs a command and appends it to $transcript.
+record() { node "$here/record.mjs" "$transcript" "$(program "$1")" "${@:2}"; }
 # found COMMAND...: for a command that is to end with 1, since there is something to be found.
 found() { "$@" && return 1 || [ $? -eq 1 ]; }
 small="--system kvpaxos:minority-quorum --host sim --seed 1"
@@ -17,7 +20,13 @@ small="--system kvpaxos:minority-quorum --host sim --seed 1"
 # Campaigns: one that ended, one that was killed, two parts of one.
 found linlab run $small --cases 10 --out campaign --json >/dev/null
 node "$checkout/dist/cli/linlab.js" run --host sim --seed 3 --cases 40 --workers 1 --out killed &
-until [ -s killed/progress.json ]; do sleep 0.05; done
+# Progress is saved every two seconds, which is longer than this campaign runs unless it is paused.
+until [ -s killed/progress.json ]; do
+  kill -STOP $!
+  sleep 0.3
+  kill -CONT $!
+  sleep 0.03
+done
 kill -9 $!
 for part in 1 2; do
   found linlab run $small --cases 20 --shard $part/2 --out part-$part --json >/dev/null ||
@@ -43,11 +52,15 @@ found linlab check history.json --spec register --json >outputs/check.json
 found linlab recheck campaign/runs/*.run.json --json >outputs/recheck.json
 linlab watch campaign --json >outputs/watch.json || [ $? -eq 1 ]
 
+mkdir schemas
+cp "$checkout"/dist/schemas/*.schema.json schemas
+source "$here/project.sh"
+
 # A store whose replicas have a snapshot and a log after it.
 start() {
   node "$checkout/dist/cli/kvpaxos.js" dev --dir store "$@" --json >dev.json &
   store=$!
-  until [ -s dev.json ]; do sleep 0.05; done
+  until [ -s dev.json ]; do kill -0 $store; sleep 0.05; done
 }
 stop() {
   kill $store
@@ -60,19 +73,31 @@ rm dev.json
 start
 mv dev.json outputs/kvpaxos-dev.json
 export KVPAXOS_ENDPOINTS=$(grep -o 'tcp://[^"]*' outputs/kvpaxos-dev.json | paste -sd,)
-for count in $(seq 20); do kvpaxos put "key-$count" "value $count"; done
+# with_client CODE: runs JavaScript with a connected `store`. The --ttl flag allows only 115 days.
+with_client() {
+  (cd "$checkout" && node --input-type=module -e "import { connect } from 'linlab/client';
+    const store = await connect({ endpoints: process.env.KVPAXOS_ENDPOINTS.split(',') });
+    const century = 100 * 365 * 86_400_000;
+    $1;
+    await store.close();")
+}
+put_lease="await store.put('lease', 'held', { ttlMs: century })"
+with_client "$put_lease"
+with_client "for (let n = 1; n <= 20; n++) await store.put('key-' + n, 'value ' + n)"
 kvpaxos append greeting 'hello, wörld' --json >outputs/kvpaxos-result.json
 kvpaxos get greeting --json >outputs/kvpaxos-get.json
 kvpaxos delete key-20
+with_client "await store.commit({ if: { 'pair/a': null }, set: { 'pair/a': '1', 'pair/b': '2' }, ttlMs: century })"
 kvpaxos status --json >outputs/kvpaxos-status.json
 stop
 kvpaxos inspect store/r0 --json >outputs/kvpaxos-inspect.json
+source "$here/operations.sh"
 
 # The program itself: its replicas serve beside later ones.
 mkdir -p kvpaxos/dist/cli
 cp "$checkout/package.json" kvpaxos
 "$checkout/node_modules/.bin/esbuild" "$checkout/dist/cli/kvpaxos.js" --outfile=kvpaxos/dist/cli/kvpaxos.js \
-  --bundle --minify --legal-comments=none --platform=node --format=esm --target=node20 \
+  --bundle --ignore-annotations --minify --legal-comments=none --platform=node --format=esm --target=node20 \
   --external:zeromq --external:esbuild \
   --banner:js='import { createRequire as from } from "node:module"; const require = from(import.meta.url);'
 

@@ -79,12 +79,12 @@ export async function firstFailure(cases: number): Promise<string | null> {
 }
 
 /** A short campaign. */
-export async function search(under: SystemUnderTest): Promise<CampaignResult> {
+export async function search(under: SystemUnderTest, casesMax = 10): Promise<CampaignResult> {
   const request: CampaignRequest = {
     system: under,
     host: 'sim',
     seed: 1,
-    casesMax: 10,
+    casesMax,
     secondsMax: null,
     plateauCases: null,
     plateauChance: null,

@@ -14,6 +14,7 @@ import type * as recordAlias from 'linlab/porcupine/record';
 import type * as record from 'porcupine-ts/record';
 import type * as textAlias from 'linlab/porcupine/text';
 import type * as text from 'porcupine-ts/text';
+import 'linlab/porcupine/vitest';
 import type { Output } from '../../compatible.ts';
 
 export type Main = Output<typeof main, typeof mainAlias>;

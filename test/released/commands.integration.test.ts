@@ -62,7 +62,9 @@ function newNeeds(then: CommandTree, now: CommandTree): string[] {
 }
 
 describe.each(RELEASES)('command lines of %s', (release) => {
-  const trees = JSON.parse(readFileSync(pathIn(release, 'commands.json'), 'utf8')) as CommandTree[];
+  const trees = JSON.parse(
+    readFileSync(pathIn(release, 'files/commands.json'), 'utf8'),
+  ) as CommandTree[];
 
   it.each(trees.map((tree) => [tree.names[0], tree] as const))('%s', (_name, tree) => {
     expect(tree.commands.length).toBeGreaterThan(5);

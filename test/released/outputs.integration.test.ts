@@ -3,6 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { publishedSchemas } from '../../src/schemas/publish.ts';
 import { newRepository } from '../cli/bisect/repository.ts';
 import { newDesk } from '../cli/captured.ts';
 import { lost, schemasOf } from './fields.ts';
@@ -95,8 +96,21 @@ describe.each(RELEASES)('programs written against %s', (release) => {
       expect([where, format, isValid?.errors]).toStrictEqual([where, format, null]);
       seen.add(name);
     }
-    const others = ['history', 'kvpaxos-config', 'status', 'trace']; // files.test.ts, store.test.ts
-    expect([...seen, ...others].sort()).toStrictEqual([...schemas.keys()].sort());
+    // The files, project and store tests cover these schemas.
+    const others = [
+      'history',
+      'kvpaxos-config',
+      'status',
+      'trace',
+      'system-run',
+      'system-scenario',
+    ];
+    expect([...seen, ...others]).toEqual(expect.arrayContaining([...schemas.names]));
+  });
+
+  it('can import every released schema', () => {
+    const files = schemas.names.map((name) => `${name}.schema.json`);
+    expect([...publishedSchemas().keys()]).toEqual(expect.arrayContaining(files));
   });
 
   it('find the fields that outputs without a schema had', async () => {

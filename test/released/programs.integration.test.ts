@@ -1,11 +1,20 @@
 // Programs that were written against a release do today what they did.
 
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { parseScenario, SOUND_STORE } from 'linlab';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../cli/queue/redis.ts';
 import { check, convert, placeOfError } from './0.1.0/programs/check.ts';
 import { ask } from './0.1.0/programs/client.ts';
 import { firstFailure, run, search } from './0.1.0/programs/lab.ts';
 import { expectLinearizable } from './0.1.0/programs/matcher.ts';
+import { useEmbeddedStore } from './0.2.0/programs/replica.ts';
+import { observed } from './0.2.0/programs/wrapper.ts';
+import { newFolder } from './releases.ts';
+
+const folder = newFolder();
 
 it('a history is checked and explained', async () => {
   expect(await check()).toStrictEqual([
@@ -54,5 +63,32 @@ it('a campaign counts its cases', async () => {
 });
 
 it('nobody answers where there is no store', async () => {
-  expect(await ask('tcp://127.0.0.1:1')).toBe('fail');
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await ask(`tcp://127.0.0.1:${String(port)}`)).toBe('fail');
+});
+
+it('an embedded replica serves commits, watches and listings', async () => {
+  const endpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
+  expect(await useEmbeddedStore(folder, await endpoint(), await endpoint())).toMatchObject({
+    state: { kind: 'state', entries: new Map([['job/1', 'open']]) },
+    commits: [{ done: true }, { done: false, values: { 'job/1': 'taken' } }],
+    change: { changes: [['job/1', 'taken']] },
+    entries: [['job/1', 'taken']],
+    role: 'leader',
+  });
+});
+
+// A cast can hide a new kind of operation from the type check, as it did for `commit` in 0.2.0.
+it('a system that wraps kvpaxos receives only released kinds of operations', async () => {
+  const kinds = new Set<string>();
+  await search(
+    observed(({ kind }) => kinds.add(kind)),
+    60,
+  );
+  expect(kinds).toContain('put');
+  const released = ['get', 'put', 'append', 'delete', 'cas', 'commit'];
+  expect([...kinds].filter((kind) => !released.includes(kind))).toStrictEqual([]);
 });

@@ -7,13 +7,14 @@ import { parse } from 'yaml';
 import { newStore, startDev } from '../cli/store/captured.ts';
 import { use } from './0.1.0/programs/client.ts';
 import { lost, schemasOf } from './fields.ts';
-import { newFolder, RELEASES, unpack, unpackStore } from './releases.ts';
+import { RELEASES, unpack, unpackStore } from './releases.ts';
+import { expectSameResult, readTranscript } from './transcript.ts';
 
 describe.each(RELEASES)('a store of %s', async (release) => {
   const store = newStore();
   afterAll(store.clear);
   const configs = await unpackStore(release, store.folder);
-  const outputs = unpack(release, 'outputs', newFolder());
+  const outputs = unpack(release, 'outputs', store.folder);
   const then = (name: string) =>
     JSON.parse(readFileSync(join(outputs, `kvpaxos-${name}.json`), 'utf8')) as never;
   const replicas = configs.map((file) => basename(file, '.yaml'));
@@ -36,7 +37,8 @@ describe.each(RELEASES)('a store of %s', async (release) => {
     const dev = await startDev(store, '--dir', 'store');
     onTestFinished(async () => void (await dev.end('SIGTERM')));
     store.env['KVPAXOS_ENDPOINTS'] = dev.endpoints.join(',');
-    expect(dev.stderr()).toMatch(/r0 did not say whose it is; from now on it is the folder of /);
+    // Data folders have recorded their owner since 0.2.0.
+    expect(dev.stderr().includes('r0 did not say whose it is')).toBe(release === '0.1.0');
     const get = async (key: string): Promise<string> => (await store.run('get', key)).stdout;
     for (let count = 1; count < 20; count++) {
       expect(await get(`key-${String(count)}`)).toBe(`value ${String(count)}\n`);
@@ -48,6 +50,9 @@ describe.each(RELEASES)('a store of %s', async (release) => {
     const gone = lost(then('status'), JSON.parse(status.stdout) as never);
     // Rare branches that it took are counted, not promised.
     expect(gone.filter((field) => !field.includes('/marks/'))).toStrictEqual([]);
+    for (const recorded of release === '0.1.0' ? [] : readTranscript(outputs)) {
+      expectSameResult(recorded, await store.run(...recorded.args));
+    }
     expect(await use(dev.endpoints)).toStrictEqual(['hello, world', true, null]);
   });
 });

@@ -1,0 +1,77 @@
+// Restores a released backup, and serves it with the released configuration and key file.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ownProgram } from '../../src/cli/own-program.ts';
+import { freePort } from '../cli/queue/redis.ts';
+import type { Spawned } from '../cli/spawned.ts';
+import { spawnProgram, until } from '../cli/spawned.ts';
+import { newStore } from '../cli/store/captured.ts';
+import { lost } from './fields.ts';
+import { reassignPorts, releasesWith, unpack } from './releases.ts';
+import { expectSameResult, readTranscript } from './transcript.ts';
+
+describe.each(releasesWith('secured'))('a replica restored from a backup of %s', (release) => {
+  const store = newStore();
+  const cwd = unpack(release, 'secured', store.folder);
+  const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
+  const client = (...args: string[]) =>
+    store.runWith({ cwd }, ...args, '--key', 'client.key', '--timeout', '60');
+  let replica: Spawned | undefined;
+  let metricsAddress: string;
+
+  beforeAll(async () => {
+    const config = join(cwd, 'r0.yaml');
+    await reassignPorts([config, join(cwd, 'client.key')]);
+    for (const recorded of readTranscript(cwd)) {
+      expectSameResult(recorded, await store.runWith({ cwd }, ...recorded.args));
+    }
+    metricsAddress = `127.0.0.1:${String(await freePort())}`;
+    const { flags, file } = ownProgram('kvpaxos');
+    const args = [
+      'serve',
+      '--config',
+      config,
+      '--metrics',
+      metricsAddress,
+      '--json',
+      '--with-parent',
+    ];
+    const started = spawnProgram(process.execPath, ...flags, file, ...args);
+    replica = started;
+    await until(() => started.stdout().includes('\n') || !started.isRunning());
+    expect(started.isRunning(), started.stderr()).toBe(true);
+    // The write waits for the election.
+    expect(await client('delete', 'missing')).toMatchObject({ code: 0 });
+  });
+
+  afterAll(async () => {
+    replica?.kill('SIGKILL');
+    await replica?.ended;
+    store.clear();
+  });
+
+  it('has all keys except the one whose TTL has passed', async () => {
+    const outputs = unpack(release, 'outputs', store.folder);
+    const exported = readFileSync(join(outputs, 'export.jsonl'), 'utf8');
+    const lines = (text: string): string[] => text.split('\n').sort();
+    await expect
+      .poll(async () => lines((await client('export')).stdout))
+      .toStrictEqual(lines(exported));
+  });
+
+  it('prints the released fields at startup', () => {
+    expect(
+      lost(JSON.parse(read('serving.json')), JSON.parse(replica?.stdout() ?? '')),
+    ).toStrictEqual([]);
+  });
+
+  it('serves /health and every released metric', async () => {
+    expect((await fetch(`http://${metricsAddress}/health`)).status).toBe(200);
+    const metrics = await (await fetch(`http://${metricsAddress}/metrics`)).text();
+    const released = read('metrics.txt').match(/^# TYPE .*\n/gm) ?? [];
+    expect(released.length).toBeGreaterThan(5);
+    expect(released.filter((line) => !metrics.includes(line))).toStrictEqual([]);
+  });
+});

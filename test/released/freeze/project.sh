@@ -1,0 +1,47 @@
+# Sourced by files.sh. Builds project/, a user's project with its own systems and stored failures,
+# and records the commands that read those files.
+mkdir -p project/node_modules
+cd project
+ln -s "$checkout" node_modules/linlab
+ln -s "$checkout"/node_modules/{fast-check,porcupine-ts} node_modules
+echo '{ "type": "module" }' >package.json
+cp "$out"/../programs/{race,object-system,http-system}.ts "$checkout/checker/examples/stale-read.edn" .
+cat >node.mjs <<'NODE'
+#!/usr/bin/env node
+import { createInterface } from 'node:readline';
+for await (const line of createInterface({ input: process.stdin })) {
+  const { src, dest, body } = JSON.parse(line);
+  const reply = { type: `${body.type}_ok`, in_reply_to: body.msg_id, value: 99 };
+  console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+}
+NODE
+chmod +x node.mjs
+
+for kind in object http; do
+  found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
+done
+found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
+found "$checkout/node_modules/.bin/tsx" -e \
+  "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
+cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json} .
+
+transcript=$PWD/transcript.jsonl
+for kind in object http maelstrom; do
+  system=$([ $kind = maelstrom ] || echo "--system ./$kind-system.ts")
+  record linlab replay $kind/findings/*.json $system --json
+  record linlab recheck $kind/runs/*.run.json --json
+  record linlab report $kind $system
+done
+record linlab replay commits.yaml --host sim --json
+record linlab replay commit-in-parts.json --host sim --json
+for format in lin-hist jepsen-edn linlab; do
+  node "$(program porcupine-ts)" convert stale-read.edn --to $format --out history.$format
+  record porcupine-ts check history.$format --json
+done
+record porcupine-ts convert stale-read.edn --to linlab --out converted.json --json
+record porcupine-ts page race-failures/cache.json --json
+record porcupine-ts models --json
+record porcupine-ts check --nonsense --json
+find . -name '*.html' -delete
+rm -r node_modules converted.json
+cd ..

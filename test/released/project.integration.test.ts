@@ -1,0 +1,61 @@
+// A user's project keeps working: its systems, stored failures and converted histories.
+
+import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { runHere } from '../../checker/test/cli/run.ts';
+import { newDesk } from '../cli/captured.ts';
+import { ROOT } from '../cli/spawned.ts';
+import { raceCache } from './0.2.0/programs/race.ts';
+import { schemasOf } from './fields.ts';
+import { releasesWith, unpack } from './releases.ts';
+import { expectSameResult, readTranscript } from './transcript.ts';
+
+describe.each(releasesWith('project'))('a project created with %s', (release) => {
+  const desk = newDesk();
+  afterAll(desk.clear);
+  const cwd = unpack(release, 'project', desk.folder);
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(ROOT, join(cwd, 'node_modules/linlab'));
+  for (const name of ['fast-check', 'porcupine-ts']) {
+    symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
+  }
+  const linlab = (args: readonly string[]) => desk.runWith({ cwd, env: process.env }, ...args);
+  // The checker has no option for its working directory, so it gets absolute file names.
+  const checker = (args: readonly string[]) =>
+    runHere(args.map((arg) => (arg.includes('.') ? join(cwd, arg) : arg)));
+  const readJson = (...path: string[]): unknown =>
+    JSON.parse(readFileSync(join(cwd, ...path), 'utf8'));
+
+  for (const recorded of readTranscript(cwd)) {
+    const { program, args } = recorded;
+    it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
+      expectSameResult(recorded, await (program === 'linlab' ? linlab : checker)(args));
+    });
+  }
+
+  it('writes scenarios and runs that match the released schemas', async () => {
+    const command =
+      'run --system ./object-system.ts --seed 1 --cases 500 --findings 1 --workers 1 --out new';
+    const { code, stderr } = await linlab(command.split(' '));
+    expect(code, stderr).toBe(1);
+    for (const [folder, schema] of Object.entries({
+      findings: 'system-scenario',
+      runs: 'system-run',
+    })) {
+      const [name = ''] = readdirSync(join(cwd, 'new', folder));
+      const validate = schemasOf(release).get(schema);
+      validate?.(readJson('new', folder, name));
+      expect(validate?.errors, schema).toBeNull();
+    }
+  });
+
+  it('reproduces a stored race failure without a search', async () => {
+    const { again } = readJson('race-failures/cache.json') as { again: string };
+    const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
+    await expect(raceCache({ again, keep: false })).rejects.toMatchObject(failure);
+    await expect(raceCache({ keep: join(cwd, 'race-failures'), runs: 0 })).rejects.toMatchObject(
+      failure,
+    );
+  });
+});
