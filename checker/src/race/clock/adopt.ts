@@ -83,7 +83,9 @@ function adoptImmediate(clock: VirtualClock, native: NativeImmediate, hasHandle:
   afterEnqueue(() => {
     if (native._destroyed) virtual.close();
     clearNativeImmediate(native);
-    if (hasHandle) Object.defineProperty(native, '_destroyed', { get: () => virtual._destroyed });
+    if (!hasHandle) return;
+    native._onImmediate = virtual._onImmediate;
+    Object.defineProperty(native, '_destroyed', { get: () => virtual._destroyed });
   });
 }
 

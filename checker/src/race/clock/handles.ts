@@ -131,10 +131,12 @@ export class Timeout extends Handle {
 }
 
 export class Immediate extends Handle {
+  readonly _onImmediate: Callback;
   #cancel: (() => void) | undefined;
 
   constructor(clock: VirtualClock, callback: Callback, args: readonly unknown[] = []) {
     super();
+    this._onImmediate = callback;
     const fire = (): void => {
       this.#cancel = undefined;
       this.invoke(callback, args);
@@ -143,7 +145,7 @@ export class Immediate extends Handle {
   }
 
   /**
-   * Node's `clearImmediate` reads this first. Given false, it would decrement its count of real
+   * Node's `clearImmediate` reads this. Given false, it would decrement its count of real
    * immediates and stall the event loop, so the read itself has to cancel.
    */
   get _destroyed(): boolean {
