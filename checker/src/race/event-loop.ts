@@ -2,7 +2,7 @@
 
 import timers from 'node:timers';
 
-/** Taken before anybody, a test runner among them, puts clocks of their own in their place. */
+/** Captured before a test runner or a race replaces them. */
 const { setImmediate: macrotask, setTimeout: wait } = timers;
 
 /** Turns of the event loop cost more than what happens in them: so many rests are asked for in one. */
