@@ -62,7 +62,7 @@ function firstFailure(system: KvpaxosSystem, seed: number): Original {
 }
 
 describe('one bug has one story', () => {
-  test.each(['accept-below-promise', 'skip-gaps', 'lone-candidate'])(
+  test.each(['accept-below-promise', 'skip-gaps', 'lone-candidate'].slice(0, runs(3)))(
     `${String(ORIGINALS)} originals of %s come to at most three forms, with the signature pinned`,
     async (name) => {
       const system = mutant(name);
