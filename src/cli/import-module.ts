@@ -13,6 +13,8 @@ export type Exports = Readonly<Record<string, unknown>>;
 const FROM_SOURCES = import.meta.url.endsWith('.ts');
 const OWN_ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const OWN_MODULE = /^(checker[\\/])?(src|dist)[\\/]/;
+/** Export conditions that Node has and esbuild lacks. */
+const NODE_CONDITIONS = process.features.require_module ? ['module-sync'] : [];
 
 const isOwn = (path: string): boolean => OWN_MODULE.test(relative(OWN_ROOT, path));
 /** By the name that a package has for who imports it: what lies beside a module is the module's own. */
@@ -74,7 +76,7 @@ async function importTypeScript(path: string): Promise<Exports> {
     await buildAnyway({
       ...{ entryPoints: [path], outfile, bundle: true, sourcemap: 'inline', logLevel: 'silent' },
       ...{ platform: 'node', format: 'esm', target: 'node20', define: ITS_PLACE },
-      conditions: FROM_SOURCES ? ['@linlab/source'] : [],
+      conditions: FROM_SOURCES ? ['@linlab/source'] : NODE_CONDITIONS,
       plugins: [packages, places],
       // What is written as CommonJS calls `require`.
       banner: {

@@ -1,16 +1,19 @@
-// A page's script as one text, bundled once in a process. The TypeScript sources are published
-// with the package, so the same path serves a checkout and an installed dist.
+// The scripts that pages embed. The package has them prebuilt, and a checkout bundles them on demand.
 
+import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { buildAnyway } from '../systems/kvpaxos/hosts/esbuild.ts';
 
-const ENTRY = new URL('../../src/report/page/main.ts', import.meta.url);
+/** The entry module of each script, below src/ or dist/. */
+export const PAGE_ENTRIES = { report: 'report/page/main', serve: 'cli/serve/page/main' } as const;
 
-const bundled = new Map<string, Promise<string>>();
+const scripts = new Map<string, Promise<string>>();
 
-async function bundle(path: string): Promise<string> {
-  const made = await buildAnyway({
-    entryPoints: [path],
+async function load(entry: string): Promise<string> {
+  const path = fileURLToPath(new URL(`../${entry}`, import.meta.url));
+  if (!import.meta.url.endsWith('.ts')) return readFile(`${path}.js`, 'utf8');
+  const { buildAnyway } = await import('../systems/kvpaxos/hosts/esbuild.ts');
+  const { outputFiles } = await buildAnyway({
+    entryPoints: [`${path}.ts`],
     bundle: true,
     write: false,
     format: 'iife',
@@ -20,20 +23,13 @@ async function bundle(path: string): Promise<string> {
     logLevel: 'silent',
     tsconfigRaw: {},
   });
-  const text = made.outputFiles[0]?.text ?? '';
-  // The script lies between tags: no text in it may look like their end.
-  return text.replaceAll('</', '<\\/').trim();
+  // The script is embedded in HTML, so it must not contain a closing tag.
+  return (outputFiles[0]?.text ?? '').replaceAll('</', '<\\/').trim();
 }
 
-/** The script of a report, the same text on every call. Rejects where esbuild cannot run. */
-export function pageScript(): Promise<string> {
-  return scriptFrom(ENTRY);
-}
-
-/** The script that begins with a TypeScript file. Rejects where esbuild cannot run. */
-export function scriptFrom(entry: URL): Promise<string> {
-  const path = fileURLToPath(entry);
-  const made = bundled.get(path) ?? bundle(path);
-  bundled.set(path, made);
-  return made;
+/** Returns the script of a page. Each script is loaded once per process. */
+export function pageScript(page: keyof typeof PAGE_ENTRIES): Promise<string> {
+  const script = scripts.get(page) ?? load(PAGE_ENTRIES[page]);
+  scripts.set(page, script);
+  return script;
 }

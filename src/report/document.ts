@@ -31,7 +31,7 @@ function policy(script: string): string {
 
 /** A whole page. */
 export async function pageOf(title: string, body: Markup): Promise<string> {
-  const script = await pageScript();
+  const script = await pageScript('report');
   return `<!doctype html>
 <html lang="en">
 <head>

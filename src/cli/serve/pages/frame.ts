@@ -2,13 +2,12 @@
 // small script, and the policy that admits exactly these two.
 
 import { createHash } from 'node:crypto';
-import { scriptFrom } from '../../../report/bundle.ts';
+import { pageScript } from '../../../report/bundle.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { escapeText, html, NOTHING } from '../../../report/markup.ts';
 import { PAGE_STYLE } from '../../../report/style.ts';
 import { SERVE_STYLE } from './style.ts';
 
-const ENTRY = new URL('../../../../src/cli/serve/page/main.ts', import.meta.url);
 const STYLE = PAGE_STYLE + SERVE_STYLE;
 
 export interface Page {
@@ -53,7 +52,7 @@ function trailOf({ trail, title, wide }: Page): Markup {
 /** The text of a page, and its policy. */
 export async function framed(page: Page): Promise<{ text: string; policy: string }> {
   const { title, body, live, wide } = page;
-  const script = await scriptFrom(ENTRY);
+  const script = await pageScript('serve');
   const attribute = live === null ? NOTHING : html`data-live="${live}"`;
   const text = `<!doctype html>
 <html lang="en">

@@ -92,8 +92,7 @@ async function textOf(module: string, role: Role, form: BuildOptions): Promise<s
     target: 'node20',
     write: false,
     logLevel: 'silent',
-    // Of single modules only what replicas need is taken.
-    conditions: [FROM_SOURCES ? '@linlab/source' : '@linlab/modules'],
+    conditions: [FROM_SOURCES ? '@linlab/source' : 'module-sync'],
     plugins: [outside(form.format)],
   });
   return outputFiles?.[0]?.text ?? '';

@@ -1,0 +1,86 @@
+// Builds linlab into dist/: declarations, code, CommonJS entries, page scripts and JSON schemas.
+
+import { readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { bundle, manifestOf, resetToDeclarations, writeFile } from '../../checker/tools/build-steps.mjs';
+import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
+import { publishedSchemas } from '../../src/schemas/publish.ts';
+
+const root = resolve(import.meta.dirname, '../..');
+const dist = join(root, 'dist');
+const manifest = manifestOf(root);
+
+/** Modules that are started or bundled by path at run time. */
+const ENTRIES = [
+  'cli/linlab',
+  'cli/kvpaxos',
+  'cli/workers/worker-main',
+  'systems/kvpaxos/registry',
+  'systems/kvpaxos/hosts/live/lab/process-main',
+  'systems/kvpaxos/hosts/zeromq/code-among',
+  'systems/kvpaxos/hosts/zeromq/process-main',
+  'systems/process/power/disk-main',
+];
+
+/** Every campaign needs these packages, and loading their many files would slow its start. */
+const INLINED = ['commander', 'yaml', 'zod'];
+
+/** Inlined CommonJS packages load Node's modules with `require`. */
+const DEFINE_REQUIRE =
+  "import { createRequire as linlabRequire } from 'node:module'; const require = linlabRequire(import.meta.url);\n";
+
+/** Stands for the path to dist/ until the output file of a module is known. */
+const DIST_PLACEHOLDER = '<linlab-dist>';
+
+const urlPath = (from, to) => relative(from, to).replaceAll('\\', '/') || '.';
+
+/** In whichever chunk src/a/b.ts ends up, its `import.meta.url` is the URL of dist/a/b.js. */
+const moduleUrls = {
+  name: 'module-urls',
+  setup(builder) {
+    builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const source = readFileSync(path, 'utf8');
+      if (!source.includes('import.meta.url')) return null;
+      const module = urlPath(join(root, 'src'), path).replace(/\.ts$/, '.js');
+      const define = { 'import.meta.url': JSON.stringify(`${DIST_PLACEHOLDER}/${module}`) };
+      return { contents: (await builder.esbuild.transform(source, { loader: 'ts', define })).code };
+    });
+  },
+};
+
+async function writeCode() {
+  const packages = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  const external = ['linlab', ...packages.filter((name) => !INLINED.includes(name))];
+  for (const { path, text } of await bundle(root, ENTRIES, { external, plugins: [moduleUrls] })) {
+    const code = text.replaceAll(
+      new RegExp(`"${DIST_PLACEHOLDER}([^"]*)"`, 'g'),
+      `new URL("${urlPath(dirname(path), dist)}$1", import.meta.url).href`,
+    );
+    writeFile(path, code.includes('var __require =') ? DEFINE_REQUIRE + code : code);
+  }
+  const licenses = INLINED.map(
+    (name) => `${name}\n\n${readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8')}`,
+  );
+  writeFile(join(dist, 'LICENSES.txt'), licenses.join('\n\n'));
+}
+
+function writeCommonJsEntries() {
+  for (const targets of Object.values(manifest.exports)) {
+    if (targets.require === undefined) continue;
+    const file = join(root, targets.require);
+    const pathTo = (target) => urlPath(dirname(file), join(root, target));
+    writeFile(
+      file,
+      `const { requireModule } = require('${pathTo('src/cli/require-module.cjs')}');\n` +
+        `module.exports = requireModule(require('node:path').join(__dirname, '${pathTo(targets.default)}'));\n`,
+    );
+  }
+}
+
+resetToDeclarations(root, 'tsconfig.build.json');
+await writeCode();
+writeCommonJsEntries();
+for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
+  writeFile(join(dist, `${entry}.js`), await pageScript(page));
+}
+for (const [name, text] of publishedSchemas()) writeFile(join(dist, 'schemas', name), text);
