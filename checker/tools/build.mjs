@@ -14,13 +14,16 @@ async function toCommonJs(source) {
     platform: 'node',
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'importMetaUrl' },
-    banner: "'use strict'; const importMetaUrl = require('node:url').pathToFileURL(__filename).href;",
+    banner:
+      "'use strict'; const importMetaUrl = require('node:url').pathToFileURL(__filename).href;",
   });
   return code.replaceAll(/require\("(\.[^"]*)\.js"\)/g, 'require("$1.cjs")');
 }
 
 resetToDeclarations(root, 'tsconfig.json');
-const files = await bundle(root, ['cli/porcupine-ts', 'cli/judge-thread'], { packages: 'external' });
+const files = await bundle(root, ['cli/porcupine-ts', 'cli/judge-thread'], {
+  packages: 'external',
+});
 for (const { path, text } of files) {
   writeFile(path, text);
   if (ESM_ONLY.some((folder) => path.startsWith(folder))) continue;

@@ -2,7 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { bundle, manifestOf, resetToDeclarations, writeFile } from '../../checker/tools/build-steps.mjs';
+import {
+  bundle,
+  manifestOf,
+  resetToDeclarations,
+  writeFile,
+} from '../../checker/tools/build-steps.mjs';
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
 import { publishedSchemas } from '../../src/schemas/publish.ts';
 

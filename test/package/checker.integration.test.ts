@@ -1,0 +1,28 @@
+// The porcupine-ts tarball, installed without its optional peers.
+
+import { readdirSync } from 'node:fs';
+import { beforeAll, expect, it } from 'vitest';
+import { CHECKER, expectModulesToLoad, Project, specifiersOf } from './project.ts';
+import { tarballs } from './tarballs.ts';
+
+const project = new Project('module');
+beforeAll(async () => project.install((await tarballs()).checker));
+
+it('installs no other package', () => {
+  const names = readdirSync(project.path('node_modules'));
+  expect(names.filter((name) => !name.startsWith('.'))).toEqual(['porcupine-ts']);
+});
+
+it('loads every module except race with import and require', () =>
+  expectModulesToLoad(
+    project,
+    specifiersOf(CHECKER).filter((name) => !name.endsWith('/race')),
+  ));
+
+it('lists its models and checks a history', async () => {
+  expect(await project.run('porcupine-ts models')).toContain('multi-register');
+  const file = 'node_modules/porcupine-ts/examples/stale-read.edn';
+  expect(await project.run(`porcupine-ts check ${file} --model cas-register`, 1)).toContain(
+    'stale-read',
+  );
+});

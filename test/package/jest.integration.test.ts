@@ -1,0 +1,77 @@
+// A CommonJS project with ts-jest, configured as NestJS does it and without flags for Node.
+
+import { beforeAll, expect, it } from 'vitest';
+import { missing } from '../setup/prerequisites.ts';
+import { CHECKER, LINLAB, COUNTER_TESTS, NEWEST_NODE, Project, specifiersOf } from './project.ts';
+import { tarballs } from './tarballs.ts';
+
+const project = new Project('commonjs');
+const JEST = 'node_modules/jest/bin/jest.js --runInBand --testTimeout 100000';
+
+const LAB_TESTS = `
+  import { checkSystem } from 'linlab';
+  import { raceCounter, system } from './own-fast-check';
+  ${[LINLAB, CHECKER]
+    .flatMap(specifiersOf)
+    .map((name, index) => `export * as module${index} from '${name}';`)
+    .join('\n')}
+  it('runs a system', () => checkSystem(system));
+  it('finds a race', () => expect(raceCounter()).rejects.toThrow('not linearizable: '));
+`;
+
+beforeAll(async () => {
+  const { linlab, checker } = await tarballs();
+  await project.install(
+    linlab,
+    checker,
+    'fast-check@4',
+    'jest@30',
+    'ts-jest@29',
+    'typescript@5',
+    '@types/jest@30',
+  );
+  project.write('tsconfig.json', {
+    compilerOptions: {
+      module: 'commonjs',
+      moduleResolution: 'node',
+      target: 'es2021',
+      strict: true,
+      skipLibCheck: true,
+    },
+  });
+  project.write('jest.config.json', {
+    transform: { '^.+\\.ts$': 'ts-jest' },
+    cacheDirectory: project.path('cache'),
+  });
+  project.copyFixture('counters.ts');
+  const counters = project.read('counters.ts');
+  for (const [name, specifier] of [
+    ['checker', 'porcupine-ts/race'],
+    ['linlab', 'linlab/porcupine/race'],
+  ] as const) {
+    project.write(`${name}-counters.ts`, counters.replaceAll('porcupine-ts/race', specifier));
+    project.write(`${name}.spec.ts`, COUNTER_TESTS.replace('counters.js', `${name}-counters`));
+  }
+  project.copyFixture('own-fast-check.ts');
+  project.write('lab.spec.ts', LAB_TESTS);
+});
+
+async function expectOnlyBrokenCountersToFail(node: string): Promise<void> {
+  const output = await project.run(`'${node}' ${JEST} spec.ts`, 1);
+  expect(output).toMatch(/Tests: +2 failed, 4 passed/);
+  expect(output.match(/● broken\s+.*not linearizable: /g), output).toHaveLength(2);
+}
+
+it('ts-jest loads every module of both packages and finds races', () =>
+  expectOnlyBrokenCountersToFail(process.execPath));
+
+it.skipIf(missing('newest-node'))('ts-jest does the same on the newest Node', () =>
+  expectOnlyBrokenCountersToFail(NEWEST_NODE),
+);
+
+it('jest finds the race in its ES module mode', async () => {
+  await project.run('esbuild checker-counters.ts --outfile=counters.mjs');
+  project.write('counters.spec.mjs', COUNTER_TESTS.replace('counters.js', 'counters.mjs'));
+  const output = await project.run(`node --experimental-vm-modules ${JEST} spec.mjs`, 1);
+  expect(output).toMatch(/● broken.*not linearizable: .*Tests: +1 failed, 1 passed/s);
+});

@@ -1,0 +1,199 @@
+// The linlab tarball, installed alone with npm.
+
+import { cpSync, existsSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { VERSION } from '../../src/cli/version.ts';
+import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
+import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { freePort } from '../cli/queue/redis.ts';
+import {
+  expectModulesToLoad,
+  expectTypesToCheck,
+  LINLAB,
+  Project,
+  specifiersOf,
+} from './project.ts';
+import { CHECKOUT, tarballs } from './tarballs.ts';
+
+const INSTALLED = 'node_modules/linlab';
+const project = new Project('module');
+const installed = (file: string): string => project.path(join(INSTALLED, file));
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    statSync(join(folder, file)).isFile(),
+  );
+
+/** Returns the path and text of each page of the user manual. */
+const manual = (): [string, string][] =>
+  filesIn(installed('.'))
+    .filter((file) => file.endsWith('.md') && !/contributing|changelog|src\//i.test(file))
+    .map((file) => [file, project.read(join(INSTALLED, file))]);
+
+beforeAll(async () => {
+  await project.install((await tarballs()).linlab);
+  for (const folder of ['examples', 'scenarios']) {
+    cpSync(installed(folder), project.path(folder), { recursive: true });
+  }
+});
+
+describe('the package', () => {
+  it('unpacks to less than 10 MB', () => {
+    const sizes = filesIn(installed('.')).map((file) => statSync(installed(file)).size);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(10_000_000);
+  });
+
+  it('contains each module of the lab and the checker once', () => {
+    // esbuild marks the code of each module with a comment.
+    const modules = filesIn(installed('.'))
+      .filter((file) => /dist\/.*js$/.test(file))
+      .flatMap((file) => {
+        const markers = new Set(project.read(join(INSTALLED, file)).match(/^\/\/ src\/.*\.ts$/gm));
+        return [...markers].map((marker) => `${file.split('/')[0]} ${marker}`);
+      });
+    expect(modules.length).toBeGreaterThan(500);
+    expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
+    expect(filesIn(installed('checker/dist')).filter((file) => file.endsWith('.cjs'))).toEqual([]);
+  });
+
+  it('contains every file that the manual links to, except tests and benchmarks', () => {
+    const targets = manual()
+      .flatMap(([page, text]) =>
+        [...text.matchAll(/\]\(([\w./-]+\.\w+)[#)]/g)].map(([, link = '']) =>
+          join(dirname(page), link),
+        ),
+      )
+      .filter((file) => !/\b(test|bench)\//.test(file));
+    expect(targets).toContain('checker/MODELS.md');
+    expect(targets.filter((file) => !existsSync(installed(file)))).toEqual([]);
+  });
+
+  it('contains the scripts that the lab loads into other processes', () => {
+    const scripts = filesIn(join(CHECKOUT, 'src')).filter(
+      (file) => !/\.([cm]?ts|json|pyc)$/.test(file),
+    );
+    expect(filesIn(installed('src'))).toEqual(expect.arrayContaining(scripts));
+  });
+
+  it('contains the main module of every process that the lab starts', () => {
+    const mains = filesIn(join(CHECKOUT, 'src')).filter((file) => file.endsWith('-main.ts'));
+    const built = mains.map((file) => file.replace(/\.ts$/, '.js'));
+    expect(filesIn(installed('dist'))).toEqual(expect.arrayContaining(built));
+  });
+
+  it('contains the schemas and the page scripts', async () => {
+    for (const [name, text] of publishedSchemas()) {
+      expect(project.read(`${INSTALLED}/dist/schemas/${name}`)).toBe(text);
+    }
+    await project.run(`node -e "require('linlab/schemas/trace.schema.json')"`);
+    for (const page of ['report', 'serve'] as const) {
+      expect(project.read(`${INSTALLED}/dist/${PAGE_ENTRIES[page]}.js`)).toBe(
+        await pageScript(page),
+      );
+    }
+  });
+
+  it.each(['porcupine-ts', 'bullmq', 'ioredis', 'tsx'])('does not install %s', (name) => {
+    expect(existsSync(project.path(`node_modules/${name}`))).toBe(false);
+  });
+});
+
+describe('the library', () => {
+  it('loads with import and require', () => expectModulesToLoad(project, specifiersOf(LINLAB)));
+
+  it('checks a history and renders its page', async () => {
+    project.copyFixture('library.ts');
+    const output = await project.run('esbuild library.ts | node --input-type=module');
+    expect(output).toBe('violation violation <!doctype html>\n');
+  });
+
+  it('has complete declarations', async () => {
+    project.copyFixture('library.ts');
+    project.write(
+      'all.ts',
+      specifiersOf(LINLAB)
+        .map((name) => `import '${name}';`)
+        .join('\n'),
+    );
+    await expectTypesToCheck(project, 'all.ts', 'library.ts', 'examples/cache.ts');
+  });
+});
+
+describe('the programs', () => {
+  it.each(['linlab', 'kvpaxos', 'porcupine-ts'])('%s prints its version', async (program) => {
+    expect(await project.run(`${program} --version`)).toContain(VERSION);
+  });
+
+  it('porcupine-ts checks a file and compressed standard input', async () => {
+    const examples = `${INSTALLED}/checker/examples`;
+    await project.run(
+      `porcupine-ts check ${examples}/stale-read.edn --model cas-register --html stale.html`,
+      1,
+    );
+    expect(project.read('stale.html')).toContain('stale read');
+    const output = await project.run(
+      `gzip -c ${examples}/queue.jsonl | porcupine-ts check - --json`,
+    );
+    expect(output).toContain('"linearizable"');
+  });
+
+  it('linlab runs a campaign over ZeroMQ, watches it and serves it', async () => {
+    await project.run('linlab run --host zeromq --cases 3 --seed 24 --workers 1 --out served/out');
+    expect(project.read('served/out/report.html')).toContain(await pageScript('report'));
+    expect(await project.run('linlab watch served/out')).toContain('3 linearizable');
+    const output = project.start('linlab serve served --port 0 --json 2>/dev/null');
+    await expect.poll(output).toContain('}');
+    const { url } = JSON.parse(output()) as { url: string };
+    expect(await (await fetch(`${url}campaign?name=out`)).text()).toContain('Open the report');
+  });
+
+  it.each(['zeromq', 'live'])("linlab starts a user's variant on the %s host", async (host) => {
+    const operations = [
+      { afterMs: 0, operation: { kind: 'put', key: 'x', value: '1' } },
+      { afterMs: 0, operation: { kind: 'get', key: 'x' } },
+    ];
+    project.write('one.json', {
+      format: 'linlab/scenario@1',
+      replicas: 1,
+      clients: [{ operations }],
+    });
+    const output = await project.run(
+      `linlab replay one.json --system examples/my-system.ts --host ${host}`,
+    );
+    expect(output).toContain('linearizable');
+  });
+
+  it('linlab lists a planted bug and shrinks its scenario', async () => {
+    expect(await project.run('linlab systems --json')).toContain('"kvpaxos:no-dedup"');
+    const output = await project.run(
+      'linlab shrink scenarios/mutants/no-dedup.json --out small.json --json',
+      1,
+    );
+    expect(output).toContain('"linlab/shrink@1"');
+  });
+
+  it('linlab finds the race in the file that init writes, with two workers', async () => {
+    await project.run('linlab init object');
+    await project.run(
+      'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 2',
+      1,
+    );
+  });
+
+  it('linlab runs the documented commands that read packaged files', async () => {
+    const pattern =
+      /^(?:npm run -s linlab --|npx linlab) ((?:replay|report|check) (?:examples|scenarios)\/.*)$/gm;
+    const commands = manual().flatMap(([, text]) => [...text.matchAll(pattern)]);
+    expect(commands.length).toBeGreaterThan(3);
+    for (const [, command = ''] of commands) {
+      await project.run(`linlab ${command}`, Number(/# exit (\d+)$/.exec(command)?.[1] ?? 0));
+    }
+  });
+
+  it('linlab names the packages that a Redis backend needs', async () => {
+    const backend = `redis://127.0.0.1:${await freePort()}`;
+    const output = await project.run(`linlab run --host sim --cases 3 --backend ${backend}`, 254);
+    expect(output).toContain('npm install bullmq ioredis');
+  });
+});

@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { missing } from '../setup/prerequisites.ts';
+import { NEWEST_NODE, Project } from './project.ts';
+import { CHECKOUT } from './tarballs.ts';
+
+const project = new Project('module', NEWEST_NODE);
+
+it.skipIf(missing('newest-node'))("the checker's tests pass on the newest Node", async () => {
+  const output = await project.run(`npm test --prefix '${CHECKOUT}' -- checker/`);
+  expect(output).toMatch(/Tests +\d+ passed/);
+});

@@ -1,0 +1,129 @@
+// Both tarballs with the oldest and the newest peer versions that their manifests allow.
+
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { heapFlags } from '../../src/cli/store/heap-flags.ts';
+import { startRedis } from '../cli/queue/redis.ts';
+import { missing } from '../setup/prerequisites.ts';
+import {
+  CHECKER,
+  expectTypesToCheck,
+  LINLAB,
+  COUNTER_TESTS,
+  NEWEST_NODE,
+  Project,
+} from './project.ts';
+import { tarballs } from './tarballs.ts';
+
+const PEERS = Object.entries({ ...CHECKER.peerDependencies, ...LINLAB.peerDependencies });
+
+function lowestVersion(range: string): string {
+  const [major, minor = '0', patch = '0'] = /[\d.]+/.exec(range)?.[0].split('.') ?? [];
+  return [major, minor, patch].join('.');
+}
+
+describe('the oldest peers on this Node', () => {
+  const peers = PEERS.map(([name, range]) => `${name}@${lowestVersion(range)}`);
+  const project = projectWith(peers, process.execPath);
+  testRunners(project);
+  testLab(project, /^4\.0\.0/);
+});
+
+describe.skipIf(missing('newest-node'))('the newest peers on the newest Node', () => {
+  const project = projectWith(
+    PEERS.map(([name, range]) => `${name}@${range}`),
+    NEWEST_NODE,
+  );
+  testRunners(project);
+  testLab(project, /^5\./);
+
+  it("applies a replica's heap flags", async () => {
+    const heapLimit = async (flags: string[]): Promise<number> =>
+      Number(
+        await project.run(`node ${flags.join(' ')} -p 'v8.getHeapStatistics().heap_size_limit'`),
+      );
+    expect(await heapLimit(heapFlags({}))).toBeLessThan(await heapLimit([]));
+  });
+});
+
+function projectWith(peers: string[], node: string): Project {
+  const project = new Project('module', node);
+  beforeAll(async () => {
+    const { linlab, checker } = await tarballs();
+    await project.install(linlab, checker, 'mocha@12', ...peers);
+    project.copyFixture('own-fast-check.ts');
+    project.copyFixture('counters.ts');
+    await project.run('esbuild counters.ts own-fast-check.ts --outdir=.');
+  });
+  return project;
+}
+
+function testRunners(project: Project): void {
+  it.each([
+    ['mocha', '', 'mocha --timeout 0', /1 passing.*1 failing\s+1\) broken/s],
+    [
+      'node:test',
+      "import { it } from 'node:test';",
+      'node --test --test-reporter tap',
+      /not ok 1 - broken.*\nok 2 - correct/s,
+    ],
+    [
+      'vitest',
+      "import { it } from 'vitest';",
+      'vitest run --testTimeout 0',
+      /× broken.*1 failed \| 1 passed/s,
+    ],
+  ])(
+    '%s fails the broken counter and passes the correct one',
+    async (_, header, command, summary) => {
+      project.write('counter.spec.js', header + COUNTER_TESTS);
+      const output = await project.run(`${command} counter.spec.js`, 1);
+      expect(output).toContain('not linearizable: ');
+      expect(output).toMatch(summary);
+    },
+  );
+
+  it('vitest gets the matcher from either package', async () => {
+    for (const [index, name] of ['porcupine-ts', 'linlab/porcupine'].entries()) {
+      project.write(
+        `matcher-${index}.spec.js`,
+        `import { expect, it } from 'vitest';
+        import { kvModel } from '${name}';
+        import '${name}/vitest';
+        const read = { process: 0, input: { kind: 'get', key: 'x' }, output: 'a', call: 1, return: 2 };
+        it('rejects an unwritten value', () => expect([read]).not.toBeLinearizable(kvModel));`,
+      );
+    }
+    expect(await project.run('vitest run --testTimeout 0 matcher')).toContain('2 passed');
+  });
+}
+
+function testLab(project: Project, fastCheckVersion: RegExp): void {
+  it("the lab's types accept the project's fast-check", async () => {
+    expect(await project.run(`node -p "require('fast-check/package.json').version"`)).toMatch(
+      fastCheckVersion,
+    );
+    await expectTypesToCheck(project, 'own-fast-check.ts');
+  });
+
+  it("defineSystem draws and shrinks with the project's fast-check", async () => {
+    const flags = '--cases 50 --findings 1 --seed 1 --workers 1';
+    expect(await project.run(`linlab run --system own-fast-check.ts ${flags}`, 1)).toMatch(
+      /add\W7\b/,
+    );
+  });
+
+  it("linlab/porcupine/race draws and shrinks with the project's fast-check", async () => {
+    project.write('race.js', "await (await import('./own-fast-check.js')).raceCounter();");
+    expect(await project.run('node race.js', 1)).toMatch(/not linearizable: .*add\(7\)/s);
+  });
+
+  it.skipIf(missing('redis'))('a campaign runs on a Redis backend', async () => {
+    const redis = await startRedis();
+    onTestFinished(redis.stop);
+    project.start(`linlab worker --backend ${redis.url} --workers 1`);
+    const output = await project.run(
+      `linlab run --host sim --cases 3 --seed 24 --backend ${redis.url}`,
+    );
+    expect(output).toContain('3 linearizable');
+  });
+}

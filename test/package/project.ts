@@ -1,0 +1,147 @@
+// A consumer project in a temporary folder, where nothing resolves from the checkout.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import { CHECKOUT } from './tarballs.ts';
+
+export const NEWEST_NODE = process.env['LINLAB_NEWEST_NODE'] ?? '';
+
+interface Manifest {
+  readonly name: string;
+  readonly exports: Readonly<Record<string, unknown>>;
+  readonly peerDependencies: Readonly<Record<string, string>>;
+}
+
+const manifestIn = (folder: string): Manifest =>
+  JSON.parse(readFileSync(join(CHECKOUT, folder, 'package.json'), 'utf8')) as Manifest;
+
+export const LINLAB = manifestIn('.');
+export const CHECKER = manifestIn('checker');
+
+/** Lists the specifiers of a package's modules, except the one that only loads inside vitest. */
+export const specifiersOf = ({ name, exports }: Manifest): string[] =>
+  Object.keys(exports)
+    .filter((path) => !/json|vitest/.test(path))
+    .map((path) => name + path.slice(1));
+
+/** Variables through which the surrounding test run would change the project's programs. */
+const OUTER_VARIABLES =
+  /^(VITEST|LINLAB_|NODE_(OPTIONS|PATH)$|FORCE_COLOR$|npm_config_local_prefix$)/;
+
+/** Create it while tests are collected. Its folder exists while the surrounding suite runs. */
+export class Project {
+  #folder = '';
+  readonly #node: string;
+
+  constructor(type: 'module' | 'commonjs', node = process.execPath) {
+    this.#node = node;
+    beforeAll(() => {
+      this.#folder = mkdtempSync(join(tmpdir(), 'linlab-consumer-'));
+      this.write('package.json', { private: true, type });
+    });
+    afterAll(() => rmSync(this.#folder, { recursive: true, force: true }));
+  }
+
+  path(file: string): string {
+    return join(this.#folder, file);
+  }
+
+  read(file: string): string {
+    return readFileSync(this.path(file), 'utf8');
+  }
+
+  write(file: string, content: string | object): void {
+    writeFileSync(this.path(file), typeof content === 'string' ? content : JSON.stringify(content));
+  }
+
+  copyFixture(name: string): void {
+    cpSync(join(import.meta.dirname, 'fixtures', name), this.path(name));
+  }
+
+  async install(...packages: string[]): Promise<void> {
+    await this.run(`npm install --prefer-offline --no-audit --no-fund '${packages.join("' '")}'`);
+  }
+
+  /** Runs a shell command, checks its exit code, and returns the output of both streams. */
+  async run(command: string, expectedCode = 0): Promise<string> {
+    const { closed, output } = this.#spawn(command);
+    const [code] = await closed;
+    expect(code, `${command}\n${output()}`).toBe(expectedCode);
+    return output();
+  }
+
+  /** Runs a program until the current test ends. The returned function reads its output so far. */
+  start(command: string): () => string {
+    const { child, closed, output } = this.#spawn(`exec ${command}`);
+    onTestFinished(async () => {
+      child.kill();
+      await closed;
+    });
+    return output;
+  }
+
+  #spawn(command: string) {
+    const inherited = Object.entries(process.env).filter(([name]) => !OUTER_VARIABLES.test(name));
+    const outerPath = (process.env['PATH'] ?? '')
+      .split(delimiter)
+      .filter((folder) => !folder.startsWith(CHECKOUT));
+    const PATH = [this.path('node_modules/.bin'), dirname(this.#node), ...outerPath].join(
+      delimiter,
+    );
+    const child = spawn(command, {
+      shell: true,
+      cwd: this.#folder,
+      env: { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1' },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding('utf8').on('data', (text: string) => (output += text));
+    }
+    return { child, closed: once(child, 'close'), output: (): string => output };
+  }
+}
+
+/** Checks that each module loads, and that `require` and `import` find the same exports. */
+export async function expectModulesToLoad(project: Project, specifiers: string[]): Promise<void> {
+  project.write(
+    'load.cjs',
+    `const assert = require('node:assert/strict');
+    for (const name of ${JSON.stringify(specifiers)}) {
+      const required = require(name);
+      import(name).then((imported) => {
+        assert.deepEqual(Object.keys(required).sort(), Object.keys(imported));
+        // Where Node can require an ES module, both must share one instance.
+        if (process.features.require_module) assert.equal(required, imported);
+      });
+    }`,
+  );
+  await project.run('node load.cjs');
+  if (process.features.require_module)
+    await project.run('node --no-experimental-require-module load.cjs');
+}
+
+/** Type-checks files of the project, and the declarations that they import. */
+export async function expectTypesToCheck(project: Project, ...files: string[]): Promise<void> {
+  const compilerOptions = {
+    strict: true,
+    module: 'nodenext',
+    target: 'es2023',
+    noEmit: true,
+    types: [],
+    skipDefaultLibCheck: true,
+  };
+  project.write('tsconfig.json', { compilerOptions, files });
+  await project.run(`node '${CHECKOUT}/node_modules/typescript-7/bin/tsc' -p .`);
+}
+
+/** The tests of fixtures/counters.ts for any runner. The first must fail. */
+export const COUNTER_TESTS = `
+  import { testBroken, testCorrect } from './counters.js';
+  it('broken', testBroken);
+  it('correct', testCorrect);
+`;
