@@ -1,7 +1,7 @@
 // What people say of a system of their own, whichever way it runs: the nouns that define.ts,
 // object/ and process/ share.
 
-import type { Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'linlab/porcupine/race';
 import type { Operation } from '../lab/run/operations.ts';
 
 /** Arguments by name, each with what it is drawn from. */
