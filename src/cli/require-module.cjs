@@ -34,10 +34,10 @@ function requireModule(file) {
     const load = (name) =>
       name.startsWith('.') ? requireModule(resolve(dirname(file), name)) : require(name);
     const loaded = { exports: {} };
-    const url = pathToFileURL(file).href;
+    const url = pathToFileURL(file);
     // Unlike node:vm, `Function` compiles in jest's sandbox, whose timers a race must control.
-    const body = `'use strict';${code}\n//# sourceURL=${url}`;
-    new Function('module', 'require', 'importMetaUrl', body)(loaded, load, url);
+    const body = `'use strict';${code}\n//# sourceURL=${url.pathname}`;
+    new Function('module', 'require', 'importMetaUrl', body)(loaded, load, url.href);
     exportsByFile.set(file, loaded.exports);
   }
   return exportsByFile.get(file);
