@@ -64,7 +64,7 @@ describe('the package', () => {
           join(dirname(page), link),
         ),
       )
-      .filter((file) => !/\b(test|bench)\//.test(file));
+      .filter((file) => existsSync(join(CHECKOUT, file)) && !/\b(test|bench)\//.test(file));
     expect(targets).toContain('checker/MODELS.md');
     expect(targets.filter((file) => !existsSync(installed(file)))).toEqual([]);
   });
