@@ -142,6 +142,7 @@ const allow = {
   ],
   'src/systems/[^/]+[.]ts': [
     'checker/src/index.ts',
+    'checker/src/race/index.ts',
     'src/base',
     'src/systems/object',
     'src/systems/process',
@@ -263,7 +264,8 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|checker/src)/',
-        pathNot: '^(src/lab/(generate|shrink)|src/systems/[^/]+[.]ts|checker/src/race)(/|$)',
+        pathNot:
+          '^(src/index[.]ts|src/lab/(generate|shrink)|src/systems/[^/]+[.]ts|checker/src/race)(/|$)',
       },
       to: { path: 'node_modules/fast-check' },
     },
