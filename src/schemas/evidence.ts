@@ -9,6 +9,7 @@ const messages = z.record(z.string(), z.string());
 export const evidenceSchema = z
   .strictObject({
     cases: count('Cases that these counts cover.'),
+    declaresOperations: z.boolean().describe('Whether the system lists its operation types.'),
     completed: counts.describe('Successful operations by type.'),
     errors: messages.describe('One error for each operation type that never succeeded.'),
     casMismatches: count('Operations of the type cas that returned false.'),

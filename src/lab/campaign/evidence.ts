@@ -13,6 +13,8 @@ type Messages = Readonly<Record<string, string>>;
 export interface Evidence {
   /** Cases that these counts cover. */
   readonly cases: number;
+  /** True if the system lists its operation types, all of which a campaign must then complete. */
+  readonly declaresOperations: boolean;
   /** Successful operations by type, including types with none. */
   readonly completed: Counts;
   /** One error for each operation type that was called and never succeeded. */
@@ -38,6 +40,7 @@ const zeros = (names: readonly string[]): Counts =>
 export function emptyEvidence({ operations, faults }: SystemUnderTest): Evidence {
   return {
     cases: 0,
+    declaresOperations: operations !== undefined,
     completed: zeros(operations?.kinds ?? []),
     errors: {},
     casMismatches: 0,
@@ -91,6 +94,7 @@ export function evidenceOf(scenario: Scenario, outcome: RunOutcome): Evidence {
   for (const { kind } of pending.values()) errors[kind] ??= 'the call never returned';
   return {
     cases: 1,
+    declaresOperations: false,
     completed,
     errors: unresolved(completed, errors),
     casMismatches,
@@ -127,6 +131,7 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
   const faults = addCounts(left.faults, right.faults);
   return {
     cases: left.cases + right.cases,
+    declaresOperations: left.declaresOperations || right.declaresOperations,
     completed,
     errors: unresolved(completed, left.errors, right.errors),
     casMismatches: left.casMismatches + right.casMismatches,

@@ -32,6 +32,9 @@ const OK_SHARE_MIN = 1 / 3;
 /** Fewer calls of one type can all be lost to faults. */
 const REPRESENTATIVE_CALLS = 10;
 
+/** A system's own generator may put all calls of a rare type into one case without a quorum. */
+const RARE_TYPE_CALLS = 100;
+
 const MORE_CASES = 'run more cases';
 
 function gap(reason: string, remedy: string, mayBeChance = false): EvidenceGap {
@@ -45,12 +48,14 @@ function* operationGaps(sum: Sum, evidence: Evidence): Iterable<EvidenceGap> {
     if (count > 0) continue;
     const error = errors[kind];
     const calls = sum.mix.operations[kind] ?? 0;
+    const metFaults = sum.coverage.faultyWrites > 0;
+    if (!evidence.declaresOperations && metFaults && calls < RARE_TYPE_CALLS) continue;
     yield error === undefined
       ? gap(`no ${kind} operation was called`, MORE_CASES, isShort)
       : gap(
           `no ${kind} operation completed (${error})`,
           'fix the call, or return the error from `perform` if it is a valid result',
-          calls < REPRESENTATIVE_CALLS && sum.coverage.faultyWrites > 0,
+          calls < REPRESENTATIVE_CALLS && metFaults,
         );
   }
   if (!isShort && casMismatches > 0 && casMismatches === completed['cas']) {

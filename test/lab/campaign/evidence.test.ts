@@ -81,6 +81,21 @@ describe('runCampaign with evidence', () => {
     expect(result).toMatchObject({ inconclusive: [], evidence: { overlaps: 0 } });
   });
 
+  it('tolerates a rare undeclared operation type that was lost to faults', async () => {
+    const { evidence, ...sum } = await runCampaign(requestFor(crashing));
+    const reasons = (declaresOperations: boolean, calls: number) => {
+      const lost = { declaresOperations, completed: { commit: 0 }, errors: { commit: 'timeout' } };
+      const mix = { ...sum.mix, operations: { commit: calls } };
+      return assess({ ...sum, mix, evidence: evidence && { ...evidence, ...lost } }, []).vacuous;
+    };
+    const reason = 'no commit operation completed (timeout)';
+    expect([reasons(false, 5), reasons(false, 100), reasons(true, 5)]).toEqual([
+      [],
+      [reason],
+      [reason],
+    ]);
+  });
+
   it('counts the same evidence in shards as in the whole campaign', async () => {
     const shard = (index: number) =>
       runCampaign(requestFor(crashing, { casesMax: 10, shard: { index, of: 2 } }));
