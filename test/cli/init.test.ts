@@ -27,3 +27,14 @@ it('replaces nothing', async () => {
   expect([code, desk.read('cache.ts')]).toEqual([254, 'mine']);
   expect(stderr).toContain('cache.ts is there already');
 });
+
+it.each([
+  ['redlock', ['npm install ioredis']],
+  ['postgres', ['npm install pg']],
+  ['etcd', null],
+])('names the packages that the %s template imports', async (kind, commands) => {
+  const empty = newDesk();
+  const { stdout } = await empty.run('init', kind);
+  empty.clear();
+  expect(stdout.match(/npm install.*/g)).toEqual(commands);
+});

@@ -11,6 +11,9 @@ import { writeText } from '../files.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
+/** Matches the name of an imported package other than linlab. */
+const OTHER_PACKAGE = /(?<= from ')(?!linlab')[\w-]+(?=';)/g;
+
 interface Start {
   readonly file: string;
   /** What it needs beside it. */
@@ -92,13 +95,16 @@ function refuseToReplace(io: Io, file: string): void {
 export function initCommand({ io }: Context, name: StartName): void {
   const { file, others, what, flags, tests = 'run --system' }: Start = STARTS[name];
   for (const one of [file, ...others]) refuseToReplace(io, one);
-  writeText(io, file, readFileSync(new URL(file, EXAMPLES), 'utf8'));
+  const source = readFileSync(new URL(file, EXAMPLES), 'utf8');
+  writeText(io, file, source);
   // Packages lose whether a file may be executed.
   if (name === 'maelstrom') chmodSync(resolve(io.cwd, file), 0o755);
   for (const one of others) {
     copyFileSync(fileURLToPath(new URL(one, EXAMPLES)), resolve(io.cwd, one));
   }
   print(io, `${[file, ...others].join(' and ')}: ${what}`);
+  const packages = [...new Set(source.match(OTHER_PACKAGE))];
+  if (packages.length > 0) print(io, `install first:   npm install ${packages.join(' ')}`);
   print(io, `see it at work:  ${io.command} ${tests} ./${file} ${flags}`);
   print(io, `then change ${file} into what you want to test`);
 }
