@@ -4,8 +4,10 @@ import fc from 'fast-check';
 import { kvModel } from 'linlab/porcupine';
 import type { AnyModel } from '../lab/run/operations.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
+import { warnIgnoredOption, warnUnknownOptions } from '../lab/run/warnings.ts';
 import type { Arguments } from './definition.ts';
 import { fresh, operationsOf } from './operations.ts';
+import { PROCESS_OPTIONS } from './options.ts';
 import type { HttpOperation } from './process/http/request.ts';
 import { placeholdersOf, validateOperation } from './process/http/request.ts';
 import { perform, validateAnswers } from './process/http/response.ts';
@@ -32,16 +34,36 @@ function argumentsOf(operation: HttpOperation): Arguments {
   );
 }
 
-/** An HTTP server for the lab, as processes of its own. */
-export function httpSystem({ operations, ...definition }: HttpDefinition): SystemUnderTest {
-  if (Object.keys(operations ?? {}).length === 0) {
-    throw new TypeError(`${definition.name}: \`operations\` must describe at least one request`);
+const HTTP_OPTIONS = PROCESS_OPTIONS.filter((option) => option !== 'perform');
+const OPERATION_OPTIONS: readonly (keyof HttpOperation)[] = [
+  'request',
+  'body',
+  'headers',
+  'answers',
+];
+
+function validate(definition: HttpDefinition): void {
+  const owner = `httpSystem(${JSON.stringify(definition.name)})`;
+  warnUnknownOptions(owner, definition, HTTP_OPTIONS);
+  const operations = Object.entries(definition.operations ?? {});
+  if (operations.length === 0) {
+    throw new TypeError(`${owner}: \`operations\` must describe at least one request`);
   }
-  for (const [kind, operation] of Object.entries(operations)) {
-    const label = `${definition.name}: operations.${kind}`;
+  for (const [kind, operation] of operations) {
+    const label = `${owner}: operations.${kind}`;
+    warnUnknownOptions(label, operation, OPERATION_OPTIONS);
     validateOperation(label, operation);
     validateAnswers(label, operation);
+    if (Object.keys(operation.headers ?? {}).some((name) => name.toLowerCase() === 'host')) {
+      warnIgnoredOption(label, 'headers.host', "fetch always sends the node's address");
+    }
   }
+}
+
+/** An HTTP server for the lab, as processes of its own. */
+export function httpSystem(definition: HttpDefinition): SystemUnderTest {
+  validate(definition);
+  const { operations } = definition;
   const model = definition.model ?? (kvModel as unknown as AnyModel);
   const asked = Object.entries(operations).map(
     ([kind, each]) => [kind, argumentsOf(each)] as const,
