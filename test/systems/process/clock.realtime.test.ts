@@ -1,7 +1,7 @@
 // A program whose clock is wrong for a while, and programs that no clock can fool.
 
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -10,6 +10,7 @@ import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { Clock } from '../../../src/systems/process/clock.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { fallbackFolder, prepareFaketime } from '../../../src/systems/process/faketime.ts';
+import { Keeper } from '../../../src/systems/process/keeper.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { during, get, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';
@@ -83,10 +84,8 @@ describe.skipIf(missing('faketime'))('a wrong clock', () => {
     'lets Python sleep, and notices reads, in the folder %j',
     async (prefix) => {
       const folder = mkdtempSync(join(tmpdir(), prefix));
-      onTestFinished(() => {
-        for (const path of [folder, fallbackFolder(folder)])
-          rmSync(path, { recursive: true, force: true });
-      });
+      const keeper = new Keeper(folder, fallbackFolder(folder));
+      onTestFinished(() => keeper.finish());
       // Where the file system supports this attribute, it has the effect of a noatime mount.
       spawnSync('chattr', ['+A', folder]);
       const faketime = await prepareFaketime(folder);
@@ -95,11 +94,14 @@ describe.skipIf(missing('faketime'))('a wrong clock', () => {
       expect(clock.hurt(fault)()).toBe(false);
       const restore = clock.hurt(fault);
       const env = { ...process.env, ...faketime.environment, ...clock.environment };
-      const seconds = execFileSync(
+      const { stdout: seconds, pid } = spawnSync(
         'python3',
         ['-c', 'import time; time.sleep(0.001); print(time.time())'],
         { env },
       );
+      // The keeper removes the shared memory of a group that is no longer listed.
+      keeper.keep([pid]);
+      keeper.keep([]);
       expect(Math.round((Number(seconds) - Date.now() / 1000) / 3600)).toBe(24);
       expect(restore()).toBe(true);
     },

@@ -1,6 +1,9 @@
 // Real servers under test: what each is known to lose is found, and what it promises it keeps.
 
-import { afterEach, expect, it, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
@@ -70,6 +73,22 @@ async function verdicts(scenario: Scenario, count = 5): Promise<string[]> {
 withRedis('Redis loses in a failover what it has acknowledged', async () => {
   await start(redis);
   expect(await verdicts(TWO_WRITES)).toContain('violation');
+});
+
+it('the Redis example keeps the state in its configuration files across a restart', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'linlab-sentinel-'));
+  const define = '../../../src/systems/define.ts';
+  onTestFinished(() => {
+    vi.doUnmock(define);
+    rmSync(dir, { recursive: true });
+  });
+  vi.doMock(define, () => ({ defineSystem: (definition: unknown) => definition }));
+  vi.resetModules();
+  const { command } = (await redis()).system as unknown as { command: (node: object) => unknown };
+  const files = ['sentinel.conf', 'redis.conf'].map((name) => join(dir, name));
+  for (const file of files) writeFileSync(file, 'saved');
+  expect(command({ id: 0, dir, ports: {}, nodes: [] })).toEqual(expect.arrayContaining(files));
+  expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(['saved', 'saved']);
 });
 
 withRedis('Redis alone, which syncs every write, keeps it', async () => {
