@@ -19,6 +19,8 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { HostError } from '../../lab/run/system.ts';
 import { lastLinesOf, signalGroup } from '../process/group.ts';
+import { childrenOf } from '../process/proc.ts';
+import { ProcessTree } from '../process/process-tree.ts';
 import { Sleeper, tellsSleep } from './asleep.ts';
 
 /** What gives programs the lab's time, by their languages. */
@@ -72,6 +74,7 @@ export class Program {
   readonly #sleeper: Sleeper | null;
   readonly #closed: Promise<void>;
   readonly #path: string;
+  readonly #tree: ProcessTree;
   readonly #output: number;
   readonly #clock: number;
   readonly #number = new Float64Array(1);
@@ -109,6 +112,7 @@ export class Program {
         NODE_EXTRA_CA_CERTS: '',
       },
     });
+    this.#tree = new ProcessTree(this.#child);
     closeSync(errors);
     for (const stream of [this.#child.stdin, this.#child.stdio[3]]) {
       stream?.on('error', () => undefined);
@@ -244,18 +248,26 @@ export class Program {
     this.wakesInMs = this.alarmMs === null ? 0 : Infinity;
   }
 
+  /** Most nodes are one process, and a scan for descendants would slow down each of their runs. */
+  get #hasChildren(): boolean {
+    return this.group !== null && childrenOf(this.group).length > 0;
+  }
+
   pause(): void {
-    signalGroup(this.group, 'SIGSTOP');
+    if (this.#hasChildren) this.#tree.stop();
+    else signalGroup(this.group, 'SIGSTOP');
   }
 
   resume(): void {
-    signalGroup(this.group, 'SIGCONT');
+    if (this.#hasChildren) this.#tree.resume();
+    else signalGroup(this.group, 'SIGCONT');
   }
 
   /** SIGKILL. Resolves when it is gone. */
   async kill(): Promise<void> {
     this.#isKilled = true;
-    signalGroup(this.group, 'SIGKILL');
+    if (this.#hasChildren) await this.#tree.kill();
+    else signalGroup(this.group, 'SIGKILL');
     await this.#closed;
     this.#sleeper?.close();
     closeSync(this.#output);

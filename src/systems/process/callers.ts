@@ -2,7 +2,7 @@
 // know a node by one address then, from which some derive who it is.
 
 import { readFile } from 'node:fs/promises';
-import { listProc, readProc, socketsOf } from './proc.ts';
+import { childrenOf, socketsOf } from './proc.ts';
 
 /** A node and the process that leads its group. */
 export interface Caller {
@@ -14,12 +14,7 @@ export interface Caller {
 
 function withDescendants(roots: readonly number[]): number[] {
   const pids = new Set(roots);
-  for (const pid of pids) {
-    for (const thread of listProc(`${String(pid)}/task`)) {
-      const children = readProc(`${String(pid)}/task/${thread}/children`).match(/\d+/g) ?? [];
-      for (const child of children) pids.add(Number(child));
-    }
-  }
+  for (const pid of pids) for (const child of childrenOf(pid)) pids.add(child);
   return [...pids];
 }
 

@@ -15,6 +15,13 @@ export const readProc = (path: string): string =>
 
 export const listProc = (path: string): string[] => orElse([], () => readdirSync(`/proc/${path}`));
 
+export function childrenOf(pid: number): number[] {
+  const folder = `${String(pid)}/task`;
+  return listProc(folder)
+    .flatMap((thread) => readProc(`${folder}/${thread}/children`).match(/\d+/g) ?? [])
+    .map(Number);
+}
+
 /** Returns the inodes of a process's sockets, or null if the lab may not inspect the process. */
 export function socketsOf(pid: number): string[] | null {
   const folder = `${String(pid)}/fd`;

@@ -121,7 +121,7 @@ export class ProcessTree {
 
   /** Stops all members. Resolves to the pids that still run after a timeout. */
   pause(): Promise<number[]> {
-    return this.#repeatUntil(STOPPED, () => this.#stop());
+    return this.#repeatUntil(STOPPED, () => this.stop());
   }
 
   resume(): void {
@@ -134,13 +134,14 @@ export class ProcessTree {
   kill(): Promise<number[]> {
     return this.#repeatUntil(EXITED, () => {
       // A stopped process cannot react to the death of another, for example by flushing its data.
-      this.#stop();
+      this.stop();
       for (const pid of this.scan().reverse()) send(pid, 'SIGKILL');
       signalGroup(this.#rootPid, 'SIGKILL');
     });
   }
 
-  #stop(): void {
+  /** Sends SIGSTOP to all members without waiting for the effect. */
+  stop(): void {
     signalGroup(this.#rootPid, 'SIGSTOP');
     for (const pid of this.scan()) send(pid, 'SIGSTOP');
   }

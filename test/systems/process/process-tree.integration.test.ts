@@ -1,7 +1,11 @@
 // Signals reach every descendant of a node's command, and no other process.
 
 import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Program as MaelstromProgram } from '../../../src/systems/maelstrom/program.ts';
 import { Keeper } from '../../../src/systems/process/keeper.ts';
 import { readProc } from '../../../src/systems/process/proc.ts';
 import { Program } from '../../../src/systems/process/program.ts';
@@ -48,6 +52,22 @@ describe.skipIf(missing('proc', 'util-linux'))('a process tree', () => {
     expect(states()).toEqual(['running', 'running', 'running']);
     await program.kill();
     expect(states()).toEqual(['exited', 'running', 'running']);
+  });
+
+  it('includes a Maelstrom node under timeout', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'linlab-tree-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const command = { file: 'sh', args: ['-c', `timeout 60 ${SERVER} >&2; true`] };
+    const program = new MaelstromProgram(command, join(folder, 'node'), 1, () => undefined);
+    const pid = () => Number(/\d+$/.exec(program.lastWords())?.[0]);
+    try {
+      await expect.poll(pid).toBeGreaterThan(0);
+      program.pause();
+      await expect.poll(() => stateOf(pid())).toBe('stopped');
+    } finally {
+      await program.kill();
+    }
+    expect(stateOf(pid())).toBe('exited');
   });
 
   it('is killed when its command exits', async () => {
