@@ -3,6 +3,8 @@
 import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { outputOf } from '../../doctor/programs.ts';
+import { hasForeignListener } from './callers.ts';
+import { readProc } from './proc.ts';
 
 export interface Faketime {
   readonly environment: NodeJS.ProcessEnv;
@@ -79,4 +81,10 @@ export async function prepareFaketime(clusterFolder: string): Promise<Faketime> 
     FAKETIME_DISABLE_SHM: '1',
   };
   return { environment, folder };
+}
+
+/** Returns true if a node runs, but the process that serves its port has not loaded libfaketime. */
+export async function bypassesFaketime(pids: readonly number[], port: number): Promise<boolean> {
+  const loaded = pids.filter((pid) => readProc(`${String(pid)}/maps`).includes('libfaketime'));
+  return loaded.length === 0 ? pids.length > 0 : hasForeignListener(loaded, port);
 }

@@ -11,6 +11,7 @@ import { HostError } from '../../lab/run/system.ts';
 import type { Cluster, RunningNode } from './cluster.ts';
 import type { ProcessFault } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
+import { bypassesFaketime } from './faketime.ts';
 import { hasFiles, wipe } from './folder.ts';
 import type { Turns } from './turns.ts';
 
@@ -58,7 +59,7 @@ const NO_EFFECT = {
     "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
   disk: "the node's folder is empty; store its data in {dir}, or leave this fault out",
   clock:
-    'the node did not read the wall clock during the fault; run more cases, or leave this fault out',
+    'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
   network:
     'no traffic between nodes passed through the lab; give each node the peer addresses from `nodes` in `command`, or leave this fault out',
 } as const;
@@ -310,8 +311,11 @@ export class Faults {
         return () => sufferer.freeDisk();
       case 'clock': {
         const restore = node.clock?.hurt(fault);
-        return () => {
-          if (restore?.() !== true) reportNoEffect(NO_EFFECT.clock);
+        return async () => {
+          if (restore?.() === true) return;
+          // A server that had the wrong time and did not need it has passed the test.
+          const pids = node.program.tree?.scan() ?? [];
+          if (await bypassesFaketime(pids, node.address.port)) reportNoEffect(NO_EFFECT.clock);
         };
       }
       case 'partition':

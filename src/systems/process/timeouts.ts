@@ -5,7 +5,7 @@ export function abortOf(signal: AbortSignal): Promise<never> {
   const abort = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
-  // Nobody waits for it any more where the operation has ended.
+  // The rejection has no other handler once the operation has ended.
   abort.catch(() => undefined);
   return abort;
 }

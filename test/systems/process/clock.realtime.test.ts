@@ -107,6 +107,23 @@ describe.skipIf(missing('faketime'))('a wrong clock', () => {
     },
   );
 
+  it('counts for an idle server, unless that runs without libfaketime', async () => {
+    let prefix: string[] = [];
+    running = await processSystem({
+      ...TELLER,
+      command: ({ port }) => [...prefix, process.execPath, SERVER, String(port)],
+    }).start('live');
+    const idle = scenario(
+      [[during(7, 8, get())]],
+      [{ kind: 'crash', target: 0, atMs: 0, forMs: 1 }, MINUTE],
+    );
+    expect((await running.execute(idle)).ineffectiveFaults).toEqual([]);
+    prefix = ['env', '-u', 'LD_PRELOAD'];
+    expect((await running.execute(idle)).ineffectiveFaults).toEqual([
+      { fault: 1, reason: expect.stringContaining('has not loaded libfaketime') },
+    ]);
+  });
+
   it('is impossible for a program that does not ask libc, and that is said', async () => {
     const command = `exec env -u LD_PRELOAD node '${SERVER}' {port}`;
     const deaf = processSystem({ ...TELLER, command });
