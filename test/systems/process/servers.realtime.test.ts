@@ -77,12 +77,14 @@ withRedis('Redis loses in a failover what it has acknowledged', async () => {
 
 it('the Redis example keeps the state in its configuration files across a restart', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'linlab-sentinel-'));
-  const define = '../../../src/systems/define.ts';
   onTestFinished(() => {
-    vi.doUnmock(define);
+    vi.doUnmock('linlab');
     rmSync(dir, { recursive: true });
   });
-  vi.doMock(define, () => ({ defineSystem: (definition: unknown) => definition }));
+  vi.doMock('linlab', async (original) => ({
+    ...(await original<object>()),
+    defineSystem: (definition: unknown) => definition,
+  }));
   vi.resetModules();
   const { command } = (await redis()).system as unknown as { command: (node: object) => unknown };
   const files = ['sentinel.conf', 'redis.conf'].map((name) => join(dir, name));
