@@ -146,7 +146,8 @@ const allow = {
     'src/base',
     'src/systems/object',
     'src/systems/process',
-    'src/lab/run/(operations|system)[.]ts',
+    'src/lab/generate/expected-values[.]ts',
+    'src/lab/run/(operations|system|warnings)[.]ts',
     'src/lab/scenario',
   ],
   'src/systems/object': [
