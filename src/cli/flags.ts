@@ -65,7 +65,7 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
 export function seconds(text: string): number {
   const value = Number(text);
   if (/^\d+(\.\d+)?$/.test(text) && value > 0 && value <= 1e7) return value;
-  throw new InvalidArgumentError('Expected a number of seconds above 0.');
+  throw new InvalidArgumentError('Expected a number of seconds above 0, at most 10000000.');
 }
 
 export const systemFlag = (): Option =>

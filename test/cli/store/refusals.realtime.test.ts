@@ -162,7 +162,7 @@ describe('arguments', () => {
       ['get', 'x', '--endpoints', 'localhost'],
       "'localhost' is no endpoint like tcp://127.0.0.1:7400",
     ],
-    [['get', 'x', '--timeout', 'soon'], 'Expected a number of seconds above 0.'],
+    [['get', 'x', '--timeout', 'soon'], 'Expected a number of seconds above 0, at most 10000000.'],
     [['serve'], "required option '--config <file>' not specified"],
     [['member', 'add', 'r1'], 'Expected a whole number from 0 to 8.'],
   ])('%j are refused', async (argv, message) => {
