@@ -5,6 +5,7 @@ import type { Code } from './hosts/code.ts';
 import { SOUND_CODE } from './hosts/code.ts';
 import type { Rules } from './paxos/rules.ts';
 import { FAULT_KINDS, LIVE_FAULTS } from './faults.ts';
+import { warnUnknownOptions } from '../../lab/run/warnings.ts';
 import { PROTOCOL_VERSION } from './protocol/version.ts';
 import { MARKS } from './replica/marks.ts';
 import { simulate } from './hosts/sim/simulate.ts';
@@ -85,6 +86,9 @@ export const searchedCases = async (): Promise<OwnCases> =>
 
 /** The store, or a variant of it, as a system under test. */
 export function kvpaxos(variant: Variant): KvpaxosSystem {
+  for (const field of ['rules', 'sessionRules'] as const) {
+    warnUnknownOptions(`kvpaxos ${field}`, variant[field] ?? {}, Object.keys(SOUND_CODE[field]));
+  }
   // What may have a bug that nobody knows is watched for forerunners, and draws what is recent (generate/recent.ts).
   // Planted bugs are measured as before, so that records of searches hold.
   const searchesMore = variant.expected === 'linearizable';
