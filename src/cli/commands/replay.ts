@@ -260,20 +260,32 @@ function exitCodeFor(
   return verdict === 'unknown' ? EXIT.unknown : EXIT.violation;
 }
 
+/** Why `--update` must leave the file alone, or null. Only evidence may erase a saved failure. */
+function updateObstacle(
+  { scenario, host, signal }: Replay,
+  exact: RunRecord,
+  nearby: VariationResult | null,
+): string | null {
+  if (signal.aborted) return 'the replay was interrupted';
+  if (!isSavedFailure(scenario, host) || (nearby?.failure ?? null) !== null) return null;
+  const { verdict } = nearby === null ? exact.judgement : nearbyOutput(nearby);
+  if (verdict === 'unknown') return 'the replay was inconclusive';
+  return exact.traceHash === null
+    ? 'there is no new schedule, and these runs have no trace hash'
+    : null;
+}
+
 /** Applies `--update` and prints the result. */
 async function conclude(
   replay: Replay,
   exact: RunRecord,
   nearby: VariationResult | null,
 ): Promise<ReplayOutput> {
-  const { io, file, flags, scenario, system, signal } = replay;
+  const { io, file, flags, scenario, system } = replay;
   const failure = nearby?.failure ?? null;
-  // A replay without a result must not erase a saved failure.
-  const { verdict } = nearby === null ? exact.judgement : nearbyOutput(nearby);
-  const isUnfinished =
-    signal.aborted || (verdict === 'unknown' && isSavedFailure(scenario, replay.host));
+  const obstacle = updateObstacle(replay, exact, nearby);
   const updated =
-    flags.update === true && !isUnfinished ? await updateFile(replay, exact, failure) : null;
+    flags.update === true && obstacle === null ? await updateFile(replay, exact, failure) : null;
   const shown = failure ?? exact;
   const output =
     updated === null ? replayOutput(exact, scenario, nearby) : replayOutput(shown, updated, nearby);
@@ -285,9 +297,7 @@ async function conclude(
   if (flags.update === true) {
     tell(
       io,
-      updated === null
-        ? `${file} was not updated: the replay was interrupted or inconclusive`
-        : `${file} now expects this`,
+      obstacle === null ? `${file} now expects this` : `${file} was not updated: ${obstacle}`,
     );
   }
   return output;

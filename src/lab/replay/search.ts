@@ -1,6 +1,7 @@
 // A saved failure that passes may not be fixed: an unrelated change can move the schedule away from the
 // bug. This module searches nearby schedules before the failure is called fixed.
 
+import { DEFAULT_LIMITS, newGenerator, scenarioOf } from '../generate/generate.ts';
 import { sessionsIn } from '../run/guarantees.ts';
 import type { Verdict } from '../run/judge.ts';
 import { judge, mayBeSame } from '../run/judge.ts';
@@ -8,11 +9,14 @@ import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { homeOf, HostError, versionOf } from '../run/system.ts';
+import { drawnFor, homeOf, HostError, versionOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { OF_ANY_SYSTEM } from '../scenario/scenario.ts';
+import { withoutVisitors } from '../shrink/order.ts';
+import { spansOf } from '../shrink/times.ts';
+import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
 
 export interface VariationSearch {
@@ -44,6 +48,9 @@ export interface VariationResult {
 }
 
 const RUNS_MAX = 5000;
+
+/** How long the search still looks for the wanted signature once it has found another. */
+const RUNS_AFTER_OTHER_FAILURE = 500;
 
 export const defaultSearchMs = (host: HostName): number => (host === 'live' ? 30_000 : 10_000);
 
@@ -87,17 +94,50 @@ function runnerFor(search: VariationSearch, host: HostName, running: RunningSyst
   };
 }
 
+/** The number of generated cases that show which delays a campaign gives the system. */
+const SAMPLE_CASES = 32;
+
+/** The longest message delay of the system's campaigns, which respects limits such as `--latency`. */
+async function campaignDelayMs(
+  { system, scenario }: VariationSearch,
+  host: HostName,
+): Promise<number> {
+  if (host === 'live') return 0;
+  if (system.operations === undefined) return Infinity;
+  const generator = newGenerator({
+    ...DEFAULT_LIMITS,
+    ...(await drawnFor(system, host, scenario.replicas, [])),
+  });
+  const cases = Array.from({ length: SAMPLE_CASES }, (_, index) => scenarioOf(generator, 1, index));
+  return Math.max(...cases.map(({ noise }) => noise?.delayMsMax ?? 0));
+}
+
+async function baselineOf(
+  search: VariationSearch,
+  host: HostName,
+  exact: RunRecord | null,
+): Promise<Baseline> {
+  const { operations } = search.system;
+  return {
+    spans: exact === null ? [] : spansOf(exact.scenario, withoutVisitors(exact)),
+    delayMsMax: await campaignDelayMs(search, host),
+    isRead: (operation) => operations?.isReadOnly(operation) ?? operation.kind === 'get',
+  };
+}
+
 /** Yields the schedules to try until the budget is spent. The time limit allows at least one. */
-function* candidates(search: VariationSearch, host: HostName): Generator<Scenario> {
-  const { system, signal, runsMax = RUNS_MAX, msMax = defaultSearchMs(host) } = search;
-  const { expected: _expected, ...scenario } = search.scenario;
-  const isLive = host === 'live';
-  const canDelay =
-    !isLive && (system.noise?.includes('delayMsMax') ?? system.operations === undefined);
+function* candidates(
+  search: VariationSearch,
+  host: HostName,
+  baseline: Baseline,
+): Generator<Scenario> {
+  const { scenario, signal, runsMax = RUNS_MAX, msMax = defaultSearchMs(host) } = search;
   const deadline = performance.now() + msMax;
   for (let attempt = 1; attempt <= runsMax && signal?.aborted !== true; attempt++) {
     // Real processes vary their own schedule, so the saved one deserves more runs.
-    yield isLive && attempt % 3 === 1 ? scenario : variationOf(scenario, attempt, canDelay);
+    yield host === 'live' && attempt % 3 === 0
+      ? scenario
+      : variationOf(scenario, attempt, baseline);
     if (performance.now() >= deadline) return;
   }
 }
@@ -117,15 +157,24 @@ async function findFailure(
     wanted === null || (host === 'live' ? mayBeSame(signature, wanted) : signature === wanted);
   let [variations, passed] = [0, 0];
   let failure: RunRecord | null = null;
-  for (const candidate of candidates(search, host)) {
+  const { expected: _expected, ...scenario } = search.scenario;
+  const options = { hash: false, trace: host === 'live' };
+  const exact = await run(scenario, options);
+  // A nondeterministic system may fail now, although the caller's replay passed.
+  if (exact?.judgement.verdict === 'violation') return { variations: 1, passed, failure: exact };
+  const baseline = await baselineOf(search, host, exact);
+  let lastVariation = Infinity;
+  for (const candidate of candidates({ ...search, scenario }, host, baseline)) {
+    if (variations >= lastVariation) break;
     variations++;
-    const record = await run(candidate, { hash: false, trace: host === 'live' });
+    const record = await run(candidate, options);
     if (record === null) continue;
     const { verdict, signature } = record.judgement;
     if (isPass(verdict) && hasEvidence(record)) passed++;
     if (signature === null) continue;
     if (isWanted(signature)) return { variations, passed, failure: record };
     failure ??= record;
+    lastVariation = Math.min(lastVariation, variations + RUNS_AFTER_OTHER_FAILURE);
   }
   return { variations, passed, failure };
 }

@@ -1,13 +1,29 @@
-// Nearby schedules of a scenario. A variation keeps the operations, the kinds of faults and the cluster
-// settings, and changes when and where things happen. It loses or duplicates messages only if the
-// scenario does, so it never asks a system to survive a new kind of fault.
+// Nearby schedules of a scenario. A variation keeps the writes, the kinds of faults and the cluster
+// settings. It changes when and where things happen, and may repeat reads. It loses or duplicates
+// messages only if the scenario does, so it never asks a system to survive a new kind of fault.
 
 import type { Fault, Trigger } from '../faults/fault.ts';
 import type { Choose } from '../generate/pick.ts';
-import type { Noise, Override, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type {
+  ClientOperation,
+  Noise,
+  Override,
+  PlannedOperation,
+  Scenario,
+} from '../scenario/scenario.ts';
 import { MS_MAX } from '../scenario/schema-parts.ts';
+import type { Span } from '../scenario/span.ts';
 import { spanOf } from '../scenario/span.ts';
 import { chooser } from '../shrink/schedule.ts';
+
+/** Facts about the system as it is today, which guide the variations. */
+export interface Baseline {
+  /** When each client's operations ran in a replay of the saved schedule. */
+  readonly spans: readonly (readonly Span[])[];
+  /** The longest message delay that a variation may introduce. */
+  readonly delayMsMax: number;
+  readonly isRead: (operation: ClientOperation) => boolean;
+}
 
 interface Random {
   readonly choose: Choose;
@@ -15,7 +31,7 @@ interface Random {
   readonly shouldChange: () => boolean;
 }
 
-type Edit = (scenario: Scenario, random: Random) => Scenario;
+type Edit = (scenario: Scenario, random: Random, baseline: Baseline) => Scenario;
 
 const clamp = (ms: number): number => Math.min(MS_MAX, Math.max(0, Math.round(ms)));
 
@@ -54,22 +70,6 @@ const shiftOperations: Edit = (scenario, random) =>
     afterMs: shiftTime(planned.afterMs, random),
   }));
 
-/** Moves the recorded intervals of real processes' operations. Each client keeps its order. */
-const shiftSpans: Edit = (scenario, random) => ({
-  ...scenario,
-  clients: scenario.clients.map((plan) => {
-    let toMs = 0;
-    const operations = plan.operations.map((planned) => {
-      const span = spanOf(planned);
-      if (span === null) return planned;
-      const fromMs = Math.max(toMs, shiftTime(span.fromMs, random));
-      toMs = clamp(fromMs + span.toMs - span.fromMs);
-      return { ...planned, span: { fromMs, toMs } };
-    });
-    return { ...plan, operations };
-  }),
-});
-
 const shiftFaults: Edit = (scenario, random) => ({
   ...scenario,
   faults: scenario.faults.map((fault): Fault => ({
@@ -95,11 +95,10 @@ const shiftOverrides: Edit = (scenario, random) => ({
 const scaleTimes: Edit = (scenario, { choose }) => {
   const factor = choose([0.5, 0.7, 0.9, 1.1, 1.25, 1.5, 2, 3]);
   const scale = (ms: number): number => clamp(Math.ceil(ms * factor));
-  const scaled = mapOperations(scenario, (planned) => {
-    const span = spanOf(planned);
-    const order = span && { span: { fromMs: scale(span.fromMs), toMs: scale(span.toMs) } };
-    return { ...planned, ...order, afterMs: scale(planned.afterMs) };
-  });
+  const scaled = mapOperations(scenario, (planned) => ({
+    ...planned,
+    afterMs: scale(planned.afterMs),
+  }));
   const faults = scenario.faults.map((fault) => ({
     ...fault,
     atMs: scale(fault.atMs),
@@ -118,8 +117,10 @@ const redirectClients: Edit = (scenario, { choose, shouldChange }) => {
   return { ...scenario, clients };
 };
 
-/** Adds noise of the kinds that the overrides have, since the messages they name may no longer exist. */
-const addNoise: Edit = (scenario, { choose }) => {
+/** Adds delays, and noise like the overrides, since the messages that they name may no longer exist. */
+const addNoise: Edit = (scenario, { choose }, { delayMsMax }) => {
+  if (delayMsMax === 0) return scenario;
+  const jitterMs = Math.min(delayMsMax, choose([2, 5, 20, 60]));
   const { overrides, noise } = scenario;
   const longest = (kind: Override['kind']): number =>
     overrides.reduce(
@@ -131,7 +132,7 @@ const addNoise: Edit = (scenario, { choose }) => {
   const added: Noise = {
     delayMsMax: Math.max(
       noise?.delayMsMax ?? 0,
-      choose([2, 5, 20, longest('delay'), longest('delay')]),
+      choose([jitterMs, Math.max(jitterMs, longest('delay'))]),
     ),
     dropPerMille: Math.max(noise?.dropPerMille ?? 0, rate('drop')),
     duplicatePerMille: Math.max(noise?.duplicatePerMille ?? 0, rate('duplicate')),
@@ -140,22 +141,81 @@ const addNoise: Edit = (scenario, { choose }) => {
   return { ...scenario, noise: added };
 };
 
-/**
- * Returns variation number `attempt`, which is the same in every search. `canDelay` says whether the
- * host may delay single messages.
- */
-export function variationOf(scenario: Scenario, attempt: number, canDelay: boolean): Scenario {
+function chooseFrom<T>([first, ...others]: readonly T[], choose: Choose): T | undefined {
+  return first === undefined ? undefined : choose([first, ...others]);
+}
+
+/** Replaces the recorded order of real processes' operations by pauses, which edits can change. */
+const unpinOrder: Edit = (scenario, _, { spans }) => ({
+  ...scenario,
+  clients: scenario.clients.map((plan, client) => ({
+    ...plan,
+    operations: plan.operations.map((planned, place) => {
+      if (spanOf(planned) === null) return planned;
+      const pauseMs =
+        (spans[client]?.[place]?.fromMs ?? 0) - (spans[client]?.[place - 1]?.toMs ?? 0);
+      return { afterMs: clamp(pauseMs), operation: planned.operation };
+    }),
+  })),
+});
+
+/** Postpones one of two clients' operations so that they overlap, however long they now take. */
+const overlapOperations: Edit = (scenario, { choose }, { spans }) => {
+  const timed = spans.flatMap((own, client) =>
+    own.map((span, place) => ({ ...span, client, place })),
+  );
+  const one = chooseFrom(timed, choose);
+  const other = chooseFrom(
+    timed.filter(({ client }) => client !== one?.client),
+    choose,
+  );
+  if (one === undefined || other === undefined) return scenario;
+  // Effects tend to happen just before a call returns, so ends are matched more often.
+  const moment = ({ fromMs, toMs }: Span): number =>
+    toMs - (toMs - fromMs) * (choose([0, 1, 2, 3, 4, 5, 6, 7, 8]) / 8) ** 2;
+  const gapMs = moment(other) - moment(one);
+  const { client, place } = gapMs > 0 ? one : other;
+  const early = scenario.clients[client]?.operations[place];
+  return mapOperations(scenario, (planned) =>
+    planned === early ? { ...planned, afterMs: clamp(planned.afterMs + Math.abs(gapMs)) } : planned,
+  );
+};
+
+/** Shrinking leaves only the read that saw the damage, and that read may now come too early. */
+const repeatReads: Edit = (scenario, { choose }, { spans, isRead }) => {
+  const reads = scenario.clients
+    .flatMap(({ operations }) => operations.map(({ operation }) => operation))
+    .filter(isRead);
+  const endMs = spans.flat().reduce((max, { toMs }) => Math.max(max, toMs), 0);
+  const clients = scenario.clients.map((plan) => {
+    const added = [0, choose([0, endMs])].flatMap((pauseMs) => {
+      const operation = chooseFrom(reads, choose);
+      return operation === undefined ? [] : [{ afterMs: clamp(pauseMs), operation }];
+    });
+    return { ...plan, operations: [...plan.operations, ...added] };
+  });
+  return { ...scenario, clients };
+};
+
+/** Returns variation number `attempt`. The same arguments give the same variation. */
+export function variationOf(scenario: Scenario, attempt: number, baseline: Baseline): Scenario {
   const choose = chooser(attempt);
   const eighths = choose([1, 2, 4, 8]);
   const random = { choose, shouldChange: () => choose([0, 1, 2, 3, 4, 5, 6, 7]) < eighths };
-  const occasional = [scaleTimes, redirectClients, ...(canDelay ? [addNoise] : [])];
+  const sometimes = (edit: Edit): Edit[] => choose([[edit], [], []]);
+  const shifts = [shiftOperations, ...sometimes(scaleTimes)];
   const edits = [
-    shiftOperations,
-    shiftSpans,
+    unpinOrder,
+    ...choose([[overlapOperations], shifts, shifts]),
     shiftFaults,
     shiftOverrides,
-    ...occasional.filter(() => choose([true, false, false])),
+    ...sometimes(redirectClients),
+    ...sometimes(addNoise),
+    ...choose([[repeatReads], []]),
   ];
   const seed = choose([scenario.seed, attempt, attempt]);
-  return edits.reduce<Scenario>((varied, edit) => edit(varied, random), { ...scenario, seed });
+  return edits.reduce<Scenario>((varied, edit) => edit(varied, random, baseline), {
+    ...scenario,
+    seed,
+  });
 }

@@ -11,6 +11,7 @@ import {
   SOUND_CODE,
   SOUND_STORE,
 } from '../../../src/index.ts';
+import type { Baseline } from '../../../src/lab/replay/variation.ts';
 import { variationOf } from '../../../src/lab/replay/variation.ts';
 import { knownScenarios } from '../../../src/systems/kvpaxos/known-scenarios.ts';
 
@@ -18,23 +19,61 @@ const file = new URL('../../../scenarios/mutants/local-reads.json', import.meta.
 const scenario = parseScenario(readFileSync(file, 'utf8'), 'local-reads.json');
 const BUGGY = { ...SOUND_CODE, rules: { ...SOUND_CODE.rules, mayAnswerLocally: () => true } };
 
+/** The saved schedule passes, and variations with another seed meet the bug. */
+const codeFor = ({ seed }: Scenario) => (seed === scenario.seed ? SOUND_CODE : BUGGY);
+
 function systemWith(execute: RunningSystem['execute']): SystemUnderTest {
   return { ...SOUND_STORE, start: async () => ({ execute, stop: async () => undefined }) };
 }
 
 describe('a variation', () => {
+  const BASELINE: Baseline = {
+    spans: [[{ fromMs: 0, toMs: 2 }], [{ fromMs: 0, toMs: 9000 }]],
+    delayMsMax: 7,
+    isRead: ({ kind }) => kind === 'get',
+  };
+  const read = {
+    afterMs: 0,
+    operation: { kind: 'get', key: 'x' },
+    span: { fromMs: 0, toMs: 2 },
+  } as const;
+  const write = { afterMs: 0, operation: { kind: 'put', key: 'x', value: 'a' } } as const;
+  const race = { ...scenario, clients: [{ operations: [read] }, { operations: [write] }] };
+  const variations = Array.from({ length: 100 }, (_, attempt) =>
+    variationOf(race, attempt, BASELINE),
+  );
+  const readers = variations.map(({ clients }) => clients[0]?.operations ?? []);
+
+  it('can move a read to the end of a write that has become slow', () => {
+    expect(readers.some(([first]) => Math.abs((first?.afterMs ?? 0) - 9000) <= 2)).toBe(true);
+    expect(JSON.stringify(readers)).not.toContain('span');
+  });
+
+  it('can repeat a read after everything else', () => {
+    expect(readers.flatMap((own) => own.slice(1))).toContainEqual({
+      afterMs: 9000,
+      operation: read.operation,
+    });
+  });
+
+  it('adds no longer delay than the system allows', () => {
+    expect(Math.max(...variations.map(({ noise }) => noise?.delayMsMax ?? 0))).toBe(7);
+  });
+
   const essence = ({ clients, faults, cluster, noise, overrides }: Scenario): unknown => ({
     cluster,
-    operations: clients.map(({ operations }) => operations.map(({ operation }) => operation)),
+    operations: clients.map(({ operations }) =>
+      operations.map(({ operation }) => operation).filter(({ kind }) => kind !== 'get'),
+    ),
     faults: faults.map(({ kind }) => kind),
     drops: (noise?.dropPerMille ?? 0) > 0 || overrides.some(({ kind }) => kind === 'drop'),
   });
 
-  it('is a valid file with the same operations, settings and kinds of faults', () => {
+  it('is a valid file with the same writes, settings and kinds of faults', () => {
     let attempt = 0;
     for (const known of knownScenarios()) {
       for (let round = 0; round < 4; round++) {
-        const text = formatScenario(variationOf(known, ++attempt, true));
+        const text = formatScenario(variationOf(known, ++attempt, BASELINE));
         expect(essence(parseScenario(text, 'variation.json'))).toEqual(essence(known));
       }
     }
@@ -43,8 +82,13 @@ describe('a variation', () => {
 
 describe('searchVariations', () => {
   it('returns a violation of another signature when the wanted one never occurs', async () => {
-    const system = systemWith(async (one, options) => simulate(one, BUGGY, options));
-    const result = await searchVariations({ system, scenario, signature: 'crash', runsMax: 20 });
+    const system = systemWith(async (one, options) => simulate(one, codeFor(one), options));
+    const result = await searchVariations({
+      system,
+      scenario,
+      signature: 'crash',
+      runsMax: 20,
+    });
     expect(result).toMatchObject({
       variations: 20,
       failure: { judgement: { signature: 'stale-read' } },
@@ -53,7 +97,7 @@ describe('searchVariations', () => {
 
   it('keeps a failure that does not repeat', async () => {
     const system = systemWith(async (one, options) =>
-      simulate(one, options?.trace === true ? SOUND_CODE : BUGGY, options),
+      simulate(one, options?.trace === true ? SOUND_CODE : codeFor(one), options),
     );
     const { failure } = await searchVariations({ system, scenario });
     expect(failure?.judgement.signature).toBe('stale-read');
@@ -84,6 +128,6 @@ describe('searchVariations', () => {
       abort.abort();
       return simulate(one, SOUND_CODE);
     });
-    expect((await searchVariations({ system, scenario, signal: abort.signal })).variations).toBe(1);
+    expect((await searchVariations({ system, scenario, signal: abort.signal })).variations).toBe(0);
   });
 });
