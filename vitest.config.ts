@@ -65,6 +65,7 @@ function project(settings: InlineConfig, groupOrder: number): TestProjectInlineC
       maxWorkers: '100%',
       execArgv: [LARGE_NURSERY, ...SHORT_LIVED, ONE_THREAD],
       sequence: { groupOrder },
+      setupFiles: `${SETUP}/capture-stderr.ts`,
       // The timeouts only detect hangs, so they allow for a heavily loaded machine.
       testTimeout: 240_000,
       hookTimeout: 300_000,

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { missing } from '../../setup/prerequisites.ts';
 
 export interface Repository {
   readonly folder: string;
@@ -19,7 +20,8 @@ export function newRepository(): Repository {
   const who = ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.com'];
   const git: Repository['git'] = (...argv) =>
     execFileSync('git', [...who, ...argv], { cwd: folder, encoding: 'utf8', stdio: 'pipe' }).trim();
-  git('init', '--quiet', '--initial-branch=main');
+  // vitest also runs the body of a skipped `describe`.
+  if (!missing('git')) git('init', '--quiet', '--initial-branch=main');
   return {
     folder,
     git,

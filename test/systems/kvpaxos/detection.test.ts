@@ -82,7 +82,7 @@ function firstFailure(name: string) {
     const { signature } = judge(simulate(scenario, system.code, { hash: false }));
     if (signature === null) continue;
     if (index - start > 200)
-      process.stderr.write(`Update the starting point: '${name}': [${seed}, ${index}]\n`);
+      process.stdout.write(`Update the starting point: '${name}': [${seed}, ${index}]\n`);
     return { system, drawn, scenario, signature };
   }
   throw new Error(`${name} passed ${MAX_CASES} generated cases`);

@@ -9,6 +9,7 @@ import type { StatusOutput } from '../../src/schemas/output.ts';
 import { newRepository } from './bisect/repository.ts';
 import type { Ended } from './captured.ts';
 import { newDesk } from './captured.ts';
+import { missing } from '../setup/prerequisites.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const desk = newDesk();
@@ -39,7 +40,7 @@ async function statusOf(system: string): Promise<StatusOutput | undefined> {
   return only?.status.find((one) => one.system === system);
 }
 
-describe('the status of a corpus', () => {
+describe.skipIf(missing('git'))('the status of a corpus', () => {
   const commits: string[] = [];
   beforeAll(() => {
     const name = 'scenarios/mutants/no-dedup.json';
