@@ -30,7 +30,7 @@ export const specifiersOf = ({ name, exports }: Manifest): string[] =>
 
 /** Variables through which the surrounding test run would change the project's programs. */
 const OUTER_VARIABLES =
-  /^(VITEST|LINLAB_|NODE_(OPTIONS|PATH)$|FORCE_COLOR$|npm_config_local_prefix$)/;
+  /^(VITEST|RUNS_SHARE$|LINLAB_|NODE_(OPTIONS|PATH)$|FORCE_COLOR$|npm_config_local_prefix$)/;
 
 /** Create it while tests are collected. Its folder exists while the surrounding suite runs. */
 export class Project {

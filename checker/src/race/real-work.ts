@@ -59,6 +59,11 @@ export async function realWorkOf(run: () => Promise<unknown>): Promise<readonly 
 
 function placeOf(stack = ''): string {
   const lines = stack.split('\n').slice(1);
-  const own = lines.find((line) => !/node:|AsyncHook\.init/.test(line) && !line.includes(HERE));
+  // Frames of ES modules contain URLs, and frames of CommonJS modules contain paths.
+  const isInternal = (line: string): boolean =>
+    /node:|AsyncHook\.init|\(<anonymous>\)/.test(line) ||
+    line.includes(HERE) ||
+    line.includes(decodeURI(HERE));
+  const own = lines.find((line) => !isInternal(line));
   return own?.trim().replace(/^at /, '') ?? UNKNOWN_PLACE;
 }
