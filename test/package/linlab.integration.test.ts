@@ -108,6 +108,11 @@ describe('the library', () => {
     expect(output).toBe('violation violation <!doctype html>\n');
   });
 
+  it.each(['linlab', 'linlab/porcupine/race'])('%s wraps the clock when it loads', async (name) => {
+    const script = `const { now } = Date; import('${name}').then(() => console.log(Date.now === now))`;
+    expect(await project.run(`node -e "${script}"`)).toBe('false\n');
+  });
+
   it('has complete declarations', async () => {
     project.copyFixture('library.ts');
     project.write(
@@ -179,6 +184,15 @@ describe('the programs', () => {
       'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 2',
       1,
     );
+  });
+
+  it('linlab runs a Maelstrom node with the prebuilt clock', async () => {
+    await project.run('linlab init maelstrom');
+    const system = 'maelstrom -w lin-kv --bin ./maelstrom-node.mjs --node-count 3';
+    const output = await project.run(
+      `linlab run --system '${system}' --cases 3 --seed 1 --workers 1`,
+    );
+    expect(output).toContain('3 linearizable');
   });
 
   it('linlab runs the documented commands that read packaged files', async () => {

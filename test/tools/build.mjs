@@ -1,4 +1,4 @@
-// Builds linlab into dist/: declarations, code, CommonJS entries, page scripts and JSON schemas.
+// Builds linlab into dist/: declarations, code, CommonJS entries, prebuilt scripts and JSON schemas.
 
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -10,6 +10,7 @@ import {
 } from '../../checker/tools/build-steps.mjs';
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
 import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { clockScript, PREBUILT_CLOCK_SCRIPT } from '../../src/systems/maelstrom/clock-script.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const dist = join(root, 'dist');
@@ -88,4 +89,5 @@ writeCommonJsEntries();
 for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
   writeFile(join(dist, `${entry}.js`), await pageScript(page));
 }
+writeFile(join(root, PREBUILT_CLOCK_SCRIPT), readFileSync(clockScript(), 'utf8'));
 for (const [name, text] of publishedSchemas()) writeFile(join(dist, 'schemas', name), text);

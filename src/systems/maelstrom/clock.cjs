@@ -101,7 +101,7 @@ function install(path) {
   lab.on('data', (said) => [...String(said)].forEach((word) => words[word]())).unref();
 
   const timersById = new Map();
-  require('./virtual-time.generated.cjs').installClock({
+  require(process.env.LINLAB_CLOCK_SCRIPT).installClock({
     epochMs: Date.UTC(2020, 0, 1),
     uptimeMs: 0,
     timersById,

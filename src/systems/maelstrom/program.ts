@@ -22,6 +22,7 @@ import { lastLinesOf, signalGroup } from '../process/group.ts';
 import { childrenOf } from '../process/proc.ts';
 import { ProcessTree } from '../process/process-tree.ts';
 import { Sleeper, tellsSleep } from './asleep.ts';
+import { clockScript } from './clock-script.ts';
 
 /** What gives programs the lab's time, by their languages. */
 const pathOf = (name: string): string =>
@@ -105,6 +106,7 @@ export class Program {
         ...process.env,
         NODE_OPTIONS: `${options} --v8-pool-size=1 --require ${JSON.stringify(CLOCK)}`.trim(),
         LINLAB_CLOCK: `${path}.clock`,
+        LINLAB_CLOCK_SCRIPT: clockScript(),
         PYTHONPATH: [PYTHON, process.env.PYTHONPATH ?? []].flat().join(delimiter),
         // Sets come in the same order each time.
         PYTHONHASHSEED: '0',

@@ -10,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { Program, turn } from '../../../src/systems/maelstrom/program.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
-const root = join(import.meta.dirname, '../../..');
 const fixtures = join(import.meta.dirname, 'fixtures');
 const folder = mkdtempSync(join(tmpdir(), 'linlab-clocks-'));
 const outfile = join(folder, 'probes.mjs');
@@ -20,23 +19,6 @@ beforeAll(async () => {
   await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
-
-it('ships a current bundle of the shared clock (run vitest with -u to regenerate it)', async () => {
-  const { outputFiles } = await build({
-    entryPoints: [join(root, 'checker/src/race/clock/preload.ts')],
-    banner: {
-      js: '// Generated from checker/src/race/clock by `npx vitest run test/systems/clocks -u`. Do not edit.',
-    },
-    bundle: true,
-    minifyWhitespace: true,
-    lineLimit: 400,
-    platform: 'node',
-    target: 'node20',
-    write: false,
-  });
-  const bundle = join(root, 'src/systems/maelstrom/virtual-time.generated.cjs');
-  await expect(outputFiles[0]?.text).toMatchFileSnapshot(bundle);
-});
 
 describe.each([
   { name: 'Node', file: process.execPath, args: [outfile], skip: false },

@@ -1,0 +1,33 @@
+// The checker's virtual clock as one CommonJS file, which clock.cjs loads into each node. The package
+// has it prebuilt, and a checkout bundles it once per process.
+
+import { randomUUID } from 'node:crypto';
+import { renameSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type * as Esbuild from 'esbuild';
+
+/** The path of the script in the package. */
+export const PREBUILT_CLOCK_SCRIPT = 'dist/systems/maelstrom/virtual-time.cjs';
+
+const fromRoot = (path: string): string =>
+  fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+
+function bundle(): string {
+  const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof Esbuild;
+  const file = fromRoot('node_modules/.cache/linlab/virtual-time.cjs');
+  const outfile = `${file}.${randomUUID()}`;
+  const entryPoints = [fromRoot('checker/src/race/clock/preload.ts')];
+  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', target: 'node20' });
+  // Nodes of other processes may be reading the file, so it is replaced atomically.
+  renameSync(outfile, file);
+  return file;
+}
+
+let script: string | undefined;
+
+/** Returns the absolute path of the script. */
+export function clockScript(): string {
+  script ??= import.meta.url.endsWith('.ts') ? bundle() : fromRoot(PREBUILT_CLOCK_SCRIPT);
+  return script;
+}
