@@ -71,7 +71,7 @@ describe('the package', () => {
 
   it('contains the scripts that the lab loads into other processes', () => {
     const scripts = filesIn(join(CHECKOUT, 'src')).filter(
-      (file) => !/\.([cm]?ts|json|pyc)$/.test(file),
+      (file) => !/\.([cm]?ts|json|pyc|tsbuildinfo)$/.test(file),
     );
     expect(filesIn(installed('src'))).toEqual(expect.arrayContaining(scripts));
   });
