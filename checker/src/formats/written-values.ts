@@ -1,6 +1,6 @@
 /** Decides which value a write wrote when its invocation and its response disagree. */
 
-import { ednText } from './edn.ts';
+import { ednText, isList } from './edn.ts';
 import type { Edn } from './edn.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
@@ -33,7 +33,15 @@ export function completeWrites(
     if (!WRITES.includes(invocation.f) || completion?.type === 'fail') continue;
     const argument = valueOf(invocation);
     if (completion?.type !== 'ok') {
-      if (argument === null) unknown ??= invocation;
+      if (argument !== null) continue;
+      // An info response may hold an error such as :timeout, so only a number counts as the value.
+      if (
+        completion &&
+        (!isPairs || isList(completion.value)) &&
+        typeof valueOf(completion) === 'number'
+      )
+        late.set(invocation, completion.value);
+      else unknown ??= invocation;
       continue;
     }
     const response = valueOf(completion);

@@ -9,6 +9,7 @@ import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
 import type { Balances, BankInput, BankOutput } from './bank-operations.ts';
 import { show } from './scalar.ts';
+import { checkedSum } from './sum.ts';
 
 export type { Balances, BankInput, BankOutput } from './bank-operations.ts';
 
@@ -76,7 +77,7 @@ function isSeen(
 
 function changed(state: BankState, account: string | null, amount: number): BankState {
   if (account === null) return state;
-  const held = (state.get(account) ?? 0) + amount;
+  const held = checkedSum(state.get(account) ?? 0, amount);
   const next = new Map(state);
   if (held === 0) next.delete(account);
   else next.set(account, held);

@@ -5,6 +5,7 @@
 import { classifyCounter } from '../explain/classify/counter.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
+import { checkedSum } from './sum.ts';
 
 export type CounterInput =
   | { readonly kind: 'add'; readonly amount: number }
@@ -23,7 +24,7 @@ export const counter: CounterModel = {
       case 'read':
         return output === UNKNOWN || output === state ? state : ILLEGAL;
       case 'add': {
-        const next = state + input.amount;
+        const next = checkedSum(state, input.amount);
         return output === UNKNOWN || output === null || output === next ? next : ILLEGAL;
       }
     }

@@ -53,13 +53,19 @@ function emptyLike(value: object): object {
 export const copied = (value: unknown): unknown =>
   deepCopy(value, (one) => (isContainer(one) ? undefined : one));
 
-/** Captures the current state of a result, including class instances, and removes proxies. */
-export function snapshot(value: unknown): unknown {
+/**
+ * Captures the current state of a result, including class instances, and removes proxies.
+ * Instances that cannot be copied go through `convert`.
+ */
+export function snapshot(
+  value: unknown,
+  convert = (instance: object): object => instance,
+): unknown {
   const copies = new Map<object, object>();
   const replace: Replacer = (one) => {
     const target = unwrap(one);
     if (target !== one) return deepCopy(target, replace, '', copies);
-    return isContainer(one) || isRecord(one) ? undefined : one;
+    return isContainer(one) || isRecord(one) ? undefined : convert(one);
   };
   return deepCopy(value, replace, '', copies);
 }

@@ -1,5 +1,6 @@
 /** The proxies of one dependency and of every handle that it returns. */
 
+import { types } from 'node:util';
 import type { Callback } from './callbacks.ts';
 import { Callbacks, isCallback, isSubscription } from './callbacks.ts';
 import type { Channel, Request } from './channel.ts';
@@ -66,6 +67,8 @@ export class Dependency implements Handles {
       get: (_, key) => this.#read(target, key, path, methods),
       set: (_, key, value) => {
         this.#transfer.noteWrite(target);
+        // The client's own promise keeps its identity when it is read back.
+        if (types.isPromise(value)) methods.set(value, value);
         return Reflect.set(target, key, value);
       },
       has: (_, key) => Reflect.has(target, key),
@@ -108,6 +111,15 @@ export class Dependency implements Handles {
     if (known !== undefined) return known;
     const name = typeof key === 'string' ? key : (key.description ?? '').replace('Symbol.', '');
     const place = `${path}.${name.replaceAll(/\s+/g, '-')}`;
+    if (types.isPromise(value) && thenableKind(value) === 'promise') {
+      const converted = value.then((result) => this.#transfer.toClient(result, place));
+      // Reading a property must not cause an unhandled rejection.
+      converted.catch(() => undefined);
+      methods.set(value, converted);
+      return converted;
+    }
+    // RxJS installs the client's operators with `lift`, and needs them to run synchronously.
+    if (key === 'lift' && 'subscribe' in target) return value;
     if (typeof value !== 'function')
       return typeof key === 'string' && isHandle(value) ? this.wrap(value, place) : value;
     if (typeof target === 'function' && FUNCTION_KEYS.has(key) && !Object.hasOwn(target, key))
@@ -187,6 +199,7 @@ export class Dependency implements Handles {
   ): Request {
     const copies = new Map<object, object>();
     const sent = args.map((one) => {
+      if (this.#transfer.savesSharedRow(one, path)) this.#world.sharedRow = path;
       if (!isCallback(one)) return this.#transfer.toDependency(one, copies);
       const callback = this.#callbacks.open(one, path, realCall);
       callbacks.push(callback);

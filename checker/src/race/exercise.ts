@@ -3,6 +3,7 @@
 import type { Evidence, EvidenceGap, ObservedCall } from '../index.ts';
 import { EvidenceCounter, evidenceGaps, pairEvents } from '../index.ts';
 import { LAST, letterOf } from './plan.ts';
+import { RETURN_DATA, isBlank, isLazy } from './results.ts';
 import type { Run } from './run.ts';
 
 /** The race found no failure, but its runs could not have shown one. */
@@ -29,6 +30,8 @@ interface Expectations {
   readonly methods: readonly string[];
   /** Whether an application error counts as a result, for example because a model confirmed it. */
   readonly acceptsErrors: boolean;
+  /** False if the user's model interprets the results. */
+  readonly comparesResults: boolean;
   readonly isExhaustive: boolean;
 }
 
@@ -45,6 +48,9 @@ export class Exercise {
   #hasWaited = false;
   #isSynchronous = true;
   #isWrappedWhole = false;
+  #hasResults = false;
+  #lazyMethod: string | null = null;
+  #sharedRow: string | null = null;
   #cutAfter: number | null = null;
 
   constructor(expectations: Expectations) {
@@ -69,6 +75,7 @@ export class Exercise {
     this.#hasWaited ||= run.trace.some(({ turn }) => turn.kind !== 'call');
     this.#isSynchronous &&= run.isSynchronous;
     this.#isWrappedWhole ||= run.isSerialized;
+    this.#sharedRow ??= run.sharedRow;
     this.#counter.addHistory(this.#observe(run));
     for (const [name, applied] of run.faults) this.#counter.addFault(name, applied);
   }
@@ -92,6 +99,14 @@ export class Exercise {
       return [
         `${this.lateMethod} returned after its run had ended, so its result was not checked. ${WRAP_DEPENDENCIES}`,
       ];
+    if (this.#lazyMethod !== null && this.#expectations.comparesResults)
+      return [
+        `${this.#lazyMethod} returns an iterator or stream, whose items were not checked. ${RETURN_DATA}`,
+      ];
+    if (this.#sharedRow !== null && this.evidence.overlaps > 0)
+      return [
+        `clients share the instance that they pass to ${this.#sharedRow}, which hides lost updates. \`slow()\` cannot copy it, so make the store return a new instance for each read.`,
+      ];
     return gaps.map((gap) => `${gap.reason}. ${this.#remedy(gap)}`);
   }
 
@@ -103,6 +118,9 @@ export class Exercise {
     if (this.#cutAfter !== null) {
       return `race: nothing was found, but there was time for ${this.#cutAfter} runs only. With \`runs\` it takes the time that it needs.`;
     }
+    if (!this.#hasResults && this.#expectations.comparesResults) {
+      return 'race: no call returned data to compare, so only errors and deadlocks could be found. To check the state, add a method that reads it to `calls` or `then`.';
+    }
     if (this.#hasWaited || inMemory) return null;
     return 'race: nothing was found, but the object asks nothing of anyone, so that only the moments at which calls begin could change. What it waits for in earnest belongs behind `slow`: `object: (slow) => new Cache(slow(database))`. If it waits for nobody, say `inMemory: true`.';
   }
@@ -112,6 +130,9 @@ export class Exercise {
       const { client, call } = input.planned;
       const [type] = call;
       const error = completeIndex === null ? undefined : history[completeIndex]?.note;
+      const output = completeIndex === null ? undefined : history[completeIndex]?.output;
+      this.#hasResults ||= !isBlank(output);
+      if (isLazy(output)) this.#lazyMethod ??= type;
       const hasCrashed =
         outcome === 'ok' &&
         error !== undefined &&

@@ -6,12 +6,12 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../index.ts';
 import type { Model } from '../index.ts';
-import { snapshot } from './copy.ts';
 import type { Call } from './plan.ts';
 import { LAST, tellCall } from './plan.ts';
 import type { Made, Subject } from './run.ts';
 import { answerOf, hasNewestObject, made, settle, thrown } from './run.ts';
 import { RealWorkError, realWorkOf } from './real-work.ts';
+import { comparable } from './results.ts';
 import { quiet } from './turn.ts';
 import { World } from './world.ts';
 
@@ -200,7 +200,7 @@ class Sequences {
     const call = async (): Promise<void> => {
       await this.#wait(world, last.atMs);
       try {
-        answer = { output: snapshot(await answerOf(object, last.planned)) };
+        answer = { output: comparable(await answerOf(object, last.planned), object) };
       } catch (error) {
         answer = { output: thrown(error) };
       }

@@ -4,8 +4,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { describeEvidence } from '../index.ts';
+import { describeEvidence, operationsOf } from '../index.ts';
 import { having, mustCall, mustMakeSense } from './asked.ts';
+import { snapshot } from './copy.ts';
 import { Cases } from './draw.ts';
 import type { Arguments } from './draw.ts';
 import { EveryOrder } from './every.ts';
@@ -22,6 +23,7 @@ import { sceneOf } from './picture.ts';
 import type { Call, Plan } from './plan.ts';
 import { inOrder, planned, renamings } from './plan.ts';
 import { RealWorkError, realWorkOf } from './real-work.ts';
+import { RETURN_DATA, comparable, hasIdentity, isLazy } from './results.ts';
 import type { Made, Run, Subject } from './run.ts';
 import { STEPS_MAX, execute } from './run.ts';
 import { chance, withDelayLimit } from './schedules.ts';
@@ -110,6 +112,7 @@ class Search {
     this.#exercise = new Exercise({
       methods: listed === null ? methods : Object.keys(test.then ?? {}),
       acceptsErrors: (test.like ?? test.model ?? test.again) !== undefined || test.runs === 0,
+      comparesResults: test.model === undefined,
       isExhaustive: Boolean(test.every),
     });
     this.#methods = methods;
@@ -118,6 +121,7 @@ class Search {
       make: object,
       mayRefuse: test.mayRefuse ?? (() => false),
       later,
+      capture: test.model === undefined ? comparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.#exercise.lateMethod ??= method),
     };
     const make = test.like === undefined ? object : having('like', test.like, methods);
@@ -346,6 +350,13 @@ class Search {
     const [work] = await realWorkOf(() => this.#glance(run.plan));
     if (work !== undefined) throw new RealWorkError(work);
     if (isSame) return;
+    const unique = operationsOf(run.history).find(
+      (one) => one.return !== null && (isLazy(one.output) || hasIdentity(one.output)),
+    );
+    if (unique !== undefined && fault.kind === 'violation' && this.#itself !== null)
+      throw new TypeError(
+        `race: the results of ${unique.input.planned.call[0]} cannot be compared, because they contain a function, symbol, iterator or stream. ${RETURN_DATA}`,
+      );
     const head = `a failure that does not repeat: ${await headline(this.#judge, { run, fault })}`;
     throw this.#unshrunk(run, head, run.hasRealOverlap ? REAL_TIMING : UNREPEATED);
   }

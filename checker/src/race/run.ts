@@ -5,7 +5,6 @@
 
 import { types } from 'node:util';
 import type { HistoryEvent } from '../index.ts';
-import { snapshot } from './copy.ts';
 import { reallyWait } from './event-loop.ts';
 import type { Plan, Planned } from './plan.ts';
 import { LAST, argumentsOf, clientsOf, tellCall } from './plan.ts';
@@ -14,7 +13,7 @@ import type { Later, Slow } from './slow.ts';
 import { slowIn } from './slow.ts';
 import type { Schedule, Step, Turn } from './turn.ts';
 import { quiet } from './turn.ts';
-import { isThenable } from './values.ts';
+import { isThenable, unwrap } from './values.ts';
 import { MAKING, Taken, World, untilIdle } from './world.ts';
 
 /** What an object answers that throws. */
@@ -35,6 +34,8 @@ export interface Subject {
   /** An answer or an error that is always allowed, such as "busy": the call had no effect. */
   readonly mayRefuse: (answer: unknown) => boolean;
   readonly later: Later;
+  /** Converts a result into the output that the model receives. */
+  readonly capture: (result: unknown, object: object) => unknown;
   /** Called when a method returns after its run has ended. */
   readonly onLateReturn: (method: string) => void;
 }
@@ -60,6 +61,7 @@ export interface Run {
   /** The object is itself a real dependency, and executed one call at a time. */
   readonly isSerialized: boolean;
   readonly faults: ReadonlyMap<string, number>;
+  readonly sharedRow: World['sharedRow'];
   /** A real call that timed out and left a client waiting. */
   readonly timedOut: RealCall | null;
 }
@@ -131,6 +133,7 @@ async function once(
     isSynchronous: clients.isSynchronous,
     isSerialized: world.wrappedObject?.isReal === true && !realCalls.hasOverlapped,
     faults,
+    sharedRow: world.sharedRow,
     timedOut: clients.busy > 0 ? realCalls.timedOut : null,
   };
 }
@@ -273,11 +276,12 @@ class Clients {
     const isRefusal = (answer: unknown): boolean =>
       planned.client !== LAST && this.#subject.mayRefuse(answer);
     try {
-      const output = snapshot(await answerOf(this.#object, planned, this.#noteSuspension));
+      const result = await answerOf(this.#object, planned, this.#noteSuspension);
+      const output = this.#subject.capture(result, this.#object);
       if (this.hasEnded) this.#subject.onLateReturn(planned.call[0]);
       this.#see({
         process,
-        type: isRefusal(output) ? 'fail' : 'ok',
+        type: isRefusal(unwrap(result)) ? 'fail' : 'ok',
         time: this.#world.nowMs,
         output,
       });

@@ -6,6 +6,7 @@
 import { isDeepStrictEqual, types } from 'node:util';
 import { deepCopy, trackChanges } from './copy.ts';
 import type { Discoveries } from './discoveries.ts';
+import { visibleState } from './results.ts';
 import {
   className,
   classTraits,
@@ -33,6 +34,8 @@ export function handleName(value: object, fallback: string): string {
 /** Methods that take back a resource, which they recognize by identity. */
 const RELEASE = /\.(release|unlock|free|destroy|checkin|giveBack|putBack)\w*$/i;
 
+const SAVE = /\.(save|put|set|update|upsert|persist|store|write|replace)\w*$/;
+
 export class Transfer {
   readonly #handles: Handles;
   readonly #discoveries: Discoveries;
@@ -41,6 +44,9 @@ export class Transfer {
   readonly #counterparts = new Map<unknown, object>();
   /** For each copied result, a function that applies the client's changes to the original. */
   readonly #changes = new Map<object, () => void>();
+  /** Objects that a call has returned since they were last saved. */
+  readonly #loaded = new Set<unknown>();
+  readonly #savedStates = new Map<unknown, object>();
 
   constructor(handles: Handles, discoveries: Discoveries, isReal: boolean) {
     this.#handles = handles;
@@ -54,6 +60,7 @@ export class Transfer {
     const replace = (value: object, place: string): unknown => {
       if (this.#isOwnProxy(value)) return value;
       const known = this.#handles.known(value);
+      this.#loaded.add(value);
       if (known !== undefined) return known;
       const isData = isContainer(value) && !(isPlain(value) && hasOwnMethods(value));
       if (isData || this.#isRow(value, 'received')) return undefined;
@@ -121,6 +128,20 @@ export class Transfer {
   /** Records that the client treats a wrapped instance as a row: it saves it or assigns a field. */
   noteWrite(target: object): void {
     this.#isRow(target, 'sent');
+  }
+
+  /**
+   * Records a save, and returns whether one uncopied instance went through a second cycle of load,
+   * change and save. Its clients see each other's unsaved changes, which hides lost updates.
+   */
+  savesSharedRow(argument: unknown, path: string): boolean {
+    const row = unwrap(argument);
+    if (this.#isReal || row === argument || !isReference(row) || !SAVE.test(path)) return false;
+    if (isRecord(row) || !this.#loaded.delete(row)) return false;
+    const before = this.#savedStates.get(row);
+    const state = visibleState(row);
+    this.#savedStates.set(row, state);
+    return before !== undefined && !isDeepStrictEqual(before, state);
   }
 
   #isOwnProxy(value: object): boolean {

@@ -35,6 +35,9 @@ export const sourceOf = (code: unknown): string =>
 interface ClassTraits {
   readonly isNative: boolean;
   readonly hasMethods: boolean;
+  readonly hasPrivateState: boolean;
+  /** The class has private state and no asynchronous methods. */
+  readonly isPrivateValue: boolean;
   /** The class has neither private state nor asynchronous methods. */
   readonly isCopyable: boolean;
   /** Instances must pass a brand check, which a proxy or a copy fails. */
@@ -65,14 +68,17 @@ export function classTraits(instance: object): ClassTraits {
     }
   }
   const isAsynchronous = ASYNCHRONOUS.test(source);
+  const hasPrivateState = PRIVATE_STATE.test(source);
   const traits = {
     isNative:
       Object.hasOwn(prototype, 'constructor') && NATIVE.test(sourceOf(prototype.constructor)),
     hasMethods,
-    isCopyable: !isAsynchronous && !NATIVE.test(source) && !PRIVATE_STATE.test(source),
+    hasPrivateState,
+    isPrivateValue: hasPrivateState && !isAsynchronous,
+    isCopyable: !isAsynchronous && !NATIVE.test(source) && !hasPrivateState,
     rejectsProxies:
       PLATFORM_VALUE.test(className(instance)) ||
-      (Array.isArray(instance) && PRIVATE_STATE.test(source)) ||
+      (Array.isArray(instance) && hasPrivateState) ||
       (!isAsynchronous && PRIVATE_STATE_OF_ARGUMENT.test(source)),
   };
   traitsByPrototype.set(prototype, traits);

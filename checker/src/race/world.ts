@@ -155,6 +155,8 @@ export class World {
   wrappedObject: SlowDependency | undefined;
   /** The number of faults applied to each dependency that may fail. */
   readonly faults = new Map<string, number>();
+  /** A method that saved a mutable instance which several calls had loaded without a copy. */
+  sharedRow: string | null = null;
   #pending: Turn[] = [];
   #draws = 0;
   #looks = 0;

@@ -67,6 +67,11 @@ describe('a response', () => {
       edn('write', '[1 nil]', '[1 4]') + edn('read', '[1 nil]', '[1 4]'),
     ],
     ['supplies the value of an enqueue', edn('enqueue', 'nil', '4') + edn('dequeue', 'nil', '4')],
+    [
+      'supplies the number of an info write',
+      edn('write', 'nil', '4', 'info') +
+        edn('read', 'nil', '4').replaceAll(':process 0', ':process 1'),
+    ],
     ['may be an acknowledgement', edn('write', 'nil', ':ok') + edn('read', 'nil')],
     ['may be a revision', edn('write', '7', '1') + edn('write', 'nil', '2') + edn('read', 'nil')],
     [

@@ -28,7 +28,7 @@ it('an object that asks nothing of anyone is told of, unless that is right', asy
 
 it('one that asks, or waits for a timer, is not', async () => {
   await race({ object: (slow) => slow(new Counter()), ...few });
-  const late = { add: () => new Promise<void>((go) => setTimeout(go, 5)) };
+  const late = { add: () => new Promise<number>((go) => setTimeout(go, 5, 1)) };
   await race({ object: () => late, ...few });
   expect(warn).not.toHaveBeenCalled();
 });

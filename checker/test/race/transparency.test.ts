@@ -75,6 +75,18 @@ class CountedRows extends Array<number> {
   }
 }
 
+class Observable {
+  #operator = (value: number): number => value;
+  lift(operator: (value: number) => number): Observable {
+    const lifted = new Observable();
+    lifted.#operator = operator;
+    return lifted;
+  }
+  async subscribe(): Promise<number> {
+    return this.#operator(1) + 1;
+  }
+}
+
 function createStore() {
   const rows = [1, 2, 3];
   const tokens = new Set<object>();
@@ -120,6 +132,12 @@ function createStore() {
       tokens.add(token);
       return token;
     },
+    acquire() {
+      const token = { id: tokens.size };
+      tokens.add(token);
+      return { promise: Promise.resolve(token), abort: () => tokens.delete(token) };
+    },
+    changes: () => new Observable(),
     unlock: async (token: object) => tokens.delete(token),
     holds: async (token: object) => tokens.has(token),
     counted: async () => new CountedRows(),
@@ -202,6 +220,12 @@ const STEPS: Record<string, (store: Store, n: number) => unknown> = {
     return row;
   },
   'a draft changed by a callback': (store, n) => store.edit((row) => void row.items.push(n)),
+  'a promise in a property': async (store) => store.unlock(await store.acquire().promise),
+  'an RxJS operator': (store, n) =>
+    store
+      .changes()
+      .lift((value) => value * n)
+      .subscribe(),
   'a lock token': async (store) => store.holds(await store.lock()),
   'a resource changed before its release': async (store, n) =>
     store.unlock(Object.assign(await store.lock(), { uses: n })),

@@ -1,0 +1,118 @@
+/** Values with hidden state cause neither a silent pass nor a false alarm. */
+
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { race } from '../../src/race/index.ts';
+import { Counter, SHORT_SEARCH, racyIncrement } from './counter.ts';
+
+class PrivateRow {
+  #count: number;
+  constructor(count = 0) {
+    this.#count = count;
+  }
+  get count(): number {
+    return this.#count;
+  }
+  get successor(): PrivateRow {
+    return new PrivateRow(this.#count + 1);
+  }
+  get error(): never {
+    throw new Error('there is no error');
+  }
+  increment(): number {
+    return ++this.#count;
+  }
+}
+
+class AsyncRow {
+  count = 0;
+  async increment(): Promise<number> {
+    return ++this.count;
+  }
+}
+
+const raceReturning = (wrap: (count: number) => unknown, isRacy = false): Promise<unknown> =>
+  race({
+    ...SHORT_SEARCH,
+    object: (slow) => {
+      const store = slow(new Counter());
+      return { op: async () => wrap(await (isRacy ? racyIncrement(store) : store.increment())) };
+    },
+  });
+
+describe('the comparison of results', () => {
+  it.each<[string, (count: number) => unknown]>([
+    ['getters', (count) => new PrivateRow(count)],
+    ['nested getters', (count) => ({ rows: [new PrivateRow(count)] })],
+    ['toString', (count) => new URLSearchParams(`count=${count}`)],
+  ])('reads private state through %s', async (_, wrap) => {
+    await expect(raceReturning(wrap, true)).rejects.toThrow(/^not linearizable/);
+    await expect(raceReturning(wrap)).resolves.toMatchObject({ runs: 30 });
+  });
+
+  it.each<[string, () => unknown]>([
+    ['function', () => ({ release: () => true })],
+    ['symbol', () => Symbol('token')],
+  ])('rejects a new %s without reporting a race', async (_, wrap) => {
+    await expect(raceReturning(wrap)).rejects.toThrow('results of op cannot be compared');
+  });
+
+  it('is inconclusive for an iterator', async () => {
+    await expect(raceReturning((count) => [count].values())).rejects.toThrow(
+      'inconclusive: op returns an iterator',
+    );
+  });
+
+  it('ignores the state of an object that returns itself', async () => {
+    class Chain extends PrivateRow {
+      op(): this {
+        this.increment();
+        return this;
+      }
+      read(): number {
+        return this.count;
+      }
+    }
+    const result = race({
+      ...SHORT_SEARCH,
+      object: () => new Chain(),
+      then: { read: [] },
+      inMemory: true,
+    });
+    await expect(result).resolves.toMatchObject({ runs: 30 });
+  });
+
+  it('warns when no call returns data', async () => {
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    await raceReturning(() => undefined);
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('no call returned data'));
+  });
+});
+
+describe.each(Object.entries({ PrivateRow, AsyncRow }))('a store that shares one %s', (_, Row) => {
+  const raceWith = (clients: number): Promise<unknown> =>
+    race({
+      ...SHORT_SEARCH,
+      clients,
+      object: (slow) => {
+        let stored = new Row();
+        const store = slow({
+          load: async () => stored,
+          save: async (row: typeof stored) => void (stored = row),
+        });
+        return {
+          async op() {
+            const row = await store.load();
+            const count = await row.increment();
+            await store.save(row);
+            return count;
+          },
+        };
+      },
+    });
+
+  it('is inconclusive only with several clients', async () => {
+    await expect(raceWith(3)).rejects.toThrow('share the instance that they pass to db.save');
+    await expect(raceWith(1)).resolves.toMatchObject({ runs: 30 });
+  });
+});
