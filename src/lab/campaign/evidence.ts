@@ -1,5 +1,6 @@
 // Counts the evidence behind a campaign's verdict: completed operations, overlaps and applied faults.
 
+import { kvModel } from 'linlab/porcupine';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { SystemUnderTest } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -37,11 +38,16 @@ const zeros = (names: readonly string[]): Counts =>
   Object.fromEntries(names.map((name) => [name, 0]));
 
 /** Returns zero counts for every operation type and fault that a system declares. */
-export function emptyEvidence({ operations, faults }: SystemUnderTest): Evidence {
+export function emptyEvidence({ operations, faults, model }: SystemUnderTest): Evidence {
+  const kinds = operations?.kinds ?? [];
+  // These operations return nothing, so every history passes unless a client also reads.
+  const onlyWrites =
+    model?.name === kvModel.name &&
+    operations?.kinds.every((kind) => ['put', 'append'].includes(kind));
   return {
     cases: 0,
     declaresOperations: operations !== undefined,
-    completed: zeros(operations?.kinds ?? []),
+    completed: zeros(onlyWrites === true ? [...kinds, 'get'] : kinds),
     errors: {},
     casMismatches: 0,
     overlaps: 0,

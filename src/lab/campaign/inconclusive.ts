@@ -1,5 +1,6 @@
 // The evidence rule: decides whether a campaign without a violation is a pass or inconclusive.
 
+import { CRASH_KINDS } from '../faults/fault.ts';
 import type { Sum } from './batch.ts';
 import type { Evidence } from './evidence.ts';
 
@@ -51,7 +52,11 @@ function* operationGaps(sum: Sum, evidence: Evidence): Iterable<EvidenceGap> {
     const metFaults = sum.coverage.faultyWrites > 0;
     if (!evidence.declaresOperations && metFaults && calls < RARE_TYPE_CALLS) continue;
     yield error === undefined
-      ? gap(`no ${kind} operation was called`, MORE_CASES, isShort)
+      ? gap(
+          `no ${kind} operation was called`,
+          `${MORE_CASES}, and check that the system declares it`,
+          isShort,
+        )
       : gap(
           `no ${kind} operation completed (${error})`,
           'fix the call, or return the error from `perform` if it is a valid result',
@@ -88,7 +93,10 @@ function* coverageGaps(sum: Sum, marks: readonly string[]): Iterable<EvidenceGap
     yield gap(`only ${String(share)} % of all operations succeeded`, remedy);
   }
   const hasFaults = Object.keys(evidence?.faults ?? mix.planned).length > 0;
-  if (hasFaults && faultyWrites === 0) {
+  // The first cases on a single node write before a crash and read after it.
+  const hasCrashed = CRASH_KINDS.some((kind) => (evidence?.faults[kind] ?? 0) > 0);
+  const isExempt = isShort && hasCrashed && evidence?.declaresOperations === true;
+  if (hasFaults && faultyWrites === 0 && !isExempt) {
     const remedy = `${MORE_CASES} with the system's faults enabled`;
     yield gap('no write was under way during any fault', remedy, isShort);
   }

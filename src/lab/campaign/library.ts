@@ -7,7 +7,7 @@ import { warnIgnoredOption, warnUnknownOptions } from '../run/warnings.ts';
 import type { CampaignRequest, CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
 import { ignoredOptions } from './ignored-options.ts';
-import { describeGaps } from './inconclusive.ts';
+import { describeGaps, isInconclusive } from './inconclusive.ts';
 
 /** A campaign found no violation, but it lacks the evidence for a pass. */
 export class InconclusiveError extends Error {
@@ -93,5 +93,7 @@ export async function runLibraryCampaign(request: CampaignRequest): Promise<Camp
   if (result.inconclusive?.some(({ mayBeChance }) => !mayBeChance) === true) {
     throw new InconclusiveError(result);
   }
+  if (isInconclusive(result))
+    process.emitWarning(new InconclusiveError(result).message, 'LinlabWarning');
   return result;
 }

@@ -139,3 +139,6 @@ export function targetOf(fault: Fault): Target | null {
 
 /** Bits of drafts that stand for kinds of faults (descriptor.ts): kinds beyond them share one with an earlier kind. */
 export const FAULT_BITS = 14;
+
+/** The faults that kill a node and restart it. */
+export const CRASH_KINDS: readonly FaultKind[] = ['crash', 'wipe', 'tear'];

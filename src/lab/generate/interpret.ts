@@ -18,7 +18,13 @@ import { faultOf, frameOf } from './draw-faults.ts';
 import { drawnNoise, orQuiet } from './draw-noise.ts';
 import { withExpectedValues } from './expected-values.ts';
 import type { Next } from './opening.ts';
-import { OPENING_DRAFT, openingClients, openingFault, openingOf } from './opening.ts';
+import {
+  OPENING_DRAFT,
+  openingClients,
+  openingFault,
+  openingOf,
+  singleNodeClients,
+} from './opening.ts';
 import { hurried, paceMs } from './pace.ts';
 import { pick } from './pick.ts';
 import type { Reading } from './reading.ts';
@@ -111,9 +117,11 @@ function opening(
   if (aim === null) return null;
   const { replicas } = reading;
   const frame = { ...frameOf(draft, reading, replicas, COMMON_FAULTS), kinds: [aim.kind] };
-  const faults = [openingFault(faultOf(OPENING_DRAFT, frame), aim.target, failoverMs)];
-  const clients = openingClients(drawsOf(operations, draft, true), replicas, failoverMs);
-  return { ...EMPTY, replicas, clients, faults, seed: draft.seed };
+  const fault = openingFault(faultOf(OPENING_DRAFT, frame), aim.target, failoverMs);
+  const draws = drawsOf(operations, draft, true);
+  const clients =
+    replicas === 1 ? singleNodeClients(draws, fault) : openingClients(draws, replicas, failoverMs);
+  return { ...EMPTY, replicas, clients, faults: [fault], seed: draft.seed };
 }
 
 /** Of a scene: before the fault, while it lasts, and after it. */

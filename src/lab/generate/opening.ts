@@ -2,6 +2,7 @@
 // each kind of fault hits the leader, and then a follower, while every node is written to and read, all on one key.
 
 import type { Fault, FaultKind, Target } from '../faults/fault.ts';
+import { CRASH_KINDS } from '../faults/fault.ts';
 import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 import type { FaultDraft } from './draft.ts';
 import type { Reading } from './reading.ts';
@@ -47,6 +48,32 @@ export function openingFault(drawn: Fault, target: Target, failoverMs: number): 
 export type Next = (afterMs: number) => PlannedOperation;
 
 /**
+ * The clients of an opening case on a single node. Spans fix the order, because a cold server may not acknowledge
+ * a write before the fault is due, and a fault may take long to begin or to end.
+ */
+export function singleNodeClients(
+  { write, look }: { readonly write: Next; readonly look: Next },
+  { kind, atMs, forMs }: Fault,
+): ClientPlan[] {
+  const [hitMs, healedMs] = [atMs + SETTLES_MS, atMs + forMs + 1];
+  const during = (fromMs: number, toMs: number, next: Next) => ({
+    ...next(fromMs),
+    span: { fromMs, toMs },
+  });
+  // A write that waits for the restart would overwrite the key before a read can show the loss.
+  const writeMs = CRASH_KINDS.includes(kind) ? healedMs + SETTLES_MS : hitMs;
+  return [
+    during(0, SETTLES_MS, write),
+    look(0),
+    write(atMs - AHEAD_MS),
+    during(hitMs, healedMs, look),
+    during(writeMs, healedMs + SETTLES_MS, write),
+    during(hitMs + SETTLES_MS, healedMs, look),
+    during(healedMs, healedMs, look),
+  ].map((operation) => ({ operations: [operation] }));
+}
+
+/**
  * Who writes to a node that is hit may wait until the fault is over, so others read, and others again come after the
  * failover. The host reads every node once everything has healed.
  */
@@ -72,8 +99,6 @@ export function openingClients(
       () => [look(hitMs + 2 * failoverMs)],
     );
   }
-  // A single node has one client per part, so no other calls are certain to overlap.
-  if (replicas === 1) parts.push(() => [look(0)]);
   // Clients ask the nodes in turn.
   return parts.flatMap((part) => Array.from({ length: replicas }, () => ({ operations: part() })));
 }

@@ -227,7 +227,7 @@ export class Cluster {
     const deadline = performance.now() + CLOCK_ASKED_WITHIN_MS;
     while (clock?.isAsked === false) {
       if (performance.now() > deadline) {
-        const why = `${this.#definition.name} does not ask libc for the time, as programs in Go do not`;
+        const why = `${this.#definition.name} does not ask libc for the time of day while it runs (typical of Go programs and of servers that use only the monotonic clock)`;
         throw refusal('clock', why, 'leave it out');
       }
       await this.#look(node);

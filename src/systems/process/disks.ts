@@ -5,8 +5,10 @@ export interface Disks {
   readonly pid: number;
   /** Where a node's folder is. */
   folderOf(id: number): string;
-  /** Leaves no room. Files keep what is left of their last page. */
+  /** Leaves no room. Files may keep what is left of their last page. */
   fill(id: number): Promise<void>;
+  /** Returns whether a program was refused space, or queried the free space, since the disk became full. */
+  wasFullNoticed?(id: number): Promise<boolean>;
   free(id: number): Promise<void>;
   /** Of what was not synced, some or all is lost. Nobody uses it meanwhile. `seed`: of what is. */
   cutPower?(id: number, seed: number): Promise<void>;

@@ -4,7 +4,7 @@
 import { setMaxListeners } from 'node:events';
 import { saltedUnit } from '../../base/hash.ts';
 import type { Fault, FaultKind, Target } from '../../lab/faults/fault.ts';
-import { targetOf } from '../../lab/faults/fault.ts';
+import { CRASH_KINDS, targetOf } from '../../lab/faults/fault.ts';
 import { separates } from '../../lab/faults/separates.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -37,14 +37,12 @@ export function inflictable(faults: readonly Fault[]): readonly Inflicted[] {
   });
 }
 
-/** A node's program is killed by them. */
-const CRASHES: readonly ProcessFault[] = ['crash', 'wipe', 'tear'];
-
 const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full'];
 
 /** Whether a fault keeps the node that led at first from most of its cluster. */
 function takesLeader(fault: Inflicted, hit: number, size: number): boolean {
-  if (fault.kind !== 'partition') return hit === 0 && [...CRASHES, 'pause'].includes(fault.kind);
+  if (fault.kind !== 'partition')
+    return hit === 0 && [...CRASH_KINDS, 'pause'].includes(fault.kind);
   const isCut = separates(fault.shape, hit, size);
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
@@ -58,6 +56,7 @@ const NO_EFFECT = {
   signal:
     "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
   disk: "the node's folder is empty; store its data in {dir}, or leave this fault out",
+  full: 'the node needed no new space in {dir} while its disk was full; run more cases, write larger values, or leave this fault out',
   clock:
     'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
   network:
@@ -209,7 +208,7 @@ export class Faults {
     const { kind, atMs, forMs } = fault;
     await this.#wait(atMs);
     const end = await this.#inTurn(atMs, async () => {
-      const isTooLate = this.#over.signal.aborted && !CRASHES.includes(kind);
+      const isTooLate = this.#over.signal.aborted && !CRASH_KINDS.includes(kind);
       return isTooLate ? null : this.#beginPeriod(fault, index);
     });
     if (end !== null) await this.#wait(forMs, LAST_MS);
@@ -308,7 +307,12 @@ export class Faults {
         return () => sufferer.resume();
       case 'disk-full':
         await sufferer.fillDisk();
-        return () => sufferer.freeDisk();
+        return async () => {
+          if ((await this.#cluster.disks?.wasFullNoticed?.(node.address.id)) === false) {
+            reportNoEffect(NO_EFFECT.full);
+          }
+          await sufferer.freeDisk();
+        };
       case 'clock': {
         const restore = node.clock?.hurt(fault);
         return async () => {

@@ -41,9 +41,10 @@ export async function prepare(
   if (!faults.has(fault)) return { faketime, disks: null, prefix: [] };
   let disks: Disks | undefined;
   try {
-    disks = await (fault === 'tear' ? PoweredDisks : SmallDisks).mount(
-      folder,
-      definition.nodes ?? 1,
+    const { nodes = 1 } = definition;
+    // Without FUSE, a tmpfs can be full, but it accepts short appends and does not report refused writes.
+    disks = await PoweredDisks.mount(folder, nodes).catch((error: Error) =>
+      fault === 'tear' ? Promise.reject<Disks>(error) : SmallDisks.mount(folder, nodes),
     );
     return { faketime, disks, prefix: await mountPrefix(disks, definition) };
   } catch (error) {

@@ -68,7 +68,8 @@ export class SmallDisks implements Disks {
 
   /** Rejects with what stands in the way. */
   static async mount(folder: string, count: number): Promise<SmallDisks> {
-    for (let id = 0; id < count; id++) mkdirSync(join(folder, `disk${String(id)}`));
+    for (let id = 0; id < count; id++)
+      mkdirSync(join(folder, `disk${String(id)}`), { recursive: true });
     const disks = new SmallDisks(folder, count);
     const { value } = await disks.#answers.next();
     if (value === 'mounted') return disks;

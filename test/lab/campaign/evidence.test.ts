@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { RunOutcome, SystemUnderTest } from 'linlab';
 import { DEFAULT_LIMITS, fresh, InconclusiveError, runCampaign, SOUND_STORE } from 'linlab';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sumAll } from '../../../src/lab/campaign/batch.ts';
 import { assess } from '../../../src/lab/campaign/inconclusive.ts';
 import { intercept, key, MapStore, mapSystem, requestFor } from './map-system.ts';
@@ -38,6 +38,7 @@ describe('runCampaign without evidence', () => {
     ['only 0 % of all operations succeeded', mapSystem({ open: () => ({ get: fail, put: fail }) })],
     ['no case ran to its end (the object cannot be opened: bad call)', mapSystem({ open: fail })],
     ['no case reached a verdict', mapSystem({ model: { name: 'bad', init: () => 0, step: fail } })],
+    ['no get operation was called', mapSystem({ operations: { put: { key, value: fresh() } } })],
     ['calls from different clients never overlapped', serialized],
     ['the fault crash had no effect; it survived', missingFaults(() => true)],
     [
@@ -59,11 +60,17 @@ describe('runCampaign without evidence', () => {
     expect(error instanceof InconclusiveError && error.result.vacuous).toEqual(vacuous);
   });
 
-  it('resolves with the reason if a short campaign misses a leader change by chance', async () => {
+  it('resolves with a warning if a short campaign misses a leader change by chance', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
     const result = await runCampaign(
       requestFor(SOUND_STORE, { seed: 321, casesMax: 3, replicas: 3 }),
     );
     expect(result.vacuous).toEqual(['the leader never changed']);
+    expect(warn).toHaveBeenCalledWith(
+      expect.stringContaining('the leader never changed'),
+      'LinlabWarning',
+    );
   });
 });
 

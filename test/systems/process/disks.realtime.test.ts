@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
+import { PoweredDisks } from '../../../src/systems/process/power/disks.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { during, get, judged, put, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';
@@ -58,6 +59,28 @@ describe.skipIf(missing('namespaces'))('a full disk', () => {
     expect(killed?.toMs).toBeLessThan(full?.toMs ?? 0);
     expect(outcome.history.at(-1)).toMatchObject({ type: 'ok', output: '1' });
     expect(judgement.verdict).toBe('linearizable');
+  });
+
+  it.skipIf(missing('fuse'))(
+    'refuses a short append, and has no effect without a write',
+    async () => {
+      running = await processSystem({ ...STORE, timeoutMs: 20_000 }).start('live');
+      const first = during(0, 1, put('1'));
+      const writing = await running.execute(scenario([[first, during(11, 12, put('2'))]], [FULL]));
+      expect([writing.history[3]?.type, writing.ineffectiveFaults]).toEqual(['info', []]);
+      const reading = await running.execute(scenario([[first, during(11, 12, get())]], [FULL]));
+      expect(reading.ineffectiveFaults?.[0]?.reason).toContain('needed no new space');
+    },
+  );
+
+  it('falls back to a tmpfs without FUSE', async () => {
+    const mount = vi.spyOn(PoweredDisks, 'mount').mockRejectedValue(new Error('no /dev/fuse'));
+    onTestFinished(() => mount.mockRestore());
+    running = await processSystem({ ...STORE, timeoutMs: 20_000 }).start('live');
+    const { history } = await running.execute(
+      scenario([[during(0, 1, put('1')), during(11, 12, put(LARGE))]], [FULL]),
+    );
+    expect([history[1]?.type, history[3]?.type]).toEqual(['ok', 'info']);
   });
 
   it('has no errors of a device', async () => {

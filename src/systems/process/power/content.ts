@@ -13,6 +13,8 @@ export type Draw = (below: number) => number;
 
 export class Content {
   size = 0;
+  /** The end of the reserved space, which may lie beyond the end of the file. */
+  reservedEnd = 0;
   readonly #pages = new Map<number, Buffer>();
   /** Pages as they are on the disk, where they have changed since; null where there was none. */
   readonly #old = new Map<number, Buffer | null>();
@@ -34,6 +36,7 @@ export class Content {
 
   /** Allocates the pages of a range, so that writing them needs no more space. */
   reserve(offset: number, length: number): void {
+    this.reservedEnd = Math.max(this.reservedEnd, offset + length);
     for (let [nth] = placeOf(offset); nth * PAGE < offset + length; nth++) {
       if (!this.#pages.has(nth)) this.#pages.set(nth, RESERVED);
     }

@@ -92,6 +92,13 @@ export class PoweredDisks implements Disks {
     return this.#order(id, 'fill');
   }
 
+  wasFullNoticed(id: number): Promise<boolean> {
+    return this.#order(id, 'assert-noticed').then(
+      () => true,
+      () => false,
+    );
+  }
+
   free(id: number): Promise<void> {
     return this.#order(id, 'free');
   }

@@ -54,6 +54,7 @@ export class Files {
   readonly #opened = new Map<number, [string, Inode][]>();
   #handles = 0;
   #isFull = false;
+  #wasFullNoticed = false;
   /** Pages in memory, or more: what is deleted is subtracted when it matters. */
   #pagesMost = 0;
 
@@ -96,7 +97,7 @@ export class Files {
       case ASKED.interrupt:
         return null;
       case ASKED.statfs: {
-        const free = BigInt(this.#isFull ? 0 : this.#pagesMax - this.#tree.countPages());
+        const free = BigInt(this.#noticeFull() ? 0 : this.#pagesMax - this.#tree.countPages());
         const files = BigInt(2 ** 20);
         const spare = [0, 0, 0, 0, 0, 0, 0];
         return numbers(
@@ -193,7 +194,7 @@ export class Files {
         return Buffer.concat([entryOf(made), numbers(0n, 0, 0)]);
       }
       case ASKED.tmpfile: {
-        if (this.#isFull) throw new Refusal('ENOSPC');
+        if (this.#noticeFull()) throw new Refusal('ENOSPC');
         const file = this.#tree.make(body.readUInt32LE(4), question.uid, question.gid);
         file.lookups++;
         // The kernel subtracts one link from a new temporary file.
@@ -245,7 +246,7 @@ export class Files {
   #enter(folder: Inode, name = '', inode: Inode): void {
     if (folder.entries.has(name)) throw new Refusal('EEXIST');
     if (Buffer.byteLength(name, 'latin1') > NAME_MAX) throw new Refusal('ENAMETOOLONG');
-    if (this.#isFull) throw new Refusal('ENOSPC');
+    if (this.#noticeFull()) throw new Refusal('ENOSPC');
     this.#tree.enter(folder, name, inode);
   }
 
@@ -279,6 +280,9 @@ export class Files {
   #write(inode: Inode, offset: number, bytes: Buffer): Buffer {
     if (inode === this.#orders) this.#obey(bytes.toString('latin1').trim());
     else {
+      // Any file may end at a block boundary. Otherwise short appends would hardly ever meet a full disk.
+      const grows = offset + bytes.length > Math.max(inode.content.size, inode.content.reservedEnd);
+      if (grows && this.#noticeFull()) throw new Refusal('ENOSPC');
       if (!this.#hasRoom(inode.content.missing(offset, bytes.length))) throw new Refusal('ENOSPC');
       inode.content.write(offset, bytes);
       inode.modifiedMs = inode.changedMs = Date.now();
@@ -286,9 +290,15 @@ export class Files {
     return numbers(bytes.length, 0);
   }
 
+  /** Returns whether the disk is full, and records that a program has seen it so. */
+  #noticeFull(): boolean {
+    this.#wasFullNoticed = this.#isFull;
+    return this.#isFull;
+  }
+
   #hasRoom(pages: number): boolean {
     if (pages === 0) return true;
-    if (this.#isFull) return false;
+    if (this.#noticeFull()) return false;
     this.#pagesMost += pages;
     if (this.#pagesMost > this.#pagesMax) this.#pagesMost = this.#tree.countPages() + pages;
     return this.#pagesMost <= this.#pagesMax;
@@ -325,7 +335,7 @@ export class Files {
     const [word, seed] = order.split(' ');
     if (word === 'cut') this.#tree.cut(this.#drawFrom(Number(seed)));
     else if (word === 'fill') this.#isFull = true;
-    else if (word === 'free') this.#isFull = false;
-    else throw new Refusal('EINVAL');
+    else if (word === 'free') this.#isFull = this.#wasFullNoticed = false;
+    else if (word !== 'assert-noticed' || !this.#wasFullNoticed) throw new Refusal('EINVAL');
   }
 }

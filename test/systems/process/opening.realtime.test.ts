@@ -1,0 +1,39 @@
+// The first case on a single node tests its fault, however slowly the server starts and responds.
+
+import { setTimeout } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
+import { DEFAULT_LIMITS, newGenerator, scenarioOf } from '../../../src/lab/generate/generate.ts';
+import { drawnFor } from '../../../src/lab/run/system.ts';
+import { processSystem } from '../../../src/systems/process/system.ts';
+import { requestFor } from '../../lab/campaign/map-system.ts';
+import { command, judged, STORE } from './store.ts';
+
+it('the first case finds that a slow server loses its data in a crash', async () => {
+  const system = processSystem({
+    ...STORE,
+    command: `rm -f {dir}/log; ${command()}`,
+    timeoutMs: 20_000,
+    async perform(node, operation) {
+      const result = await STORE.perform(node, operation);
+      await setTimeout(300);
+      // The response is lost if the server has died meanwhile.
+      await fetch(node.url).catch(() => Promise.reject(new Error('connection lost')));
+      return result;
+    },
+  });
+  const generator = newGenerator({
+    ...DEFAULT_LIMITS,
+    ...(await drawnFor(system, 'live', 1, ['crash'])),
+  });
+  const running = await system.start('live');
+  onTestFinished(() => running.stop());
+  const { judgement } = await judged(running, scenarioOf(generator, 1, 0));
+  expect(judgement.verdict).toBe('violation');
+});
+
+it('one case with a crash is enough evidence for a durable server', async () => {
+  const system = processSystem({ ...STORE, timeoutMs: 20_000, faults: ['crash'] });
+  const result = await runCampaign(requestFor(system, { host: 'live', casesMax: 1 }));
+  expect(result).toMatchObject({ verdicts: { linearizable: 1 }, inconclusive: [] });
+});
