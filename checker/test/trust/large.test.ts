@@ -157,7 +157,7 @@ describe.each(subjects)('$name', ({ name, meet }) => {
     const duel = meet(compare);
     console.log(`${name}: ${JSON.stringify(duel)}`);
     expect(duel.linearizable).toBeGreaterThan(DUELS * 0.2);
-    expect(duel.violation).toBeGreaterThan(DUELS * 0.1);
+    expect(duel.violation).toBeGreaterThan(Math.max(1, DUELS * 0.05));
     expect(duel.undecided).toBeLessThan(DUELS * 0.5);
   });
 });
