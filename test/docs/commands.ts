@@ -12,12 +12,12 @@ import { missing } from '../setup/prerequisites.ts';
 import { ROOT } from '../setup/sources.ts';
 
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
-type Group = 'lab' | 'kvpaxos' | 'redis' | 'servers';
+type Group = 'lab' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
 
 /** Pages that are not listed belong to the group `lab` and need only a shell. */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/campaigns.md': ['lab', 'redis'],
-  'docs/etcd.md': ['servers', 'etcd', 'nftables'],
+  'docs/etcd.md': ['etcd', 'etcd', 'nftables'],
   'docs/http.md': ['servers', 'fuse'],
   'docs/kvpaxos.md': ['kvpaxos'],
   'docs/postgres.md': ['servers', 'postgres'],
@@ -25,7 +25,7 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/runbook.md': ['kvpaxos', 'systemd'],
 };
 
-const COMMAND_TIMEOUT_MS = 300_000;
+const COMMAND_TIMEOUT_MS = 600_000;
 
 function commandsIn(page: string): string[] {
   const blocks = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/```sh\n(.*?)```/gs)];

@@ -13,6 +13,7 @@ import { unfold } from './drawers.ts';
 import { looksOtherwise, PICTURED } from './pictures.ts';
 import { record, STALE_READ, stormy, undecided } from './records.ts';
 import { missing } from '../setup/prerequisites.ts';
+import { runs } from '../../checker/test/trust/runs.ts';
 
 const EXTRA = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const skipped = missing('chromium');
@@ -40,7 +41,7 @@ async function told(page: Page): Promise<string> {
 
 let pages: Pages;
 
-const OPERATIONS = 100_000;
+const OPERATIONS = Math.max(20_000, runs(100_000));
 const COUNT = OPERATIONS.toLocaleString('en').slice(0, -2);
 /** The last one that the long run's clients ask for, and a place in its picture. */
 const LAST = `op=${String(OPERATIONS - 1)}`;

@@ -1,13 +1,16 @@
 import type { TestSpecification } from 'vitest/node';
 import { BaseSequencer } from 'vitest/node';
 
-const takesMinutes = ({ moduleId }: TestSpecification): number =>
-  Number(/\/test\/(docs|package|cli\/queue)\//.test(moduleId));
+/** The files in these folders take minutes. The slowest folder is last. */
+const SLOW_FOLDERS = ['report', 'systems/maelstrom', 'cli/queue', 'package', 'docs'];
+
+const slowness = ({ moduleId }: TestSpecification): number =>
+  SLOW_FOLDERS.findIndex((folder) => moduleId.includes(`/test/${folder}/`));
 
 /** Starts the slowest files first, so that no worker is idle while the last of them finishes. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    return sorted.sort((one, other) => takesMinutes(other) - takesMinutes(one));
+    return sorted.sort((one, other) => slowness(other) - slowness(one));
   }
 }

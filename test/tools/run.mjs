@@ -42,7 +42,7 @@ const COMMANDS = {
     references: [
       'sh',
       '-c',
-      "LINLAB_REFERENCES=renew vitest run report/references report/large -t 'looks? as'",
+      "RUNS_SHARE=1 LINLAB_REFERENCES=renew vitest run report/references report/large -t 'looks? as'",
     ],
     sample: [
       'sh',

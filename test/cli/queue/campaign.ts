@@ -1,5 +1,6 @@
 // A campaign that one process has run in one go, and a Redis where others run it again.
 
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import type { CampaignOutput } from '../../../src/schemas/output.ts';
@@ -11,6 +12,7 @@ import { essence } from '../spawned.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { workerOf } from './workers.ts';
+import { sharedFixture } from '../../setup/shared-fixture.ts';
 
 export const CASES = 50;
 export const CAMPAIGN = [
@@ -38,7 +40,11 @@ export const startWorker = (): Spawned => workerOf(desk, redis);
 
 beforeAll(async () => {
   redis = await startRedis();
-  alone = essenceOf(await desk.run(...OF_PLANTED, '--workers', '1', '--out', 'alone'));
+  const folder = await sharedFixture('single-process-campaign', (out) =>
+    desk.run(...OF_PLANTED, '--workers', '1', '--out', out),
+  );
+  const file = resolve(folder, 'campaign.json');
+  alone = essence(parseCampaign(readFileSync(file, 'utf8'), file));
 });
 afterAll(async () => {
   await redis.stop();
