@@ -46,7 +46,7 @@ const PROJECTS: readonly InlineConfig[] = [
     // These tests mostly wait for real timers, which fire late next to CPU-bound tests.
     name: 'integration-realtime',
     include: filesEndingIn('.realtime'),
-    maxWorkers: 5,
+    maxWorkers: 4,
     execArgv: [LARGE_NURSERY],
   },
   {

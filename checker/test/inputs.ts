@@ -95,7 +95,7 @@ export const counterInputs: Flavours<number, CounterInput> = {
   few: (below) =>
     below(2) === 0 ? { kind: 'read' } : { kind: 'add', amount: pick(below, 1, 2, -1, 1, 0) },
   unique: (below, serial) =>
-    below(2) === 0 ? { kind: 'read' } : { kind: 'add', amount: 2 ** serial },
+    below(2) === 0 ? { kind: 'read' } : { kind: 'add', amount: 2 ** (serial % 40) },
 };
 
 const setKinds = (below: Below): SetInput['kind'] => pick(below, 'add', 'remove', 'contains');
