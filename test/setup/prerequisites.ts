@@ -41,7 +41,7 @@ const PREREQUISITES = {
   python: ['python3', succeeds('python3', '--version')],
   redis: ['redis-server', succeeds('redis-server', '--version')],
   systemd: ['systemd-analyze', succeeds('systemd-analyze', '--version')],
-  'util-linux': ['util-linux (script, taskset)', succeeds('script', '--version')],
+  'util-linux': ['util-linux (script, setsid, taskset)', succeeds('script', '--version')],
 } as const;
 
 export type Prerequisite = keyof typeof PREREQUISITES;

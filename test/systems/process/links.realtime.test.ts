@@ -10,6 +10,9 @@ import { Links } from '../../../src/systems/process/links.ts';
 import { claimPorts, HOST } from '../../../src/systems/process/ports.ts';
 import type { Program } from '../../../src/systems/process/program.ts';
 import { STORE } from './store.ts';
+import { missing } from '../../setup/prerequisites.ts';
+
+const skipped = missing('proc', 'util-linux');
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -33,7 +36,7 @@ async function hears(from: number, to: number): Promise<string> {
 
 const isolated: IsCut = (from, to) => from === 0 || to === 0;
 
-it.each([true, false])(
+it.skipIf(skipped).each([true, false])(
   'are cut for whom they should be (connections are reset: %s)',
   async (breaksOff) => {
     expect(await hears(0, 1)).toBe('here');
@@ -46,7 +49,7 @@ it.each([true, false])(
   },
 );
 
-it('take longer while they are slow', async () => {
+it.skipIf(skipped)('take longer while they are slow', async () => {
   const timed = { atMs: 0, forMs: 0, perMille: 1000 };
   await cluster.links.hurt(1, { kind: 'delay', ...timed, maxMs: 300, steady: true }, 0, 1);
   const begun = performance.now();
@@ -56,21 +59,24 @@ it('take longer while they are slow', async () => {
   await cluster.links.heal(1);
 });
 
-it('do not keep the lab looking who calls while a node that is cut off tries again and again', async () => {
-  const looks = vi.spyOn(cluster.nodes[0]?.program as Program, 'group', 'get');
-  await cluster.links.cut(8, { isCut: isolated, breaksOff: true });
-  looks.mockClear();
-  const begun = performance.now();
-  for (let nth = 0; nth < 20; nth++) expect(await hears(0, 1)).toBe('silence');
-  const rests = (performance.now() - begun) / 50;
-  expect(looks.mock.calls.length).toBeGreaterThan(0);
-  expect(looks.mock.calls.length).toBeLessThanOrEqual(rests + 2);
-  looks.mockRestore();
-  await cluster.links.heal(8);
-  expect(await hears(0, 1)).toBe('here');
-});
+it.skipIf(skipped)(
+  'do not keep the lab looking who calls while a node that is cut off tries again and again',
+  async () => {
+    const looks = vi.spyOn(cluster.nodes[0]?.program as Program, 'group', 'get');
+    await cluster.links.cut(8, { isCut: isolated, breaksOff: true });
+    looks.mockClear();
+    const begun = performance.now();
+    for (let nth = 0; nth < 20; nth++) expect(await hears(0, 1)).toBe('silence');
+    const rests = (performance.now() - begun) / 50;
+    expect(looks.mock.calls.length).toBeGreaterThan(0);
+    expect(looks.mock.calls.length).toBeLessThanOrEqual(rests + 2);
+    looks.mockRestore();
+    await cluster.links.heal(8);
+    expect(await hears(0, 1)).toBe('here');
+  },
+);
 
-it('refuse connections to a node while it is down', async () => {
+it.skipIf(skipped)('refuse connections to a node while it is down', async () => {
   const node = cluster.nodeAt(1);
   await node.program.kill();
   await expect(once(connect(cluster.links.doors[1]?.port ?? 0, HOST), 'connect')).rejects.toThrow(
@@ -81,7 +87,7 @@ it('refuse connections to a node while it is down', async () => {
   expect(await hears(0, 1)).toBe('here');
 });
 
-it('deliver a delayed reply on a half-closed connection', async () => {
+it.skipIf(skipped)('deliver a delayed reply on a half-closed connection', async () => {
   const claimed = await claimPorts(4);
   const { ports } = claimed;
   const links = new Links({ size: 2, names: ['port'], ports, placeOf: (id) => id }, () => [
