@@ -87,10 +87,10 @@ export async function runLibraryCampaign(request: CampaignRequest): Promise<Camp
   }
   const result = await runCampaign({ ...request, limits: applicableLimits(request) });
   if (request.allowInconclusive === true || result.interrupted) return result;
-  // A backend or a saved state from an earlier version may not count what the rule needs.
-  if (result.evidence === undefined) return result;
-  // A short campaign in a user's test suite must not start to fail because of its seed.
-  if (result.inconclusive?.some(({ mayBeChance }) => !mayBeChance) === true) {
+  // Two kinds of gap only cause a warning. A backend or a saved state from an earlier version may
+  // lack the counts that the rule needs, and a short campaign must not fail because of its seed.
+  const hasCertainGap = result.inconclusive?.some(({ mayBeChance }) => !mayBeChance) === true;
+  if (result.evidence !== undefined && hasCertainGap) {
     throw new InconclusiveError(result);
   }
   if (isInconclusive(result))

@@ -72,6 +72,23 @@ describe('runCampaign without evidence', () => {
       'LinlabWarning',
     );
   });
+
+  it('warns about a gap when it resumes a state that has no evidence counts', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const request = requestFor(SOUND_STORE, { seed: 321, casesMax: 3, replicas: 3 });
+    let saved = '';
+    await runCampaign({
+      ...request,
+      allowInconclusive: true,
+      onState: (state) => {
+        saved = JSON.stringify(state, (name, value) => (name === 'evidence' ? undefined : value));
+      },
+    });
+    const result = await runCampaign({ ...request, before: JSON.parse(saved) });
+    expect(result.evidence).toBeUndefined();
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('is inconclusive'), 'LinlabWarning');
+  });
 });
 
 describe('runCampaign with evidence', () => {
