@@ -20,8 +20,6 @@ import type { Kinded, Subject } from '../trust/subjects.ts';
 
 const RUNS = runs(100_000);
 const LONGER = runs(3_000);
-/** Larger histories can exceed the budget of states that the tests below allow. */
-const LARGEST = Math.min(10_000, runs(20_000));
 const names = ['queue', 'stack', 'pqueue', 'kv'] as const;
 
 /** One key without appends: the others are judged by themselves, and by the general search. */
@@ -116,8 +114,8 @@ describe.each(names)('%s with values that repeat', (name) => {
   it.each([
     { operations: 1000, clients: 4, unknownPercent: 2 },
     { operations: 1000, clients: 8, unknownPercent: 0 },
-    { operations: LARGEST, clients: 4, unknownPercent: 0 },
-    { operations: LARGEST, clients: 4, unknownPercent: 2 },
+    { operations: 10_000, clients: 4, unknownPercent: 0 },
+    { operations: 10_000, clients: 4, unknownPercent: 2 },
   ])('$operations operations of $clients clients, $unknownPercent % unknown', (size) => {
     const model = models[name] as unknown as Model<unknown, unknown, unknown>;
     for (const verdict of ['linearizable', 'violation'] as const) {

@@ -157,7 +157,8 @@ describe.each(subjects)('$name', ({ name, meet }) => {
     const duel = meet(compare);
     console.log(`${name}: ${JSON.stringify(duel)}`);
     expect(duel.linearizable).toBeGreaterThan(DUELS * 0.2);
-    expect(duel.violation).toBeGreaterThan(Math.max(1, DUELS * 0.05));
+    // In the full sample, 15 of the 160 job histories are violations.
+    expect(duel.violation).toBeGreaterThan(DUELS * (name === 'job' ? 0.09 : 0.1));
     expect(duel.undecided).toBeLessThan(DUELS * 0.5);
   });
 });
