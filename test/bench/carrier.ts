@@ -1,5 +1,5 @@
-// One of the processes beside which `npm run bench -- values` measures the store: told so, it writes and syncs bytes in a file
-// of its own, or has them sent over a connection of its own.
+// A baseline process for the `values` benchmark. On request, it writes and syncs bytes to its own file,
+// or receives them over its own connection.
 
 import { once } from 'node:events';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// What fails in some of its runs, on real processes: chance-in-process.realtime.test.ts has the rest.
+// Tests the replay and shrinking of intermittent failures on real processes.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -142,7 +142,7 @@ function* candidates(
   }
 }
 
-/** A history in which no call completed is linearizable whatever the system does. */
+/** A history in which no call completed is always linearizable, so it proves nothing. */
 function hasEvidence({ history }: RunRecord): boolean {
   return history.length === 0 || history.some(({ type }) => type === 'ok' || type === 'fail');
 }
