@@ -14,7 +14,7 @@ import {
 import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { nilWarnings } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
-import { modelOverrideFor } from '../systems/kvpaxos/model-override.ts';
+import { clientChecksFor, modelOverrideFor } from '../systems/kvpaxos/model-override.ts';
 import type { KvOperation } from '../systems/kvpaxos/kv/operation.ts';
 import type { RunOutcome } from '../lab/run/outcome.ts';
 import type { GuaranteeResult, SessionMapping } from '../lab/run/guarantees.ts';
@@ -209,7 +209,10 @@ function checkLinlabText(
 ): CheckedHistory {
   const { guarantees, statesMax } = checkOptions;
   if (isLinearizabilityOnly(guarantees)) {
-    return checkAgainstModel(spec, parseHistory(text, fileName, spec), statesMax);
+    const events: History<{ readonly kind: string }, unknown> = parseHistory(text, fileName, spec);
+    // The events of a watch need a check of their own.
+    const hasWatches = events.some(({ input }) => input?.kind === 'watch-keys');
+    if (!hasWatches) return checkAgainstModel(spec, events, statesMax);
   }
   const history =
     spec === 'kv'
@@ -217,7 +220,7 @@ function checkLinlabText(
       : asKvEvents(parseHistory(text, fileName, spec));
   return checkKvHistory(history, spec, checkOptions, {
     failures: [],
-    ...modelOverrideFor(history),
+    ...clientChecksFor(history),
   });
 }
 

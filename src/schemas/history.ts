@@ -9,7 +9,8 @@ import { OPERATION_KINDS, OPERATIONS } from '../systems/kvpaxos/kv/operations.ts
 import { parseWithSchema, VERBATIM_MESSAGE } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { assertSameType } from '../lab/scenario/schema.ts';
-import { kvOperationSchema, valuesSchema } from '../systems/kvpaxos/operation-schema.ts';
+import { kvOperationSchema, STREAM_RESULTS, valuesSchema } from '../systems/kvpaxos/operation-schema.ts';
+import { asStream } from '../systems/kvpaxos/kv/stream-operations.ts';
 import type { SpecName } from './specs.ts';
 
 /** The contents of a history file: client events in real-time order. */
@@ -20,9 +21,9 @@ export interface HistoryFile<I = KvOperation, O = KvResult> {
 
 const KV_RESULT = 'a string, true, false or null';
 const kvResultSchema = z
-  .union([z.string(), z.boolean(), z.null(), valuesSchema], { error: KV_RESULT })
+  .union([z.string(), z.boolean(), z.null(), valuesSchema, ...Object.values(STREAM_RESULTS)], { error: KV_RESULT })
   .describe(
-    'get returns the value, or null if the key is absent. cas returns whether it took effect. commit returns true, or the actual values of the compared keys. Other operations return null.',
+    'get returns the value, or null if the key is absent. cas returns whether it took effect. commit returns true, or the actual values of the compared keys. list-entries returns a list of pairs of key and value. watch-keys returns its events. Other operations return null.',
   ) as unknown as z.ZodType<KvResult>;
 
 const REGISTER_VALUE = 'a string, a number, true, false or null';
@@ -86,6 +87,9 @@ function checkPairs(events: AnyEvents, reject: Reject): void {
     if (outcome !== 'ok' || completeIndex === null) continue;
     const resultType = resultTypeOf(input);
     const output = events[completeIndex]?.output;
+    const stream = asStream(input);
+    if (stream !== null && !STREAM_RESULTS[stream.kind].safeParse(output).success)
+      reject([completeIndex, 'output'], `the result of a ${stream.kind}`);
     const type = output === null ? 'null' : typeof output;
     if (resultType === null || output === undefined || resultType.types.includes(type)) continue;
     reject([completeIndex, 'output'], `${resultType.expected} as the result of a ${input.kind}`);

@@ -90,6 +90,12 @@ const settings = z
     ),
     keyUnitsMax: optionalSetting('Maximum key length in UTF-16 code units. Default: 65536.'),
     valueUnitsMax: optionalSetting('Maximum value length in UTF-16 code units. Default: 1048576.'),
+    clockSkewMs: optionalSetting(
+      'Largest clock error, in milliseconds, at which a new leader still trusts its clock to expire keys. Default: 5000.',
+    ),
+    quotaBytes: optionalSetting(
+      'Size of the store in bytes above which writes that add data are refused. Default: as much as the heap and the disk can hold.',
+    ),
   })
   .describe('Protocol settings, which must be the same on every replica.');
 

@@ -183,6 +183,10 @@ const sent = z.array(
 );
 const frame = count('ID of the message that this step received.').nullable();
 
+const link = z
+  .exactOptional(z.strictObject({ peer: count('Replica at the other end.'), isUp: z.boolean() }))
+  .describe('A connection that broke or was reestablished. If present, it replaces the input.');
+
 export const traceEntrySchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('replica'),
@@ -190,6 +194,7 @@ export const traceEntrySchema = z.discriminatedUnion('kind', [
     atMs,
     replica: count('Replica that executes the step.'),
     input: inputSchema,
+    link,
     frame,
     effects: z.array(effectSchema),
     sent,
@@ -200,6 +205,7 @@ export const traceEntrySchema = z.discriminatedUnion('kind', [
     atMs,
     session: count("Session ID, which is the client's process ID at the start of the session."),
     input: sessionInputSchema,
+    link,
     frame,
     effects: z.array(sessionEffectSchema),
     sent,

@@ -5,7 +5,8 @@ import { sessionMapping } from '../../lab/run/guarantees.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseHistory } from '../../schemas/history.ts';
 import { parseRun } from '../../schemas/run.ts';
-import { modelOverrideFor } from '../../systems/kvpaxos/model-override.ts';
+import { CLIENT_ANOMALIES } from '../../systems/kvpaxos/history/check.ts';
+import { clientChecksFor, modelOverrideFor } from '../../systems/kvpaxos/model-override.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { readText } from '../files.ts';
@@ -48,7 +49,11 @@ function parseSavedRun(text: string, file: string): SavedRun {
         sessionOf: sessionMapping(scenario),
         statesMax: null,
       };
-      return { ...savedRun, originalResult: judgement, checkOptions };
+      // Like failures, these anomalies depend on facts about the run that its record does not hold.
+      const { anomaly, explanation: sentence, core } = judgement;
+      const isKept = anomaly !== null && Object.hasOwn(CLIENT_ANOMALIES, anomaly);
+      const complaint = isKept ? { complaint: { anomaly, sentence, core } } : {};
+      return { ...savedRun, ...complaint, originalResult: judgement, checkOptions };
     }
     case 'scenario':
     case 'campaign':
@@ -78,7 +83,7 @@ export async function recheckCommand(
   const options = checkOptionsFromFlags(flags, checkOptions);
   const { output } = checkKvHistory(history, 'kv', options, {
     ...savedRun,
-    ...modelOverrideFor(history),
+    ...clientChecksFor(history),
   });
   setExitCode(printCheckedHistory(io, { output, history }, flags));
   if (originalResult === null || originalResult.verdict === output.verdict) return;

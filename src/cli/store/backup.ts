@@ -53,7 +53,7 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   const suffix = randomBytes(6).toString('hex');
   const partialDir = `${dir}.part-${suffix}`;
   await withCluster(context, flags, async (connection, timeoutMs) => {
-    const view = await openView(connection, flags.read, timeoutMs);
+    const view = await openView(connection, flags.read, { range: {}, withValues: true }, timeoutMs);
     const progress = await createProgressLine(io);
     makeFolder(io, partialDir);
     const { cluster } = connection.hello;

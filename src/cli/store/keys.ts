@@ -5,8 +5,7 @@ import { once } from 'node:events';
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import type { StateView } from '../../systems/kvpaxos/hosts/live/client/view.ts';
-import type { KeyRange } from '../../systems/kvpaxos/replica/view.ts';
-import type { ViewMode } from '../../systems/kvpaxos/hosts/live/views.ts';
+import type { KeyRange, PageRequest, ViewMode } from '../../systems/kvpaxos/protocol/queries.ts';
 import { jsonFlag, wholeNumber } from '../flags.ts';
 import { examples } from '../help.ts';
 import type { Io } from '../io.ts';
@@ -37,15 +36,16 @@ export const viewFlag = (): Option =>
     .choices(['here', 'stale'])
     .default('here');
 
-/** Calls `work` with a consistent view of the whole store at a single log slot. */
+/** Calls `work` with a consistent view of a key range at a single log slot. */
 export async function withView<T>(
   context: StoreContext,
   flags: ViewFlags,
+  request: PageRequest,
   work: (view: StateView) => Promise<T>,
 ): Promise<T> {
   const { openView } = await import('../../systems/kvpaxos/hosts/live/client/view.ts');
   return withCluster(context, flags, async (connection, timeoutMs) =>
-    work(await openView(connection, flags.read, timeoutMs)),
+    work(await openView(connection, flags.read, request, timeoutMs)),
   );
 }
 
@@ -75,15 +75,13 @@ async function listKeys(
 ): Promise<void> {
   const { io } = context;
   const { limit = Infinity } = flags;
-  await withView(context, flags, async (view) => {
+  const request = { range: rangeOf(prefix, flags), withValues: false };
+  await withView(context, flags, request, async (view) => {
     const matches: string[] = [];
-    for await (const { entries } of view.pages({
-      range: rangeOf(prefix, flags),
-      withValues: false,
-    })) {
+    for await (const { entries } of view.pages) {
       for (const [key] of entries) matches.push(key);
     }
-    // Sort by UTF-16 code units, the order that --from and --to use.
+    // Replicas of version 0.2.0 return the keys unsorted.
     matches.sort();
     const next = matches[limit] ?? null;
     const listedKeys = matches.slice(0, limit);
@@ -108,12 +106,12 @@ async function exportAll(
   flags: RangeFlags,
 ): Promise<void> {
   const { io } = context;
-  await withView(context, flags, async (view) => {
+  const request = { range: rangeOf(prefix, flags), withValues: true };
+  await withView(context, flags, request, async (view) => {
     const progress = await createProgressLine(io);
     let count = 0;
     try {
-      const range = rangeOf(prefix, flags);
-      for await (const { entries, done } of view.pages({ range, withValues: true })) {
+      for await (const { entries, done } of view.pages) {
         count += entries.length;
         const lines = entries.map(([key, value]) => `${JSON.stringify({ key, value })}\n`);
         await write(io, lines.join(''));

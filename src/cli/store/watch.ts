@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { KvError } from '../../systems/kvpaxos/hosts/live/client/kv-error.ts';
-import type { WatchEvent } from '../../systems/kvpaxos/hosts/live/client/watch.ts';
+import type { WatchEvent } from '../../systems/kvpaxos/client/watch.ts';
 import { EXIT } from '../exit-codes.ts';
 import { wholeNumber } from '../flags.ts';
 import { examples } from '../help.ts';
@@ -29,12 +29,12 @@ async function streamChanges(
   { limit = Infinity, after, ...connectionFlags }: WatchFlags,
 ): Promise<void> {
   const signal = io.listenForInterrupt('');
-  const { watch } = await import('../../systems/kvpaxos/hosts/live/client/watch.ts');
+  const { clientOver } = await import('../../systems/kvpaxos/hosts/live/client/connect.ts');
   await withCluster({ io, setExitCode }, connectionFlags, async (connection) => {
     const options = { signal, ...(after === undefined ? {} : { after }) };
     let count = 0;
     try {
-      for await (const event of watch(connection, prefix, options)) {
+      for await (const event of clientOver(connection).watch(prefix, options)) {
         printData(io, `${formatEvent(event)}\n`);
         if (++count >= limit) return;
       }

@@ -13,6 +13,7 @@ import type { KvOperation, KvResult } from '../../systems/kvpaxos/kv/operation.t
 import type { KvFormatter } from '../../systems/kvpaxos/kv/operation-descriptor.ts';
 import { argumentsOf } from '../../systems/kvpaxos/kv/operation-arguments.ts';
 import { operationDescriptor } from '../../systems/kvpaxos/kv/operations.ts';
+import { asStream, describeStream, describeStreamResult } from '../../systems/kvpaxos/kv/stream-operations.ts';
 import type { Command } from '../../systems/kvpaxos/protocol/command.ts';
 import { describeConfiguration } from '../../systems/kvpaxos/narrative/cluster-descriptions.ts';
 import { processName, requestName } from '../../systems/kvpaxos/narrative/names.ts';
@@ -71,6 +72,8 @@ const createFormatters = (max: number): KvFormatter => ({
 
 export function showOperation(operation: KvOperation, max: number): string {
   const formatters = createFormatters(max);
+  const stream = asStream(operation);
+  if (stream !== null) return describeStream(stream, formatters);
   const commit = asCommit(operation);
   if (commit !== null) return describeCommit(commit, formatters);
   if (!isKvOperation(operation)) return showGenericOperation(operation, max);
@@ -83,15 +86,21 @@ export function showOperation(operation: KvOperation, max: number): string {
   return `${operation.kind}(${args.join(', ')})`;
 }
 
+/** Formats the result of a commit, listing or watch. Returns null for any other operation. */
+function showMultiKeyResult(operation: KvOperation, output: KvResult, max: number): string | null {
+  const stream = asStream(operation);
+  if (stream !== null) return describeStreamResult(stream, output, createFormatters(max));
+  return asCommit(operation) === null ? null : describeCommitResult(output, createFormatters(max));
+}
+
 /**
  * Formats the bar label of a completed operation: the call, followed by its result if it returns
  * one.
  */
 export function showCompletedOperation(operation: KvOperation, output: KvResult): string {
   const call = showOperation(operation, LABEL_TEXT_MAX);
-  if (asCommit(operation) !== null) {
-    return `${call}: ${describeCommitResult(output, createFormatters(LABEL_TEXT_MAX))}`;
-  }
+  const multiKeyResult = showMultiKeyResult(operation, output, LABEL_TEXT_MAX);
+  if (multiKeyResult !== null) return `${call}: ${multiKeyResult}`;
   if (!isKvOperation(operation))
     return output === null ? call : `${call} = ${truncate(showAnyValue(output), LABEL_TEXT_MAX)}`;
   switch (operationDescriptor(operation).resultType) {
@@ -106,9 +115,8 @@ export function showCompletedOperation(operation: KvOperation, output: KvResult)
 
 /** Describes the response to a completed operation. Callers match on the `returned: ` prefix. */
 export function showResult(operation: KvOperation, output: KvResult): string {
-  if (asCommit(operation) !== null) {
-    return `returned: ${describeCommitResult(output, createFormatters(FULL_TEXT_MAX))}`;
-  }
+  const multiKeyResult = showMultiKeyResult(operation, output, FULL_TEXT_MAX);
+  if (multiKeyResult !== null) return `returned: ${multiKeyResult}`;
   if (!isKvOperation(operation))
     return `returned: ${truncate(showAnyValue(output), FULL_TEXT_MAX)}`;
   switch (operationDescriptor(operation).resultType) {

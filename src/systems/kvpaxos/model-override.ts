@@ -3,9 +3,24 @@
 
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { AnyModel } from '../../lab/run/operations.ts';
+import type { RunContext } from './history/check.ts';
+import { checkClientGuarantees } from './history/check.ts';
+import { clientModel } from './history/model.ts';
 import { modelFor } from './kv/model.ts';
+import { asStream } from './kv/stream-operations.ts';
 
-export function modelOverrideFor(history: RunOutcome['history']): Pick<RunOutcome, 'model'> {
-  const model = modelFor(history);
+type History = RunOutcome['history'];
+
+export function modelOverrideFor(history: History): Pick<RunOutcome, 'model'> {
+  const hasStreams = history.some(({ input }) => input !== undefined && asStream(input) !== null);
+  const model = hasStreams ? clientModel(history, []) : modelFor(history);
   return model === undefined ? {} : { model: model as unknown as AnyModel };
+}
+
+/** Returns the fields of a run's outcome that make `checkRun` check all client guarantees. */
+export function clientChecksFor(
+  history: History,
+  context: RunContext = {},
+): Pick<RunOutcome, 'model' | 'complaint' | 'undecided'> {
+  return { ...modelOverrideFor(history), ...checkClientGuarantees(history, context) };
 }

@@ -3,6 +3,7 @@
 
 import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
+import { ms } from '../../lab/scenario/schema-parts.ts';
 import type { KvOperation } from './kv/operation.ts';
 import type { OperationField, KvKind } from './kv/operation-descriptor.ts';
 import { fieldsOf } from './kv/operation-arguments.ts';
@@ -41,8 +42,38 @@ const commitSchema = z.strictObject({
   ),
 });
 
+const listSchema = z.strictObject({
+  kind: z.literal('list-entries'),
+  prefix: z.exactOptional(z.string().describe('Lists only keys with this prefix.')),
+  from: z.exactOptional(z.string().describe('Inclusive lower bound of the keys.')),
+  to: z.exactOptional(z.string().describe('Exclusive upper bound of the keys.')),
+  pauseMs: z.exactOptional(ms('Time that the reader takes for each entry, in milliseconds.')),
+});
+
+const watchSchema = z.strictObject({
+  kind: z.literal('watch-keys'),
+  prefix: z.string().describe('Watches the keys with this prefix.'),
+  forMs: ms('Time for which events are collected, in milliseconds.'),
+  resume: z.exactOptional(
+    z.literal(true).describe("Resumes after the client's latest event for this prefix."),
+  ),
+});
+
+const entriesSchema = z.array(z.tuple([z.string(), z.string().nullable()]));
+
+/** The result of each kind of operation that reads a stream. */
+export const STREAM_RESULTS = {
+  'list-entries': entriesSchema,
+  'watch-keys': z.strictObject({
+    after: z.int().nullable(),
+    events: z.array(
+      z.strictObject({ kind: z.enum(['state', 'change']), revision: z.int(), entries: entriesSchema }),
+    ),
+  }),
+};
+
 export const kvOperationSchema = z
-  .discriminatedUnion('kind', [first, ...others, commitSchema])
+  .discriminatedUnion('kind', [first, ...others, commitSchema, listSchema, watchSchema])
   .meta({
     id: 'operation',
     description: 'An operation that a client invokes on the store.',

@@ -30,6 +30,9 @@ const quorumSize = (description: string): z.ZodNumber => boundedInt(1, MEMBERS_M
  */
 const CLOCK_PER_MILLE_MAX = 500;
 
+/** About eleven days. */
+const CLOCK_OFFSET_MS_MAX = 1_000_000_000;
+
 const settingsSchema = z.strictObject({
   electionMs: z
     .exactOptional(positiveMs('Election timeout, in milliseconds.'))
@@ -72,6 +75,16 @@ const settingsSchema = z.strictObject({
   ),
   keyUnitsMax: z.exactOptional(positive('Maximum key length, in UTF-16 code units.')),
   valueUnitsMax: z.exactOptional(positive('Maximum value length, in UTF-16 code units.')),
+  clockSkewMs: z.exactOptional(
+    positiveMs("Largest clock error at which a new leader still trusts its clock, in milliseconds."),
+  ),
+  quotaBytes: z.exactOptional(positive('Size of the store above which writes are refused, in bytes.')),
+  messageEntries: z.exactOptional(
+    positive('Maximum number of entries in a page, a response to a watch or a catch-up message.'),
+  ),
+  retainedEntries: z.exactOptional(
+    positive('Maximum number of open listings, and of changes that are retained for watches.'),
+  ),
   batchUnits: z
     .exactOptional(
       boundedInt(
@@ -125,6 +138,17 @@ const clusterSchema = z.strictObject({
   software: z
     .exactOptional(z.literal([1, 2, 3]))
     .describe('The newest wire and disk format that the replicas support at the start of the run.'),
+  clockOffsetsMs: z
+    .exactOptional(z.array(boundedInt(0, CLOCK_OFFSET_MS_MAX, 'Offset of the replica at this index.')))
+    .describe("How far ahead each replica's clock is at the start of the run, in milliseconds."),
+  fullStack: z
+    .exactOptional(z.literal(true))
+    .describe(
+      'Run the server and the client library around the protocol, and encode every message. Listings, watches and disconnects imply it.',
+    ),
+  disconnects: z
+    .exactOptional(z.literal(true))
+    .describe('Make a lost message or a crash break the connection, which its ends notice.'),
 });
 
 const overrideSchema = z

@@ -22,6 +22,12 @@ export interface SentFrame {
   readonly because: 'sent' | 'noise' | 'fault' | 'override' | 'down';
 }
 
+/** A change in the state of the connection to replica `peer`. */
+export interface LinkEvent {
+  readonly peer: number;
+  readonly isUp: boolean;
+}
+
 /**
  * One step of a replica or client. `frame` is the index of the delivered message, or null if the
  * input did not arrive over the network.
@@ -30,6 +36,8 @@ interface Step<StepInput, StepEffect> {
   readonly step: number;
   readonly atMs: number;
   readonly input: StepInput;
+  /** If present, the step handles this event, and `input` is a timer that did not really fire. */
+  readonly link?: LinkEvent;
   readonly frame: number | null;
   readonly effects: readonly StepEffect[];
   readonly sent: readonly SentFrame[];
@@ -49,6 +57,15 @@ declare module '../../lab/scenario/scenario.ts' {
      * the newest format.
      */
     readonly software?: Format;
+    /** How far ahead each replica's clock is at the start, in milliseconds. Default: `0`. */
+    readonly clockOffsetsMs?: readonly number[];
+    /**
+     * Makes the simulator run the server and the client library around the protocol, and encode
+     * every message. Listings, watches and `disconnects` imply it. The live host always does so.
+     */
+    readonly fullStack?: true;
+    /** Makes a lost message or a crash break the simulated connection, which its ends notice. */
+    readonly disconnects?: true;
   }
   interface ClientPlan {
     /** Number of times the client runs its list of operations. Default: `1`. */

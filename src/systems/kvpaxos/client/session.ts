@@ -57,6 +57,9 @@ export type SessionEffect =
 /** The request ID reserved for the session registration. */
 const REGISTRATION = 0;
 
+/** A write that has no effect and returns false. U+FFFF is a Unicode noncharacter. */
+const FAILING_WRITE: KvOperation = { kind: 'cas', key: '\uffff', from: '\uffff', to: '\uffff' };
+
 interface PendingRequest {
   readonly request: number;
   /** The requested operation, or null for the session registration. */
@@ -75,6 +78,8 @@ interface PendingRequest {
    * switching replicas.
    */
   waits: boolean;
+  /** The reason why the write is being canceled, or null. See `cancelWrite`. */
+  cancelReason: string | null;
 }
 
 export interface Session {
@@ -147,7 +152,7 @@ function buildMessage(session: Session, pending: PendingRequest): ClientMessage 
     session: session.session,
     sequence: pending.sequence,
     acknowledged: session.acknowledged,
-    operation,
+    operation: pending.cancelReason === null ? operation : FAILING_WRITE,
   };
 }
 
@@ -190,6 +195,7 @@ function addRequest(
     sentTo: null,
     redirects: 0,
     waits: false,
+    cancelReason: null,
   };
   session.inFlight.set(request, pending);
   return pending;
@@ -328,6 +334,12 @@ function sendHeld(session: Session): SessionEffect[] {
  * sequence numbers that would block later writes, so the session ends.
  */
 function onRefused(session: Session, pending: PendingRequest, reason: string): SessionEffect[] {
+  if (pending.operation === null) {
+    // Without a session, none of the writes has been sent.
+    session.inFlight.delete(REGISTRATION);
+    const writes = [...session.inFlight.values()].filter(isWrite);
+    return writes.flatMap((write) => complete(session, write, { kind: 'fail', reason }));
+  }
   const completed = complete(session, pending, { kind: 'fail', reason });
   if (pending.sequence === null) return completed;
   if (pending.sequence < session.lastSequence) {
@@ -337,20 +349,34 @@ function onRefused(session: Session, pending: PendingRequest, reason: string): S
   return [...completed, ...sendHeld(session)];
 }
 
+/**
+ * Cancels a write that the leader has no room for. An earlier attempt may still take effect, so the
+ * client sends `FAILING_WRITE` with the same sequence number. The cluster executes only the first of
+ * the two, and a result of false proves that the write had no effect.
+ */
+function cancelWrite(session: Session, pending: PendingRequest, reason: string): SessionEffect[] {
+  if (pending.sequence === null || pending.cancelReason !== null) return [];
+  pending.cancelReason = reason;
+  return trySend(session, pending);
+}
+
 function onResult(session: Session, pending: PendingRequest, output: KvResult): SessionEffect[] {
   const wasFull = isWindowFull(session);
   acknowledge(session, pending.sequence);
-  const completed = complete(session, pending, outcomeOf(pending.operation, output));
+  const { operation, cancelReason: reason } = pending;
+  const isCanceled = reason !== null && output === false;
+  const outcome = isCanceled ? ({ kind: 'fail', reason } as const) : outcomeOf(operation, output);
+  const completed = complete(session, pending, outcome);
   return wasFull ? [...completed, ...sendHeld(session)] : completed;
 }
 
 /**
- * Returns whether this kind of reply is valid for the request. Any request can receive `redirect`
- * or `busy`. Otherwise, the reply must be `registered` if and only if the request is a session
+ * Returns whether this kind of reply is valid for the request. Any request can receive `redirect`,
+ * `busy` or `refused`. Otherwise, the reply must be `registered` if and only if the request is a session
  * registration.
  */
 function isReplyTo({ operation }: PendingRequest, { kind }: ClientReply): boolean {
-  if (kind === 'redirect' || kind === 'busy') return true;
+  if (kind === 'redirect' || kind === 'busy' || kind === 'refused') return true;
   return (kind === 'registered') === (operation === null);
 }
 
@@ -376,8 +402,9 @@ function onMessage(session: Session, from: ReplicaId, message: ClientReply): Ses
       return from === pending.sentTo ? onRedirect(session, pending, message.leader) : [];
     case 'busy':
       return from === pending.sentTo ? backOff(session, pending) : [];
-    case 'changed':
     case 'unchanged':
+      return cancelWrite(session, pending, message.reason);
+    case 'changed':
       return [];
   }
   return unreachable(message);
@@ -420,8 +447,7 @@ export function stepSession(session: Session, input: SessionInput): SessionEffec
 
 /**
  * Records that the connection to a replica went up or down. On a disconnect, requests pending at
- * that replica are immediately resent to the next replica. Replicas count as connected by default,
- * which is always the case in the simulator.
+ * that replica are immediately resent to the next replica. Replicas count as connected by default.
  */
 export function setConnectionState(
   session: Session,

@@ -86,6 +86,7 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
   // oxfmt-ignore
   const {
     id, peers, rules, settings, software, isWatched, changes, logUnits, lostElections, gathersReads,
+    timeAppliedAtMs, clockCorrectionMs, capacity,
     acceptor, life, written, durable, waiting, configuration, store, sessions, timeMs, role, leader,
     heardAtMs, highestRound, lease, boundUntilMs, firstPromiseRecord, log, pending, reads, followerReads, readId,
     heartbeatRoundBase, proposedSequences, outOfOrder, snapshot, pendingSnapshot, incoming, outgoing, joiners, peerCursor, ...unhandledFields
@@ -109,7 +110,7 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
       [...pending],
       sortedByKey(proposedSequences),
       [...outOfOrder].map(([key, entry]) => [key, entry.message, age(clock, entry.sinceMs)]),
-      reads,
+      reads.map(({ reader, round }) => [reader, round]),
       [...sortedByKey(followerReads)].map(([key, { sinceMs, ...entry }]) => [
         key,
         entry,

@@ -5,11 +5,11 @@ import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenari
 import type { Draft, Knobs, OperationDraft } from '../../../lab/generate/draft.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../kv/operations.ts';
-import { maybeConvertToCommit } from './commits.ts';
 import { generateOperationTrigger } from './triggers.ts';
 import { paceMs } from '../../../lab/generate/pace.ts';
 import { pick } from '../../../lab/generate/pick.ts';
-import type { SpecialCase } from './special-cases.ts';
+import type { Swarm } from './swarm.ts';
+import { swarmKeys, swarmOperation } from './swarm-operations.ts';
 
 const KEYS = ['x', 'y', 'z'];
 
@@ -54,9 +54,10 @@ function generateOperation(
   knobs: Knobs,
   client: number,
   operationIndex: number,
+  keys: readonly string[],
   writtenSoFar: Map<string, string[]>,
 ): KvOperation {
-  const key = pick(KEYS, draft.key % (1 + knobs.keys), 'x');
+  const key = pick(keys, draft.key, 'x');
   const kind = isReadOnlyClient(knobs, client) ? 'get' : operationKind(knobs.mix, draft.kind);
   const written = writtenSoFar.get(key) ?? [];
   writtenSoFar.set(key, written);
@@ -75,19 +76,19 @@ function generateOperation(
 export function clientPlans(
   draft: Draft,
   usesTriggers: boolean,
-  specialCase: SpecialCase | null = null,
+  swarm: Swarm | null,
 ): ClientPlan[] {
   const { knobs } = draft;
-  const hasCommits = specialCase === 'commits' || specialCase === 'ends';
+  const usualKeys = KEYS.slice(0, 1 + knobs.keys);
+  const keys = swarm === null ? usualKeys : swarmKeys(swarm, usualKeys);
   const plans: PlannedOperation[][] = Array.from({ length: 2 + knobs.clients }, () => []);
   const written = new Map<string, string[]>();
   draft.operations.forEach((operation, operationIndex) => {
     const afterMs = Math.floor((operation.pause * paceMs(knobs) * 2) / 100);
     const client = operation.client % plans.length;
-    const singleKeyOperation = generateOperation(operation, knobs, client, operationIndex, written);
-    const planned = hasCommits
-      ? maybeConvertToCommit(singleKeyOperation, operation, specialCase === 'ends')
-      : singleKeyOperation;
+    const plain = generateOperation(operation, knobs, client, operationIndex, keys, written);
+    const value = uniqueValue(operationIndex);
+    const planned = swarm === null ? plain : swarmOperation(swarm, plain, operation, { value, keys });
     const isLocalRead = planned.kind === 'get' && (knobs.cluster.here + operationIndex) % 4 === 3;
     const after = usesTriggers
       ? generateOperationTrigger(operation, operationIndex, isReadOnlyClient(knobs, client))

@@ -5,13 +5,10 @@
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { InterpretContext } from '../../../lab/generate/interpreter-types.ts';
 import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
-import { asOperation } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
-import { buildOperation, argumentsOf } from '../kv/operation-arguments.ts';
 import { majority } from '../protocol/configuration.ts';
-import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
 import { FIRST_LEADER, FIRST_ELECTED_MS, ELECT_FIRST_LEADER, isolate } from './fault-scripts.ts';
-import { BATCH_UNITS } from './stress-workloads.ts';
+import { BATCH_UNITS } from './swarm.ts';
 import type { CornerCase } from './special-cases.ts';
 
 /**
@@ -45,61 +42,6 @@ const dropMessages = (message: string, atMs: number, forMs: number): Fault & { k
 /** Returns a time at which replica 0 is the leader. */
 const leaderReadyMs = ({ seed }: Scenario): number =>
   FIRST_ELECTED_MS + 100 + (Math.abs(seed) % 50);
-
-const gatheredReads: CornerCaseBuilder = ({ cluster }) => ({
-  cluster: { ...cluster, settings: { ...cluster?.settings, gathersReads: true } },
-});
-
-/**
- * Tests keys, values and commits at their length limits and one unit above, and TTLs of 0 and 1 ms.
- */
-const atTheLimits: CornerCaseBuilder = ({ seed }) => {
-  const settings = { keyUnitsMax: 2, valueUnitsMax: 3 + (Math.abs(seed) % 4) };
-  const boundaryValues = (limit: number): string[] => ['a'.repeat(limit), 'b'.repeat(limit + 1)];
-  const commits = [
-    ...boundaryValues(settings.valueUnitsMax).map((value) => ({
-      set: { x: value.slice(1), y: 'c' },
-    })),
-    ...[0, 1].map((ttlMs) => ({ set: { z: 'c' }, ttlMs })),
-  ];
-  const operations = [
-    ...[settings, DEFAULT_SETTINGS].flatMap(({ keyUnitsMax, valueUnitsMax }) => [
-      ...boundaryValues(valueUnitsMax).map((value) => put(value)),
-      ...boundaryValues(keyUnitsMax).map((key) => put('c', key)),
-    ]),
-    ...commits.map((commit) => asOperation({ kind: 'commit', if: {}, ...commit })),
-  ];
-  return {
-    ...CLEAN_SETUP,
-    cluster: { settings },
-    clients: [clientPlan(20, ...operations, GET)],
-    faults: [],
-  };
-};
-
-/** kvpaxos keeps a digest for values of at least this length. */
-const LONG_UNITS = 4096;
-const LONG_OPERATIONS_MAX = 6;
-
-/** Pads every second value to `LONG_UNITS`. */
-const longValues: CornerCaseBuilder = ({ cluster, clients }) => {
-  const { valueUnitsMax: _valueLimit, ...settings } = cluster?.settings ?? {};
-  const padOperation = (operation: KvOperation): KvOperation => {
-    const texts = argumentsOf(operation).map((text) =>
-      text !== null && Number.parseInt(text, 10) % 2 === 1 ? text.padEnd(LONG_UNITS, '-') : text,
-    );
-    return buildOperation(operation.kind, operation.key, () => texts.shift() ?? null);
-  };
-  return {
-    cluster: { ...cluster, settings },
-    clients: clients.map((plan) => ({
-      ...plan,
-      operations: plan.operations
-        .slice(0, LONG_OPERATIONS_MAX)
-        .map((planned) => ({ ...planned, operation: padOperation(planned.operation) })),
-    })),
-  };
-};
 
 /** The maximum amount of data that an acceptor holds, according to the protocol's limits. */
 const ACCEPTOR_CAPACITY_UNITS = 11 * BATCH_UNITS;
@@ -224,9 +166,6 @@ const overtakenByOne: CornerCaseBuilder = (base) => {
 };
 
 const BUILDERS: Readonly<Record<CornerCase, CornerCaseBuilder>> = {
-  'gathered-reads': gatheredReads,
-  'at-the-limits': atTheLimits,
-  'long-values': longValues,
   'full-acceptors': fullAcceptors,
   'second-life': secondGeneration,
   'empty-successor': emptySuccessor,

@@ -10,14 +10,13 @@ import { interpret, interpretWithSpecialCases } from './interpret.ts';
 import { CLUSTER_KNOBS_MAX } from './knobs.ts';
 
 /**
- * The case generator used to benchmark mutants. It omits the extra workloads and faults listed in
- * `SpecialCase`, so that results stay comparable with earlier measurements.
+ * The case generator used to benchmark mutants. It omits swarm features and
+ * special cases, so that results stay comparable with earlier measurements.
  */
 export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTER_KNOBS_MAX };
 
 /**
- * The case generator used to search for unknown bugs. It includes the extra workloads and faults
- * listed in `SpecialCase`.
+ * The case generator used to search for unknown bugs. It includes swarm features and special cases.
  */
 export const EXTENDED_STORE_CASES: GenerationHooks = {
   ...STORE_CASES,

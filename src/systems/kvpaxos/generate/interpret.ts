@@ -3,7 +3,8 @@
 // it.
 
 import type { Fault } from '../../../lab/faults/fault.ts';
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
+import type { ClientPlan, ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
+import { REPLICAS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import type { Draft, Knobs } from '../../../lab/generate/draft.ts';
 import { KNOBS_MAX } from '../../../lab/generate/draft.ts';
 import { faultContextOf } from '../../../lab/generate/faults.ts';
@@ -15,18 +16,25 @@ import { STORE_FAULTS } from '../fault-descriptors.ts';
 import { FOLDER_FAULTS, LIVE_FAULTS } from '../faults.ts';
 import { applyCornerCase } from './corner-cases.ts';
 import { clientPlans } from './clients.ts';
-import { generateCluster, SLOW_LEADER_CLOCK } from './cluster.ts';
+import { generateCluster } from './cluster.ts';
 import { faultsForStrategy, generateDirectoryFaults, noiseForStrategy } from './strategy-faults.ts';
-import { withBacklog, withLargeValues, withSteadyClient } from './stress-workloads.ts';
+import { withBacklog, withSteadyClient } from './stress-workloads.ts';
 import type { SpecialCase } from './special-cases.ts';
 import { isCornerCase, selectSpecialCase } from './special-cases.ts';
 import { knobsForCompoundFault } from './compound-faults.ts';
-import { CLUSTER_KNOBS_MAX } from './knobs.ts';
+import type { Swarm } from './swarm.ts';
+import { drawSwarm } from './swarm.ts';
+import { withBursts, withIdlePeriod } from './swarm-operations.ts';
 
 /** The time within which kvpaxos must respond after all faults have healed. */
 const PROGRESS_WITHIN_MS = 10_000;
 
-const COMMITS_MAX = 16;
+/** Some features make the checker check several keys together, which is slow for many operations. */
+const MULTI_KEY_OPERATIONS_MAX = 24;
+const MAXIMAL_OPERATIONS_MAX = 6;
+
+/** An idle period outlasts the sessions, the faults and the time allowed for recovery. */
+const IDLE_MS = 6000;
 
 const STEADY_CASE_OPERATIONS_MAX = 8;
 
@@ -65,18 +73,6 @@ function generateFaults(
   return faultsForStrategy(context.strategy, draft, faultContext, specialCase === 'faults');
 }
 
-/**
- * Gives the leader a slow clock and lengthens the run, so that replicas increasingly disagree about
- * when keys expire.
- */
-const withSlowLeader = (knobs: Knobs): Knobs => ({
-  ...knobs,
-  pace: 4,
-  roles: 2,
-  keys: 0,
-  cluster: { ...knobs.cluster, clocks: SLOW_LEADER_CLOCK, elections: CLUSTER_KNOBS_MAX.elections },
-});
-
 function knobsForStrategy(strategy: Strategy, draft: Draft, usesSpecialFaults: boolean): Knobs {
   const { knobs } = draft;
   if (strategy === 'scenes') return knobsForCompoundFault(draft, usesSpecialFaults);
@@ -84,28 +80,39 @@ function knobsForStrategy(strategy: Strategy, draft: Draft, usesSpecialFaults: b
   return { ...knobs, mix: knobs.mix.map(() => 1), faultKinds: KNOBS_MAX.faultKinds };
 }
 
+function operationsMax({ values, commits, ttls, cluster }: Swarm): number {
+  if (values === 'maximal') return MAXIMAL_OPERATIONS_MAX;
+  return commits || ttls || cluster.fullStack === true ? MULTI_KEY_OPERATIONS_MAX : Infinity;
+}
+
+function clusterFor(draft: Draft, { replicas, faults }: InterpretContext, swarm: Swarm | null): ClusterPlan | null {
+  const plan = generateCluster(draft.knobs.cluster, replicas, faults.includes('reconfigure'));
+  if (swarm === null) return plan;
+  const { valueUnitsMax: _smallLimit, ...withoutValueLimit } = plan?.settings ?? {};
+  const settings = {
+    ...(swarm.values === 'short' ? plan?.settings : withoutValueLimit),
+    ...swarm.cluster.settings,
+  };
+  return { ...plan, ...swarm.cluster, settings };
+}
+
+function clientsFor(draft: Draft, strategy: Strategy, swarm: Swarm | null): ClientPlan[] {
+  let plans = clientPlans(draft, hasTriggers(strategy), swarm);
+  if (swarm?.bursts === true) plans = withBursts(plans);
+  return swarm?.idles === true ? withIdlePeriod(plans, IDLE_MS) : plans;
+}
+
 function scenarioFor(
   originalDraft: Draft,
   context: InterpretContext,
   specialCase: SpecialCase | null,
+  swarm: Swarm | null = null,
 ): Scenario {
   const { replicas, faults: supportedKinds, strategy } = context;
-  // Commits force the checker to check several keys together, which is slow for many operations.
-  const operations =
-    specialCase === 'commits' || specialCase === 'ends'
-      ? originalDraft.operations.slice(0, COMMITS_MAX)
-      : originalDraft.operations;
-  const strategyKnobs = knobsForStrategy(strategy, originalDraft, specialCase === 'faults');
-  const knobs = specialCase === 'ends' ? withSlowLeader(strategyKnobs) : strategyKnobs;
+  const operations = originalDraft.operations.slice(0, swarm === null ? Infinity : operationsMax(swarm));
+  const knobs = knobsForStrategy(strategy, originalDraft, specialCase === 'faults');
   const draft = { ...originalDraft, operations, knobs };
-  const plan = generateCluster(
-    draft.knobs.cluster,
-    replicas,
-    supportedKinds.includes('reconfigure'),
-  );
-  // Set the key length limit so that every key is exactly at the limit.
-  const cluster =
-    specialCase === 'commits' ? { ...plan, settings: { ...plan?.settings, keyUnitsMax: 1 } } : plan;
+  const cluster = clusterFor(draft, context, swarm);
   const totalReplicas = replicas + (cluster?.spares ?? 0);
   const faults = generateFaults(draft, context, totalReplicas, specialCase);
   if (cluster?.software !== undefined && supportedKinds.includes('upgrade')) {
@@ -115,9 +122,10 @@ function scenarioFor(
     format: 'linlab/scenario@1',
     replicas,
     ...(cluster === null ? {} : { cluster }),
-    clients: clientPlans(draft, hasTriggers(strategy), specialCase),
+    clients: clientsFor(draft, strategy, swarm),
     faults: faults.sort((left, right) => left.atMs - right.atMs),
-    noise: noiseOrNull(noiseForStrategy(strategy, draft.knobs, generateNoise(draft.knobs))),
+    // Noise would keep the cluster from ever counting as healthy.
+    noise: swarm?.idles === true ? null : noiseOrNull(noiseForStrategy(strategy, draft.knobs, generateNoise(draft.knobs))),
     seed: draft.seed,
     overrides: [],
     progressWithinMs: PROGRESS_WITHIN_MS,
@@ -151,9 +159,15 @@ function steadyCase(
   return withLoad(interpret(draft, { ...context, strategy: 'random-walk' }), draft);
 }
 
+function swarmCase(draft: Draft, context: InterpretContext, specialCase: SpecialCase | null): Scenario {
+  const swarm = drawSwarm(draft.seed, context.replicas);
+  const replicas = Math.min(context.replicas + swarm.extraVoters, REPLICAS_MAX);
+  return scenarioFor(draft, { ...context, replicas }, specialCase, swarm);
+}
+
 /**
- * Like `interpret`, but gives some cases one of the workloads or fault schedules listed in
- * `SpecialCase`. The case index determines which.
+ * Like `interpret`, but enables a random subset of the store's features. Some cases have one of the
+ * workloads or fault schedules listed in `SpecialCase` instead. The case index determines which.
  */
 export const interpretWithSpecialCases: Interpret = (draft, context) => {
   const specialCase = selectSpecialCase(context.index);
@@ -166,22 +180,18 @@ export const interpretWithSpecialCases: Interpret = (draft, context) => {
   }
   switch (specialCase) {
     case 'faults':
-      if (!isSimulated) return interpret(draft, context);
-      return scenarioFor(draft, { ...context, strategy: 'scenes' }, specialCase);
+      if (!isSimulated) return swarmCase(draft, context, null);
+      return swarmCase(draft, { ...context, strategy: 'scenes' }, specialCase);
     case 'steady':
       return isSimulated ? steadyCase(draft, context, withSteadyClient) : interpret(draft, context);
     case 'backlog':
       if (!isSimulated || !context.faults.includes('drop')) return interpret(draft, context);
       return steadyCase(draft, context, withBacklog);
-    case 'large':
-      return withLargeValues(interpret(draft, context));
     case 'folders':
       if (!FOLDER_FAULTS.every((kind) => context.faults.includes(kind)))
         return interpret(draft, context);
       return scenarioFor(draft, context, specialCase);
-    case 'commits':
-    case 'ends':
     case null:
-      return scenarioFor(draft, context, specialCase);
+      return swarmCase(draft, context, specialCase);
   }
 };

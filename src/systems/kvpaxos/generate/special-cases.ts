@@ -1,5 +1,5 @@
 // Selects the cases that use special workloads or faults. Each group gets at most one case in
-// sixteen, so that it does not crowd out the ordinary cases, which stay unchanged. Selection uses a
+// sixteen, so that it does not crowd out the ordinary cases. Selection uses a
 // hash of the index, because shards take every n-th case.
 
 import { hashNumber, mix, newHash } from '../../../base/hash.ts';
@@ -7,48 +7,37 @@ import { hashNumber, mix, newHash } from '../../../base/hash.ts';
 /**
  * The kinds of special case.
  *
- * - `commits`: multi-key commits replace single-key operations.
- * - `ends`: like `commits`, but some written keys have a TTL.
  * - `faults`: cluster-wide power loss, delayed heartbeat responses, and disks restored from old
  *   copies.
  * - `folders`: wrong data directories, two processes on one directory, and truncated disk reads.
- * - `large`: many concurrent writes of large values.
  * - `steady`: an open-loop client sends requests at a fixed rate until long after the faults. These
  *   cases are slow.
  * - `backlog`: a steady load of large values, one of which all followers miss. These cases are the
  *   slowest.
  * - A `CornerCase`: a fully scripted scenario.
  */
-export type SpecialCase =
-  | 'commits'
-  | 'ends'
-  | 'faults'
-  | 'folders'
-  | 'large'
-  | 'steady'
-  | 'backlog'
-  | CornerCase;
+export type SpecialCase = 'faults' | 'folders' | 'steady' | 'backlog' | CornerCase;
 
-/** The fully scripted scenarios, which together make up one in 64 generated cases. */
+/** The fully scripted scenarios, which together make up one in 128 generated cases. */
 const CORNER_CASES = [
-  ...(['gathered-reads', 'at-the-limits', 'long-values', 'full-acceptors', 'second-life'] as const),
-  ...(['empty-successor', 'void-configuration', 'overtaken-by-one'] as const),
+  ...(['full-acceptors', 'second-life', 'empty-successor'] as const),
+  ...(['void-configuration', 'overtaken-by-one'] as const),
 ];
 
 export type CornerCase = (typeof CORNER_CASES)[number];
 
-const CORNER_EVERY = 64;
+const CORNER_EVERY = 128;
 
 export const isCornerCase = (specialCase: SpecialCase | null): specialCase is CornerCase =>
   CORNER_CASES.some((corner) => corner === specialCase);
 
 /**
- * Cases with data-directory faults or heavy load, which together make up one in sixteen generated
- * cases. A kind that is listed several times is chosen more often.
+ * Cases with data-directory faults or heavy load, chosen for one in sixteen generated cases. A kind
+ * that is listed several times is chosen more often, and null stands for an ordinary case.
  */
 const STRESS_CASES = [
-  ...(['folders', 'large', 'folders', 'large', 'folders', 'large', 'folders', 'steady'] as const),
-  ...(['folders', 'large', 'folders', 'large', 'folders', 'backlog', 'folders', 'steady'] as const),
+  ...(['folders', null, 'folders', null, 'folders', null, 'folders', 'steady'] as const),
+  ...(['folders', null, 'folders', null, 'folders', 'backlog', 'folders', 'steady'] as const),
 ];
 
 const SPECIAL_CASE_EVERY = 16;
@@ -66,8 +55,6 @@ export function selectSpecialCase(index: number | undefined): SpecialCase | null
     return CORNER_CASES[Math.floor(hashValue / CORNER_EVERY) % CORNER_CASES.length] ?? null;
   }
   if (hashValue % SPECIAL_CASE_EVERY === 1) return 'faults';
-  if (hashValue % SPECIAL_CASE_EVERY === 2)
-    return STRESS_CASES[Math.floor(hashValue / SPECIAL_CASE_EVERY) % STRESS_CASES.length] ?? null;
-  if (hashValue % SPECIAL_CASE_EVERY !== 0) return null;
-  return Math.floor(hashValue / SPECIAL_CASE_EVERY) % 2 === 0 ? 'commits' : 'ends';
+  if (hashValue % SPECIAL_CASE_EVERY !== 2) return null;
+  return STRESS_CASES[Math.floor(hashValue / SPECIAL_CASE_EVERY) % STRESS_CASES.length] ?? null;
 }

@@ -2,67 +2,8 @@
 
 import type { Draft } from '../../../lab/generate/draft.ts';
 import { pick } from '../../../lab/generate/pick.ts';
-import type { ClientPlan, PlannedOperation, Scenario } from '../../../lab/scenario/scenario.ts';
-import { buildOperation, argumentsOf } from '../kv/operation-arguments.ts';
-
-/**
- * A small message batch size for tests, in UTF-16 code units. One value of this length fills a
- * message, and about five reach the leader's limit on undecided data.
- */
-export const BATCH_UNITS = 64;
-
-/**
- * The number of clients and of concurrent operations per client. Together, the clients send more
- * data than the leader may have undecided at once.
- */
-const [HEAVY_CLIENTS, HEAVY_LANES] = [2, 4];
-
-/**
- * The number of operations per burst. A client pauses only before the first operation of a burst.
- */
-const BURST_SIZE = 4;
-
-/**
- * Pads a value to a length that depends only on the value, so that a compare-and-set that expects
- * it still matches.
- */
-const padValue = (value: string): string =>
-  value.padEnd(BATCH_UNITS - ((Number.parseInt(value, 10) * 23) % 40), '-');
-
-function toLargeBurstOperation(planned: PlannedOperation, index: number): PlannedOperation {
-  const { operation } = planned;
-  const afterMs = index % BURST_SIZE === 0 ? planned.afterMs * BURST_SIZE : 0;
-  const texts = argumentsOf(operation).map((text) => (text === null ? null : padValue(text)));
-  const paddedOperation = buildOperation(
-    operation.kind,
-    operation.key,
-    () => texts.shift() ?? null,
-  );
-  return { ...planned, afterMs, operation: paddedOperation };
-}
-
-/**
- * Makes clients write large values concurrently. The size limits are scaled down, as in
- * FoundationDB's simulation, because megabyte values would make each case a hundred times slower.
- */
-export function withLargeValues(scenario: Scenario): Scenario {
-  const { cluster } = scenario;
-  const clients = Array.from({ length: HEAVY_CLIENTS }, (_, clientIndex): ClientPlan => {
-    const sourceClients = scenario.clients.filter(
-      (_plan, index) => index % HEAVY_CLIENTS === clientIndex,
-    );
-    return {
-      pipeline: HEAVY_LANES,
-      operations: sourceClients.flatMap((plan) => plan.operations).map(toLargeBurstOperation),
-    };
-  });
-  const { valueUnitsMax: _valueLimit, ...settings } = cluster?.settings ?? {};
-  return {
-    ...scenario,
-    cluster: { ...cluster, settings: { ...settings, batchUnits: BATCH_UNITS } },
-    clients: clients.filter(({ operations }) => operations.length > 0),
-  };
-}
+import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
+import { BATCH_UNITS } from './swarm.ts';
 
 /**
  * The request intervals. They are shorter than the client's retry timeout, so a new request arrives
@@ -103,6 +44,7 @@ export function withSteadyClient(scenario: Scenario, { seed }: Draft): Scenario 
  */
 const SLOW_HEARTBEATS = { electionMs: 200, heartbeatMs: 100 };
 const BACKLOG_EVERY_MS = 80;
+const BACKLOG_LANES = 4;
 
 /**
  * The network outage comes after the other faults, because a new leader would resend everything and
@@ -117,9 +59,9 @@ const OUTAGE = { atMs: 1500, forMs: 100 };
  */
 export function withBacklog(scenario: Scenario): Scenario {
   const { cluster, replicas, clients, faults } = scenario;
-  const operation = { kind: 'put', key: 'w', value: padValue('0') } as const;
+  const operation = { kind: 'put', key: 'w', value: '0'.padEnd(BATCH_UNITS, '-') } as const;
   const heavyClient: ClientPlan = {
-    pipeline: HEAVY_LANES,
+    pipeline: BACKLOG_LANES,
     rounds: STEADY_MS / BACKLOG_EVERY_MS,
     operations: [{ afterMs: BACKLOG_EVERY_MS, operation }],
   };

@@ -1,25 +1,22 @@
 // The key-value state machine that every replica executes, with an incrementally maintained digest.
-// Between `freeze` and `thaw`, writes go to an overlay, so that a snapshot can be read in slices
-// while the store keeps changing.
 
-import { assert } from '../../../base/assert.ts';
 import { hashInt, mixString, mixStrings, newHash } from '../../../base/hash.ts';
 import { HASH_LANES } from '../../../base/simd-hash.ts';
 import type { CommitRule } from './commit.ts';
 import type { ExpiryIndex } from './expiry.ts';
-import { newExpiryIndex, nextExpiry, clearExpiry } from './expiry.ts';
+import { newExpiryIndex, nextExpiry, clearExpiry, setExpiry } from './expiry.ts';
 import { asCommit, applyCommit } from './commit.ts';
 import type { KvOperation, KvResult } from './operation.ts';
 import type { CasRule, KvAccessor } from './operation-descriptor.ts';
 import { operationDescriptor, matchesExpected } from './operations.ts';
+import type { OrderedIndex } from './ordered-index.ts';
+import { newOrderedIndex, putEntry, removeEntry } from './ordered-index.ts';
 
 /** The store's contents. */
 export interface KvStore {
   readonly values: Map<string, string>;
-  /**
-   * The writes since `freeze`, with undefined for a deleted key. Null if the store is not frozen.
-   */
-  changes: Map<string, string | undefined> | null;
+  /** The same entries in key order, for listings and snapshots. */
+  readonly index: OrderedIndex;
   /** The total length of all keys and values, in UTF-16 code units. */
   units: number;
   /**
@@ -63,11 +60,11 @@ const UNHASHED_UNITS_MAX = 1 << 26;
  */
 const UNHASHED_KEYS_MAX = 1024;
 
-/** Creates an empty store. */
-export function newKvStore(): KvStore {
+/** Creates an empty store. `leafEntriesMax` is the size of the leaves of its ordered index. */
+export function newKvStore(leafEntriesMax = 256): KvStore {
   return {
     values: new Map(),
-    changes: null,
+    index: newOrderedIndex(leafEntriesMax),
     units: 0,
     sum: 0,
     unhashedShort: new Set(),
@@ -164,8 +161,7 @@ function add(store: KvStore, key: string, value: string): void {
 
 /** Returns the value of a key, or undefined if the key is absent. */
 export function valueOf(store: KvStore, key: string): string | undefined {
-  const { changes } = store;
-  return changes?.has(key) === true ? changes.get(key) : store.values.get(key);
+  return store.values.get(key);
 }
 
 function set(store: KvStore, key: string, value: string | undefined): void {
@@ -173,10 +169,11 @@ function set(store: KvStore, key: string, value: string | undefined): void {
   store.written?.push(key);
   const before = valueOf(store, key);
   if (before !== undefined) subtract(store, key, before);
-  if (value !== undefined) add(store, key, value);
-  if (store.changes !== null) store.changes.set(key, value);
-  else if (value === undefined) store.values.delete(key);
-  else store.values.set(key, value);
+  if (value !== undefined) {
+    add(store, key, value);
+    store.values.set(key, value);
+    putEntry(store.index, key, value, null);
+  } else if (store.values.delete(key)) removeEntry(store.index, key);
   if (store.unhashedShort.size > UNHASHED_KEYS_MAX) hashShortValues(store);
   hashLongValues(store, UNHASHED_UNITS_MAX);
 }
@@ -189,19 +186,12 @@ export function deleteExpiredKeys(store: KvStore, isExpired: (atMs: number) => b
   }
 }
 
-/** Keeps `values` unchanged until `thaw`, so that a snapshot can read it incrementally. */
-export function freeze(store: KvStore): void {
-  assert(store.changes === null, 'the store is already frozen');
-  store.changes = new Map();
-}
-
-/** Merges the writes made since `freeze` into `values`. */
-export function thaw(store: KvStore): void {
-  for (const [key, value] of store.changes ?? []) {
-    if (value === undefined) store.values.delete(key);
-    else store.values.set(key, value);
-  }
-  store.changes = null;
+/** Makes a key expire at log time `atMs`. Does nothing if the key is absent. */
+export function expireAt(store: KvStore, key: string, atMs: number): void {
+  const value = valueOf(store, key);
+  if (value === undefined) return;
+  setExpiry(store.expiries, key, atMs);
+  putEntry(store.index, key, value, atMs);
 }
 
 /** Adds a snapshot entry to a store that is being restored. */

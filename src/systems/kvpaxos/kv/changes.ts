@@ -4,11 +4,9 @@
 
 import type { KvStore } from './apply.ts';
 import { valueOf } from './apply.ts';
+import type { ChangedEntries } from './commit.ts';
 
-/** The keys that a slot wrote, with their new values. Null means that the key is absent. */
-export type ChangedEntries = readonly (readonly [key: string, value: string | null])[];
-
-interface SlotChanges {
+export interface SlotChanges {
   readonly slot: number;
   readonly changed: ChangedEntries;
 }
@@ -33,14 +31,13 @@ export interface ChangeFeed {
   slots: FeedEntry[];
   /** The total length of all keys and values, in UTF-16 code units. */
   units: number;
+  /** When the feed exceeds either limit, its older half is discarded. */
+  readonly slotsMax: number;
+  readonly unitsMax: number;
 }
 
-/** When the feed exceeds either limit, its older half is discarded. */
-const SLOTS_MAX = 1 << 16;
-const UNITS_MAX = 1 << 23;
-
-export function newChangeFeed(): ChangeFeed {
-  return { from: 0, next: 0, slots: [], units: 0 };
+export function newChangeFeed(slotsMax = 1 << 16, unitsMax = 1 << 23): ChangeFeed {
+  return { from: 0, next: 0, slots: [], units: 0, slotsMax, unitsMax };
 }
 
 const unitsIn = (key: string, value: string | null): number => key.length + (value?.length ?? 0);
@@ -65,8 +62,8 @@ function collectEntry(slot: number, store: KvStore, written: string[]): FeedEntr
 }
 
 function dropOlderHalf(changes: ChangeFeed): void {
-  changes.slots = changes.slots.slice(Math.ceil(changes.slots.length / 2));
-  changes.from = changes.slots[0]?.slot ?? changes.next;
+  const dropped = changes.slots.splice(0, Math.ceil(changes.slots.length / 2));
+  changes.from = (dropped.at(-1)?.slot ?? changes.next) + 1;
   changes.units = changes.slots.reduce((sum, entry) => sum + unitsOf(entry), 0);
 }
 
@@ -80,7 +77,7 @@ export function recordChanges(changes: ChangeFeed, slot: number, store: KvStore)
   const entry = collectEntry(slot, store, written);
   changes.slots.push(entry);
   changes.units += unitsOf(entry);
-  if (changes.slots.length > SLOTS_MAX || changes.units > UNITS_MAX) dropOlderHalf(changes);
+  if (changes.slots.length > changes.slotsMax || changes.units > changes.unitsMax) dropOlderHalf(changes);
 }
 
 /**

@@ -7,6 +7,9 @@ import type { KvOperation, KvResult } from './operation.ts';
 /** Values by key. Null means that the key is absent. */
 export type Values = Readonly<Record<string, string | null>>;
 
+/** The keys that a slot wrote, with their new values. Null means that the key is absent. */
+export type ChangedEntries = readonly (readonly [key: string, value: string | null])[];
+
 export interface Commit {
   readonly kind: 'commit';
   /** The expected values. If any key has a different value, nothing is written. */

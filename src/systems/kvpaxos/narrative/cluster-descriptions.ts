@@ -129,11 +129,16 @@ function describeClocks(clocksPerMille: readonly number[]): string[] {
  * listed with the replica count.
  */
 export function describeClusterPlan(cluster: ClusterPlan): string[] {
-  const { settings, quorums, clocksPerMille, software } = cluster;
+  const { settings, quorums, clocksPerMille, clockOffsetsMs = [], software } = cluster;
   return [
     ...describeSettings(settings ?? {}),
     ...(quorums === undefined ? [] : [showQuorums(quorums)]),
     ...describeClocks(clocksPerMille ?? []),
+    ...clockOffsetsMs.flatMap((ms, replica) =>
+      ms === 0 ? [] : [`the clock of ${replicaName(replica)} is ${String(ms)} ms ahead`],
+    ),
+    ...(cluster.fullStack === true ? ['clients use the client library'] : []),
+    ...(cluster.disconnects === true ? ['a lost message breaks its connection'] : []),
     ...(software === undefined ? [] : [`the software reads formats up to ${String(software)}`]),
   ];
 }

@@ -17,6 +17,7 @@ import type { KvOperation, KvResult } from '../kv/operation.ts';
 import type { KvFormatter } from '../kv/operation-descriptor.ts';
 import { fieldsOf } from '../kv/operation-arguments.ts';
 import { operationDescriptor, OPERATIONS } from '../kv/operations.ts';
+import { asStream, describeStream, describeStreamResult } from '../kv/stream-operations.ts';
 import type { MessageAddress, Noise, Override } from '../../../lab/scenario/scenario.ts';
 
 /** Strings with more characters than this are truncated. */
@@ -69,6 +70,8 @@ function showGenericOperation({ kind, ...fields }: KvOperation): string {
 }
 
 function showInvocation(operation: KvOperation): string {
+  const stream = asStream(operation);
+  if (stream !== null) return describeStream(stream, KV_FORMATTERS);
   const commit = asCommit(operation);
   if (commit !== null) return describeCommit(commit, KV_FORMATTERS);
   if (!isKvOperation(operation)) return showGenericOperation(operation);
@@ -77,6 +80,8 @@ function showInvocation(operation: KvOperation): string {
 
 /** Describes the result of an operation that completed with `ok`. */
 export function describeOperationResult(operation: KvOperation, output: KvResult): string {
+  const stream = asStream(operation);
+  if (stream !== null) return describeStreamResult(stream, output, KV_FORMATTERS);
   if (asCommit(operation) !== null) return describeCommitResult(output, KV_FORMATTERS);
   if (!isKvOperation(operation)) return output === null ? 'null' : showAnyValue(output);
   const descriptor = operationDescriptor(operation);

@@ -1,6 +1,7 @@
 // Formats the names of replicas, clients, requests and slots for narratives.
 
 import { joinWithAnd, replicaName } from '../../../lab/faults/describe.ts';
+import { ownerOf } from '../hosts/library-ids.ts';
 
 export { joinWithAnd, replicaName };
 
@@ -11,7 +12,7 @@ const REPLICAS_MAX = 32;
 export const voterName = (index: number): string =>
   index < REPLICAS_MAX ? replicaName(index) : 'a replica that does not exist';
 
-export const processName = (process: number): string => `c${String(process)}`;
+export const processName = (process: number): string => `c${String(ownerOf(process))}`;
 
 /** Names a request by its session and request number, such as `c0/2`. */
 export const requestName = (session: number, request: number): string =>

@@ -253,6 +253,11 @@ export function describeTraceEntry(
   faults: readonly Fault[],
   frames: ReadonlyMap<number, string>,
 ): StepDescription {
+  if ('link' in entry) {
+    const name = entry.kind === 'replica' ? replicaName(entry.replica) : processName(entry.session);
+    const change = entry.link.isUp ? 'reconnects to' : 'loses its connection to';
+    return { sentence: `${name} ${change} ${replicaName(entry.link.peer)}`, detail: '' };
+  }
   switch (entry.kind) {
     case 'replica':
       return describeReplicaStep(entry);

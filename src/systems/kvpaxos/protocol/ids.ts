@@ -24,3 +24,12 @@ export const slotAt = (index: number): Slot => index as Slot;
 export const sessionAt = (slot: number): SessionId => slot as SessionId;
 
 export const nextSlot = (slot: Slot): Slot => (slot + 1) as Slot;
+
+/** The highest ID that a real client may use. Replicas reserve the two IDs above it. */
+export const CLIENT_ID_MAX = 0xffff_fffd;
+
+/** The client ID of the reads with which a replica opens a view. */
+export const VIEW_CLIENT = clientId(CLIENT_ID_MAX + 1);
+
+/** The client ID of dummy commands, whose timestamps advance log time so that keys expire. */
+export const CLOCK_CLIENT = clientId(CLIENT_ID_MAX + 2);

@@ -215,7 +215,7 @@ export type ClientReply =
   | ({ readonly kind: 'expired' } & ReplyHeader)
   /** The change is in progress or complete. */
   | ({ readonly kind: 'changed' } & ReplyHeader)
-  /** The change was not made, for a reason that may be temporary. */
+  /** The change or write was not proposed this time, for a reason that may be temporary. */
   | ({ readonly kind: 'unchanged'; readonly reason: string } & ReplyHeader);
 
 export type Message = PeerMessage | ClientMessage | ClientReply;

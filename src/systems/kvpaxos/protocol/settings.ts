@@ -69,6 +69,17 @@ export interface Settings {
   /** The maximum value length, in UTF-16 code units. Default: `1_048_576`. */
   readonly valueUnitsMax: number;
   /**
+   * The largest difference between log time and a new leader's clock, in milliseconds, at which the
+   * leader still trusts its clock to expire keys. Default: `5000`.
+   */
+  readonly clockSkewMs?: number;
+  /**
+   * The size of the store above which writes that add data are refused, in bytes. Each key counts
+   * as 256 bytes plus two bytes per code unit of the key and value. Default: on live replicas, as
+   * much as the heap and the disk can hold; otherwise no limit.
+   */
+  readonly quotaBytes?: number;
+  /**
    * For tests: the batch size in UTF-16 code units. The other internal size limits scale with it.
    * Default: `1_048_576`.
    */
@@ -78,7 +89,20 @@ export interface Settings {
    * live host. Default: `false`.
    */
   readonly gathersReads?: boolean;
+  /**
+   * For tests: the maximum number of entries in a page of a listing, a response to a watch or a
+   * catch-up message. Default: `16_384`, no limit and `64`, respectively.
+   */
+  readonly messageEntries?: number;
+  /**
+   * For tests: the maximum number of open listings and of changes that a replica retains for
+   * watches. Default: `1024` and `65_536`, respectively.
+   */
+  readonly retainedEntries?: number;
 }
+
+/** The settings that only scenarios can use. */
+export type TestSetting = 'batchUnits' | 'gathersReads' | 'messageEntries' | 'retainedEntries';
 
 /**
  * The base settings. The simulator overrides the snapshot settings, and live replicas use
@@ -101,3 +125,8 @@ export const DEFAULT_SETTINGS: Settings = {
   keyUnitsMax: 1 << 16,
   valueUnitsMax: 1 << 20,
 };
+
+export const clockSkewMsOf = ({ clockSkewMs = 5000 }: Settings): number => clockSkewMs;
+
+/** Returns how long after its expiry time a key may still be visible to linearizable reads. */
+export const expiryGraceMs = ({ heartbeatMs }: Settings): number => 2 * heartbeatMs;

@@ -200,19 +200,6 @@ function readStates({ reads, followerReads }: Replica): ReadState[] {
   return [...leaderReads, ...localReads];
 }
 
-function* entriesOf({ store: { values, changes } }: Replica): Generator<[string, string]> {
-  for (const [key, value] of values) if (changes?.has(key) !== true) yield [key, value];
-  for (const [key, value] of changes ?? []) if (value !== undefined) yield [key, value];
-}
-
-function sizeOf({ store: { values, changes } }: Replica): number {
-  let size = values.size;
-  for (const [key, value] of changes ?? []) {
-    size += (value === undefined ? 0 : 1) - (values.has(key) ? 1 : 0);
-  }
-  return size;
-}
-
 /** Returns the state that a replica would recover from these disk contents. */
 export function describeDisk({ records, snapshot }: DiskContents): DurableState {
   const { promised, accepted, base } = recoverAcceptor(records);
@@ -245,8 +232,8 @@ export function describeReplica(replica: Replica): ReplicaState {
     decided: Array.from(log.decided, ([slot, command]) => ({ slot, command })),
     firstUndecided: log.firstUndecided,
     nextToApply: log.nextToApply,
-    store: firstEntries(entriesOf(replica)),
-    storeSize: sizeOf(replica),
+    store: firstEntries(replica.store.values.entries()),
+    storeSize: replica.store.values.size,
     sessions: firstEntries(sessions.sessions),
     sessionCount: sessions.sessions.size,
     logTimeMs: replica.timeMs,

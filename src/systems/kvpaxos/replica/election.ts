@@ -33,7 +33,7 @@ type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind
  * Returns whether this replica is the leader or had contact with a leader within the election
  * timeout.
  */
-function hasActiveLeader({ replica, nowMs }: Step): boolean {
+export function hasActiveLeader({ replica, nowMs }: Pick<Step, 'replica' | 'nowMs'>): boolean {
   return replica.role.kind === 'leader' || nowMs - replica.heardAtMs < replica.settings.electionMs;
 }
 

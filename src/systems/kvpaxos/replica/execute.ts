@@ -1,9 +1,8 @@
 // Applies commands to the replicated state and responds to the waiting clients. Execution is
 // deterministic: the same sequence of commands produces the same state on every replica.
 
-import { applyOperation, currentValue, deleteExpiredKeys } from '../kv/apply.ts';
+import { applyOperation, currentValue, deleteExpiredKeys, expireAt } from '../kv/apply.ts';
 import { asCommit, resultToCache } from '../kv/commit.ts';
-import { setExpiry } from '../kv/expiry.ts';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import type { SessionState } from '../kv/sessions.ts';
 import {
@@ -35,6 +34,7 @@ function advanceLogTime(step: Step, timeMs: number): void {
   const { replica, nowMs } = step;
   const { rules, settings, sessions } = replica;
   replica.timeMs = Math.max(replica.timeMs, timeMs);
+  replica.timeAppliedAtMs = nowMs;
   deleteExpiredKeys(replica.store, (atMs) => rules.isExpired(atMs, replica.timeMs, 0, nowMs));
   for (;;) {
     const oldest = oldestSession(sessions);
@@ -81,9 +81,7 @@ function executeOperation({ replica }: Step, operation: KvOperation): KvResult {
   const commit = asCommit(operation);
   if (commit?.ttlMs !== undefined && result === true) {
     const atMs = replica.timeMs + commit.ttlMs;
-    for (const [key, value] of Object.entries(commit.set)) {
-      if (value !== null) setExpiry(store.expiries, key, atMs);
-    }
+    for (const key of Object.keys(commit.set)) expireAt(store, key, atMs);
   }
   return result;
 }

@@ -3,13 +3,13 @@
 
 import type { Candidate, Leader, RecoveryPlan, FollowerProgress } from '../paxos/proposer.ts';
 import { countAccepted, newLeader } from '../paxos/proposer.ts';
-import { nextExpiry } from '../kv/expiry.ts';
 import { sameBallot } from '../protocol/ballot.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
-import { clientId, slotAt } from '../protocol/ids.ts';
+import { slotAt } from '../protocol/ids.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import { stepDown } from './campaign.ts';
 import { applyDecided, learn } from './learn.ts';
+import { advanceIdleLogTime, chooseClockCorrection } from './log-time.ts';
 import { endTermIfReconfigured, upgradeFormat } from './membership.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage } from './outbox.ts';
@@ -54,6 +54,7 @@ export function becomeLeader(
   replica.role = leader;
   replica.leader = replica.id;
   replica.lostElections = 0;
+  chooseClockCorrection(step, entries);
   const { ballot, configuration } = candidate;
   step.effects.push({ kind: 'lead', ballot, configuration });
   propose(step, entries);
@@ -119,28 +120,6 @@ function expireTransfer(step: Step, leader: Leader): void {
 }
 
 /**
- * A reserved client ID for dummy commands, whose timestamps advance the replicated clock so that
- * keys expire.
- */
-const CLOCK_CLIENT = clientId(0xffff_ffff);
-
-/**
- * Proposes a dummy read when a key has expired by the leader's clock. Log time advances only
- * through commands, so keys would otherwise never expire in an idle cluster.
- */
-function triggerKeyExpiry(step: Step, leader: Leader): void {
-  const { store, log } = step.replica;
-  const timeMs = Math.max(0, Math.floor(step.nowMs));
-  const isDue = (nextExpiry(store.expiries)?.atMs ?? Infinity) < timeMs;
-  const isIdle = log.nextToApply === leader.nextSlot && leader.barrier === null;
-  if (!isDue || !isIdle || leader.transferUntilMs !== null) return;
-  const ids = { client: CLOCK_CLIENT, request: 0, session: null, sequence: 0, acknowledged: 0 };
-  const operation = { kind: 'get', key: '' } as const;
-  const command = { kind: 'request', ...ids, operation, timeMs } as const;
-  propose(step, [{ slot: leader.nextSlot, command }]);
-}
-
-/**
  * Runs the leader's periodic work: checks the quorum, handles timeouts, retransmits overdue
  * proposals and sends heartbeats.
  */
@@ -158,7 +137,7 @@ export function onHeartbeatTimeout(step: Step): void {
   for (const peer of role.followers.keys()) retransmitFirstBatch(step, role, peer);
   for (const proposal of role.proposals.values()) proposal.age++;
   upgradeFormat(step, role);
-  triggerKeyExpiry(step, role);
+  advanceIdleLogTime(step, role);
   startHeartbeatRound(step, role);
   startHeartbeatTimer(step);
 }

@@ -10,9 +10,10 @@ import { compareBallots } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import type { Effect } from './io.ts';
+import { commandTimestamp, hasOverdueKey } from './log-time.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply, send } from './outbox.ts';
-import type { Reader, Replica } from './replica.ts';
+import type { Reader, Replica, WaitingRead } from './replica.ts';
 import { isServing, pendingKey, leaderHint } from './replica.ts';
 
 type ReadMessage = ClientMessage & { readonly kind: 'read' };
@@ -122,14 +123,15 @@ function serveOrQueueRead(step: Step, leader: Leader, reader: Reader): void {
   const { rules, log } = replica;
   const heldLease = holdsLease(step, leader);
   const mayRead = rules.mayReadAfter(leader.openingSlot, log.nextToApply);
-  if (heldLease && mayRead) {
+  const arrivedMs = commandTimestamp(step);
+  if (heldLease && mayRead && !hasOverdueKey(replica, arrivedMs)) {
     recordCoverage(step, 'read-by-lease');
     replyToReader(step, reader);
     return;
   }
   const round = rules.confirmingRound(leader.round, heldLease);
   const isRoundInProgress = replica.reads.some((read) => read.round <= leader.round);
-  replica.reads.push({ reader, round });
+  replica.reads.push({ reader, round, arrivedMs });
   if (isRoundInProgress) recordCoverage(step, 'read-batched');
   else if (round > leader.round && !replica.gathersReads) startHeartbeatRound(step, leader);
   // Only the new read needs checking. Earlier reads are checked whenever a heartbeat response
@@ -150,12 +152,12 @@ export function serveConfirmedReads(step: Step): void {
     return;
   }
   const waiting = replica.reads;
-  replica.reads = waiting.filter(({ round }) => !isConfirmed(replica, role, round));
+  const isReady = ({ round, arrivedMs }: WaitingRead): boolean =>
+    isConfirmed(replica, role, round) && !hasOverdueKey(replica, arrivedMs);
+  replica.reads = waiting.filter((read) => !isReady(read));
   if (replica.reads.length === waiting.length) return;
   recordCoverage(step, 'read-confirmed');
-  for (const { reader, round } of waiting) {
-    if (isConfirmed(replica, role, round)) replyToReader(step, reader);
-  }
+  for (const read of waiting) if (isReady(read)) replyToReader(step, read.reader);
   const needsNextRound = replica.reads.some(({ round }) => round > role.round);
   if (needsNextRound && !replica.gathersReads) startHeartbeatRound(step, role);
 }

@@ -4,6 +4,7 @@
 import type { KvStore } from '../kv/apply.ts';
 import { newKvStore } from '../kv/apply.ts';
 import type { ChangeFeed } from '../kv/changes.ts';
+import type { FrozenIndex } from '../kv/ordered-index.ts';
 import type { SessionTable } from '../kv/sessions.ts';
 import { newSessionTable } from '../kv/sessions.ts';
 import type { Acceptor } from '../paxos/acceptor.ts';
@@ -16,6 +17,7 @@ import type { GrantedLease, Rules } from '../paxos/rules.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
+import { LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import type {
   SessionEntry,
@@ -46,6 +48,8 @@ export type Reader =
 /** A read that the leader may serve once a quorum has acknowledged heartbeat round `round`. */
 export interface WaitingRead {
   readonly reader: Reader;
+  /** The time at which the read arrived, as a command timestamp. */
+  readonly arrivedMs: number;
   readonly round: number;
 }
 
@@ -71,8 +75,9 @@ export interface BufferedRequest {
 /** A snapshot that is being copied incrementally from the frozen store. */
 export interface SnapshotInProgress {
   readonly header: Omit<SnapshotHeader, 'chunks'>;
-  readonly entries: Iterator<readonly [string, string]>;
-  readonly ends: ReadonlyMap<string, number>;
+  readonly index: FrozenIndex;
+  /** The position in `index` of the next entry to copy. */
+  position: number;
   readonly sessions: readonly SessionEntry[];
   sessionsTaken: number;
   readonly chunks: SnapshotChunk[];
@@ -99,6 +104,17 @@ export interface NonVoter {
   readonly fromSlot: Slot;
   readonly software: Format;
   readonly heardAtMs: number;
+}
+
+/** How much data a replica has room for. */
+export interface Capacity {
+  /** As leader, the replica refuses writes that grow the store beyond this size. */
+  readonly quotaBytes: number;
+  /**
+   * A snapshot is due when the commands since the latest snapshot reach this size, in UTF-16 code
+   * units, and are at least as large as the store.
+   */
+  readonly logUnits: number;
 }
 
 export interface Replica {
@@ -129,6 +145,12 @@ export interface Replica {
   timeMs: number;
 
   // Volatile state.
+  /** The local time at which the replica last applied a timestamp or installed a snapshot. */
+  timeAppliedAtMs: number;
+  /** The amount that this replica adds to its clock to stamp commands in its latest term. */
+  clockCorrectionMs: number;
+  /** The host may update it at any time. */
+  capacity: Capacity;
   role: Role;
   leader: ReplicaId | null;
   /** The time of the last message from a leader, or of the last promise to a candidate. */
@@ -193,6 +215,9 @@ export interface Replica {
   changes: ChangeFeed | null;
 }
 
+/** Smaller snapshot chunks also make the index leaves smaller, so that tests split leaves. */
+const LEAF_ENTRIES_MAX = 256;
+
 const DISTANT_PAST = Number.NEGATIVE_INFINITY;
 
 /** Creates a replica. Its first input must be `start`. */
@@ -215,9 +240,12 @@ export function newReplica(
     durable: 0,
     waiting: [],
     configuration: null,
-    store: newKvStore(),
+    store: newKvStore(Math.min(settings.chunkEntries, LEAF_ENTRIES_MAX)),
     sessions: newSessionTable(),
     timeMs: 0,
+    timeAppliedAtMs: 0,
+    clockCorrectionMs: 0,
+    capacity: { quotaBytes: settings.quotaBytes ?? Infinity, logUnits: scaleLimit(LOG_UNITS, settings) },
     role: { kind: 'follower' },
     leader: null,
     heardAtMs: DISTANT_PAST,

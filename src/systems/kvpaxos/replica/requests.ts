@@ -11,10 +11,12 @@ import type { Command } from '../protocol/command.ts';
 import type { ClientId, SessionId } from '../protocol/ids.ts';
 import { IN_FLIGHT_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
+import { commandTimestamp } from './log-time.ts';
 import { onChange } from './membership.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply } from './outbox.ts';
 import { propose } from './propose.ts';
+import { quotaError } from './quota.ts';
 import { serveLocalRead, readAsLeader, readAsFollower } from './reads.ts';
 import { pendingKey, leaderHint } from './replica.ts';
 import { bufferIfOutOfOrder, takeNextBuffered } from './request-order.ts';
@@ -68,9 +70,6 @@ function admit(step: Step, client: ClientId, request: number, command: Command):
   }
 }
 
-/** Returns the local time as a command timestamp: a non-negative integer number of milliseconds. */
-const commandTimestamp = ({ nowMs }: Step): number => Math.max(0, Math.floor(nowMs));
-
 function onRegister(step: Step, { client, request }: MessageOf<'register'>): void {
   admit(step, client, request, { kind: 'register', client, timeMs: commandTimestamp(step) });
 }
@@ -120,6 +119,18 @@ function validationError(operation: KvOperation, settings: Settings): string | n
   return sizeLimitError(operation, settings);
 }
 
+/**
+ * Responds `unchanged` to a write for which the store has no room. The response cannot be `refused`,
+ * because an earlier attempt may be in the log. See `cancelWrite` for what the client does.
+ */
+function refuseIfOverQuota(step: Step, { client, request, operation }: MessageOf<'request'>): boolean {
+  const { replica } = step;
+  const reason = replica.role.kind === 'leader' ? quotaError(replica, operation) : null;
+  if (reason === null || replica.pending.has(pendingKey(client, request))) return false;
+  reply(step, { kind: 'unchanged', client, request, reason });
+  return true;
+}
+
 function onRequest(step: Step, message: MessageOf<'request'>): void {
   const { role, rules, sessions, settings } = step.replica;
   const { client, session, request, sequence, acknowledged, operation } = message;
@@ -152,7 +163,7 @@ function onRequest(step: Step, message: MessageOf<'request'>): void {
     reply(step, { kind: 'busy', client, request });
     return;
   }
-  if (tryEarlyResponse(step, message, state)) return;
+  if (refuseIfOverQuota(step, message) || tryEarlyResponse(step, message, state)) return;
   admit(step, client, request, {
     kind: 'request',
     client,

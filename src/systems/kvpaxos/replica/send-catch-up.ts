@@ -5,12 +5,13 @@ import { decidedFrom } from '../paxos/log.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
+import type { Settings } from '../protocol/settings.ts';
 import type { Step } from './outbox.ts';
 import { send, sendWhenDurable } from './outbox.ts';
 import { requestSnapshotChunk, offerSnapshot, resumeSnapshot } from './snapshots.ts';
 
-/** The maximum number of decided commands in one message. */
-export const CATCH_UP_BATCH = 64;
+/** Returns the maximum number of decided commands in one message. */
+export const catchUpBatch = ({ messageEntries = 64 }: Settings): number => messageEntries;
 
 /** Requests the commands or snapshot chunks that this replica is missing from peer `from`. */
 export function requestCatchUp(step: Step, from: ReplicaId): void {
@@ -30,7 +31,7 @@ export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
     offerSnapshot(step, to, fromSlot);
     return;
   }
-  const commands = decidedFrom(log, fromSlot, CATCH_UP_BATCH, scaleLimit(BATCH_UNITS, settings));
+  const commands = decidedFrom(log, fromSlot, catchUpBatch(settings), scaleLimit(BATCH_UNITS, settings));
   if (commands.length === 0) return;
   const decidedUpTo = log.firstUndecided;
   send(step, to, { kind: 'decided', fromSlot, commands, decidedUpTo, round: highestRound });
@@ -48,7 +49,7 @@ export function sendLatestDecisions(step: Step, to: ReplicaId): void {
     offerSnapshot(step, to, slotAt(0));
     return;
   }
-  const { length } = decidedFrom(log, base, CATCH_UP_BATCH, scaleLimit(BATCH_UNITS, settings));
+  const { length } = decidedFrom(log, base, catchUpBatch(settings), scaleLimit(BATCH_UNITS, settings));
   sendDecided(step, to, base + length < firstUndecided ? slotAt(firstUndecided - 1) : base);
 }
 

@@ -1,12 +1,11 @@
 // Takes snapshots incrementally while the replica keeps running, transfers them to lagging peers,
 // installs them and compacts the log.
 
-import { freeze, newKvStore, hashLongValues, restoreEntry, thaw } from '../kv/apply.ts';
-import { setExpiry } from '../kv/expiry.ts';
+import { expireAt, newKvStore, hashLongValues, restoreEntry } from '../kv/apply.ts';
+import { endPosition, freezeIndex, readSlice } from '../kv/ordered-index.ts';
 import type { SessionTable } from '../kv/sessions.ts';
 import { newSessionTable, putSession } from '../kv/sessions.ts';
 import { markDecidedBelow, discardAcceptedBelow, liveRecords } from '../paxos/acceptor.ts';
-import type { Log } from '../paxos/log.ts';
 import { discardDecidedBelow, advanceLogTo } from '../paxos/log.ts';
 import type { Configuration } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
@@ -15,7 +14,6 @@ import {
   BATCH_UNITS,
   IN_FLIGHT_UNITS,
   RETAINED_LOG_UNITS,
-  LOG_UNITS,
   scaleLimit,
   commandUnits,
 } from '../protocol/limits.ts';
@@ -54,14 +52,14 @@ const SLICE_UNITS = IN_FLIGHT_UNITS;
  * snapshot.
  */
 function isDue(
-  { log, settings, logUnits, store }: Replica,
+  { log, settings, logUnits, store, capacity }: Replica,
   newest: SnapshotHeader,
   applied: Configuration,
 ): boolean {
   return (
     log.nextToApply >= newest.slot + settings.snapshotEverySlots ||
     // A snapshot of a large store pays off only once the log is as large as the store.
-    logUnits >= Math.max(scaleLimit(LOG_UNITS, settings), store.units) ||
+    logUnits >= Math.max(capacity.logUnits, store.units) ||
     // Save each new configuration in a snapshot. Otherwise a restarted replica could need a quorum
     // of the previous configuration, whose replicas may be gone.
     applied.number > newest.configuration.number
@@ -80,7 +78,6 @@ export function takeSnapshot(step: Step): void {
     step.effects.push(NEXT_SLICE);
     return;
   }
-  freeze(store);
   replica.logUnits = 0;
   const { timeMs, acceptor, log, rules } = replica;
   const slot = rules.snapshotSlot(log.nextToApply, log.decided, newest);
@@ -90,8 +87,8 @@ export function takeSnapshot(step: Step): void {
   const digest = appliedDigest({ store, sessions: tableOf(sessions), configuration, timeMs });
   replica.pendingSnapshot = {
     header: { slot, configuration, round: replica.highestRound, timeMs, digest },
-    entries: store.values.entries(),
-    ends: new Map(store.expiries.at),
+    index: freezeIndex(store.index),
+    position: 0,
     sessions,
     sessionsTaken: 0,
     chunks: [],
@@ -116,37 +113,20 @@ function tableOf(entries: readonly SessionEntry[]): SessionTable {
   return table;
 }
 
-function nextEntries(
-  { entries }: SnapshotInProgress,
-  count: number,
-  unitsMax: number,
-): SnapshotChunk['entries'] {
-  const batch: (readonly [string, string])[] = [];
-  let units = 0;
-  while (batch.length < count && units < unitsMax) {
-    const next = entries.next();
-    if (next.done === true) break;
-    batch.push(next.value);
-    const [key, value] = next.value;
-    units += key.length + value.length;
-  }
-  return batch;
-}
-
 /** Returns the next chunk of the snapshot in progress, or null when the snapshot is complete. */
 function nextChunk(pendingSnapshot: SnapshotInProgress, settings: Settings): SnapshotChunk | null {
   const count = settings.chunkEntries;
-  const entries = nextEntries(pendingSnapshot, count, scaleLimit(BATCH_UNITS, settings));
+  const { index, position } = pendingSnapshot;
+  const limits = { entriesMax: count, unitsMax: scaleLimit(BATCH_UNITS, settings) };
+  const { next, ...slice } = readSlice(index, position, { ...limits, withValues: true });
+  const { entries } = slice;
+  pendingSnapshot.position = next ?? endPosition(index);
   const from = pendingSnapshot.sessionsTaken;
   const sessions = pendingSnapshot.sessions.slice(from, from + count - entries.length);
   pendingSnapshot.sessionsTaken += sessions.length;
   const isEmpty = entries.length === 0 && sessions.length === 0;
   if (isEmpty && pendingSnapshot.chunks.length > 0) return null;
-  const ends = entries.flatMap(([key]) => {
-    const atMs = pendingSnapshot.ends.get(key);
-    return atMs === undefined ? [] : [[key, atMs] as const];
-  });
-  return { entries, ...(ends.length === 0 ? {} : { ends }), sessions };
+  return { ...slice, sessions };
 }
 
 /** Copies one more chunk from the frozen store, and saves the snapshot when it is complete. */
@@ -163,7 +143,6 @@ export function onSnapshotTimer(step: Step): void {
     step.effects.push(NEXT_SLICE);
     return;
   }
-  thaw(replica.store);
   replica.pendingSnapshot = null;
   const { chunks } = pendingSnapshot;
   // Copy the fields explicitly. A spread would give the header a different V8 hidden class, and
@@ -186,12 +165,13 @@ function saveSnapshot(step: Step, snapshot: Snapshot): void {
  * Returns how many slots below `slot` to retain during compaction: `keepSlots`, or fewer if their
  * commands are large.
  */
-function retainedSlotCount({ decided }: Log, slot: Slot, settings: Settings): number {
+function retainedSlotCount({ log, settings, capacity }: Replica, slot: Slot): number {
   const { keepSlots } = settings;
+  const unitsMax = Math.min(scaleLimit(RETAINED_LOG_UNITS, settings), capacity.logUnits / 4);
   let units = 0;
   for (let count = 1; count <= keepSlots; count++) {
-    units += commandUnits(decided.get(slotAt(slot - count)) ?? null);
-    if (units > scaleLimit(RETAINED_LOG_UNITS, settings)) return count - 1;
+    units += commandUnits(log.decided.get(slotAt(slot - count)) ?? null);
+    if (units > unitsMax) return count - 1;
   }
   return keepSlots;
 }
@@ -202,12 +182,12 @@ function retainedSlotCount({ decided }: Log, slot: Slot, settings: Settings): nu
  */
 export function onSnapshotDurable(step: Step, slot: Slot): void {
   const { replica } = step;
-  const { acceptor, log, settings, id, life } = replica;
+  const { acceptor, log, id, life } = replica;
   const transferSlots = [...replica.outgoing.keys()].map(
     (to) => outgoingSnapshot(step, to)?.header.slot ?? slot,
   );
   const needed = slotAt(Math.min(slot, log.nextToApply, ...transferSlots));
-  const base = slotAt(needed - retainedSlotCount(log, needed, settings));
+  const base = slotAt(needed - retainedSlotCount(replica, needed));
   // Corrupted acceptances must be repaired first, or the rewritten log would lose the evidence that
   // they existed.
   if (base <= acceptor.base || acceptor.lost > 0) return;
@@ -304,7 +284,8 @@ export function onSnapshot(step: Step, from: ReplicaId, message: MessageOf<'snap
   const hasNoState = replica.configuration === null;
   if (!hasNoState && !replica.rules.mayInstall(header.slot, replica.log.nextToApply)) {
     recordCoverage(step, 'snapshot-stale');
-    replica.incoming = null;
+    // A transfer of a newer snapshot from another peer must continue.
+    if ((replica.incoming?.header.slot ?? 0) <= replica.log.nextToApply) replica.incoming = null;
     return;
   }
   if (supersedes(step, message)) {
@@ -342,15 +323,15 @@ export function resumeSnapshot(step: Step, from: ReplicaId): boolean {
  * Rebuilds the store and sessions from a snapshot. Returns null if the contents do not match the
  * header.
  */
-export function stateFromSnapshot({
-  header,
-  chunks,
-}: Snapshot): Pick<Replica, 'store' | 'sessions'> | null {
+export function stateFromSnapshot(
+  { header, chunks }: Snapshot,
+  leafEntriesMax?: number,
+): Pick<Replica, 'store' | 'sessions'> | null {
   const { configuration, timeMs } = header;
-  const store = newKvStore();
+  const store = newKvStore(leafEntriesMax);
   for (const { entries, ends = [] } of chunks) {
     for (const [key, value] of entries) restoreEntry(store, key, value);
-    for (const [key, atMs] of ends) setExpiry(store.expiries, key, atMs);
+    for (const [key, atMs] of ends) expireAt(store, key, atMs);
   }
   const sessions = tableOf(chunks.flatMap((chunk) => chunk.sessions));
   const digest = appliedDigest({ store, sessions, configuration, timeMs });
@@ -363,7 +344,7 @@ export function stateFromSnapshot({
  */
 export function restoreSnapshot(replica: Replica, snapshot: Snapshot): boolean {
   const { slot, round, timeMs } = snapshot.header;
-  const state = stateFromSnapshot(snapshot);
+  const state = stateFromSnapshot(snapshot, replica.store.index.leafEntriesMax);
   if (state === null) return false;
   const highestRound = replica.rules.roundAfter(replica.highestRound, round);
   Object.assign(replica, { ...state, timeMs, highestRound, logUnits: 0, pendingSnapshot: null });
@@ -374,6 +355,7 @@ export function restoreSnapshot(replica: Replica, snapshot: Snapshot): boolean {
 
 function finishInstall(step: Step, snapshot: Snapshot): void {
   const { slot, digest, configuration } = snapshot.header;
+  step.replica.timeAppliedAtMs = step.nowMs;
   step.effects.push({ kind: 'install', slot, digest });
   recordCoverage(step, 'snapshot-installed');
   saveSnapshot(step, snapshot);

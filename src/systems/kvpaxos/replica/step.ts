@@ -103,6 +103,7 @@ function onStart(step: Step, input: Input & { readonly kind: 'start' }): void {
   const { rules, settings } = replica;
   replica.readId = namesAfter ?? freshLife * READ_IDS;
   replica.heartbeatRoundBase = namesAfter ?? 0;
+  replica.timeAppliedAtMs = nowMs;
   const life = lastGeneration(disk.records);
   const hasState = (disk.snapshot?.header.slot ?? 0) >= disk.compactedTo;
   if (rules.beginsNewLife(disk.isDoubtful, life !== null, hasState)) {

@@ -15,7 +15,8 @@ function isQuorumSystem({ phase1, phase2 }: NonNullable<ClusterPlan['quorums']>,
 
 /** Removes cluster options that are empty, redundant or invalid for the given number of voters. */
 export function normalizeCluster(cluster: ClusterPlan, replicas: number): ClusterPlan {
-  const { spares = 0, settings = {}, quorums, clocksPerMille = [], software } = cluster;
+  const { spares = 0, settings = {}, quorums, clocksPerMille = [], software, fullStack, disconnects } = cluster;
+  const offsets = cluster.clockOffsetsMs?.slice(0, replicas + spares) ?? [];
   const clocks = clocksPerMille.slice(0, replicas + spares);
   return {
     ...(spares > 0 ? { spares } : {}),
@@ -23,6 +24,9 @@ export function normalizeCluster(cluster: ClusterPlan, replicas: number): Cluste
     ...(quorums !== undefined && isQuorumSystem(quorums, replicas) ? { quorums } : {}),
     ...(clocks.some((drift) => drift !== 0) ? { clocksPerMille: clocks } : {}),
     ...(software === undefined ? {} : { software }),
+    ...(offsets.some((offset) => offset !== 0) ? { clockOffsetsMs: offsets } : {}),
+    ...(fullStack === undefined ? {} : { fullStack }),
+    ...(disconnects === undefined ? {} : { disconnects }),
   };
 }
 
@@ -78,6 +82,8 @@ export async function resetClusterOptions(cluster: ClusterShrinker): Promise<voi
   const { quorums: _quorums, ...withoutQuorums } = cluster.plan();
   await cluster.take(withoutQuorums);
   await removeClockDrift(cluster);
-  const { software: _software, ...withoutSoftware } = cluster.plan();
-  await cluster.take(withoutSoftware);
+  for (const option of ['software', 'clockOffsetsMs', 'disconnects', 'fullStack'] as const) {
+    const { [option]: value, ...others } = cluster.plan();
+    if (value !== undefined) await cluster.take(others);
+  }
 }

@@ -7,6 +7,8 @@ import type { KvOperation } from '../kv/operation.ts';
 import type { KvKind } from '../kv/operation-descriptor.ts';
 import { buildOperation, argumentsOf, valuesWrittenBy } from '../kv/operation-arguments.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../kv/operations.ts';
+import type { StreamOperation } from '../kv/stream-operations.ts';
+import { asStream, streamOperation } from '../kv/stream-operations.ts';
 
 const NAMES = 'abcdefghijklmnopqrstuvw';
 
@@ -17,6 +19,7 @@ const KINDS = [SIMPLEST_KIND, ...OPERATION_KINDS.filter((kind) => kind !== SIMPL
 
 /** Returns the values that an operation may write. */
 function valuesOf(operation: KvOperation): string[] {
+  if (asStream(operation) !== null) return [];
   const commit = asCommit(operation);
   if (commit === null) return valuesWrittenBy(operation);
   return Object.values(commit.set).filter((value) => value !== null);
@@ -45,6 +48,21 @@ function simplerCommits(commit: Commit): KvOperation[] {
   return [...puts, ...commits.map(asOperation)];
 }
 
+/** Returns a listing or watch without one of its options, or a shorter watch. */
+function simplerStreams(stream: StreamOperation): StreamOperation[] {
+  if (stream.kind === 'list-entries') {
+    return (['prefix', 'from', 'to', 'pauseMs'] as const).flatMap((option) => {
+      const { [option]: value, ...others } = stream;
+      return value === undefined ? [] : [others];
+    });
+  }
+  const { resume, ...fresh } = stream;
+  return [
+    ...(stream.prefix === '' ? [] : [{ ...stream, prefix: '' }]),
+    ...(resume === undefined ? [] : [fresh]),
+  ];
+}
+
 /** Returns a short value that no operation in the scenario writes. */
 function unusedValue({ clients }: Scenario): string {
   const used = new Set(
@@ -57,6 +75,8 @@ function unusedValue({ clients }: Scenario): string {
  * Returns operations of simpler kinds on the same key, reusing the written value if there is one.
  */
 export function simplerKvOperations(operation: KvOperation, scenario: Scenario): KvOperation[] {
+  const stream = asStream(operation);
+  if (stream !== null) return simplerStreams(stream).map(streamOperation);
   const commit = asCommit(operation);
   if (commit !== null) return simplerCommits(commit);
   const { kind, key } = operation;
@@ -77,7 +97,11 @@ function createRenamer(names: string): (old: string) => string {
 }
 
 export function shortenNames(scenario: Scenario): Scenario {
-  const renameKey = createRenamer('xyz');
+  // The keys that a listing or watch selects depend on their names.
+  const hasStreams = scenario.clients.some(({ operations }) =>
+    operations.some(({ operation }) => asStream(operation) !== null),
+  );
+  const renameKey = createRenamer(hasStreams ? '' : 'xyz');
   const renameValue = createRenamer(NAMES);
   const renameAll = (values: Values): Values =>
     Object.fromEntries(
@@ -87,6 +111,7 @@ export function shortenNames(scenario: Scenario): Scenario {
       ]),
     );
   const rename = (operation: KvOperation): KvOperation => {
+    if (asStream(operation) !== null) return operation;
     const commit = asCommit(operation);
     if (commit !== null) {
       return asOperation({ ...commit, if: renameAll(commit.if), set: renameAll(commit.set) });

@@ -2,8 +2,7 @@
 // contains a snapshot and no Paxos promises. It is marked as a backup so that no replica can use it
 // as a data directory.
 
-import { newKvStore, restoreEntry } from '../../kv/apply.ts';
-import { setExpiry } from '../../kv/expiry.ts';
+import { expireAt, newKvStore, restoreEntry } from '../../kv/apply.ts';
 import { newSessionTable } from '../../kv/sessions.ts';
 import type { SnapshotChunk } from '../../protocol/snapshot.ts';
 import { appliedDigest } from '../../replica/digest.ts';
@@ -27,9 +26,9 @@ export async function writeBackup(
 ): Promise<number> {
   const store = newKvStore();
   const chunks: SnapshotChunk[] = [];
-  for await (const page of view.pages({ withValues: true })) {
+  for await (const page of view.pages) {
     for (const [key, value] of page.entries) restoreEntry(store, key, value);
-    for (const [key, atMs] of page.ends) setExpiry(store.expiries, key, atMs);
+    for (const [key, atMs] of page.ends) expireAt(store, key, atMs);
     const expiryFields = page.ends.length === 0 ? {} : { ends: page.ends };
     chunks.push({ entries: page.entries, ...expiryFields, sessions: [] });
     onPage(page);

@@ -1,7 +1,7 @@
 // The configuration of a live replica: its identity, its data directory and the addresses of its
 // peers.
 
-import type { Settings } from '../../protocol/settings.ts';
+import type { Settings, TestSetting } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 
 /** The ID and ZeroMQ endpoints of a replica. */
@@ -54,7 +54,7 @@ export interface ReplicaConfig {
    * Overrides for protocol settings. The defaults include `electionMs: 300`,
    * `electionJitterMs: 300`, `heartbeatMs: 60`, `leaseMs: 240` and `snapshotEverySlots: 20000`.
    */
-  readonly settings?: Partial<Omit<Settings, 'batchUnits' | 'gathersReads'>>;
+  readonly settings?: Partial<Omit<Settings, TestSetting>>;
 }
 
 /**

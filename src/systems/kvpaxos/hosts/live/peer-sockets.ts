@@ -19,7 +19,7 @@ import { decodeFrame, encodeFrame } from './frame.ts';
 import { FrameQueue } from './frame-queue.ts';
 import type { Authenticator } from './authenticator.ts';
 import { curveClientOptions, keysForPeer } from './keys.ts';
-import { coalesceMessages, isSupersededBy } from './coalesce.ts';
+import { coalesceMessages, isSupersededBy } from '../../server/coalesce.ts';
 import { decodeParts, encodePart, isPeerMessage } from './frame-parts.ts';
 import { FollowerRanking } from './follower-ranking.ts';
 import { receiveAll } from './receive-loop.ts';

@@ -1,30 +1,24 @@
-// Runs one replica in real time, as a non-blocking loop around the protocol's `step` function.
+// Runs one replica in real time, as a non-blocking loop around the I/O-free `ReplicaService`.
 // Sockets, timers and the disk supply the inputs. Effects are performed immediately, except that
 // outgoing messages wait until all pending input is handled, so that each receiver gets a single
 // frame.
 
 import { assert, unreachable } from '../../../../base/assert.ts';
-import { newChangeFeed } from '../../kv/changes.ts';
 import type { Rules } from '../../paxos/rules.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import { voterOf } from '../../protocol/configuration.ts';
 import { replicaId } from '../../protocol/ids.ts';
-import type { ClientMessage } from '../../protocol/message.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { Effect, Input, TimerName } from '../../replica/io.ts';
 import type { CoveragePoint } from '../../replica/coverage-points.ts';
-import { onPeerDisconnected } from '../../replica/election.ts';
-import { startBatchedReadRound } from '../../replica/reads.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { newReplica } from '../../replica/replica.ts';
-import type { Request } from '../../replica/step.ts';
-import { step, stepRequests } from '../../replica/step.ts';
+import { isServiceQuery, ReplicaService } from '../../server/service.ts';
 import type { DiskEvent, Recovery } from '../../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../../storage/finding.ts';
 import type { FilesOptions, OpenFiles } from '../files/files.ts';
 import { openFiles } from '../files/files.ts';
-import { AdmissionQueue } from './admission.ts';
 import { ClientSocket } from './client-socket.ts';
 import { isNewSoleVoter, isVoterIn, withOwner } from './bootstrap.ts';
 import { nowMs } from './clock.ts';
@@ -34,20 +28,17 @@ import type { Counters } from './counters.ts';
 import { newCounters } from './counters.ts';
 import { nextAcceptorGeneration, randomRequestIdBase } from './startup-ids.ts';
 import type { ReplicaStopReason } from './stop-reason.ts';
-import { WatchServer, isChangesQuery } from './watch-server.ts';
 import { Authenticator } from './authenticator.ts';
 import { NO_KEYS_WARNING, isExposed } from './keys.ts';
 import { useDenseMaps } from './dense-layout.ts';
 import { ClusterLogger } from './cluster-logger.ts';
 import { Checkpointer } from './checkpointer.ts';
-import { CatchUpPipeline } from './catch-up-pipeline.ts';
 import { PeerSockets } from './peer-sockets.ts';
 import { WritePoller } from './polling.ts';
 import type { ReplicaStatus } from './status.ts';
 import { handleStatusQuery, statusOf } from './status.ts';
 import type { Logger } from './logger.ts';
 import { Timers } from './timers.ts';
-import { isViewQuery, ViewServer } from './views.ts';
 import { StartupProbe } from './startup-probe.ts';
 
 export interface ServerOptions {
@@ -88,9 +79,6 @@ const TIMER_DEFERRALS_MAX: Readonly<Record<TimerName, number>> = {
   snapshot: 1,
 };
 
-const isForLeader = (message: ClientMessage): message is Request =>
-  message.kind === 'request' || (message.kind === 'read' && message.mode === 'leader');
-
 export class ReplicaServer {
   /** Resolves with the reason when the replica has stopped. */
   readonly ended: Promise<ReplicaStopReason>;
@@ -105,13 +93,8 @@ export class ReplicaServer {
   readonly #writePoller = new WritePoller();
   readonly #startupProbe: StartupProbe;
   readonly #peers: PeerSockets;
-  readonly #catchUp = new CatchUpPipeline((from, message) =>
-    this.#handleInput({ kind: 'message', from, message }),
-  );
-  readonly #admission: AdmissionQueue;
+  readonly #service: ReplicaService;
   readonly #clients: ClientSocket;
-  readonly #views: ViewServer;
-  readonly #watchServer: WatchServer;
   readonly #authenticator: Authenticator | null;
   readonly #timers = new Timers<TimerName>((timer) => this.#handleInput({ kind: 'timer', timer }));
   readonly #startedMs = nowMs();
@@ -132,20 +115,13 @@ export class ReplicaServer {
     const ids = config.replicas.map(({ id }) => replicaId(id));
     const settings: Settings = { ...LIVE_SETTINGS, ...config.settings };
     this.#replica = newReplica(replicaId(config.replica), ids, rules, settings);
-    Object.assign(this.#replica, {
-      isWatched: false,
-      gathersReads: true,
-      changes: newChangeFeed(),
+    this.#replica.isWatched = false;
+    this.#service = new ReplicaService(this.#replica, randomRequestIdBase(), {
+      nowMs,
+      perform: (effect) => this.#perform(effect),
     });
-    this.#watchServer = new WatchServer(this.#replica);
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
-    );
-    this.#admission = new AdmissionQueue(this.#replica, (message) =>
-      this.#handleInput({ kind: 'client', message }),
-    );
-    this.#views = new ViewServer(this.#replica, (message) =>
-      this.#handleInput({ kind: 'client', message }),
     );
     this.#authenticator =
       config.keys === undefined ? null : new Authenticator(config.keys, config, tell);
@@ -154,20 +130,13 @@ export class ReplicaServer {
     this.#peers = new PeerSockets({
       ...shared,
       change: () => this.#files?.change() ?? 0,
-      onMessage: (from, message) => this.#catchUp.onMessage(from, message),
-      onDisconnect: (peer) => {
-        if (!this.#hasEnded)
-          for (const effect of onPeerDisconnected(this.#replica, peer)) this.#perform(effect);
-      },
+      onMessage: (from, message) => this.#run(() => this.#service.onPeerMessage(from, message)),
+      onDisconnect: (peer) => this.#run(() => this.#service.onPeerDisconnected(peer)),
     });
     this.#clients = new ClientSocket({
       ...shared,
-      onMessages: (messages) => this.#onClientMessages(messages),
-      onQuery: (query) => {
-        if (isViewQuery(query)) return this.#views.handleQuery(query);
-        if (isChangesQuery(query)) return this.#watchServer.handleQuery(query);
-        return handleStatusQuery(query, this.#statusContext());
-      },
+      onMessages: (messages) => this.#run(() => this.#service.onClientMessages(messages)),
+      onQuery: (question) => this.#onQuery(question),
     });
     this.ended = new Promise((resolve) => (this.#resolveEnded = resolve));
   }
@@ -302,33 +271,25 @@ export class ReplicaServer {
     return statusOf(this.#statusContext());
   }
 
-  #onClientMessages(messages: readonly ClientMessage[]): void {
-    const canBatch = messages.length > 1 && messages.every(isForLeader);
-    if (canBatch && this.#admission.hasRoomFor(messages)) this.#handleInput(messages);
-    else for (const message of messages) this.#onClientMessage(message);
+  #onQuery(question: string): string | Promise<string> {
+    if (!isServiceQuery(question)) return handleStatusQuery(question, this.#statusContext());
+    return new Promise((resolve) => {
+      const respond = (answer: unknown): void => resolve(JSON.stringify({ question, answer }));
+      if (this.#hasStarted) this.#run(() => this.#service.onQuery(question, respond));
+      else respond(null);
+    });
   }
 
-  #onClientMessage(message: ClientMessage): void {
-    const { configuration } = this.#replica;
-    if (message.kind === 'read' && message.mode === 'stale' && configuration === null) {
-      // The replica has no data yet, so it cannot even report that the key is absent.
-      const { client, request } = message;
-      this.#clients.reply({ kind: 'redirect', client, request, leader: null }, this.#format);
-      this.#flushSoon();
-    } else this.#admission.offer(message);
+  #handleInput(input: Input): void {
+    this.#run(() => this.#service.onInput(input));
   }
 
-  #handleInput(input: Input | readonly Request[]): void {
+  /** Calls the service while the replica is running, and stops the replica if the call throws. */
+  #run(callService: () => void): void {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
-      const effects =
-        'kind' in input
-          ? step(this.#replica, input, nowMs())
-          : stepRequests(this.#replica, input, nowMs());
-      for (const effect of effects) this.#perform(effect);
-      this.#admission.admit();
+      callService();
       this.#clusterLogger.logLeader(this.#replica);
-      this.#watchServer.notify();
       if (this.#replica.reads.length > 0) this.#flushSoon();
     } catch (error) {
       this.#end({ kind: 'crashed', error });
@@ -347,11 +308,9 @@ export class ReplicaServer {
         return;
       case 'send':
         this.#peers.send(effect.to, effect.message);
-        this.#catchUp.onSend(effect.message);
         this.#flushSoon();
         return;
       case 'reply':
-        if (this.#views.onReply(effect.message)) return;
         this.#clients.reply(effect.message, this.#format);
         this.#flushSoon();
         return;
@@ -398,7 +357,7 @@ export class ReplicaServer {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
     setImmediate(() => {
-      for (const effect of startBatchedReadRound(this.#replica, nowMs())) this.#perform(effect);
+      this.#service.flush();
       this.#isFlushScheduled = false;
       this.#peers.flush(this.#files?.isWriting() === true);
       this.#clients.flush();
@@ -419,7 +378,6 @@ export class ReplicaServer {
     this.#hasEnded = true;
     this.#timers.cancelAll();
     this.#startupProbe.close();
-    this.#watchServer.close();
     await this.#checkpointer.end();
     await this.#files?.close();
     this.#peers.close();

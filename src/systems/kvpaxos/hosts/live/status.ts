@@ -5,6 +5,8 @@ import { formatBallot } from '../../protocol/ballot.ts';
 import { clientFormat } from '../../protocol/client-format.ts';
 import type { Configuration, Format } from '../../protocol/configuration.ts';
 import { isVoter } from '../../protocol/configuration.ts';
+import type { QueryText } from '../../protocol/queries.ts';
+import type { Settings } from '../../protocol/settings.ts';
 import type { CoveragePoint } from '../../replica/coverage-points.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { ReplicaConfig } from './config.ts';
@@ -14,10 +16,9 @@ import { formatKeyedEndpoint } from './keys.ts';
 type StatusQuery = 'hello' | 'status' | 'heard' | 'votes';
 
 /**
- * Any query to a replica. `ViewServer` handles `view` queries and `WatchServer` handles `changes`
- * queries.
+ * Any query to a replica. `ReplicaService` handles `view` and `changes` queries.
  */
-export type ReplicaQuery = StatusQuery | `view ${string}` | `changes ${string}`;
+export type ReplicaQuery = StatusQuery | QueryText;
 
 /**
  * The response to a `hello` query, which identifies the replica and lists the cluster's endpoints.
@@ -29,6 +30,8 @@ export interface HelloResponse {
   readonly format: Format;
   /** The format version of the log. Omitted by versions that support only formats 1 and 2. */
   readonly logFormat?: Format;
+  /** The settings that a client must respect. Omitted by versions up to 0.2.0. */
+  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
   /**
    * The client endpoint of each replica, followed by `#` and its public key if the cluster uses
    * encryption.
@@ -98,14 +101,15 @@ export interface StatusContext {
   readonly upMs: number;
 }
 
-function buildHello({ config, format }: StatusContext): HelloResponse {
+function buildHello({ config, format, replica: { settings } }: StatusContext): HelloResponse {
   const { cluster, replica, replicas } = config;
   const endpoints = replicas.map(({ id, client, key }) => ({
     id,
     client: formatKeyedEndpoint(client, key),
   }));
   const formats = { format: clientFormat(format), logFormat: format };
-  return { cluster, replica, ...formats, replicas: endpoints };
+  const { sessionTtlMs, pipelineMax } = settings;
+  return { cluster, replica, ...formats, settings: { sessionTtlMs, pipelineMax }, replicas: endpoints };
 }
 
 function roleOf({ configuration, id, life, role }: Replica): ReplicaStatus['role'] {

@@ -9,8 +9,10 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 export class Timers<Name extends string> {
   readonly #active = new Map<Name, NodeJS.Timeout>();
   readonly #onTimer: (name: Name) => void;
+  readonly #keepsProcessAlive: boolean;
 
-  constructor(onTimer: (name: Name) => void) {
+  constructor(onTimer: (name: Name) => void, { keepsProcessAlive = true } = {}) {
+    this.#keepsProcessAlive = keepsProcessAlive;
     this.#onTimer = onTimer;
   }
 
@@ -37,6 +39,7 @@ export class Timers<Name extends string> {
     };
     const ms = Math.min(afterMs + Math.random() * jitterMs, TIMER_MS_MAX);
     const timeout = setTimeout(() => defer(1), ms);
+    if (!this.#keepsProcessAlive) timeout.unref();
     this.#active.set(name, timeout);
   }
 

@@ -12,7 +12,7 @@ import type { Replica } from '../../replica/replica.ts';
 import { newReplica } from '../../replica/replica.ts';
 import { step } from '../../replica/step.ts';
 import type { Disk } from '../../storage/disk.ts';
-import { LiveSession } from '../live/client/live-session.ts';
+import { LiveClient } from '../live/client/live-client.ts';
 import { nowMs } from '../live/clock.ts';
 import { LIVE_SETTINGS } from '../live/config.ts';
 import { nextAcceptorGeneration, randomRequestIdBase } from '../live/startup-ids.ts';
@@ -49,7 +49,7 @@ class Member {
   readonly #options: NodeOptions;
   readonly #timers = new Timers<TimerName>((timer) => this.#step({ kind: 'timer', timer }));
   /** Sessions keyed by Maelstrom client name. */
-  readonly #sessions = new Map<string, LiveSession>();
+  readonly #sessions = new Map<string, LiveClient>();
   /** Maps each kvpaxos client ID to the node that holds its session, for routing replies. */
   readonly #replyRoutes = new Map<number, ReplicaId>();
   #lastId = 0;
@@ -104,11 +104,11 @@ class Member {
     this.#writeMessage(client, { ...response, in_reply_to: body.msg_id ?? 0 });
   }
 
-  #sessionOf(client: string): LiveSession {
+  #sessionOf(client: string): LiveClient {
     const { id } = this.#replica;
     const session =
       this.#sessions.get(client) ??
-      new LiveSession({
+      new LiveClient({
         replicas: this.#names.length,
         firstReplica: id,
         timing: DEFAULT_SESSION_TIMING,
@@ -120,7 +120,7 @@ class Member {
 
   #receive(from: ReplicaId, message: Message): void {
     if (isClientReply(message)) {
-      for (const session of this.#sessions.values()) session.onReply(from, message);
+      for (const session of this.#sessions.values()) session.core.onReply(from, message);
     } else if (isClientMessage(message)) {
       this.#replyRoutes.set(message.client, from);
       this.#step({ kind: 'client', message });

@@ -85,8 +85,8 @@ function observeReplica(
   };
 }
 
-function observeClient({ heap }: World, { sessions }: Actors, client: Client): ObservedSession {
-  const session = sessions.get(client.session);
+function observeClient({ heap }: World, { sessions, libraries }: Actors, client: Client): ObservedSession {
+  const session = sessions.get(client.session) ?? libraries.get(client.session)?.core.session;
   const timers = heap.flatMap(({ atMs, event }) => {
     if (event.kind !== 'client-timer' || event.session !== client.session) return [];
     const { timer, request, setting } = event;

@@ -24,11 +24,17 @@ import { clusterSize } from '../world/size.ts';
 import type { World } from '../world/world.ts';
 import { recordFailure, newWorld, outcomeOf } from '../world/world.ts';
 import { auditClientStep } from './client-audit.ts';
+import { LibraryActor } from './library-actor.ts';
+import { ServerActor } from './server-actor.ts';
+import type { Format } from '../../protocol/configuration.ts';
 
 /** Replicas and client sessions that live in this process. */
 export interface Actors {
   readonly replicas: (Replica | undefined)[];
   readonly sessions: Map<number, Session>;
+  /** In a full-stack run, these wrap the replicas and replace the sessions. */
+  readonly servers: (ServerActor | undefined)[];
+  readonly libraries: Map<number, LibraryActor>;
 }
 
 /** The configuration from which a scenario's replicas and client sessions are created. */
@@ -55,7 +61,7 @@ export function actorPlan(scenario: Scenario, code: ProtocolRules): ActorPlan {
 }
 
 export function newActors(): Actors {
-  return { replicas: [], sessions: new Map() };
+  return { replicas: [], sessions: new Map(), servers: [], libraries: new Map() };
 }
 
 function replicaOf(actors: Actors, action: { replica: number }): Replica {
@@ -80,11 +86,26 @@ function sessionOf(
   return session;
 }
 
+function libraryOf(
+  { libraries }: Actors,
+  { session: name, firstTarget, deadlineMs }: ScheduledAction & { kind: 'client' },
+  { replicas, settings, code }: ActorPlan,
+  logFormat: Format,
+): LibraryActor {
+  const existing = libraries.get(name);
+  if (existing !== undefined) return existing;
+  const timing = { ...DEFAULT_SESSION_TIMING, deadlineMs };
+  const options = { replicas, firstReplica: firstTarget, timing, settings, logFormat };
+  const library = new LibraryActor(name, { ...options, rules: code.sessionRules });
+  libraries.set(name, library);
+  return library;
+}
+
 /** Creates a replica on its first start or after a crash. The input must be `start`. */
 function startReplica(
   actors: Actors,
   plan: ActorPlan,
-  { replica: id, input, software }: ScheduledAction & { kind: 'replica' },
+  { replica: id, input, software, incarnation, isFullStack }: ScheduledAction & { kind: 'replica' },
 ): Replica {
   if (input.kind !== 'start')
     throw new AssertionError('cannot step a replica that has not started');
@@ -92,11 +113,16 @@ function startReplica(
   const peers = Array.from({ length: replicas }, (_, peer) => replicaId(peer));
   const replica = newReplica(replicaId(id), peers, code.rules, settings, software);
   actors.replicas[id] = replica;
+  if (isFullStack) actors.servers[id] = new ServerActor(replica, incarnation);
   return replica;
 }
 
+function thrown(error: unknown): ActionResult {
+  return { kind: 'thrown', detail: error instanceof Error ? error.message : String(error) };
+}
+
 /**
- * Performs one action on an in-process actor. An exception from a replica's step is returned as a
+ * Performs one action on an in-process actor. An exception from a replica or the client library is returned as a
  * `thrown` result.
  */
 export function performAction(
@@ -110,24 +136,30 @@ export function performAction(
       return { kind: 'killed' };
     case 'digest':
       return { kind: 'digest', digest: replicaDigest(replicaOf(actors, action)) };
-    case 'client': {
-      const session = sessionOf(actors, action, plan);
-      return { kind: 'client', effects: stepSession(session, action.input) };
-    }
+    case 'client':
+      if (action.libraryFormat === null)
+        return { kind: 'client', effects: stepSession(sessionOf(actors, action, plan), action.input) };
+      try {
+        const library = libraryOf(actors, action, plan, action.libraryFormat);
+        return { kind: 'client', effects: library.step(action) };
+      } catch (error) {
+        return thrown(error);
+      }
     case 'replica':
       break;
   }
   const replica = actors.replicas[action.replica] ?? startReplica(actors, plan, action);
   try {
-    const effects = step(replica, action.input, action.clockMs);
+    const server = actors.servers[action.replica];
+    const effects = server?.step(action) ?? step(replica, action.input, action.clockMs);
     // Like the live host, start the batched reads only after handling all requests that have
     // already arrived.
-    if (replica.gathersReads && !action.hasMore) {
+    if (server === undefined && replica.gathersReads && !action.hasMore) {
       effects.push(...startBatchedReadRound(replica, action.clockMs));
     }
     return { kind: 'replica', effects, digest: action.checkpoint ? replicaDigest(replica) : null };
   } catch (error) {
-    return { kind: 'thrown', detail: error instanceof Error ? error.message : String(error) };
+    return thrown(error);
   }
 }
 
@@ -142,10 +174,9 @@ function audit(
   const { nowMs: atMs } = world;
   if (action.kind === 'replica' && result.kind === 'replica') {
     const { replica, input } = action;
-    if (input.kind === 'start') {
-      audits[replica] = new Audit(replicaOf(actors, action), world.invariants.chosen);
-    }
-    const violation = audits[replica]?.checkStep(input, result.effects, action.clockMs) ?? null;
+    if (input.kind === 'start') audits[replica] = new Audit(replicaOf(actors, action));
+    const cause = action.isFullStack && input.kind !== 'start' ? null : input;
+    const violation = audits[replica]?.checkStep(cause, result.effects, action.clockMs) ?? null;
     if (violation !== null)
       recordFailure(world, { kind: 'invariant', ...violation, replica, atMs, step: action.step });
   } else if (action.kind === 'client' && result.kind === 'client') {

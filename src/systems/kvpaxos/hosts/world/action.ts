@@ -4,6 +4,7 @@
 import type { Format } from '../../protocol/configuration.ts';
 import type { SessionEffect, SessionInput } from '../../client/session.ts';
 import type { Effect, Input } from '../../replica/io.ts';
+import type { LinkEvent } from '../../type-extensions.ts';
 import type { FrameId } from './event.ts';
 
 export type ScheduledAction =
@@ -30,6 +31,10 @@ export type ScheduledAction =
        * Whether the next event delivers a client message to this replica at the same virtual time.
        */
       readonly hasMore: boolean;
+      /** Whether the replica runs inside the server's service. */
+      readonly isFullStack: boolean;
+      /** If set, the replica handles this event instead of `input`. */
+      readonly link: LinkEvent | null;
     }
   /** Delivers an input to a client session. The host creates the session on first use. */
   | {
@@ -40,6 +45,11 @@ export type ScheduledAction =
       readonly input: SessionInput;
       readonly firstTarget: number;
       readonly deadlineMs: number;
+      readonly nowMs: number;
+      /** The cluster's initial format if the client uses the library, or null for a bare session. */
+      readonly libraryFormat: Format | null;
+      /** If set, the client handles this event instead of `input`. */
+      readonly link: LinkEvent | null;
       readonly frame: FrameId | null;
       readonly payloadHash: number;
     }
@@ -60,7 +70,7 @@ export interface ClientResult {
   readonly effects: readonly SessionEffect[];
 }
 
-/** The result of a step in which the replica threw an exception. */
+/** The result of a step in which a replica or the client library threw an exception. */
 export interface ThrownResult {
   readonly kind: 'thrown';
   readonly detail: string;

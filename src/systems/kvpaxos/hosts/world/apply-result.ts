@@ -9,11 +9,13 @@ import type { Command } from '../../protocol/command.ts';
 import { useFormat } from '../../storage/simulated.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import { observeStep } from '../../replica/invariants.ts';
-import type { Effect } from '../../replica/io.ts';
+import type { Effect, Input } from '../../replica/io.ts';
 import type { SentFrame } from '../../type-extensions.ts';
+import { FIRST_QUERY_ID, ownerOf } from '../library-ids.ts';
+import { breakConnection, reportReplicaLinks } from './connections.ts';
 import { abstractState } from './abstract-state.ts';
 import { randomKey, randomUpTo } from './keyed-random.ts';
-import { checkResponsiveness } from './responsiveness.ts';
+import { checkError, checkResponsiveness } from './responsiveness.ts';
 import type { Client } from './client.ts';
 import { laneOf, renewSession, retireProcess, sessionEndpoint, timerKey } from './client.ts';
 import { startWrite } from './disks.ts';
@@ -37,8 +39,16 @@ import {
   timingOverride,
 } from './world.ts';
 
+/** Sends a message. If the network loses it, its connection breaks. */
+function send(...args: Parameters<typeof sendFrame>): SentFrame {
+  const frame = sendFrame(...args);
+  const isLost = frame.arrivals.length === 0 && frame.because !== 'down';
+  if (isLost) breakConnection(args[0], args[1].endpoint.number, args[3].number);
+  return frame;
+}
+
 function clientEndpoint(world: World, session: number): Endpoint {
-  const client = world.clients.find((candidate) => candidate.session === session);
+  const client = world.clients.find((candidate) => candidate.session === ownerOf(session));
   return client?.endpoint ?? sessionEndpoint(session);
 }
 
@@ -81,6 +91,7 @@ function trackReplicaState(world: World, node: Node, effect: Effect): void {
       node.leaderBallot = effect.ballot;
       node.lastLeaderBallot = effect.ballot;
       world.terms++;
+      world.lastTermMs = world.nowMs;
       world.shouldSampleState = true;
       fireTriggers(world, 'leads', node.id);
       return;
@@ -144,13 +155,13 @@ function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | 
         for (const { command } of effect.message.entries) trackConfiguration(world, command);
       }
       fireTriggers(world, 'sends', node.id, effect.message.kind);
-      return sendFrame(world, node, incarnation, to.endpoint, to, effect.message, format);
+      return send(world, node, incarnation, to.endpoint, to, effect.message, format);
     }
     case 'reply': {
       recordOperatorReply(world, effect);
       fireTriggers(world, 'sends', node.id, effect.message.kind);
       const to = clientEndpoint(world, effect.message.client);
-      return sendFrame(world, node, incarnation, to, null, effect.message, world.clientFormat);
+      return send(world, node, incarnation, to, null, effect.message, world.clientFormat);
     }
     case 'timer':
       setReplicaTimer(world, node, effect);
@@ -170,6 +181,14 @@ function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | 
   }
 }
 
+/**
+ * Returns the input to which a step's effects can be attributed. The server batches and queues
+ * requests, so their effects may appear in another step.
+ */
+function observedInput({ input, isFullStack }: ScheduledAction & { kind: 'replica' }): Input | undefined {
+  return isFullStack && input.kind === 'client' && input.message.kind === 'request' ? undefined : input;
+}
+
 function applyReplicaEffects(
   world: World,
   action: ScheduledAction & { kind: 'replica' },
@@ -182,7 +201,7 @@ function applyReplicaEffects(
     const frame = onReplicaEffect(world, node, effect);
     if (frame !== null) sent.push(frame);
   }
-  const violation = observeStep(world.invariants, replicaId(node.id), effects, action.input);
+  const violation = observeStep(world.invariants, replicaId(node.id), effects, observedInput(action));
   if (violation !== null) {
     recordFailure(world, { kind: 'invariant', ...violation, atMs: world.nowMs, step: action.step });
   }
@@ -196,6 +215,7 @@ function applyReplicaEffects(
     atMs: world.nowMs,
     replica: action.replica,
     input: action.input,
+    ...(action.link === null ? {} : { link: action.link }),
     frame: action.frame?.frame ?? null,
     effects,
     sent,
@@ -224,6 +244,7 @@ function onComplete(
   assert(lane !== undefined, 'a client completed an operation that is not in flight');
   if (world.phase === 'running') {
     checkResponsiveness(world, lane, timedOut);
+    if (client.usesLibrary) checkError(world, lane, outcome);
     recordResponse(world, lane.process, outcome);
     world.remainingOperations--;
   }
@@ -248,10 +269,12 @@ function onSessionEffect(
       const lane = laneOf(client, effect.message.request);
       if (lane !== undefined) lane.sends++;
       const format = requestFormat(effect.message, world.clientFormat);
-      return sendFrame(world, client, 0, to.endpoint, to, effect.message, format);
+      return send(world, client, 0, to.endpoint, to, effect.message, format);
     }
     case 'timer': {
       const { timer, request } = effect;
+      // The library takes a request ID of its own when it submits a commit again.
+      if (request < FIRST_QUERY_ID) client.lastRequest = Math.max(client.lastRequest, request);
       const name = timerKey(timer, request);
       const setting = (client.timers.get(name) ?? 0) + 1;
       client.timers.set(name, setting);
@@ -299,7 +322,7 @@ function applyClientEffects(
   if (input.kind === 'message') {
     const lane = laneOf(client, input.message.request);
     if (lane !== undefined) lane.responses++;
-    if (input.message.kind === 'registered') client.timers.delete(timerKey('retry', 0));
+    if (input.message.kind === 'registered' && !client.usesLibrary) client.timers.delete(timerKey('retry', 0));
   }
   for (const effect of effects) {
     if (world.trace !== null) foldSessionEffect(world.trace, effect);
@@ -312,6 +335,7 @@ function applyClientEffects(
     atMs: world.nowMs,
     session: action.session,
     input: action.input,
+    ...(action.link === null ? {} : { link: action.link }),
     frame: action.frame?.frame ?? null,
     effects,
     sent,
@@ -319,8 +343,13 @@ function applyClientEffects(
 }
 
 function recordException(world: World, action: ScheduledAction, detail: string): void {
-  const replica = 'replica' in action ? action.replica : -1;
-  recordFailure(world, { kind: 'crash', replica, atMs: world.nowMs, step: world.steps, detail });
+  const { nowMs: atMs, steps: step } = world;
+  recordFailure(
+    world,
+    action.kind === 'client'
+      ? { kind: 'liveness', atMs, detail: `c${String(action.session)} threw an exception: ${detail}` }
+      : { kind: 'crash', replica: action.replica, atMs, step, detail },
+  );
   world.phase = 'over';
 }
 
@@ -342,5 +371,6 @@ export function applyResult(world: World, action: ScheduledAction, result: Actio
       result.kind === 'killed',
       `unexpected ${result.kind} result for a ${action.kind} action`,
     );
+    if (action.kind === 'kill') reportReplicaLinks(world, action.replica, false);
   }
 }

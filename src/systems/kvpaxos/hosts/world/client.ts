@@ -36,7 +36,7 @@ export interface Lane {
    * This field and those below describe the request in flight or, if the lane is idle, its last
    * request.
    */
-  operationKind: KvOperation['kind'];
+  operation: KvOperation;
   operationIndex: number;
   invokedAtMs: number;
   /**
@@ -49,6 +49,8 @@ export interface Lane {
 
 export interface Client {
   readonly index: number;
+  /** Whether the client runs the library, which manages its sessions itself. */
+  usesLibrary: boolean;
   /** The client's first process ID, which is used as its display name. */
   readonly name: number;
   /**
@@ -93,6 +95,7 @@ function createClient(
   const session = processes[0] ?? 0;
   return {
     index,
+    usesLibrary: false,
     name: session,
     stride,
     plan,
@@ -104,7 +107,7 @@ function createClient(
         process,
         request: null,
         isUsed: false,
-        operationKind: 'get',
+        operation: { kind: 'get', key: '' },
         operationIndex: 0,
         invokedAtMs: 0,
         sends: 0,

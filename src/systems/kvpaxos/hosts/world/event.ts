@@ -5,6 +5,7 @@ import type { Format } from '../../protocol/configuration.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TimerName } from '../../replica/io.ts';
 import type { DiskEvent } from '../../storage/disk.ts';
+import type { LinkEvent } from '../../type-extensions.ts';
 
 /**
  * Identifies a message in flight by its sender, the sender's incarnation, its receiver and its
@@ -73,10 +74,14 @@ export type WorldEvent =
       readonly request: number;
       readonly setting: number;
     }
+  /** Tells the replica or client with endpoint number `to` about one of its connections. */
+  | { readonly kind: 'link'; readonly to: number; readonly link: LinkEvent }
   | { readonly kind: 'invoke'; readonly client: number; readonly setting: number }
   /**
    * The deadline by which the healed cluster must have served this client, or any client if
    * `client` is null.
    */
   | { readonly kind: 'served-by-now'; readonly client: number | null }
+  /** The deadline by which every healed replica must have caught up. */
+  | { readonly kind: 'caught-up-by-now' }
   | { readonly kind: 'fault-begin' | 'fault-end'; readonly fault: number };

@@ -2,6 +2,10 @@
 // within these limits.
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
+import { asCommit } from '../../kv/commit.ts';
+import type { KvOperation } from '../../kv/operation.ts';
+import { asStream } from '../../kv/stream-operations.ts';
+import { isTooLong } from '../../replica/audit/responses.ts';
 import {
   COMMAND_UNITS,
   IN_FLIGHT_UNITS,
@@ -23,11 +27,37 @@ export function limitsOf({ cluster, clients }: Scenario): Settings {
   const settings = { ...DEFAULT_SETTINGS, ...cluster?.settings };
   let largestUnits = PROBE_UNITS;
   for (const { operations } of clients) {
-    for (const { operation } of operations)
-      largestUnits = Math.max(largestUnits, operationUnits(operation));
+    for (const { operation } of operations) {
+      if (asStream(operation) === null) largestUnits = Math.max(largestUnits, operationUnits(operation));
+    }
   }
   const capacity = Math.ceil(
     scaleLimit(IN_FLIGHT_UNITS, settings) / (COMMAND_UNITS + largestUnits),
   );
   return capacity < settings.pendingMax ? { ...settings, pendingMax: capacity } : settings;
+}
+
+/** Returns whether the scenario's limits allow an operation to end with an error without a fault. */
+export function mayFailWhenHealthy(
+  { cluster = {}, clients }: Scenario,
+  operation: KvOperation,
+  error: 'fail' | 'info',
+): boolean {
+  const settings = { ...DEFAULT_SETTINGS, ...cluster.settings };
+  const stream = asStream(operation);
+  if (stream !== null) return settings.retainedEntries !== undefined;
+  const isInvalid = (candidate: KvOperation): boolean =>
+    asStream(candidate) === null && (isTooLong(candidate, settings) || asCommit(candidate)?.ttlMs === 0);
+  // An evicted session or a rejected write ends a session with all its calls. A leader whose clock
+  // is far ahead makes all sessions expire.
+  const maySessionEnd =
+    settings.sessionsMax < DEFAULT_SETTINGS.sessionsMax ||
+    cluster.clockOffsetsMs !== undefined ||
+    clients.some(
+      ({ pipeline = 1, operations }) => pipeline > 1 && operations.some((planned) => isInvalid(planned.operation)),
+    );
+  if (maySessionEnd || error === 'info') return maySessionEnd;
+  const isUnsupported = asCommit(operation) !== null && cluster.software !== undefined;
+  const mayExceedQuota = settings.quotaBytes !== undefined && operation.kind !== 'get' && operation.kind !== 'delete';
+  return isInvalid(operation) || isUnsupported || mayExceedQuota;
 }

@@ -21,4 +21,8 @@ export interface LivenessCheck {
    */
   isProbingReplicas: boolean;
   hasAnySuccess: boolean;
+  /** Whether all clients and probes have been served. */
+  isServed: boolean;
+  /** Every healed replica must apply the slots below this one. */
+  readonly catchUpSlot: number;
 }

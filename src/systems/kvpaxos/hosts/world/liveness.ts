@@ -1,13 +1,17 @@
 // The final liveness check: a healed cluster must serve every client promptly. The scenario's
 // clients continue in their sessions at their original concurrency, and then a probe client reads
-// from each follower. Clients repeat their operations until each completes promptly. Slow recovery
+// from each follower. Every healed replica must also apply all that was chosen before. Clients repeat their operations until each completes promptly. Slow recovery
 // therefore only lengthens the run, while a cluster that never recovers fails the check.
 
 import type { OperationOutcome } from '../../client/outcome.ts';
 import type { ClientPlan, PlannedOperation } from '../../../../lab/scenario/scenario.ts';
+import { asStream } from '../../kv/stream-operations.ts';
+import { hasSeenProbe, watchProbe } from '../full-stack.ts';
 import { describeAttempts, isPrompt } from './responsiveness.ts';
 import type { Client, Lane } from './client.ts';
 import { newProbeClient, renewSession } from './client.ts';
+import { newestConfiguration } from './data-loss.ts';
+import type { Node } from './node.ts';
 import { leaderOf } from './leader.ts';
 import { endFaults } from './heal.ts';
 import type { LivenessCheck } from './liveness-state.ts';
@@ -34,13 +38,21 @@ const GET: PlannedOperation = { afterMs: PAUSE_MS, operation: { kind: 'get', key
  */
 const READS: ClientPlan = { operations: [GET] };
 const WRITES: ClientPlan = { operations: [PUT, GET] };
+const DELETES: ClientPlan = { operations: [{ ...PUT, operation: { kind: 'delete', key: KEY } }, GET] };
 const PIPELINED: ClientPlan = { operations: [PUT, PUT] };
 
 /** The plan of a probe client: one read that a follower serves locally. */
 const FOLLOWER_READ: ClientPlan = { operations: [{ ...GET, read: 'here' }] };
 
-function livenessPlanFor({ plan: { operations }, lanes }: Client): ClientPlan {
+/** The time in which a watch must report a write, beyond the heartbeat that announces it. */
+const WATCH_DELAY_MS = 150;
+
+function livenessPlanFor({ limits }: World, { plan: { operations }, lanes }: Client): ClientPlan {
+  const watch = watchProbe(operations, 2 * limits.heartbeatMs + WATCH_DELAY_MS);
+  if (watch.length > 0) return { operations: watch };
   if (operations.every(({ operation }) => operation.kind === 'get')) return READS;
+  // A full store refuses a put, but it must still accept a delete.
+  if (limits.quotaBytes !== undefined) return DELETES;
   return lanes.length > 1 ? PIPELINED : WRITES;
 }
 
@@ -59,7 +71,7 @@ export function startLivenessCheck(world: World, withinMs: number): void {
   const { pendingMax, pipelineMax, sessionsMax } = world.limits;
   let lanes = 1;
   for (const client of world.clients) {
-    client.plan = livenessPlanFor(client);
+    client.plan = livenessPlanFor(world, client);
     client.next = 0;
     client.lanesUsed = Math.min(client.lanes.length, pendingMax, pipelineMax);
     lanes = Math.max(lanes, client.lanesUsed);
@@ -71,14 +83,16 @@ export function startLivenessCheck(world: World, withinMs: number): void {
     active: new Map(),
     isProbingReplicas: false,
     hasAnySuccess: false,
+    catchUpSlot: world.invariants.chosen.length,
+    isServed: false,
   };
   schedule(world, world.nowMs + withinMs, { kind: 'served-by-now', client: null });
   startWaitingClients(world, world.liveness);
 }
 
 /**
- * Starts waiting clients up to the capacity limit. Ends the run once all clients and probes have
- * been served.
+ * Starts waiting clients up to the capacity limit. The probes start once all clients have been
+ * served.
  */
 function startWaitingClients(world: World, liveness: LivenessCheck): void {
   const { waiting, active, capacity } = liveness;
@@ -90,8 +104,33 @@ function startWaitingClients(world: World, liveness: LivenessCheck): void {
     scheduleNextOperation(world, client);
   }
   if (active.size > 0) return;
-  if (liveness.isProbingReplicas) world.phase = 'closing';
-  else probeFollowers(world, liveness);
+  if (!liveness.isProbingReplicas) return probeFollowers(world, liveness);
+  liveness.isServed = true;
+  schedule(world, world.nowMs + limitMs(world), { kind: 'caught-up-by-now' });
+}
+
+/** Returns a healed replica that has not applied all slots that were chosen before the healing. */
+function findLaggingReplica({ nodes, invariants, healedQuorum }: World, { catchUpSlot }: LivenessCheck): number | undefined {
+  const isLagging = ({ id }: Node): boolean =>
+    healedQuorum?.has(id) !== false && (invariants.watched[id]?.nextToApply ?? 0) < catchUpSlot;
+  // A spare that was never upgraded cannot read the log.
+  const format = newestConfiguration(nodes)?.format ?? 1;
+  return nodes.find((node) => node.software >= format && isLagging(node))?.id;
+}
+
+/** Ends the run once all clients have been served and all healed replicas have caught up. */
+export function endIfCaughtUp(world: World): void {
+  const { liveness } = world;
+  if (liveness?.isServed === true && findLaggingReplica(world, liveness) === undefined) world.phase = 'closing';
+}
+
+export function onCatchUpDeadline(world: World): void {
+  const { liveness, nowMs } = world;
+  if (liveness === null || world.phase !== 'serving') return;
+  const sinceHealing = `${String(nowMs - liveness.healedMs)} ms after ${describeHealing(world)}`;
+  const detail = `r${String(findLaggingReplica(world, liveness))} has still not applied slot ${String(liveness.catchUpSlot - 1)} ${sinceHealing}`;
+  recordFailure(world, { kind: 'liveness', atMs: nowMs, detail });
+  world.phase = 'closing';
 }
 
 /**
@@ -119,9 +158,11 @@ function isServedPromptly(
   world: World,
   client: Client,
   lane: Lane,
-  { kind }: OperationOutcome,
+  outcome: OperationOutcome,
 ): boolean {
-  if (kind !== 'ok') return false;
+  if (outcome.kind !== 'ok') return false;
+  const stream = asStream(lane.operation);
+  if (stream?.kind === 'watch-keys') return hasSeenProbe(stream, outcome.output);
   return isPrompt(world, lane, client.plan === FOLLOWER_READ ? clusterSize(world.scenario) + 1 : 1);
 }
 
@@ -173,7 +214,13 @@ export function onLivenessDeadline(world: World, index: number | null): void {
     if (client === undefined || !liveness.active.has(client)) return;
     const lane = client.lanes.find(({ request }) => request !== null) ?? client.lanes[0];
     if (lane === undefined) return;
-    const operation = `its ${lane.operationKind} ${describeAttempts(lane, world.nowMs)}`;
+    const hasStuckWatch = [...(liveness.active.get(client) ?? [])].every((at) => {
+      const planned = client.plan.operations[at];
+      return planned !== undefined && asStream(planned.operation) !== null;
+    });
+    const operation = hasStuckWatch
+      ? 'its watch does not report its own delete'
+      : `its ${lane.operation.kind} ${describeAttempts(lane, world.nowMs)}`;
     detail = `${nameOf(client)} is still not served promptly ${sinceHealing}: ${operation}`;
   }
   recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });

@@ -75,6 +75,7 @@ export interface Node {
   readonly timers: Record<TimerName, number>;
   /** How much faster the replica's clock runs than virtual time, in thousandths. */
   readonly clockPerMille: number;
+  readonly clockOffsetMs: number;
   /** The newest format that the replica can read. */
   software: Format;
   /** The format that the replica currently writes. */
@@ -124,6 +125,7 @@ export function newNode(id: number, scenario: Scenario): Node {
     timeouts: 0,
     timers: { election: 0, heartbeat: 0, snapshot: 0 },
     clockPerMille: scenario.cluster?.clocksPerMille?.[id] ?? 0,
+    clockOffsetMs: scenario.cluster?.clockOffsetsMs?.[id] ?? 0,
     software: scenario.cluster?.software ?? NEWEST_FORMAT,
     format: 1,
     configuration: null,
@@ -138,7 +140,7 @@ export const isDown = (node: Node): boolean => node.crashes > 0 || node.isHalted
 
 /** Converts virtual time to the replica's local clock reading. */
 export function clockOf(node: Node, nowMs: number): number {
-  return Math.floor((nowMs * (1000 + node.clockPerMille)) / 1000);
+  return node.clockOffsetMs + Math.floor((nowMs * (1000 + node.clockPerMille)) / 1000);
 }
 
 /** Converts a duration on the replica's drifting clock to a duration in virtual time. */

@@ -3,6 +3,8 @@
 // changes that the cluster initiates itself do not extend the recovery period.
 
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
+import type { OperationOutcome } from '../../client/outcome.ts';
+import { mayFailWhenHealthy } from './limits.ts';
 import type { Client, Lane } from './client.ts';
 import type { World } from './world.ts';
 import { recordFailure } from './world.ts';
@@ -31,9 +33,9 @@ const sendsMax = ({ nodes }: World): number => 2 * (nodes.length + 1);
  */
 function unansweredSendsMax(
   { limits: { reads, heartbeatMs } }: World,
-  { operationKind }: Lane,
+  { operation }: Lane,
 ): number {
-  if (operationKind !== 'get' || reads === 'log') return 0;
+  if (operation.kind !== 'get' || reads === 'log') return 0;
   return 1 + Math.ceil(heartbeatMs / DEFAULT_SESSION_TIMING.retryMs);
 }
 
@@ -61,16 +63,33 @@ export function describeAttempts({ invokedAtMs, sends, responses }: Lane, nowMs:
   return `at ${String(invokedAtMs)} ms took ${String(nowMs - invokedAtMs)} ms and was ${sent}${unansweredNote}`;
 }
 
+/** Returns whether the cluster has been healthy since the lane's operation was invoked. */
+function wasHealthy(world: World, { invokedAtMs }: Lane): boolean {
+  if (world.scenario.progressWithinMs === null || world.activeFaults.size > 0) return false;
+  return invokedAtMs >= world.disruptedUntilMs + world.recoveryMs;
+}
+
 /**
  * Records a liveness failure if the operation that just ended timed out or needed too many sends
  * while the cluster was healthy.
  */
 export function checkResponsiveness(world: World, lane: Lane, timedOut: boolean): void {
   if (!timedOut && isPrompt(world, lane, sendsMax(world))) return;
-  if (world.scenario.progressWithinMs === null || world.activeFaults.size > 0) return;
-  if (lane.invokedAtMs < world.disruptedUntilMs + world.recoveryMs) return;
-  const description = `the ${lane.operationKind} of c${String(lane.process)} ${describeAttempts(lane, world.nowMs)}`;
+  if (!wasHealthy(world, lane)) return;
+  const description = `the ${lane.operation.kind} of c${String(lane.process)} ${describeAttempts(lane, world.nowMs)}`;
   const timeoutNote = timedOut ? ' before timing out' : '';
   const detail = `${description}${timeoutNote}, although the cluster had been fault-free since ${String(world.disruptedUntilMs)} ms`;
+  recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
+}
+
+/**
+ * Records a liveness failure if a call to the client library ended with an error that neither a
+ * fault nor a limit explains. Any error is linearizable, so the history check cannot find these.
+ */
+export function checkError(world: World, lane: Lane, outcome: OperationOutcome): void {
+  if (outcome.kind === 'ok' || !wasHealthy(world, lane)) return;
+  if (mayFailWhenHealthy(world.scenario, lane.operation, outcome.kind)) return;
+  const call = `the ${lane.operation.kind} of c${String(lane.process)} at ${String(lane.invokedAtMs)} ms`;
+  const detail = `${call} ended with the error "${outcome.reason}", although the cluster had been fault-free since ${String(world.disruptedUntilMs)} ms`;
   recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
 }

@@ -3,11 +3,14 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import type { SessionInput } from '../../client/session.ts';
-import { clientId, replicaId } from '../../protocol/ids.ts';
+import { replicaId } from '../../protocol/ids.ts';
 import { toReplicaInput, isReply } from '../../replica/inputs.ts';
 import type { Input } from '../../replica/io.ts';
 import type { DiskEvent } from '../../storage/disk.ts';
 import { copySyncedData, recover } from '../../storage/simulated.ts';
+import type { LinkEvent } from '../../type-extensions.ts';
+import { ownerOf } from '../library-ids.ts';
+import { breakConnection, reportReplicaLinks } from './connections.ts';
 import { abstractState } from './abstract-state.ts';
 import { checkStepBudget, TRACED_STEPS_MAX } from './budget.ts';
 import { isOverloaded } from './responsiveness.ts';
@@ -18,7 +21,7 @@ import type { Delivery, FrameId, WorldEvent } from './event.ts';
 import { beginFault, endFault, halt } from './faults.ts';
 import { assessDataLoss } from './data-loss.ts';
 import { nextOperatorRequest } from './operator.ts';
-import { onLivenessDeadline, startLivenessCheck } from './liveness.ts';
+import { endIfCaughtUp, onCatchUpDeadline, onLivenessDeadline, startLivenessCheck } from './liveness.ts';
 import type { ScheduledAction } from './action.ts';
 import type { HeapEntry } from '../../../../base/heap.ts';
 import { pop } from '../../../../base/heap.ts';
@@ -41,6 +44,7 @@ const CHECKPOINT_STEPS = 512;
 interface InputSource {
   readonly frame: FrameId | null;
   readonly payloadHash: number;
+  readonly link?: LinkEvent;
 }
 
 const LOCAL_INPUT: InputSource = { frame: null, payloadHash: 0 };
@@ -71,6 +75,8 @@ function replicaAction(
     payloadHash: source.payloadHash,
     checkpoint: world.trace !== null && step % CHECKPOINT_STEPS === 0,
     hasMore: isClientMessageNext(world, node),
+    isFullStack: world.wire !== null,
+    link: source.link ?? null,
   };
 }
 
@@ -90,6 +96,9 @@ function clientAction(
     input,
     firstTarget,
     deadlineMs,
+    nowMs: world.nowMs,
+    libraryFormat: client.usesLibrary ? (world.memberships[0]?.format ?? null) : null,
+    link: source.link ?? null,
     frame: source.frame,
     payloadHash: source.payloadHash,
   };
@@ -102,6 +111,7 @@ function dropMessage(
 ): null {
   markDisrupted(world, world.nowMs);
   world.entries?.push({ kind: 'lost', atMs: world.nowMs, frame: event.id.frame, because: reason });
+  if (reason === 'partition') breakConnection(world, event.from, event.to);
   return null;
 }
 
@@ -133,7 +143,7 @@ function deliverToClient(world: World, event: Delivery): ScheduledAction | null 
   const { message } = event;
   if (!isReply(message)) return null;
   // Replies to a session that has ended are discarded.
-  const client = world.clients.find(({ session }) => clientId(session) === message.client);
+  const client = world.clients.find(({ session }) => session === ownerOf(message.client));
   if (client === undefined) return null;
   const input: SessionInput = { kind: 'message', from: replicaId(event.from), message };
   return clientAction(world, client, input, { frame: event.id, payloadHash: event.payloadHash });
@@ -228,6 +238,7 @@ function onStart(
   if (isDown(node) || node.incarnation !== event.incarnation || deferIfPaused(node, item))
     return null;
   node.started = true;
+  if (node.incarnation > 0) reportReplicaLinks(world, node.id, true);
   markDisrupted(world, world.nowMs);
   const { contents } = recover(node.disk, world.rules);
   node.diskAtStart = copySyncedData(node.disk);
@@ -247,6 +258,22 @@ function onClientTimer(
   return clientAction(world, client, { kind: 'timer', timer, request });
 }
 
+function onLink(
+  world: World,
+  item: HeapEntry<WorldEvent>,
+  { to, link }: WorldEvent & { kind: 'link' },
+): ScheduledAction | null {
+  const source = { ...LOCAL_INPUT, link };
+  if (to < CLIENT_ENDPOINT_BASE) {
+    const node = nodeAt(world, to);
+    if (!node.started || deferIfPaused(node, item)) return null;
+    return replicaAction(world, node, { kind: 'timer', timer: 'election' }, source);
+  }
+  const client = world.clients.find(({ endpoint }) => endpoint.number === to);
+  if (client?.usesLibrary !== true || (link.isUp && isDown(nodeAt(world, link.peer)))) return null;
+  return clientAction(world, client, { kind: 'timer', timer: 'retry', request: 0 }, source);
+}
+
 function onInvoke(world: World, event: WorldEvent & { kind: 'invoke' }): ScheduledAction | null {
   const client = world.clients[event.client];
   if (client === undefined || client.invocations !== event.setting) return null;
@@ -260,7 +287,7 @@ function onInvoke(world: World, event: WorldEvent & { kind: 'invoke' }): Schedul
   lane.operationIndex = client.next++;
   lane.request = ++client.lastRequest;
   lane.isUsed = true;
-  lane.operationKind = operation.kind;
+  lane.operation = operation;
   lane.invokedAtMs = world.nowMs;
   lane.sends = 0;
   lane.responses = 0;
@@ -297,6 +324,11 @@ function onEvent(world: World, item: HeapEntry<WorldEvent>): ScheduledAction | n
       return onClientTimer(world, event);
     case 'invoke':
       return onInvoke(world, event);
+    case 'link':
+      return onLink(world, item, event);
+    case 'caught-up-by-now':
+      onCatchUpDeadline(world);
+      return null;
     case 'served-by-now':
       onLivenessDeadline(world, event.client);
       return null;
@@ -315,6 +347,7 @@ function onEvent(world: World, item: HeapEntry<WorldEvent>): ScheduledAction | n
 
 /** Advances to the next phase once all workload operations have completed. */
 function advancePhase(world: World): void {
+  if (world.phase === 'serving') endIfCaughtUp(world);
   if (world.phase !== 'running' || world.remainingOperations > 0) return;
   const { progressWithinMs } = world.scenario;
   if (progressWithinMs !== null) startLivenessCheck(world, progressWithinMs);

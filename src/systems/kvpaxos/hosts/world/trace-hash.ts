@@ -7,6 +7,9 @@ import { newWriter } from '../../../../base/bytes.ts';
 import type { Hash } from '../../../../base/hash.ts';
 import { hashInt, mix, mixBytes, mixString, mixWide, newHash } from '../../../../base/hash.ts';
 import type { SessionEffect } from '../../client/session.ts';
+import { conflictValuesOf } from '../../kv/commit.ts';
+import type { KvResult } from '../../kv/operation.ts';
+import { asStream } from '../../kv/stream-operations.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import { writeCommand, writeOperation } from '../../protocol/codec/command.ts';
 import { writeConfiguration } from '../../protocol/codec/configuration.ts';
@@ -168,7 +171,8 @@ function foldSessionInput(trace: TraceHash, { input, payloadHash: payload }: Cli
     case 'invoke':
       mixWide(hash, input.request);
       mix(hash, READ_CODES[input.read]);
-      foldEncoded(trace, writeOperation, input.operation);
+      if (asStream(input.operation) === null) foldEncoded(trace, writeOperation, input.operation);
+      else mixString(hash, input.operation.kind);
       return;
     case 'message':
       mix(hash, input.from);
@@ -187,6 +191,7 @@ export function foldAction(trace: TraceHash, atMs: number, action: ScheduledActi
   const { hash } = trace;
   mix(hash, ACTION_CODES[action.kind]);
   mixWide(hash, atMs);
+  if ('link' in action && action.link !== null) mix(hash, 2 * action.link.peer + Number(action.link.isUp));
   if (action.kind === 'client') {
     mix(hash, action.session);
     foldSessionInput(trace, action);
@@ -271,6 +276,13 @@ export function foldFrame(trace: TraceHash | null, message: Message, format: For
   return payload;
 }
 
+function foldOutput(trace: TraceHash, output: KvResult): void {
+  const fields: readonly unknown[] = Object.values(conflictValuesOf(output) ?? {});
+  // The result of a listing or watch contains lists, and has no wire format.
+  if (fields.some(Array.isArray)) mixString(trace.hash, JSON.stringify(output));
+  else foldEncoded(trace, writeReplyResult, output);
+}
+
 /** Adds a client session's effect to the trace hash. */
 export function foldSessionEffect(trace: TraceHash, effect: SessionEffect): void {
   const { hash } = trace;
@@ -287,7 +299,7 @@ export function foldSessionEffect(trace: TraceHash, effect: SessionEffect): void
     case 'complete':
       mixWide(hash, effect.request);
       mix(hash, OUTCOME_CODES[effect.outcome.kind]);
-      if (effect.outcome.kind === 'ok') foldEncoded(trace, writeReplyResult, effect.outcome.output);
+      if (effect.outcome.kind === 'ok') foldOutput(trace, effect.outcome.output);
       else mixString(hash, effect.outcome.reason);
       return;
     case 'over':

@@ -25,7 +25,9 @@ import type {
   TraceEntry,
 } from '../../../../lab/run/outcome.ts';
 import type { SentFrame } from '../../type-extensions.ts';
-import { modelOverrideFor } from '../../model-override.ts';
+import { clientChecksFor } from '../../model-override.ts';
+import { isFullStack, writeOrderOf } from '../full-stack.ts';
+import { WireCopier } from './wire-copier.ts';
 import type { ProtocolRules } from '../protocol-rules.ts';
 import type { StepBudget } from './budget.ts';
 import { newBudget } from './budget.ts';
@@ -89,6 +91,8 @@ export interface World {
   healedQuorum: ReadonlySet<number> | null;
   /** The wire format of client messages, which every replica supports from the start. */
   readonly clientFormat: Format;
+  /** Encodes and decodes every message. Null unless the scenario runs the full stack. */
+  readonly wire: WireCopier | null;
   readonly invariants: Invariants;
   /** Null if trace hashing is disabled. */
   readonly trace: TraceHash | null;
@@ -105,6 +109,8 @@ export interface World {
   isTruncated: boolean;
   /** Number of times a replica became leader. */
   terms: number;
+  /** The time at which a replica last became leader. */
+  lastTermMs: number;
   faultsBegun: number;
   /** Indexes of the active faults. */
   readonly activeFaults: Set<number>;
@@ -235,6 +241,7 @@ export function newWorld(
     halting: [],
     healedQuorum: null,
     clientFormat: clientFormat(initialConfiguration(scenario).format),
+    wire: isFullStack(scenario) ? new WireCopier() : null,
     invariants: newInvariants(clusterSize(scenario), hasForerunners),
     trace: options.hash === false ? null : newTraceHash(),
     history: [],
@@ -247,6 +254,7 @@ export function newWorld(
     budget: newBudget(scenario, options.stepsMax ?? null),
     isTruncated: false,
     terms: 0,
+    lastTermMs: 0,
     faultsBegun: 0,
     activeFaults: new Set(),
     faultPeriods: [],
@@ -273,7 +281,10 @@ export function newWorld(
   scenario.faults.forEach(({ after }, index) => {
     if (after === undefined) scheduleFault(world, index);
   });
-  for (const client of world.clients) scheduleNextOperation(world, client);
+  for (const client of world.clients) {
+    client.usesLibrary = world.wire !== null;
+    scheduleNextOperation(world, client);
+  }
   return world;
 }
 
@@ -367,7 +378,7 @@ export function sendFrame(
   const delivery: Delivery = {
     kind: 'deliver',
     id: { frame, from: from.name, fromIncarnation, to: to.name, linkSeq },
-    message,
+    message: world.wire?.copy(message, format) ?? message,
     payloadHash: payload,
     format,
     from: from.number,
@@ -380,9 +391,12 @@ export function sendFrame(
 
 /** Returns the run's outcome. Call it after `nextAction` has returned null. */
 export function outcomeOf(world: World): RunOutcome {
+  const { scenario, limits: settings, terms, lastTermMs } = world;
+  const clocks = { cluster: scenario.cluster ?? {}, settings, terms, lastTermMs, toleranceMs: 3 };
+  const context = { clocks, ...(world.wire === null ? {} : writeOrderOf(scenario)) };
   return {
     history: world.history,
-    ...modelOverrideFor(world.history),
+    ...clientChecksFor(world.history, context),
     failures: world.failures,
     traceHash: world.trace === null ? null : hashHex(world.trace.hash),
     steps: world.steps,

@@ -8,6 +8,7 @@ import type { Format } from '../../protocol/configuration.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { toReplicaInput, isReply } from '../../replica/inputs.ts';
 import type { Effect } from '../../replica/io.ts';
+import { ownerOf } from '../library-ids.ts';
 import type { ProtocolRules } from '../protocol-rules.ts';
 import { decodeMessage } from '../../protocol/codec/message.ts';
 import { replicaId } from '../../protocol/ids.ts';
@@ -137,7 +138,7 @@ function sendReplicaMessages(
       const to = `r${String(effect.to)}`;
       send(self, from, action.incarnation, to, effect.message, format);
     } else if (effect.kind === 'reply') {
-      const to = `c${String(effect.message.client)}`;
+      const to = `c${String(ownerOf(effect.message.client))}`;
       send(self, from, action.incarnation, to, effect.message, self.clientFormat);
     }
   }

@@ -5,6 +5,7 @@
 import { assert, unreachable } from '../../../../base/assert.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import { HostError } from '../../../../lab/run/system.ts';
+import { ownerOf } from '../library-ids.ts';
 import type { ProtocolRules } from '../protocol-rules.ts';
 import type { RunOptions, RunOutcome } from '../../../../lab/run/outcome.ts';
 import type { ActorPlan, Actors } from '../sim/simulate.ts';
@@ -107,7 +108,7 @@ function countSent(execution: Execution, action: ActorAction, result: ActionResu
   for (const effect of result.effects) {
     if (effect.kind === 'send') countFrame(execution, from, `r${String(effect.to)}`);
     else if (effect.kind === 'reply')
-      countFrame(execution, from, `c${String(effect.message.client)}`);
+      countFrame(execution, from, `c${String(ownerOf(effect.message.client))}`);
   }
 }
 

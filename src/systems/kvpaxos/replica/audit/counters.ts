@@ -2,11 +2,10 @@
 // Flow control and compaction depend on these counters. A drifting counter would stall a real
 // replica after hours, but has no visible effect in a short simulation.
 
-import { LONG_UNITS, valueOf } from '../../kv/apply.ts';
+import { LONG_UNITS } from '../../kv/apply.ts';
 import { commandUnits } from '../../protocol/limits.ts';
 import type { InvariantResult } from '../invariants/tracking.ts';
 import type { Replica } from '../replica.ts';
-import { keysOf } from './watcher.ts';
 
 type Count = readonly [label: string, actual: number, expected: number];
 
@@ -16,9 +15,7 @@ function counts({ acceptor, store, log }: Replica): readonly Count[] {
     if (command === null) lost++;
     if (slot >= log.firstUndecided) openUnits += commandUnits(command);
   }
-  for (const key of keysOf(store)) {
-    const value = valueOf(store, key);
-    if (value === undefined) continue;
+  for (const [key, value] of store.values) {
     units += key.length + value.length;
     if (value.length >= LONG_UNITS) longValues++;
   }

@@ -13,7 +13,8 @@ const SCANNED_TIMEOUTS_PER_MS = 1000;
 
 export class RequestTimeouts {
   readonly #dueMs = new DenseMap<number, number>();
-  readonly #timer = new Timers<'earliest'>(() => this.#fire());
+  /** The client's sockets keep the process alive. The timer may outlast the last request. */
+  readonly #timer = new Timers<'earliest'>(() => this.#fire(), { keepsProcessAlive: false });
   readonly #onDue: (request: number) => void;
   #armedMs = Infinity;
 
@@ -55,7 +56,6 @@ export class RequestTimeouts {
     this.#dueMs.delete(request);
   }
 
-  /** Cancels all timeouts and the underlying timer, so that the process can exit. */
   cancelAll(): void {
     this.#dueMs.clear();
     this.#armedMs = Infinity;

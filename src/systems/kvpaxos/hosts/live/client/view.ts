@@ -1,89 +1,21 @@
-// Reads a view, a consistent snapshot of the store at one log slot, from a replica page by page.
+// Reads a view, the store's contents at one log slot, for the `keys`, `export` and `backup` commands.
 
-import type { Configuration } from '../../../protocol/configuration.ts';
-import type { Slot } from '../../../protocol/ids.ts';
-import type { Entry, KeyRange, ViewPage } from '../../../replica/view.ts';
-import type { ViewUnavailable, OpenedView, ViewMode, ViewQuery } from '../views.ts';
-import { encodeViewQuery } from '../views.ts';
+import type { ListedPage } from '../../../client/listing.ts';
+import type { OpenedView, PageRequest, ViewMode, ViewPage } from '../../../protocol/queries.ts';
 import type { ClusterConnection } from './cluster.ts';
-import { KvError } from './kv-error.ts';
+import { liveClientOver } from './live-client.ts';
 
-export interface PageOptions {
-  readonly range?: KeyRange;
-  /** If false, every value is returned as an empty string. */
-  readonly withValues: boolean;
-}
-
-/** One page of entries. `done` is the fraction of the view scanned so far, from 0 to 1. */
-export interface Page {
-  readonly entries: readonly Entry[];
-  /**
-   * Expiry times of the keys that have a TTL, according to the clock replicated through the log.
-   */
-  readonly ends: readonly (readonly [key: string, atMs: number])[];
+/** One page of entries. `done` is the fraction of the view that precedes the next page. */
+export interface Page extends Required<Pick<ViewPage, 'entries' | 'ends'>> {
   readonly done: number;
 }
 
-export interface StateView {
-  /** ID of the replica that serves the view. */
-  readonly replica: number;
-  /** The view reflects exactly the log slots below this index. */
-  readonly slot: Slot;
-  readonly configuration: Configuration;
-  readonly round: number;
-  readonly timeMs: number;
+export interface StateView extends OpenedView {
   /**
-   * Yields the entries in no particular order. Rejects with a `KvError` with code `fail` if the
-   * replica stops during iteration.
+   * The entries in key order. Iteration rejects with a `KvError` with code `fail` if the replica
+   * stops.
    */
-  readonly pages: (options: PageOptions) => AsyncGenerator<Page, void, undefined>;
-}
-
-const RETRY_MS = 100;
-/**
- * A response normally takes a few milliseconds. After this timeout, the query is presumed lost and
- * is resent.
- */
-const RESPONSE_TIMEOUT_MS = 3000;
-
-type SendQuery = (query: ViewQuery) => Promise<unknown>;
-
-function createQuerySender(
-  connection: ClusterConnection,
-  replica: number,
-  timeoutMs: number,
-): SendQuery {
-  return async (query) => {
-    const deadline = performance.now() + timeoutMs;
-    do {
-      const ms = Math.min(timeoutMs, RESPONSE_TIMEOUT_MS);
-      const response = await connection.query(replica, encodeViewQuery(query), ms);
-      if (response !== null) return response;
-    } while (performance.now() < deadline);
-    const text = `replica ${String(replica)} stopped responding, or runs an older version than this client`;
-    throw new KvError('fail', text);
-  };
-}
-
-function createStateView(viewInfo: OpenedView, sendQuery: SendQuery): StateView {
-  const { view, parts, replica } = viewInfo;
-  return {
-    ...viewInfo,
-    pages: async function* ({ range = {}, withValues }) {
-      for (let part: number | null = 0; part !== null;) {
-        const response = (await sendQuery({ view, part, range, withValues })) as
-          | ViewPage
-          | ViewUnavailable;
-        if ('problem' in response) {
-          const text = `replica ${String(replica)} no longer has the view of the data that was being read: ${response.problem}`;
-          throw new KvError('fail', `${text}; retry from the start`);
-        }
-        part = response.next;
-        const { entries, ends = [] } = response;
-        yield { entries, ends, done: part === null ? 1 : part / parts };
-      }
-    },
-  };
+  readonly pages: AsyncIterable<Page>;
 }
 
 /**
@@ -92,22 +24,19 @@ function createStateView(viewInfo: OpenedView, sendQuery: SendQuery): StateView 
  */
 export async function openView(
   connection: ClusterConnection,
-  open: ViewMode,
+  mode: ViewMode,
+  request: PageRequest,
   timeoutMs: number,
 ): Promise<StateView> {
-  const { replica: first, replicas } = connection.hello;
-  const deadline = performance.now() + timeoutMs;
-  let problem = 'no replica responded';
-  for (let attempt = 0; performance.now() < deadline; attempt++) {
-    const replica = (first + attempt) % replicas.length;
-    const ms = Math.min(timeoutMs, RESPONSE_TIMEOUT_MS);
-    const response = await connection.query(replica, encodeViewQuery({ open }), ms);
-    const viewInfo = response as OpenedView | ViewUnavailable | null;
-    if (viewInfo !== null && !('problem' in viewInfo)) {
-      return createStateView(viewInfo, createQuerySender(connection, replica, timeoutMs));
+  const client = liveClientOver(connection, timeoutMs);
+  const listing = client.core.list(mode, request);
+  const first = await client.next(listing);
+  async function* pages(page: ListedPage): AsyncGenerator<Page> {
+    for (; ; page = await client.next(listing)) {
+      const { entries, ends = [], next, view } = page;
+      yield { entries, ends, done: next === null ? 1 : next / view.parts };
+      if (next === null) return;
     }
-    if (viewInfo !== null) problem = `replica ${String(replica)} reported: ${viewInfo.problem}`;
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
-  throw new KvError('fail', `cannot open a view of the data: ${problem}`);
+  return { ...first.view, pages: pages(first) };
 }

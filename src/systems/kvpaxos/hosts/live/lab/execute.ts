@@ -4,15 +4,19 @@
 
 import type { Scenario } from '../../../../../lab/scenario/scenario.ts';
 import { HostError } from '../../../../../lab/run/system.ts';
-import { modelOverrideFor } from '../../../model-override.ts';
+import { clientChecksFor } from '../../../model-override.ts';
 import { replicaId } from '../../../protocol/ids.ts';
 import type { ProtocolRules } from '../../protocol-rules.ts';
 import type { RunFailure, RunOutcome } from '../../../../../lab/run/outcome.ts';
 import { expandRounds } from '../../world/rounds.ts';
-import { clusterSize } from '../../world/size.ts';
-import { LabClient, runClientPlan, Recorder } from './lab-client.ts';
+import { clusterSize, processStride } from '../../../../../lab/scenario/size.ts';
+import { watchProbe, writeOrderOf } from '../../full-stack.ts';
+import { LIVE_SETTINGS } from '../config.ts';
+import { LabClient } from './lab-client.ts';
+import { runClientPlan, Recorder } from './workload.ts';
 import type { ReplicaIncident } from './lab-cluster.ts';
 import { LabCluster } from './lab-cluster.ts';
+import type { ProbeClient } from './liveness.ts';
 import { checkClientProgress } from './liveness.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
 import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
@@ -35,27 +39,22 @@ async function waitForLeader(cluster: LabCluster): Promise<void> {
   }
 }
 
-/**
- * Runs every client's planned operations. Returns the clients by name, with their sessions still
- * open.
- */
-async function runClients(
-  { clients }: Scenario,
-  openClient: (firstReplica: number) => LabClient,
-  recorder: Recorder,
-): Promise<Map<string, LabClient>> {
-  const stride = clients.reduce((sum, { pipeline }) => sum + (pipeline ?? 1), 0);
-  const clientsByName = new Map<string, LabClient>();
-  let process = 0;
-  const tasks = clients.map((plan, index) => {
-    const client = openClient(plan.firstReplica ?? index);
-    const first = process;
-    clientsByName.set(`c${String(first)}`, client);
-    process += plan.pipeline ?? 1;
-    return runClientPlan(plan, client, recorder, first, stride);
-  });
-  await Promise.all(tasks);
-  return clientsByName;
+/** The time for which the liveness check watches before it resumes the watch. */
+const WATCH_PROBE_MS = 300;
+
+/** Each process reads the system clock once, and then adds its own monotonic time. */
+const CLOCK_TOLERANCE_MS = 50;
+
+/** Names the clients for the liveness check. The last client has no plan. */
+function probeClients({ clients: plans }: Scenario, clients: readonly LabClient[]): Map<string, ProbeClient> {
+  return new Map(
+    clients.map((client, index): [string, ProbeClient] => {
+      const plan = plans[index];
+      if (plan === undefined) return ['a new client', { client }];
+      const probes = watchProbe(plan.operations, WATCH_PROBE_MS).map(({ operation }) => operation);
+      return [`c${String(processStride(plans.slice(0, index)))}`, { client, probes }];
+    }),
+  );
 }
 
 function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
@@ -73,34 +72,39 @@ function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
   ];
 }
 
-async function run(
-  cluster: LabCluster,
-  code: ProtocolRules,
-  scenario: Scenario,
-): Promise<RunOutcome> {
+async function run(cluster: LabCluster, scenario: Scenario, clients: readonly LabClient[]): Promise<RunOutcome> {
   await waitForLeader(cluster);
-  const { sessionRules: rules } = code;
+  await Promise.allSettled(clients.map(({ connected }) => connected));
   const startedMs = performance.now();
   const recorder = new Recorder();
   const faults = new LiveFaultInjector(cluster, scenario.faults);
   faults.start();
-  const openClient = (firstReplica: number): LabClient =>
-    new LabClient({ cluster, firstReplica, rules });
-  const clients = await runClients(scenario, openClient, recorder);
+  const { clients: plans, progressWithinMs } = scenario;
+  await Promise.all(
+    clients.map(async (client, index) => {
+      const [plan, firstProcess] = [plans[index], processStride(plans.slice(0, index))];
+      if (plan !== undefined) await runClientPlan(plan, client, recorder, firstProcess, processStride(plans));
+    }),
+  );
   const lastResponseMs = recorder.nowMs();
   await faults.healAll();
-  const { progressWithinMs } = scenario;
-  clients.set('a new client', openClient(0));
   const progressFailure =
-    progressWithinMs === null ? null : await checkClientProgress(progressWithinMs, clients);
-  for (const client of clients.values()) client.close();
+    progressWithinMs === null ? null : await checkClientProgress(progressWithinMs, probeClients(scenario, clients));
+  const clocks = {
+    cluster: {},
+    settings: { ...LIVE_SETTINGS, ...scenario.cluster?.settings },
+    // A replica that is killed may not report that it has become leader.
+    terms: cluster.terms + faults.startedCount,
+    lastTermMs: cluster.terms + faults.startedCount > 1 ? lastResponseMs : 0,
+    toleranceMs: CLOCK_TOLERANCE_MS,
+  };
   const failures = failuresOf(cluster, startedMs);
   if (progressFailure?.kind === 'never') {
     failures.push({ kind: 'liveness', atMs: recorder.nowMs(), detail: progressFailure.detail });
   }
   return {
     history: recorder.events,
-    ...modelOverrideFor(recorder.events),
+    ...clientChecksFor(recorder.events, { clocks, ...writeOrderOf(scenario) }),
     failures,
     ...(progressFailure?.kind === 'late' ? { undecided: progressFailure.detail } : {}),
     traceHash: null,
@@ -151,9 +155,14 @@ export async function executeLive(
   rejectUnsupported(scenario);
   const cluster = await LabCluster.start(scenario, clusterSize(scenario), pool);
   pool.fill(cluster.size);
+  const firstReplicas = scenario.clients.map(({ firstReplica }, index) => firstReplica ?? index);
+  const clients = [...firstReplicas, 0].map(
+    (firstReplica) => new LabClient({ cluster, firstReplica, rules: code.sessionRules }),
+  );
   try {
-    return await run(cluster, code, expandRounds(scenario));
+    return await run(cluster, expandRounds(scenario), clients);
   } finally {
+    for (const client of clients) client.close();
     await cluster.stop();
   }
 }

@@ -1,47 +1,19 @@
-// Runs one scenario client against a live cluster over real sockets, and records its operations in
-// the history.
+// Performs scenario operations through the public client API, as an application would.
 
 import type { OperationOutcome, SessionRules } from '../../../client/outcome.ts';
 import type { SessionTiming } from '../../../client/timing.ts';
 import { DEFAULT_SESSION_TIMING } from '../../../client/timing.ts';
+import type { Commit } from '../../../kv/commit.ts';
+import { asResult } from '../../../kv/commit.ts';
 import type { KvOperation, KvResult } from '../../../kv/operation.ts';
-import type { ClientPlan, PlannedOperation } from '../../../../../lab/scenario/scenario.ts';
-import { NEWEST_FORMAT } from '../../../protocol/configuration.ts';
-import { replicaId } from '../../../protocol/ids.ts';
-import { Connection } from '../client/connection.ts';
-import { LiveSession } from '../client/live-session.ts';
+import type { ListOperation, StreamOperation, WatchOperation } from '../../../kv/stream-operations.ts';
+import { streamResult } from '../../../kv/stream-operations.ts';
+import { WatchPositions } from '../../full-stack.ts';
+import type { Entry, KvClient, ReadMode, WatchEvent } from '../client/connect.ts';
+import { connect, KvError } from '../client/connect.ts';
+import type { LabConnectOptions } from '../client/methods.ts';
+import { LAB_OVERRIDES } from '../client/methods.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import type { RunOutcome } from '../../../../../lab/run/outcome.ts';
-
-type KvEvent = RunOutcome['history'][number];
-
-/** Records history events in the order in which they occur. */
-export class Recorder {
-  readonly events: KvEvent[] = [];
-  readonly #startedMs = performance.now();
-
-  /**
-   * Returns the monotonic time since the run started, in milliseconds, rounded to 1 µs for
-   * readability.
-   */
-  nowMs(): number {
-    return Math.round((performance.now() - this.#startedMs) * 1000) / 1000;
-  }
-
-  invoke(process: number, input: KvOperation): void {
-    this.events.push({ process, type: 'invoke', time: this.nowMs(), input });
-  }
-
-  complete(process: number, outcome: OperationOutcome): void {
-    const time = this.nowMs();
-    if (outcome.kind === 'ok') {
-      const output: KvResult = outcome.output;
-      this.events.push({ process, type: 'ok', time, output });
-    } else {
-      this.events.push({ process, type: outcome.kind, time, note: outcome.reason });
-    }
-  }
-}
 
 export interface LabClientOptions {
   readonly cluster: LabCluster;
@@ -50,63 +22,96 @@ export interface LabClientOptions {
   readonly timing?: SessionTiming;
 }
 
-/** A client session with its own connection to each replica. */
-export class LabClient {
-  readonly session: LiveSession;
-  readonly #connections: readonly Connection[];
-
-  constructor({ cluster, firstReplica, rules, timing }: LabClientOptions) {
-    this.#connections = Array.from({ length: cluster.size }, (_, id) => {
-      return new Connection({
-        endpoint: cluster.links.endpoint(null, id),
-        cluster: cluster.cluster,
-        format: NEWEST_FORMAT,
-        onReply: (reply) => this.session.onReply(replicaId(id), reply),
-      });
-    });
-    this.session = new LiveSession({
-      replicas: cluster.size,
-      firstReplica: firstReplica % cluster.size,
-      timing: timing ?? DEFAULT_SESSION_TIMING,
-      rules,
-      send: (to, message) => this.#connections[to]?.send(message),
-    });
-  }
-
-  close(): void {
-    this.session.close();
-    for (const connection of this.#connections) connection.close();
-  }
-}
+const CONNECT_TIMEOUT_MS = 30_000;
 
 export function pause(ms: number): Promise<void> {
   return new Promise((resume) => setTimeout(resume, ms));
 }
 
-/**
- * Runs a client's planned operations in `plan.pipeline` concurrent loops. Each loop is one process
- * in the history. After an indeterminate operation, the loop adds `stride` to its process ID.
- */
-export async function runClientPlan(
-  plan: ClientPlan,
-  client: LabClient,
-  recorder: Recorder,
-  firstProcess: number,
-  stride: number,
-): Promise<void> {
-  const remaining: PlannedOperation[] = [...plan.operations];
-  const runLane = async (first: number): Promise<void> => {
-    let process = first;
-    for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
-      if (next.afterMs > 0) await pause(next.afterMs);
-      recorder.invoke(process, next.operation);
-      const outcome = await client.session.invoke(next.operation, next.read);
-      recorder.complete(process, outcome);
-      if (outcome.kind === 'info') process += stride;
+async function commit(client: KvClient, operation: Commit): Promise<KvResult> {
+  const { if: conditions, set, ttlMs } = operation;
+  const [[key, value] = ['', null], ...others] = Object.entries(set);
+  const isPut = Object.keys(conditions).length + others.length === 0 && value !== null;
+  if (isPut && ttlMs !== undefined) return client.put(key, value, { ttlMs }).then(() => true);
+  const result = await client.commit(operation);
+  return result.done || asResult(result.values);
+}
+
+async function list(client: KvClient, { kind: _, pauseMs = 0, ...range }: ListOperation): Promise<KvResult> {
+  const entries: Entry[] = [];
+  for await (const entry of client.entries(range)) {
+    entries.push(entry);
+    if (pauseMs > 0) await pause(pauseMs);
+  }
+  return streamResult(entries);
+}
+
+export class LabClient {
+  /** Rejects with a `KvError` if no replica responds. */
+  readonly connected: Promise<KvClient>;
+  readonly #positions = new WatchPositions();
+  readonly #closing = new AbortController();
+
+  constructor({ cluster, firstReplica, rules, timing = DEFAULT_SESSION_TIMING }: LabClientOptions) {
+    const options: LabConnectOptions = {
+      endpoints: cluster.replicas.map(({ id }) => cluster.links.endpoint(null, id)),
+      timeoutMs: CONNECT_TIMEOUT_MS,
+      signal: this.#closing.signal,
+      [LAB_OVERRIDES]: { firstReplica: firstReplica % cluster.size, rules, timing },
+    };
+    this.connected = connect(options);
+    this.connected.catch(() => undefined);
+  }
+
+  /** Operations start in the order of the calls to this method. */
+  async invoke(operation: KvOperation, read: ReadMode = 'leader'): Promise<OperationOutcome> {
+    try {
+      return { kind: 'ok', output: await this.#perform(await this.connected, operation, read) };
+    } catch (error) {
+      if (!(error instanceof KvError)) throw error;
+      return { kind: error.code === 'fail' ? 'fail' : 'info', reason: error.message };
     }
-  };
-  const lanes = Array.from({ length: plan.pipeline ?? 1 }, (_, index) =>
-    runLane(firstProcess + index),
-  );
-  await Promise.all(lanes);
+  }
+
+  #perform(
+    client: KvClient,
+    operation: KvOperation | Commit | StreamOperation,
+    read: ReadMode,
+  ): Promise<KvResult> {
+    switch (operation.kind) {
+      case 'get':
+        return client.get(operation.key, { read });
+      case 'put':
+      case 'append':
+        return client[operation.kind](operation.key, operation.value).then(() => null);
+      case 'delete':
+        return client.delete(operation.key).then(() => null);
+      case 'cas':
+        return client.cas(operation.key, operation.from, operation.to);
+      case 'commit':
+        return commit(client, operation);
+      case 'list-entries':
+        return list(client, operation);
+      case 'watch-keys':
+        return this.#watch(client, operation);
+    }
+  }
+
+  async #watch(client: KvClient, operation: WatchOperation): Promise<KvResult> {
+    const after = this.#positions.start(operation);
+    const signal = AbortSignal.timeout(operation.forMs);
+    const events: WatchEvent[] = [];
+    try {
+      const options = after === null ? { signal } : { signal, after };
+      for await (const event of client.watch(operation.prefix, options)) events.push(event);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    return this.#positions.finish(operation, after, events);
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.connected.then((client) => client.close()).catch(() => undefined);
+  }
 }

@@ -112,6 +112,10 @@ export class LabCluster {
       : formatLearner(config, LAB_FILE_OPTIONS));
   }
 
+  get terms(): number {
+    return this.replicas.reduce((sum, { terms }) => sum + terms, 0);
+  }
+
   /** Returns the running leader with the highest ballot, or null if there is no leader. */
   leader(): number | null {
     return this.#findHighestBallot(({ leaderBallot, isRunning }) =>

@@ -37,6 +37,8 @@ export class LabReplica {
   leaderBallot: Ballot | null = null;
   /** The ballot of the replica's latest term as leader. Kept after it steps down or restarts. */
   lastLeaderBallot: Ballot | null = null;
+  /** The number of times that the replica has reported becoming leader. */
+  terms = 0;
   #isPaused = false;
 
   constructor(options: LabReplicaOptions) {
@@ -121,7 +123,9 @@ export class LabReplica {
         return;
       case 'lead':
         this.leaderBallot = report.ballot;
-        if (report.ballot !== null) this.lastLeaderBallot = report.ballot;
+        if (report.ballot === null) return;
+        this.lastLeaderBallot = report.ballot;
+        this.terms++;
         return;
     }
   }

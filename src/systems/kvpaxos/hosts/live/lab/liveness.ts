@@ -3,12 +3,15 @@
 // be busy. The simulator has no such delays and applies a stricter check.
 
 import type { KvOperation } from '../../../kv/operation.ts';
-import type { LiveSession } from '../client/live-session.ts';
+import { asStream } from '../../../kv/stream-operations.ts';
+import { hasSeenProbe } from '../../full-stack.ts';
+import type { LabClient } from './lab-client.ts';
 import { pause } from './lab-client.ts';
 
-const KEY = 'progress';
+const KEY = 'p';
 const PROBE_OPERATIONS: readonly KvOperation[] = [
-  { kind: 'put', key: KEY, value: 'p' },
+  // Unlike a put, a delete succeeds even if the store is full.
+  { kind: 'delete', key: KEY },
   { kind: 'get', key: KEY },
 ];
 
@@ -24,8 +27,10 @@ const TIMEOUT_FACTOR = 3;
  */
 const TICK_MS = 10;
 
-interface ProbeClient {
-  readonly session: Pick<LiveSession, 'invoke'>;
+export interface ProbeClient {
+  readonly client: Pick<LabClient, 'invoke'>;
+  /** Further operations that must succeed, in order. */
+  readonly probes?: readonly KvOperation[];
 }
 
 export interface ProgressFailure {
@@ -38,9 +43,13 @@ export interface ProgressFailure {
 }
 
 /** Retries each probe operation until it succeeds or the check ends. */
-async function runProbes({ session }: ProbeClient, isFinished: () => boolean): Promise<void> {
-  for (const operation of PROBE_OPERATIONS) {
-    while ((await session.invoke(operation)).kind !== 'ok') {
+async function runProbes({ client, probes = [] }: ProbeClient, isFinished: () => boolean): Promise<void> {
+  const succeeds = async (operation: KvOperation): Promise<boolean> => {
+    const [outcome, stream] = [await client.invoke(operation), asStream(operation)];
+    return outcome.kind === 'ok' && (stream?.kind !== 'watch-keys' || hasSeenProbe(stream, outcome.output));
+  };
+  for (const operation of [...PROBE_OPERATIONS, ...probes]) {
+    while (!(await succeeds(operation))) {
       if (isFinished()) return;
       await pause(TICK_MS);
     }

@@ -2,10 +2,10 @@
 // as possible. The protocol treats the result the same way, and per-message overhead exceeds the
 // cost of the payload.
 
-import { sameBallot } from '../../protocol/ballot.ts';
-import { nextSlot } from '../../protocol/ids.ts';
-import { splitIntoBatches } from '../../protocol/limits.ts';
-import type { PeerMessage } from '../../protocol/message.ts';
+import { sameBallot } from '../protocol/ballot.ts';
+import { nextSlot } from '../protocol/ids.ts';
+import { splitIntoBatches } from '../protocol/limits.ts';
+import type { PeerMessage } from '../protocol/message.ts';
 
 type MessageOfKind<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
 

@@ -2,9 +2,9 @@
 // instead, clients would keep resending large values and the leader would spend most of its time
 // reading them.
 
-import { IN_FLIGHT_UNITS, clientMessageUnits } from '../../protocol/limits.ts';
-import type { ClientMessage } from '../../protocol/message.ts';
-import type { Replica } from '../../replica/replica.ts';
+import { IN_FLIGHT_UNITS, clientMessageUnits, scaleLimit } from '../protocol/limits.ts';
+import type { ClientMessage } from '../protocol/message.ts';
+import type { Replica } from '../replica/replica.ts';
 
 /**
  * Maximum total size of queued requests, in UTF-16 code units, to bound memory use. Above this
@@ -25,9 +25,13 @@ export class AdmissionQueue {
     this.#deliver = deliver;
   }
 
+  #limit(units: number): number {
+    return scaleLimit(units, this.#replica.settings);
+  }
+
   #isFull(): boolean {
     const { role, acceptor } = this.#replica;
-    return role.kind === 'leader' && acceptor.openUnits >= IN_FLIGHT_UNITS;
+    return role.kind === 'leader' && acceptor.openUnits >= this.#limit(IN_FLIGHT_UNITS);
   }
 
   /**
@@ -49,13 +53,13 @@ export class AdmissionQueue {
       (sum, message) => sum + clientMessageUnits(message),
       acceptor.openUnits,
     );
-    return this.#waiting.size === 0 && outOfOrder.size === 0 && units < IN_FLIGHT_UNITS;
+    return this.#waiting.size === 0 && outOfOrder.size === 0 && units < this.#limit(IN_FLIGHT_UNITS);
   }
 
   /** Delivers a request to the replica immediately, or queues it until there is capacity. */
   offer(message: ClientMessage): void {
     const mustWait = this.#waiting.size > 0 || this.#isFull();
-    if (!mustWait || !this.#needsProposal(message) || this.#waitingUnits >= WAITING_UNITS_MAX) {
+    if (!mustWait || !this.#needsProposal(message) || this.#waitingUnits >= this.#limit(WAITING_UNITS_MAX)) {
       this.#deliver(message);
       return;
     }

@@ -2,26 +2,27 @@
 // follow-up requests locally. At one batch per round trip, the replica could not catch up under
 // heavy client load.
 
-import type { ReplicaId, Slot } from '../../protocol/ids.ts';
-import { slotAt } from '../../protocol/ids.ts';
-import type { PeerMessage } from '../../protocol/message.ts';
-import { CATCH_UP_BATCH } from '../../replica/send-catch-up.ts';
+import type { ReplicaId, Slot } from '../protocol/ids.ts';
+import { slotAt } from '../protocol/ids.ts';
+import type { PeerMessage } from '../protocol/message.ts';
 
 /** Maximum number of `decided` messages sent for one catch-up request. */
 const MESSAGES_MAX = 16;
 
 export class CatchUpPipeline {
+  readonly #batchSize: number;
   readonly #deliver: (from: ReplicaId, message: PeerMessage) => void;
   /** The slot after the last batch of decisions sent, or null if that batch was not full. */
   #upTo: Slot | null = null;
 
-  constructor(deliver: (from: ReplicaId, message: PeerMessage) => void) {
+  constructor(batchSize: number, deliver: (from: ReplicaId, message: PeerMessage) => void) {
+    this.#batchSize = batchSize;
     this.#deliver = deliver;
   }
 
   /** Observes an outgoing message to detect a full batch of decisions. */
   onSend(message: PeerMessage): void {
-    if (message.kind !== 'decided' || message.commands.length < CATCH_UP_BATCH) return;
+    if (message.kind !== 'decided' || message.commands.length < this.#batchSize) return;
     this.#upTo = slotAt(message.fromSlot + message.commands.length);
   }
 

@@ -1,0 +1,87 @@
+// Swarm testing (Groce et al., ISSTA 2012) of the store's features. Each case enables a random subset
+// of features and draws a random subset of the size limits small, so that a short run reaches them.
+
+import { hashToUnitInterval, mixInt } from '../../../base/hash.ts';
+import type { ClusterPlan } from '../../../lab/scenario/scenario.ts';
+import type { Settings } from '../protocol/settings.ts';
+
+/** The features of a case's workload. */
+export interface Swarm {
+  readonly commits: boolean;
+  readonly ttls: boolean;
+  readonly listings: boolean;
+  readonly watches: boolean;
+  /** Clients issue several overlapping calls at once. */
+  readonly bursts: boolean;
+  /** Clients pause until their sessions expire and the cluster has recovered from all faults. */
+  readonly idles: boolean;
+  /**
+   * `boundary`: empty, unusual, at a limit or just above it. `large`: as long as a message.
+   * `long`: long enough that the store hashes them lazily. `maximal`: at the client's own limits.
+   */
+  readonly values: 'short' | 'boundary' | 'large' | 'long' | 'maximal';
+  /** The change to the number of voters, which makes an odd cluster size even. */
+  readonly extraVoters: number;
+  /** Additions to the cluster options. */
+  readonly cluster: ClusterPlan;
+}
+
+/** The size of a full message in cases with large values, in UTF-16 code units. */
+export const BATCH_UNITS = 64;
+
+/** The limits in cases with boundary values, in UTF-16 code units. */
+export const BOUNDARY_LIMITS = { keyUnitsMax: 9, valueUnitsMax: 6 };
+
+/** The small values of each limit. */
+const SMALL_LIMITS = {
+  snapshotEverySlots: [1, 2, 3, 5],
+  keepSlots: [0, 1, 3],
+  chunkEntries: [1, 3, 5],
+  pipelineMax: [1, 2, 3],
+  pendingMax: [1, 3, 4],
+  sessionsMax: [1, 2, 4],
+  batchUnits: [32, 33, 48, 100],
+  retainedEntries: [1, 2, 4],
+  // Room for no key, one key or two keys.
+  quotaBytes: [100, 300, 600],
+} satisfies Partial<Record<keyof Settings, number[]>>;
+
+/** Each limit is small in this share of the cases. Too many small limits leave little throughput. */
+const SMALL_LIMIT_SHARE = 1 / 7;
+
+const CLOCK_OFFSETS_MS = [100, 1000, 86_400_000];
+
+/** Returns the features of the case with this seed. `size` is the number of replicas. */
+export function drawSwarm(seed: number, size: number): Swarm {
+  let draws = 0;
+  const random = (): number => hashToUnitInterval(mixInt(seed, 0x5a17), draws++);
+  const chance = (share: number): boolean => random() < share;
+  const oneOf = <T>(...choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
+  const fullStack = chance(0.55);
+  const [listings, watches] = [fullStack && chance(0.4), fullStack && chance(0.4)];
+  const [commits, ttls, bursts, idles] = [chance(0.25), chance(0.25), chance(0.3), chance(0.06)];
+  const values = chance(0.01)
+    ? 'maximal'
+    : oneOf<Swarm['values']>('boundary', 'large', chance(0.3) ? 'long' : 'short', 'short', 'short', 'short');
+  const small = Object.entries(SMALL_LIMITS).filter(() => chance(SMALL_LIMIT_SHARE));
+  const settings: Partial<Settings> = {
+    ...Object.fromEntries(small.map(([name, choices]) => [name, oneOf(...choices)])),
+    ...(chance(listings || watches ? 0.75 : 0.25) ? { messageEntries: oneOf(1, 1, 2, 3) } : {}),
+    ...(!fullStack && chance(0.5) ? { gathersReads: true } : {}),
+    ...(values === 'boundary' ? BOUNDARY_LIMITS : {}),
+    ...(values === 'large' ? { batchUnits: BATCH_UNITS } : {}),
+    ...(idles ? { sessionTtlMs: oneOf(1000, 3000) } : {}),
+    ...(ttls && chance(0.4) ? { clockSkewMs: oneOf(50, 400) } : {}),
+  };
+  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * size) : -1;
+  const offsetOf = (_: unknown, replica: number): number =>
+    replica === wrongClock ? oneOf(...CLOCK_OFFSETS_MS) : 0;
+  const cluster: ClusterPlan = {
+    settings,
+    ...(wrongClock < 0 ? {} : { clockOffsetsMs: Array.from({ length: wrongClock + 1 }, offsetOf) }),
+    ...(fullStack ? { fullStack } : {}),
+    ...(fullStack && chance(0.5) ? { disconnects: true } : {}),
+  };
+  const extraVoters = size % 2 === 1 && size > 1 && chance(0.2) ? oneOf(-1, 1) : 0;
+  return { commits, ttls, listings, watches, bursts, idles, values, extraVoters, cluster };
+}

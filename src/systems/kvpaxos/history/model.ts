@@ -1,0 +1,284 @@
+// The sequential specification of everything that a kvpaxos client can call. It is written
+// independently of the store's own code. Expiry is its only nondeterminism.
+
+import type { Model } from 'linlab/porcupine';
+import { ILLEGAL, nondeterministic, UNKNOWN } from 'linlab/porcupine';
+import type { ChangedEntries, Commit } from '../kv/commit.ts';
+import type { KvOperation } from '../kv/operation.ts';
+import type { ListOperation, WatchOperation } from '../kv/stream-operations.ts';
+import { listedEntries } from '../kv/stream-operations.ts';
+
+/** The period within which a key with a TTL must expire, on the history's clock. */
+export interface ExpiryWindow {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+/** The changes that a watch reported after one `state` event. */
+export interface WatchedChanges {
+  readonly prefix: string;
+  readonly changes: readonly ChangedEntries[];
+}
+
+/** Optional facts about an operation, each of which makes the model stricter. */
+export interface Constraints {
+  /** The times of the call and the response. */
+  readonly fromMs?: number;
+  readonly toMs?: number;
+  /** When the keys that the operation writes must expire, if it has a TTL. */
+  readonly window?: ExpiryWindow;
+  /** A write must not take effect after a write of the same client with a higher rank. */
+  readonly order?: { readonly client: number; readonly rank: number };
+  /** The index of the watch whose `state` event this listing stands for. */
+  readonly startsWatch?: number;
+  /** The number of changes that a watch had reported when the operation returned. */
+  readonly received?: { readonly watch: number; readonly count: number };
+}
+
+export type ModelInput = (KvOperation | Commit | ListOperation | WatchOperation) & Constraints;
+
+interface Cell {
+  /** `UNOBSERVED` replaces a value that nothing in the history can depend on. */
+  readonly value: string | typeof UNOBSERVED;
+  readonly window: ExpiryWindow | null;
+}
+
+interface State {
+  readonly cells: ReadonlyMap<string, Cell>;
+  /** The index of the next change of each watch, or -1 before its `state` event. */
+  readonly cursors: readonly number[];
+  /** The rank of each client's latest write. */
+  readonly ranks: readonly number[];
+  /** A text that is the same for equal states. */
+  readonly id: string;
+}
+
+const UNOBSERVED = 0;
+const ANY_TIME: ExpiryWindow = { earliestMs: -Infinity, latestMs: Infinity };
+
+type Writes = readonly (readonly [key: string, value: Cell['value'] | null])[];
+
+function stateOf(cells: State['cells'], cursors: State['cursors'], ranks: State['ranks']): State {
+  let id = `${cursors.join()}|${ranks.join()}`;
+  for (const key of [...cells.keys()].sort()) {
+    const { value, window } = cells.get(key) ?? {};
+    id += JSON.stringify([key, value, window?.earliestMs, window?.latestMs, window === null]);
+  }
+  return { cells, cursors, ranks, id };
+}
+
+const valueIn = (cells: State['cells'], key: string): Cell['value'] | null =>
+  cells.get(key)?.value ?? null;
+
+function keysRead(input: ModelInput, cells: State['cells']): readonly string[] {
+  switch (input.kind) {
+    case 'get':
+    case 'append':
+    case 'cas':
+      return [input.key];
+    case 'commit':
+      return Object.keys(input.if);
+    case 'list-entries': {
+      const { prefix = '', from = '', to } = input;
+      const isListed = (key: string): boolean =>
+        key.startsWith(prefix) && key >= from && (to === undefined || key < to);
+      return [...cells.keys()].filter(isListed).sort();
+    }
+    case 'put':
+    case 'delete':
+    case 'watch-keys':
+      return [];
+  }
+}
+
+/** Returns whether the key's absence could explain the operation's result. */
+function mayBeAbsent(input: ModelInput, output: unknown, key: string): boolean {
+  if (input.kind === 'list-entries')
+    return output !== UNKNOWN && listedEntries(output).every(([listed]) => listed !== key);
+  if (input.kind !== 'commit') return true;
+  const values = typeof output === 'object' ? (output as Commit['if']) : input.if;
+  return values[key] === null;
+}
+
+/** Returns the operation's writes, or `ILLEGAL` if it cannot return `output`. */
+function writesOf(cells: State['cells'], input: ModelInput, output: unknown): Writes | typeof ILLEGAL {
+  const returning = (isRight: () => boolean, writes: Writes = []): Writes | typeof ILLEGAL =>
+    output === UNKNOWN || isRight() ? writes : ILLEGAL;
+  const holds = (entries: ChangedEntries): boolean =>
+    entries.every(([key, value]) => valueIn(cells, key) === value);
+  const reports = (entries: ChangedEntries, keys: readonly string[]): boolean =>
+    holds(entries) && entries.length === keys.length && entries.every(([key], at) => key === keys[at]);
+  switch (input.kind) {
+    case 'get':
+      return returning(() => output === valueIn(cells, input.key));
+    case 'put':
+      return [[input.key, input.value]];
+    case 'delete':
+      return [[input.key, null]];
+    case 'append': {
+      const before = valueIn(cells, input.key) ?? '';
+      return [[input.key, before === UNOBSERVED ? UNOBSERVED : before + input.value]];
+    }
+    case 'cas': {
+      const isMatch = valueIn(cells, input.key) === input.from;
+      return returning(() => output === isMatch, isMatch ? [[input.key, input.to]] : []);
+    }
+    case 'commit':
+      if (holds(Object.entries(input.if)))
+        return returning(() => output === true, Object.entries(input.set));
+      return returning(() => {
+        if (typeof output !== 'object' || output === null) return output === false;
+        return reports(Object.entries(output), Object.keys(input.if));
+      });
+    case 'list-entries':
+      return returning(() => reports(listedEntries(output), keysRead(input, cells)));
+    case 'watch-keys':
+      return [];
+  }
+}
+
+class Specification {
+  readonly #watches: readonly WatchedChanges[];
+  readonly #isObserved: (value: string) => boolean;
+
+  constructor(watches: readonly WatchedChanges[], isObserved: (value: string) => boolean) {
+    this.#watches = watches;
+    this.#isObserved = isObserved;
+  }
+
+  /** Applies one log entry. Returns null if a watch reported something else as its next change. */
+  #apply(state: State, writes: Writes, window: ExpiryWindow | null): State | null {
+    if (writes.length === 0) return state;
+    const cursors = [...state.cursors];
+    for (const [watch, { prefix, changes }] of this.#watches.entries()) {
+      const cursor = cursors[watch] ?? -1;
+      const reported = changes[cursor];
+      if (reported === undefined) continue;
+      const watched = new Map(writes.filter(([key]) => key.startsWith(prefix)));
+      if (watched.size === 0) continue;
+      const isSame = reported.every(([key, value]) => watched.get(key) === value);
+      if (!isSame || reported.length !== watched.size) return null;
+      cursors[watch] = cursor + 1;
+    }
+    const cells = new Map(state.cells);
+    for (const [key, value] of writes) {
+      const isObserved = typeof value === 'string' && this.#isObserved(value);
+      if (value === null) cells.delete(key);
+      else cells.set(key, { value: isObserved ? value : UNOBSERVED, window });
+    }
+    return stateOf(cells, cursors, state.ranks);
+  }
+
+  /**
+   * Returns the sets of keys that may expire together according to the next change of some watches,
+   * starting with the empty set. Any other key expires only when an operation reads it.
+   */
+  #watchedExpiries(state: State, mayExpire: (key: string) => boolean): (readonly string[])[] {
+    const sets: (readonly string[])[] = [[]];
+    for (const [watch, { changes }] of this.#watches.entries()) {
+      const next = changes[state.cursors[watch] ?? -1] ?? [];
+      const keys = next.flatMap(([key, value]) => (value === null && mayExpire(key) ? [key] : []));
+      if (keys.length > 0) sets.push(...sets.map((set) => [...set, ...keys]));
+    }
+    return sets;
+  }
+
+  step(initial: State, input: ModelInput, output: unknown): State[] {
+    const { toMs = Infinity } = input;
+    const results: State[] = [];
+    // The loop also visits the states that it adds, which follow from expiry alone.
+    const reachable = new Map([[initial.id, initial]]);
+    for (const state of reachable.values()) {
+      const mayExpire = (key: string): boolean => {
+        const window = state.cells.get(key)?.window ?? null;
+        return window !== null && window.earliestMs <= toMs;
+      };
+      const read = keysRead(input, state.cells);
+      const absent = read.filter((key) => mayExpire(key) && mayBeAbsent(input, output, key));
+      for (const watched of this.#watchedExpiries(state, mayExpire)) {
+        const expired = this.#apply(state, deletionsOf(watched), null);
+        if (expired !== null) reachable.set(expired.id, expired);
+        const unread = watched.filter((key) => !read.includes(key));
+        for (const keys of absent.length === 0 ? [unread] : [unread, [...unread, ...absent]]) {
+          const next = this.#execute(state, keys, input, output);
+          if (next !== null) results.push(next);
+        }
+      }
+    }
+    return results;
+  }
+
+  /** Expires `keys` and executes the operation, as one log entry. */
+  #execute(state: State, keys: readonly string[], input: ModelInput, output: unknown): State | null {
+    const { fromMs = -Infinity, order, startsWatch, received } = input;
+    const cells =
+      keys.length === 0 ? state.cells : new Map([...state.cells].filter(([key]) => !keys.includes(key)));
+    const isOverdue = (key: string): boolean => (cells.get(key)?.window?.latestMs ?? Infinity) < fromMs;
+    const writes = writesOf(cells, input, output);
+    if (writes === ILLEGAL || keysRead(input, cells).some(isOverdue)) return null;
+    const hasTtl = input.kind === 'commit' && typeof input.ttlMs === 'number';
+    const window = hasTtl ? (input.window ?? ANY_TIME) : null;
+    const next = this.#apply(state, [...deletionsOf(keys), ...writes], window);
+    if (next === null) return null;
+    const { cursors, ranks } = next;
+    if (received !== undefined) return (cursors[received.watch] ?? -1) >= received.count ? next : null;
+    if (startsWatch !== undefined) return stateOf(next.cells, cursors.with(startsWatch, 0), ranks);
+    if (order === undefined) return next;
+    if ((ranks[order.client] ?? -1) > order.rank) return null;
+    return stateOf(next.cells, cursors, Object.assign([...ranks], { [order.client]: order.rank }));
+  }
+}
+
+const deletionsOf = (keys: readonly string[]): Writes => keys.map((key) => [key, null]);
+
+/** Collects the strings in an operation or result. */
+function collectStrings(data: unknown, strings: Set<string>): void {
+  if (typeof data === 'string') strings.add(data);
+  else if (typeof data === 'object' && data !== null)
+    for (const field of Object.values(data)) collectStrings(field, strings);
+}
+
+/**
+ * Returns a test for values that some operation reads or expects, possibly after appends. All other
+ * values are equivalent, which keeps indeterminate appends from multiplying the number of states.
+ */
+function observedValuesIn(
+  history: readonly { readonly input?: unknown; readonly output?: unknown }[],
+): (value: string) => boolean {
+  const strings = new Set<string>();
+  for (const { input, output } of history) {
+    const { from, if: conditions } = Object(input) as Partial<Record<string, unknown>>;
+    collectStrings([from, conditions, output], strings);
+  }
+  const sorted = [...strings].sort();
+  return (value) => {
+    let [low, high] = [0, sorted.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((sorted[middle] ?? value) < value) low = middle + 1;
+      else high = middle;
+    }
+    return sorted[low]?.startsWith(value) === true;
+  };
+}
+
+/** Returns the model for the operations of `history`. It must not be used for other histories. */
+export function clientModel(
+  history: Parameters<typeof observedValuesIn>[0],
+  watches: readonly WatchedChanges[],
+): Model<readonly State[], ModelInput, unknown> {
+  const specification = new Specification(watches, observedValuesIn(history));
+  return nondeterministic<State, ModelInput, unknown>({
+    name: 'kvpaxos',
+    init: () => [stateOf(new Map(), watches.map(() => -1), [])],
+    step: (state, input, output) => specification.step(state, input, output),
+    equal: (left, right) => left.id === right.id,
+    hash: ({ id }) => id,
+    describeState: ({ cells }) =>
+      JSON.stringify(
+        Object.fromEntries(
+          [...cells].map(([key, { value }]) => [key, value === UNOBSERVED ? '(never read)' : value]),
+        ),
+      ),
+  });
+}

@@ -1,0 +1,125 @@
+// Runs the client library in the simulator. It plays the application, which reads listings and
+// watches, and presents the library to the scheduler with the inputs and effects of a session.
+
+import { ClientCore } from '../../client/client.ts';
+import type { ClientHost, ClientOptions, ClientTimer } from '../../client/host.ts';
+import type { OperationOutcome } from '../../client/outcome.ts';
+import type { SessionEffect, SessionInput, SessionTimer } from '../../client/session.ts';
+import type { WatchEvent } from '../../client/watch.ts';
+import type { ListOperation, WatchOperation } from '../../kv/stream-operations.ts';
+import { asStream, streamResult } from '../../kv/stream-operations.ts';
+import { clientId, replicaId } from '../../protocol/ids.ts';
+import type { Entry } from '../../protocol/queries.ts';
+import { WatchPositions } from '../full-stack.ts';
+import { FIRST_QUERY_ID, libraryClientId } from '../library-ids.ts';
+import type { ScheduledAction } from '../world/action.ts';
+
+type Complete = (outcome: OperationOutcome) => void;
+
+interface PendingTimer {
+  readonly dueMs: number;
+  readonly fire: () => void;
+}
+
+const keyOf = (timer: SessionTimer, id: number): number => 2 * id + (timer === 'retry' ? 0 : 1);
+
+/** Returns the session timer that stands for a timer of the library. */
+const sessionTimerOf = (timer: ClientTimer, id: number): [SessionTimer, number] =>
+  timer === 'query' ? ['retry', FIRST_QUERY_ID + id] : [timer, id];
+
+export class LibraryActor {
+  readonly core: ClientCore;
+  readonly #timers = new Map<number, PendingTimer>();
+  readonly #positions = new WatchPositions();
+  #effects: SessionEffect[] = [];
+  #nowMs = 0;
+  #lastRequest = 0;
+
+  constructor(name: number, options: ClientOptions) {
+    let [sessions, queries] = [0, 0];
+    const host: ClientHost = {
+      nowMs: () => this.#nowMs,
+      newClientId: () => libraryClientId(name, sessions++),
+      newRequestId: () => ++this.#lastRequest,
+      send: (to, message) => this.#effects.push({ kind: 'send', to, message }),
+      query: (to, key) => {
+        const request = FIRST_QUERY_ID + queries++;
+        host.send(to, { kind: 'read', client: clientId(name), request, key, mode: 'here' });
+      },
+      setTimer: (timer, id, afterMs) =>
+        this.#setTimer(...sessionTimerOf(timer, id), afterMs, () => this.core.onTimer(timer, id)),
+      cancelTimer: (timer, id) => this.#timers.delete(keyOf(...sessionTimerOf(timer, id))),
+    };
+    this.core = new ClientCore(host, options);
+  }
+
+  #setTimer(timer: SessionTimer, request: number, afterMs: number, fire: () => void): void {
+    this.#timers.set(keyOf(timer, request), { dueMs: this.#nowMs + afterMs, fire });
+    this.#effects.push({ kind: 'timer', timer, request, afterMs });
+  }
+
+  step({ input, link, nowMs }: ScheduledAction & { readonly kind: 'client' }): SessionEffect[] {
+    this.#effects = [];
+    this.#nowMs = nowMs;
+    if (link !== null) this.core.onLink(replicaId(link.peer), link.isUp);
+    else if (input.kind === 'invoke') this.#invoke(input);
+    else if (input.kind === 'message') this.#receive(input);
+    else {
+      const key = keyOf(input.timer, input.request);
+      const timer = this.#timers.get(key);
+      if (timer !== undefined && timer.dueMs <= nowMs && this.#timers.delete(key)) timer.fire();
+    }
+    return this.#effects;
+  }
+
+  #receive({ from, message }: SessionInput & { readonly kind: 'message' }): void {
+    if (message.kind !== 'reply' || message.request < FIRST_QUERY_ID)
+      return this.core.onReply(from, message);
+    const { question, answer } = JSON.parse(String(message.result)) as {
+      readonly question: string;
+      readonly answer: unknown;
+    };
+    this.core.onAnswer(from, question, answer);
+  }
+
+  #invoke({ request, operation, read }: SessionInput & { readonly kind: 'invoke' }): void {
+    const complete: Complete = (outcome) => this.#effects.push({ kind: 'complete', request, outcome });
+    const stream = asStream(operation);
+    this.#lastRequest = stream === null ? request - 1 : request;
+    if (stream === null) this.core.begin(operation, read, complete);
+    else if (stream.kind === 'list-entries') this.#list(request, stream, complete);
+    else this.#watch(request, stream, complete);
+  }
+
+  #list(request: number, operation: ListOperation, complete: Complete): void {
+    const { kind: _, pauseMs = 0, ...range } = operation;
+    const listing = this.core.list('here', { range, withValues: true });
+    const entries: Entry[] = [];
+    const readPage = (): void =>
+      listing.next((result) => {
+        if (result.kind === 'fail') return complete(result);
+        const page = result.value;
+        entries.push(...page.entries);
+        if (page.next === null) complete({ kind: 'ok', output: streamResult(entries) });
+        else this.#setTimer('retry', request, pauseMs * page.entries.length, readPage);
+      });
+    readPage();
+  }
+
+  #watch(request: number, operation: WatchOperation, complete: Complete): void {
+    const after = this.#positions.start(operation);
+    const watch = this.core.watch(operation.prefix, after);
+    const events: WatchEvent[] = [];
+    const readEvents = (): void =>
+      watch.next((result) => {
+        if (result.kind === 'fail') return;
+        events.push(...result.value);
+        readEvents();
+      });
+    this.#setTimer('retry', request, operation.forMs, () => {
+      watch.abort('the operation has ended');
+      complete({ kind: 'ok', output: this.#positions.finish(operation, after, events) });
+    });
+    readEvents();
+  }
+}

@@ -1,0 +1,47 @@
+// The storage quota. The leader refuses writes that would grow the store beyond it, and still accepts
+// reads, deletes and writes that need no more space.
+
+import type { KvStore } from '../kv/apply.ts';
+import { valueOf } from '../kv/apply.ts';
+import { asCommit } from '../kv/commit.ts';
+import type { KvOperation } from '../kv/operation.ts';
+import { operationDescriptor } from '../kv/operations.ts';
+import { valuesWrittenBy } from '../kv/operation-arguments.ts';
+import type { Replica } from './replica.ts';
+
+/** The memory that a key needs in the map, the index and the latest snapshot, apart from its text. */
+const KEY_BYTES = 256;
+/** A JavaScript string takes up to two bytes per UTF-16 code unit. */
+export const UNIT_BYTES = 2;
+
+export const storeBytes = ({ values, units }: KvStore): number =>
+  values.size * KEY_BYTES + units * UNIT_BYTES;
+
+/** Returns the number of bytes by which the operation grows the store if it succeeds. */
+function growthOf(store: KvStore, operation: KvOperation): number {
+  const bytesOf = (key: string, value: string | null | undefined): number =>
+    typeof value === 'string' ? KEY_BYTES + (key.length + value.length) * UNIT_BYTES : 0;
+  const growthBy = (key: string, value: string | null | undefined): number =>
+    bytesOf(key, value) - bytesOf(key, valueOf(store, key));
+  const commit = asCommit(operation);
+  if (commit !== null)
+    return Object.entries(commit.set).reduce((sum, [key, value]) => sum + growthBy(key, value), 0);
+  const { key } = operation;
+  // A compare-and-set that writes the value that it expects needs no space.
+  if (operation.kind === 'cas' && operation.from === operation.to) return 0;
+  const [value] = valuesWrittenBy(operation);
+  const isAppended = operationDescriptor(operation).grows === true && store.values.has(key);
+  return isAppended ? (value?.length ?? 0) * UNIT_BYTES : growthBy(key, value);
+}
+
+/**
+ * Returns the reason why the leader must refuse a write, or null. Undecided proposals count as new
+ * data, but only by their text, so a burst of new keys can exceed the quota slightly.
+ */
+export function quotaError({ store, acceptor, capacity }: Replica, operation: KvOperation): string | null {
+  const { quotaBytes } = capacity;
+  if (quotaBytes === Infinity) return null;
+  const [growth, usedBytes] = [growthOf(store, operation), storeBytes(store)];
+  if (growth <= 0 || usedBytes + acceptor.openUnits * UNIT_BYTES + growth <= quotaBytes) return null;
+  return `the write would exceed the storage quota: ${String(usedBytes)} of ${String(quotaBytes)} bytes are in use; delete keys or raise the quota`;
+}
