@@ -149,7 +149,15 @@ const configFieldsSchema = z.strictObject({
         secret: key("This replica's secret key. Keep it private."),
         clients: z
           .array(key('A public key.'))
-          .describe('Public keys of the clients that may connect.'),
+          .describe(
+            'Public keys of the admin clients, which may read, write, and change the voters or the leader.',
+          ),
+        readWrite: z
+          .exactOptional(z.array(key('A public key.')))
+          .describe('Public keys of the clients that may only read and write data. Default: none.'),
+        readOnly: z
+          .exactOptional(z.array(key('A public key.')))
+          .describe('Public keys of the clients that may only read data. Default: none.'),
       }),
     )
     .describe(
@@ -162,6 +170,22 @@ type Context = z.core.$RefinementCtx<z.output<typeof configFieldsSchema>>;
 
 function addProblem(context: Context, path: PropertyKey[], message: string): void {
   context.addIssue({ code: 'custom', path, message, params: VERBATIM_MESSAGE });
+}
+
+/** Checks that no key has two roles. */
+function checkRoles({ keys, replicas }: ConfigFile, context: Context): void {
+  const lists = new Map<string | undefined, string>(replicas.map(({ key }) => [key, 'replicas']));
+  for (const list of ['clients', 'readWrite', 'readOnly'] as const) {
+    const name = `keys.${list}`;
+    for (const [index, publicKey] of (keys?.[list] ?? []).entries()) {
+      const other = lists.get(publicKey) ?? name;
+      lists.set(publicKey, name);
+      // A replica's key is an admin key, so it may also be in `keys.clients`.
+      if (other === name || list === 'clients') continue;
+      const message = `this key is also listed in "${other}"; a key has one role, so list it only once`;
+      addProblem(context, ['keys', list, index], message);
+    }
+  }
 }
 
 /** Checks the constraints that involve several fields. */
@@ -217,6 +241,7 @@ function checkConsistency(config: z.output<typeof configFieldsSchema>, context: 
 
 export const kvpaxosConfigSchema = configFieldsSchema
   .superRefine(checkConsistency)
+  .superRefine(checkRoles)
   .meta({ title: 'kvpaxos replica configuration' });
 
 type ConfigFile = z.output<typeof configFieldsSchema>;

@@ -1,12 +1,19 @@
 // Authenticates each incoming connection by its public key (ZAP, ZeroMQ RFC 27). CURVE alone would
 // admit any client that knows the replica's public key.
+//
+// zeromq.js does not reveal which key sent a message, so the routing ID carries the key's role.
+// libzmq 4.3.5 takes a connection's routing ID from the `Identity` property of the ZAP reply
+// (`parse_metadata` in mechanism.cpp), and never sends that ID to the client.
 
+import { randomBytes } from 'node:crypto';
 import type { SocketOptions } from 'zeromq';
-import { Context, Reply } from 'zeromq';
+import { Context, Router } from 'zeromq';
 import type { ReplicaConfig } from './config.ts';
 import { isPowerOfTwo } from './counters.ts';
 import { encodeZ85 } from './keys.ts';
 import type { Logger } from './logger.ts';
+import type { ClientRole } from './roles.ts';
+import { CLIENT_ROLES, KEY_LISTS } from './roles.ts';
 
 /**
  * The socket being connected to: the peer socket or the client socket. Replicas may connect to
@@ -27,22 +34,45 @@ const STATUS_ALLOWED = '200';
  */
 const STATUS_REJECTED = '400';
 
+/** A routing ID consists of the secret token of a role, followed by a connection number. */
+const TOKEN_LENGTH = 32;
+
+/**
+ * The delay of a ZAP reply that assigns a routing ID. libzmq checks for the reply once before it
+ * parses the client's own `Identity` property (`process_initiate` in curve_server.cpp). A reply that
+ * has arrived by then is overridden, which leaves the connection without a role.
+ */
+const ASSIGNMENT_DELAY_MS = 5;
+
+/** Encodes a routing ID as ZAP metadata: a name and a value, each preceded by its length. */
+function encodeIdentity(routingId: string): Buffer {
+  return Buffer.from(`\x08Identity\0\0\0${String.fromCharCode(routingId.length)}${routingId}`);
+}
+
 export class Authenticator {
   readonly #secret: string;
-  readonly #allowedKeys: Readonly<Record<ZapDomain, ReadonlySet<string>>>;
+  /** The role of each public key that may connect. */
+  readonly #roles: Readonly<Record<ZapDomain, ReadonlyMap<string, ClientRole>>>;
+  readonly #hasRestrictedKeys: boolean;
+  readonly #tokens = new Map<ClientRole, string>(
+    CLIENT_ROLES.map((role) => [role, randomBytes(TOKEN_LENGTH / 2).toString('hex')]),
+  );
   readonly #log: Logger;
   readonly #context = new Context();
-  readonly #handler = new Reply({ context: this.#context, linger: 0 });
+  readonly #handler = new Router({ context: this.#context, linger: 0, sendTimeout: 0 });
   readonly #rejectionCounts: Record<ZapDomain, number> = { peer: 0, client: 0 };
+  #connectionCount = 0;
 
-  constructor(
-    { secret, clients }: NonNullable<ReplicaConfig['keys']>,
-    config: ReplicaConfig,
-    log: Logger,
-  ) {
+  constructor(keys: NonNullable<ReplicaConfig['keys']>, config: ReplicaConfig, log: Logger) {
     const peers = config.replicas.flatMap(({ key }) => key ?? []);
-    this.#secret = secret;
-    this.#allowedKeys = { peer: new Set(peers), client: new Set([...peers, ...clients]) };
+    const peer = new Map<string, ClientRole>(peers.map((key) => [key, 'admin']));
+    const client = new Map(peer);
+    // A key in several lists gets the last of their roles, which is the least privileged.
+    for (const role of CLIENT_ROLES)
+      for (const key of keys[KEY_LISTS[role]] ?? []) client.set(key, role);
+    this.#secret = keys.secret;
+    this.#roles = { peer, client };
+    this.#hasRestrictedKeys = [...client.values()].some((role) => role !== 'admin');
     this.#log = log;
   }
 
@@ -54,34 +84,51 @@ export class Authenticator {
   }
 
   async #handleRequests(): Promise<void> {
-    for await (const [version, request, domain, address, , , key] of this.#handler) {
-      const isAllowed = this.#authenticate(
-        String(domain),
-        key?.toString('hex') ?? '',
-        String(address),
-      );
-      const status = isAllowed ? STATUS_ALLOWED : STATUS_REJECTED;
-      await this.#handler.send([version ?? '', request ?? '', status, '', '', '']);
+    for await (const frames of this.#handler) {
+      const [domain, address, , , key] = frames.slice(4);
+      const role = this.#authenticate(String(domain), key?.toString('hex') ?? '', String(address));
+      const status = role === null ? STATUS_REJECTED : STATUS_ALLOWED;
+      const reply = (metadata: Buffer | string): void => {
+        // The reply repeats the envelope, the version and the request ID.
+        const message = [...frames.slice(0, 4), status, '', '', metadata];
+        if (!this.#handler.closed) this.#handler.send(message).catch(() => undefined);
+      };
+      if (role !== null && this.#hasRestrictedKeys && String(domain) === 'client') {
+        const routingId = `${String(this.#tokens.get(role))}${String(++this.#connectionCount)}`;
+        setTimeout(reply, ASSIGNMENT_DELAY_MS, encodeIdentity(routingId));
+      } else reply('');
     }
   }
 
-  #authenticate(domain: string, key: string, address: string): boolean {
-    if (domain !== 'peer' && domain !== 'client') return false;
-    if (this.#allowedKeys[domain].has(key)) return true;
+  /**
+   * Returns the role of a client connection, or null if this authenticator did not assign its
+   * routing ID.
+   */
+  roleOf(routingId: Buffer): ClientRole | null {
+    if (!this.#hasRestrictedKeys) return 'admin';
+    const token = routingId.toString('latin1', 0, TOKEN_LENGTH);
+    return CLIENT_ROLES.find((role) => this.#tokens.get(role) === token) ?? null;
+  }
+
+  /** Returns the role of a key, or null if the key may not connect. */
+  #authenticate(domain: string, key: string, address: string): ClientRole | null {
+    if (domain !== 'peer' && domain !== 'client') return null;
+    const role = this.#roles[domain].get(key);
+    if (role !== undefined) return role;
     const count = ++this.#rejectionCounts[domain];
     if (isPowerOfTwo(count)) {
-      const role = domain === 'peer' ? 'a replica' : 'a client';
+      const party = domain === 'peer' ? 'a replica' : 'a client';
       const times = `${String(count)} so far`;
-      this.#log(`rejected ${role} at ${address} with the unknown key ${key} (${times})`, 'warn');
+      this.#log(`rejected ${party} at ${address} with the unknown key ${key} (${times})`, 'warn');
     }
-    return false;
+    return null;
   }
 
   /**
    * Returns the options for a listening socket. `zapEnforceDomain` rejects all connections while no
    * handler is running.
    */
-  socketOptions(domain: ZapDomain): SocketOptions<Reply> {
+  socketOptions(domain: ZapDomain): SocketOptions<Router> {
     return {
       context: this.#context,
       curveServer: true,

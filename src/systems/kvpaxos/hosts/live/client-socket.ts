@@ -17,6 +17,8 @@ import { FrameQueue } from './frame-queue.ts';
 import type { Authenticator } from './authenticator.ts';
 import { decodeParts, encodePart, isClientMessage } from './frame-parts.ts';
 import { receiveAll } from './receive-loop.ts';
+import type { ClientRole } from './roles.ts';
+import { denialOf } from './roles.ts';
 import {
   KEEPALIVE_OPTIONS,
   isIpv6,
@@ -31,7 +33,7 @@ export interface ClientSocketOptions {
   readonly authenticator?: Authenticator | null;
   readonly counters: Counters;
   readonly tell: Logger;
-  /** Receives the client messages decoded from one frame. */
+  /** Receives the client messages of one frame, except those that the client's role forbids. */
   readonly onMessages: (messages: readonly ClientMessage[]) => void;
   /**
    * Handles a query outside the Paxos protocol, such as `status`, and returns the response as JSON.
@@ -46,6 +48,9 @@ const CLIENTS_MAX = 1 << 16;
 
 /** Maximum number of frames that ZeroMQ buffers for a slow client. Further frames are dropped. */
 const SEND_FRAMES_MAX = 1000;
+
+/** Denials use the format that every client version can read. */
+const DENIAL_FORMAT: Format = 1;
 
 /**
  * The destination of an outgoing frame: the ZeroMQ routing ID of a client connection, and the frame
@@ -115,8 +120,14 @@ export class ClientSocket {
   }
 
   #onFrame(connection: Buffer, bytes: Uint8Array): void {
-    const { counters, config } = this.#options;
+    const { authenticator, counters, config } = this.#options;
     counters.framesIn++;
+    const role = authenticator ? authenticator.roleOf(connection) : 'admin';
+    if (role === null) {
+      // Even pings get no response, so that the client detects a stall and reconnects.
+      this.#reportDropped('a frame from a client connection that has no role and must reconnect');
+      return;
+    }
     let frame: Frame;
     try {
       frame = decodeFrame(bytes);
@@ -133,18 +144,24 @@ export class ClientSocket {
     } else if (cluster !== config.cluster) {
       this.#reportDropped(`a client's frame for cluster ${cluster}`);
     } else if (kind === 'client') {
-      this.#onMessages(connection, frame);
+      this.#onMessages(connection, role, frame);
     } else {
       this.#reportDropped(`a frame of kind ${kind} from a client`);
     }
   }
 
-  #onMessages(connection: Buffer, { parts, readsCrc }: Frame): void {
+  #onMessages(connection: Buffer, role: ClientRole, { parts, readsCrc }: Frame): void {
     const { counters, onMessages } = this.#options;
     const route = routeOf(connection, 'reply', readsCrc);
     const messages: ClientMessage[] = [];
     const collect = (message: ClientMessage): void => {
       counters.messagesIn++;
+      const denial = denialOf(role, message);
+      if (denial !== null) {
+        this.#queue.push(route.name, route, encodePart(denial, DENIAL_FORMAT));
+        this.#queue.flush();
+        return;
+      }
       this.#updateRoute(message.client, route);
       messages.push(message);
     };

@@ -25,8 +25,15 @@ export interface ReplicaKeys {
    * This replica's secret key. It must match the public key listed for this replica in `replicas`.
    */
   readonly secret: string;
-  /** Public keys of the clients that may connect. The keys in `replicas` are always accepted. */
+  /**
+   * Public keys of the admin clients, which may read, write, and change the voters or the leader.
+   * The keys in `replicas` are also admin keys.
+   */
   readonly clients: readonly string[];
+  /** Public keys of the clients that may only read and write data. Default: none. */
+  readonly readWrite?: readonly string[];
+  /** Public keys of the clients that may only read data. Default: none. */
+  readonly readOnly?: readonly string[];
 }
 
 /** The configuration of one kvpaxos replica. */

@@ -4,6 +4,7 @@ import type { Change } from '../../../protocol/configuration.ts';
 import type { ReplicaId } from '../../../protocol/ids.ts';
 import { clientId, replicaId } from '../../../protocol/ids.ts';
 import type { ClientReply } from '../../../protocol/message.ts';
+import { isDenial } from '../roles.ts';
 import type { ClusterConnection } from './cluster.ts';
 import { isReconfigurationSettled } from './reconfiguration.ts';
 import { failureMessage } from './failure-message.ts';
@@ -51,7 +52,7 @@ export async function changeCluster(
   // All attempts share one request ID, so that a replica recognizes a retry of the change in
   // progress.
   const request = 1;
-  while (performance.now() < deadline) {
+  for (let attempt = 0; performance.now() < deadline; attempt++) {
     const reply = await waitForReply(RETRY_MS, (onReply) => {
       connection.setHandlers((_, message) => {
         if (message.client === client && message.request === request) onReply(message);
@@ -60,7 +61,7 @@ export async function changeCluster(
     });
     const next = nextTarget(reply, target, replicas.length);
     if (next === null) {
-      throwIfRejected(reply);
+      throwIfRejected(reply, attempt > 0);
       return waitUntilSettled(connection, change, deadline);
     }
     // Back off briefly: there may be no leader yet, or the leader is busy with another change.
@@ -93,10 +94,14 @@ async function waitUntilSettled(
   throw new KvError('unknown', `${reason}; do not stop any of the previous voters yet`);
 }
 
-function throwIfRejected(reply: ClientReply | null): void {
-  if (reply?.kind === 'unchanged' || reply?.kind === 'refused') {
-    throw new KvError('fail', failureMessage(reply.reason));
+function throwIfRejected(reply: ClientReply | null, isRetry: boolean): void {
+  if (reply?.kind !== 'unchanged' && reply?.kind !== 'refused') return;
+  // A denial speaks for one replica only. Another replica may give the key a different role.
+  if (isRetry && isDenial(reply.reason)) {
+    const warning = 'an earlier attempt may have taken effect, so check kvpaxos status';
+    throw new KvError('unknown', `${reply.reason}; ${warning}`);
   }
+  throw new KvError('fail', failureMessage(reply.reason));
 }
 
 function waitForReply(
