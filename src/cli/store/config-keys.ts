@@ -1,9 +1,11 @@
 // Adds encryption keys to the configuration files of a cluster.
 
-import { parseDocument } from 'yaml';
+import { isSeq, parseDocument } from 'yaml';
 import type { ReplicaConfig } from '../../systems/kvpaxos/hosts/live/config.ts';
 import type { KeyPair } from '../../systems/kvpaxos/hosts/live/keys.ts';
 import { newKeyPair, formatKeyedEndpoint } from '../../systems/kvpaxos/hosts/live/keys.ts';
+import type { ClientRole } from '../../systems/kvpaxos/hosts/live/roles.ts';
+import { KEY_LISTS } from '../../systems/kvpaxos/hosts/live/roles.ts';
 import { writeText } from '../files.ts';
 import type { Io } from '../io.ts';
 
@@ -17,22 +19,34 @@ export interface Member {
 }
 
 /**
- * Generates a key pair for each replica and authorizes `client`, preserving the comments and field
- * order of each file. Returns the client endpoints with their public keys.
+ * Authorizes `client` with `role`, and generates a key pair for each replica if the cluster has no
+ * keys yet. Preserves the comments and field order of each file. Returns the client endpoints with
+ * their public keys.
  */
-export function addKeysToConfigs(io: Io, members: readonly Member[], client: KeyPair): string[] {
-  const pairs = new Map(members.map(({ config }) => [config.replica, newKeyPair()]));
+export function addKeysToConfigs(
+  io: Io,
+  members: readonly Member[],
+  client: KeyPair,
+  role: ClientRole,
+): string[] {
+  const keyless = members.filter(({ config }) => config.keys === undefined);
+  const pairs = new Map(keyless.map(({ config }) => [config.replica, newKeyPair()]));
+  const list = KEY_LISTS[role];
   for (const { file, text, config } of members) {
     const document = parseDocument(text);
-    const secret = pairs.get(config.replica)?.secret;
-    document.set('keys', document.createNode({ secret, clients: [client.public] }));
-    for (const [index, { id }] of config.replicas.entries()) {
-      document.setIn(['replicas', index, 'key'], pairs.get(id)?.public);
+    if (config.keys === undefined) {
+      const secret = pairs.get(config.replica)?.secret;
+      document.set('keys', document.createNode({ secret, clients: [] }));
+      for (const [index, { id }] of config.replicas.entries()) {
+        document.setIn(['replicas', index, 'key'], pairs.get(id)?.public);
+      }
     }
+    if (isSeq(document.getIn(['keys', list]))) document.addIn(['keys', list], client.public);
+    else document.setIn(['keys', list], [...(config.keys?.[list] ?? []), client.public]);
     writeText(io, file, document.toString({ lineWidth: 0 }), OWNER_ONLY);
   }
   const replicas = members[0]?.config.replicas ?? [];
-  return replicas.map(({ id, client: endpoint }) =>
-    formatKeyedEndpoint(endpoint, pairs.get(id)?.public),
+  return replicas.map(({ id, client: endpoint, key }) =>
+    formatKeyedEndpoint(endpoint, key ?? pairs.get(id)?.public),
   );
 }

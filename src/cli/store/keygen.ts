@@ -1,8 +1,12 @@
 // `kvpaxos keygen` generates a key pair. Given a cluster's configuration files, it also generates a
-// key pair for each replica and writes the keys to those files.
+// key pair for each replica and writes the keys to those files. With `--role`, it can also add a
+// client to a cluster that already has keys.
 
 import type { Command } from 'commander';
+import { Option } from 'commander';
 import { newKeyPair } from '../../systems/kvpaxos/hosts/live/keys.ts';
+import type { ClientRole } from '../../systems/kvpaxos/hosts/live/roles.ts';
+import { CLIENT_ROLES } from '../../systems/kvpaxos/hosts/live/roles.ts';
 import { CliError } from '../errors.ts';
 import { readText, writeText } from '../files.ts';
 import { jsonFlag } from '../flags.ts';
@@ -14,6 +18,7 @@ import type { Member } from './config-keys.ts';
 
 interface KeygenFlags {
   readonly out?: string;
+  readonly role?: ClientRole;
   readonly json?: boolean;
 }
 
@@ -29,16 +34,18 @@ async function loadMembers(io: Io, files: readonly string[]): Promise<Member[]> 
 
 /**
  * Throws CliError unless there is exactly one file for each replica of one cluster, and no file has
- * keys yet.
+ * keys yet. With a `role`, all files may have keys instead.
  */
-function validateMembers(members: readonly Member[]): void {
+function validateMembers(members: readonly Member[], role: ClientRole | undefined): void {
   const [first] = members;
   for (const { file, config } of members) {
     const fileError = (text: string): CliError =>
       new CliError('arguments', `${file} ${text}`, file);
-    if (config.keys !== undefined) {
-      throw fileError('already has keys. Add individual keys by hand, or remove all keys first');
+    if (config.keys !== undefined && role === undefined) {
+      throw fileError('already has keys. Pass --role to add a client, or remove all keys first');
     }
+    if (config.keys === undefined && members.some((member) => member.config.keys !== undefined))
+      throw fileError('has no keys, but another file does. Set keys in all files or in none');
     if (config.cluster !== first?.config.cluster)
       throw fileError('belongs to a different cluster than the first file');
   }
@@ -48,16 +55,23 @@ function validateMembers(members: readonly Member[]): void {
   const text =
     missing === undefined
       ? 'two files configure the same replica. Pass one file per replica'
-      : `the configuration of replica ${String(missing.id)} is missing. Pass every replica's file, because a replica without keys cannot connect to the others`;
+      : `the configuration of replica ${String(missing.id)} is missing. Pass every replica's file, because all replicas need the new keys`;
   throw new CliError('arguments', text, 'keygen');
 }
 
 async function keygen({ io }: StoreContext, files: readonly string[], flags: KeygenFlags) {
   const members = await loadMembers(io, files);
-  if (members.length > 0) validateMembers(members);
+  const { role } = flags;
+  if (members.length > 0) validateMembers(members, role);
+  else if (role !== undefined) {
+    const text =
+      "--role needs the configuration files, which store the role. Pass every replica's file";
+    throw new CliError('arguments', text, '--role');
+  }
   const pair = newKeyPair();
   const { OWNER_ONLY, addKeysToConfigs } = await import('./config-keys.ts');
-  const endpoints = members.length === 0 ? [] : addKeysToConfigs(io, members, pair);
+  const endpoints =
+    members.length === 0 ? [] : addKeysToConfigs(io, members, pair, role ?? 'admin');
   const lines = [
     `public: ${pair.public}`,
     `secret: ${pair.secret}`,
@@ -82,10 +96,20 @@ export function addKeygen(program: Command, context: StoreContext): void {
       '--out <file>',
       'write the key pair to this file, for use with --key, and print only the public key',
     )
+    .addOption(
+      new Option(
+        '--role <role>',
+        'authorize the key pair with this role, even if the files already have keys (default: admin)',
+      ).choices(CLIENT_ROLES),
+    )
     .addOption(jsonFlag())
     .addHelpText(
       'after',
-      examples('kvpaxos keygen', 'kvpaxos keygen r0.yaml r1.yaml r2.yaml --out ops.key'),
+      examples(
+        'kvpaxos keygen',
+        'kvpaxos keygen r0.yaml r1.yaml r2.yaml --out ops.key',
+        'kvpaxos keygen r0.yaml r1.yaml r2.yaml --role read-write --out app.key',
+      ),
     )
     .action((files: string[], flags: KeygenFlags) => keygen(context, files, flags));
 }

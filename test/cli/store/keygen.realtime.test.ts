@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { formatConfig, parseConfig } from '../../../src/schemas/kvpaxos-config.ts';
 import type { ReplicaConfig } from '../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
 import { startReplica } from '../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
@@ -77,4 +77,38 @@ it('keygen prints a new key pair when given no configuration files', async () =>
   const keyPair = parseJsonOutput(await cli.run('keygen', '--json'));
   expect(keyPair).toMatchObject({ format: 'kvpaxos/key-pair@1', endpoints: [] });
   expect([keyPair['public'], keyPair['secret']].join(' ')).toMatch(/^[0-9a-f]{64} [0-9a-f]{64}$/);
+});
+
+it('keygen --role adds a restricted client to a cluster that already has keys', async () => {
+  const replicas = [await allocateAddress(0)];
+  const config = { cluster: '00000000000000ab', replica: 0, dir: 'roles', voters: [0], replicas };
+  const file = join(cli.directory, 'roles.yaml');
+  writeFileSync(file, formatConfig(config));
+  await cli.run('keygen', 'roles.yaml', '--out', 'admin.key');
+  await cli.run('keygen', 'roles.yaml', '--role', 'read-write', '--out', 'first.key');
+  await cli.run('keygen', 'roles.yaml', '--role', 'read-write', '--out', 'second.key');
+  const securedConfig = parseConfig(readFileSync(file, 'utf8'), 'roles.yaml');
+  const replica = await startReplica({ ...securedConfig, dir: join(cli.directory, 'roles') });
+  onTestFinished(() => replica.stop());
+  for (const key of ['first.key', 'second.key']) {
+    expect(await cli.run('put', 'x', '1', '--key', key)).toMatchObject({ code: 0 });
+    expect((await cli.run('transfer', '0', '--key', key)).stderr).toContain('role read-write');
+  }
+  expect(await cli.run('transfer', '0', '--key', 'admin.key')).toMatchObject({ code: 0 });
+}, 60_000);
+
+it('keygen --role fails without configuration files', async () => {
+  const { stderr } = await cli.run('keygen', '--role', 'read-only');
+  expect(stderr).toContain('--role needs the configuration files');
+});
+
+it('parseConfig rejects a key that has two roles', async () => {
+  const [secret, replicaKey, clientKey] = ['1'.repeat(64), '2'.repeat(64), '3'.repeat(64)];
+  const replicas = [{ ...(await allocateAddress(0)), key: replicaKey }];
+  const config = { cluster: '00000000000000ab', replica: 0, dir: 'r0', voters: [0], replicas };
+  const parse = (clients: string[], readOnly: string[]): ReplicaConfig =>
+    parseConfig(formatConfig({ ...config, keys: { secret, clients, readOnly } }), 'r0.yaml');
+  expect(() => parse([replicaKey], [clientKey])).not.toThrow();
+  expect(() => parse([clientKey], [clientKey])).toThrow('also listed in "keys.clients"');
+  expect(() => parse([], [replicaKey])).toThrow('also listed in "replicas"');
 });
