@@ -8,17 +8,22 @@ import { ANY_CLUSTER } from '../frame.ts';
 import { parseKeyedEndpoint } from '../keys.ts';
 import type { HelloResponse, ReplicaQuery, ReplicaStatus } from '../status.ts';
 import { Connection } from './connection.ts';
+import { ConnectionMonitor } from './connection-monitor.ts';
+import { checkSecretKey, parseEndpoints } from './endpoints.ts';
 import { KvError } from './kv-error.ts';
 
 type OnReply = (from: ReplicaId, reply: ClientReply) => void;
 type OnLink = (replica: ReplicaId, isUp: boolean) => void;
+type OnFatal = (message: string) => void;
 
 /** A client's connections to all replicas of a cluster. */
 export class ClusterConnection {
   readonly hello: HelloResponse;
   readonly #connections: ReadonlyMap<number, Connection>;
+  readonly #monitor: ConnectionMonitor;
   #onReply: OnReply = () => undefined;
   #onLink: OnLink = () => undefined;
+  #onFatal: OnFatal = () => undefined;
   isClosed = false;
 
   constructor(hello: HelloResponse, secretKey?: string) {
@@ -32,24 +37,35 @@ export class ClusterConnection {
         return [id, new Connection({ endpoint, cluster, format, onReply, onLink, ...keys })];
       }),
     );
+    this.#monitor = new ConnectionMonitor(this.#connections, (message) => this.#onFatal(message));
   }
 
   /**
    * Sets the handlers for replies (`onReply`) and for connection state changes (`onLink`),
-   * replacing the previous handlers.
+   * replacing the previous handlers. `onFatal` receives an error message when no replica serves the
+   * client because its key is rejected or the endpoints belong to another cluster. It is called
+   * again each second in which the client sends something, until a replica serves the client again.
+   * Messages sent before such a call may still be delivered.
    */
-  setHandlers(onReply: OnReply, onLink: OnLink = () => undefined): void {
+  setHandlers(
+    onReply: OnReply,
+    onLink: OnLink = () => undefined,
+    onFatal: OnFatal = () => undefined,
+  ): void {
     this.#onReply = onReply;
     this.#onLink = onLink;
+    this.#onFatal = onFatal;
   }
 
   /** Sends a message without guaranteeing delivery. Messages to unknown replicas are dropped. */
   send(to: ReplicaId, message: ClientMessage): void {
+    this.#monitor.onSent();
     this.#connections.get(to)?.send(message);
   }
 
   /** Sends a query to a replica. Returns the response, or null on timeout. */
   async query(replica: number, query: ReplicaQuery, timeoutMs: number): Promise<unknown> {
+    this.#monitor.onSent();
     return (await this.#connections.get(replica)?.query(query, timeoutMs)) ?? null;
   }
 
@@ -58,8 +74,8 @@ export class ClusterConnection {
    * `timeoutMs`.
    */
   async statuses(timeoutMs: number): Promise<ReadonlyMap<number, ReplicaStatus | null>> {
-    const requests = [...this.#connections].map(async ([id, connection]) => {
-      const response = await connection.query('status', timeoutMs);
+    const requests = [...this.#connections.keys()].map(async (id) => {
+      const response = await this.query(id, 'status', timeoutMs);
       return [id, response as ReplicaStatus | null] as const;
     });
     return new Map(await Promise.all(requests));
@@ -77,19 +93,24 @@ export class ClusterConnection {
 
   close(): void {
     this.isClosed = true;
+    this.#monitor.close();
     for (const connection of this.#connections.values()) connection.close();
   }
 }
 
 /**
  * Sends `hello` to all endpoints and connects to the cluster described by the first response.
- * Rejects with a `KvError` with code `fail` if no replica responds.
+ * `endpointList` is an array or a comma-separated string. Rejects with a `KvError` with code `fail`
+ * if an argument is malformed or no replica responds.
  */
 export async function findCluster(
-  endpoints: readonly string[],
+  endpointList: string | readonly string[],
   timeoutMs: number,
   secretKey?: string,
 ): Promise<ClusterConnection> {
+  const endpoints = parseEndpoints(endpointList);
+  const hasKeys = endpoints.some((endpoint) => parseKeyedEndpoint(endpoint).key !== null);
+  checkSecretKey(secretKey, hasKeys);
   const discoveryOptions = {
     cluster: ANY_CLUSTER,
     format: NEWEST_FORMAT,
@@ -123,7 +144,6 @@ export async function findCluster(
       const text = `connection rejected by ${list}: ${[...rejections].join('; ')}`;
       throw new KvError('fail', text, error);
     }
-    const hasKeys = endpoints.some((endpoint) => parseKeyedEndpoint(endpoint).key !== null);
     const hint = hasKeys
       ? 'check that the cluster is running and that the public keys in the endpoints are correct'
       : 'check that the cluster is running';

@@ -6,10 +6,9 @@ import { DecodeError } from '../../../../../base/bytes.ts';
 import { requestFormat } from '../../../protocol/client-format.ts';
 import type { Format } from '../../../protocol/configuration.ts';
 import type { ClientMessage, ClientReply } from '../../../protocol/message.ts';
-import { decodeFrame, encodeFrame, NO_REPLICA } from '../frame.ts';
-import type { FrameKind } from '../frame.ts';
+import { ANY_CLUSTER, decodeFrame, encodeFrame, NO_REPLICA } from '../frame.ts';
 import { FrameQueue } from '../frame-queue.ts';
-import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
+import { curveClientOptions, encodeZ85, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart, isClientReply } from '../frame-parts.ts';
 import { receiveAll } from '../receive-loop.ts';
 import { connectWithRetry, reconnect } from '../reconnecting.ts';
@@ -20,7 +19,7 @@ import {
   RECEIVE_FRAMES_MAX,
   RECONNECT_OPTIONS,
 } from '../socket-options.ts';
-import type { ReplicaQuery } from '../status.ts';
+import type { HelloResponse, ReplicaQuery } from '../status.ts';
 import { TIMER_MS_MAX } from '../timers.ts';
 
 export interface ConnectionOptions {
@@ -37,9 +36,23 @@ export interface ConnectionOptions {
   readonly cluster: string;
   readonly format: Format;
   readonly onReply: (reply: ClientReply) => void;
-  /** Called when the connection is established or lost. */
+  /**
+   * Called when the connection is established, and when it is lost or turns out to be unusable.
+   * Only a connection with this listener maintains its `state`.
+   */
   readonly onLink?: (isUp: boolean) => void;
 }
+
+export type ConnectionState =
+  | { readonly kind: 'connecting' | 'down' }
+  /** `hello` is null until the replica has described itself on this connection. */
+  | { readonly kind: 'up'; readonly hello: HelloResponse | null }
+  | { readonly kind: 'rejected'; readonly reason: string }
+  /** The endpoint belongs to another cluster. */
+  | { readonly kind: 'foreign'; readonly cluster: string };
+
+/** A `hello` query has its own frame, which a replica of any cluster answers. */
+type Channel = 'client' | 'ask' | 'hello';
 
 type ResponseHandler = (response: unknown) => void;
 
@@ -60,19 +73,26 @@ const context = new Context({ maxSockets: SOCKETS_MAX });
 export class Connection {
   readonly #options: ConnectionOptions;
   readonly #dealer: Dealer;
-  readonly #queue: FrameQueue<FrameKind>;
+  readonly #endpoint: string;
+  readonly #queue: FrameQueue<Channel>;
   readonly #stallDetector: StallDetector;
   /** The callbacks waiting for the response to each query. */
   readonly #pendingQueries = new Map<ReplicaQuery, Set<ResponseHandler>>();
   #isFlushScheduled = false;
   /** Whether the replica advertised CRC-32 support in its latest frame. */
   #readsCrc = false;
+  #state: ConnectionState = { kind: 'connecting' };
+  #serverKey: string | null;
+  /** Whether a handshake broke off, which is the only symptom of an outdated server key. */
+  #isServerKeySuspect = false;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
     const { cluster, onLink, onRefused, secretKey } = options;
     const { endpoint, key } = parseKeyedEndpoint(options.endpoint);
     const keys = key === null ? null : { server: key, secret: secretKey ?? newKeyPair().secret };
+    this.#endpoint = endpoint;
+    this.#serverKey = key;
     this.#dealer = new Dealer({
       ...RECONNECT_OPTIONS,
       ...curveClientOptions(keys),
@@ -84,24 +104,74 @@ export class Connection {
       maxMessageSize: MESSAGE_BYTES_MAX,
     });
     // Monitoring a socket costs two more sockets, so subscribe only if there is a listener.
-    if (onLink !== undefined) {
-      this.#dealer.events.on('handshake', () => onLink(true));
-      this.#dealer.events.on('disconnect', () => onLink(false));
+    if (onLink !== undefined) this.#monitor();
+    if (keys === null && onRefused === undefined && onLink === undefined) {
+      this.#dealer.connect(endpoint);
+    } else {
+      connectWithRetry(this.#dealer, endpoint, (reason) => {
+        this.#setState({ kind: 'rejected', reason });
+        onRefused?.(reason);
+      });
     }
-    if (keys === null && onRefused === undefined) this.#dealer.connect(endpoint);
-    else connectWithRetry(this.#dealer, endpoint, onRefused);
     this.#stallDetector = new StallDetector(
       () => this.#sendQuery('hello'),
-      () => this.#resetConnection(endpoint),
+      () => this.#resetConnection(),
     );
-    const header = { cluster, from: NO_REPLICA, to: NO_REPLICA, change: 0 };
-    this.#queue = new FrameQueue<FrameKind>((kind, parts) =>
-      this.#dealer.send(encodeFrame({ kind, ...header }, parts, this.#readsCrc)),
+    const header = { from: NO_REPLICA, to: NO_REPLICA, change: 0 };
+    const headers = {
+      client: { ...header, kind: 'client', cluster },
+      ask: { ...header, kind: 'ask', cluster },
+      hello: { ...header, kind: 'ask', cluster: ANY_CLUSTER },
+    } as const;
+    this.#queue = new FrameQueue<Channel>((channel, parts) =>
+      this.#dealer.send(encodeFrame(headers[channel], parts, this.#readsCrc)),
     );
     // The receive loop ends when the socket is closed.
     receiveAll(this.#dealer, (frames) => {
       for (const bytes of frames) this.#onFrame(bytes);
     }).catch(() => undefined);
+  }
+
+  get state(): ConnectionState {
+    return this.#state;
+  }
+
+  #setState(state: ConnectionState): void {
+    const previous = this.#state.kind;
+    const isUp = state.kind === 'up';
+    this.#state = state;
+    if (previous === 'connecting' || isUp !== (previous === 'up')) this.#options.onLink?.(isUp);
+  }
+
+  #monitor(): void {
+    const { events } = this.#dealer;
+    events.on('handshake', () => {
+      this.#isServerKeySuspect = false;
+      this.#setState({ kind: 'up', hello: null });
+      // A replica's cluster ID and keys change only when it restarts, so one query is enough.
+      this.#sendQuery('hello');
+    });
+    events.on('handshake:error:other', () => (this.#isServerKeySuspect = true));
+    events.on('disconnect', () => this.#onDisconnect());
+    events.on('connect:retry', () => this.#setState({ kind: 'down' }));
+  }
+
+  /** A rejection stays in effect until the next connection attempt has a result. */
+  #onDisconnect(): void {
+    if (this.#state.kind !== 'rejected') this.#setState({ kind: 'down' });
+  }
+
+  /**
+   * If the handshake fails with the current server key, reconnects with the next one in `keys`. An
+   * unencrypted connection ignores the call.
+   */
+  tryNextServerKey(keys: readonly string[]): void {
+    if (!this.#isServerKeySuspect || this.#serverKey === null) return;
+    const next = keys[(keys.indexOf(this.#serverKey) + 1) % keys.length];
+    if (next === undefined || next === this.#serverKey) return;
+    this.#isServerKeySuspect = false;
+    this.#serverKey = next;
+    this.#resetConnection(encodeZ85(next));
   }
 
   /**
@@ -113,8 +183,10 @@ export class Connection {
     try {
       const { header, parts, readsCrc } = decodeFrame(bytes);
       this.#readsCrc = readsCrc;
-      const { onReply } = this.#options;
-      if (header.kind === 'reply') decodeParts(parts, isClientReply, onReply, () => undefined);
+      const { cluster, onReply } = this.#options;
+      if (cluster !== ANY_CLUSTER && header.cluster !== cluster)
+        this.#setState({ kind: 'foreign', cluster: header.cluster });
+      else if (header.kind === 'reply') decodeParts(parts, isClientReply, onReply, () => undefined);
       else if (header.kind === 'answer') for (const part of parts) this.#onResponse(part);
     } catch (error) {
       if (!(error instanceof DecodeError || error instanceof SyntaxError)) throw error;
@@ -126,6 +198,8 @@ export class Connection {
       readonly question: ReplicaQuery;
       readonly answer: unknown;
     };
+    if (question === 'hello' && this.#state.kind === 'up')
+      this.#setState({ kind: 'up', hello: answer as HelloResponse | null });
     const handlers = this.#pendingQueries.get(question);
     this.#pendingQueries.delete(question);
     for (const handler of handlers ?? []) handler(answer);
@@ -136,8 +210,8 @@ export class Connection {
     this.#push('client', encodePart(message, requestFormat(message, this.#options.format)));
   }
 
-  #push(kind: FrameKind, part: Uint8Array): void {
-    this.#queue.push(kind, kind, part);
+  #push(channel: Channel, part: Uint8Array): void {
+    this.#queue.push(channel, channel, part);
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
     setImmediate(() => {
@@ -166,16 +240,16 @@ export class Connection {
   }
 
   #sendQuery(query: ReplicaQuery): void {
-    this.#push('ask', Buffer.from(query));
+    this.#push(query === 'hello' ? 'hello' : 'ask', Buffer.from(query));
   }
 
   /**
-   * Replaces a stalled connection, discarding its buffered messages. Pending queries are resent
+   * Replaces the connection, discarding its buffered messages. Pending queries are resent
    * here, whereas sessions retry their own requests.
    */
-  #resetConnection(endpoint: string): void {
-    reconnect(this.#dealer, endpoint);
-    this.#options.onLink?.(false);
+  #resetConnection(curveServerKey?: string): void {
+    reconnect(this.#dealer, this.#endpoint, curveServerKey);
+    this.#onDisconnect();
     for (const [query, handlers] of this.#pendingQueries)
       if (handlers.size > 0) this.#sendQuery(query);
   }
