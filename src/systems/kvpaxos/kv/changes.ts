@@ -31,13 +31,12 @@ export interface ChangeFeed {
   slots: FeedEntry[];
   /** The total length of all keys and values, in UTF-16 code units. */
   units: number;
-  /** When the feed exceeds either limit, its older half is discarded. */
+  /** When the feed has more entries, its older half is discarded. */
   readonly slotsMax: number;
-  readonly unitsMax: number;
 }
 
-export function newChangeFeed(slotsMax = 1 << 16, unitsMax = 1 << 23): ChangeFeed {
-  return { from: 0, next: 0, slots: [], units: 0, slotsMax, unitsMax };
+export function newChangeFeed(slotsMax = 1 << 16): ChangeFeed {
+  return { from: 0, next: 0, slots: [], units: 0, slotsMax };
 }
 
 const unitsIn = (key: string, value: string | null): number => key.length + (value?.length ?? 0);
@@ -67,8 +66,11 @@ function dropOlderHalf(changes: ChangeFeed): void {
   changes.units = changes.slots.reduce((sum, entry) => sum + unitsOf(entry), 0);
 }
 
-/** Records the changes made by the slot that was just executed. */
-export function recordChanges(changes: ChangeFeed, slot: number, store: KvStore): void {
+/**
+ * Records the changes made by the slot that was just executed. Discards the older half of the feed
+ * if its keys and values exceed `unitsMax` code units.
+ */
+export function recordChanges(changes: ChangeFeed, slot: number, store: KvStore, unitsMax: number): void {
   // A gap means that a snapshot was installed, so the changes in the skipped slots are unknown.
   if (slot !== changes.next) Object.assign(changes, { from: slot, slots: [], units: 0 });
   changes.next = slot + 1;
@@ -77,7 +79,7 @@ export function recordChanges(changes: ChangeFeed, slot: number, store: KvStore)
   const entry = collectEntry(slot, store, written);
   changes.slots.push(entry);
   changes.units += unitsOf(entry);
-  if (changes.slots.length > changes.slotsMax || changes.units > changes.unitsMax) dropOlderHalf(changes);
+  if (changes.slots.length > changes.slotsMax || changes.units > unitsMax) dropOlderHalf(changes);
 }
 
 /**

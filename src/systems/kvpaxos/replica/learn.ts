@@ -13,6 +13,7 @@ import type { Step } from './outbox.ts';
 import { recordCoverage, persist } from './outbox.ts';
 import { serveConfirmedReads, serveFollowerReads } from './reads.ts';
 import type { Replica } from './replica.ts';
+import { retainedUnits } from './replica.ts';
 import { takeSnapshot } from './snapshots.ts';
 
 /**
@@ -28,7 +29,7 @@ export function applyDecided(step: Step): void {
     if (slot === null) break;
     if (replica.changes !== null) replica.store.written ??= [];
     executeCommand(step, slot, takeForApply(replica.log, slot));
-    if (replica.changes !== null) recordChanges(replica.changes, slot, replica.store);
+    if (replica.changes !== null) recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
     if (replica.isWatched) {
       step.effects.push({ kind: 'apply', slot, digest: appliedDigest(replica) });
     }

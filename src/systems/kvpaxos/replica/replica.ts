@@ -17,7 +17,7 @@ import type { GrantedLease, Rules } from '../paxos/rules.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
-import { LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
+import { LOG_UNITS, RETAINED_LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import type {
   SessionEntry,
@@ -273,6 +273,11 @@ export function newReplica(
     gathersReads: settings.gathersReads === true,
     changes: null,
   };
+}
+
+/** Returns how much data the replica retains for lagging peers, and how much for watches. */
+export function retainedUnits({ settings, capacity }: Replica): number {
+  return Math.min(scaleLimit(RETAINED_LOG_UNITS, settings), capacity.logUnits / 4);
 }
 
 /**

@@ -13,7 +13,6 @@ import { sessionAt, slotAt } from '../protocol/ids.ts';
 import {
   BATCH_UNITS,
   IN_FLIGHT_UNITS,
-  RETAINED_LOG_UNITS,
   scaleLimit,
   commandUnits,
 } from '../protocol/limits.ts';
@@ -31,6 +30,7 @@ import { appliedDigest } from './digest.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, send } from './outbox.ts';
 import type { Replica, SnapshotInProgress } from './replica.ts';
+import { retainedUnits } from './replica.ts';
 
 type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
 
@@ -165,9 +165,10 @@ function saveSnapshot(step: Step, snapshot: Snapshot): void {
  * Returns how many slots below `slot` to retain during compaction: `keepSlots`, or fewer if their
  * commands are large.
  */
-function retainedSlotCount({ log, settings, capacity }: Replica, slot: Slot): number {
+function retainedSlotCount(replica: Replica, slot: Slot): number {
+  const { log, settings } = replica;
   const { keepSlots } = settings;
-  const unitsMax = Math.min(scaleLimit(RETAINED_LOG_UNITS, settings), capacity.logUnits / 4);
+  const unitsMax = retainedUnits(replica);
   let units = 0;
   for (let count = 1; count <= keepSlots; count++) {
     units += commandUnits(log.decided.get(slotAt(slot - count)) ?? null);

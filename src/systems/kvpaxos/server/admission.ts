@@ -7,10 +7,10 @@ import type { ClientMessage } from '../protocol/message.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /**
- * Maximum total size of queued requests, in UTF-16 code units, to bound memory use. Above this
- * limit, clients are asked to retry.
+ * Queued requests may take this share of the size of the log, to bound memory use. Above this limit,
+ * clients are asked to retry.
  */
-const WAITING_UNITS_MAX = 1 << 26;
+const WAITING_SHARE = 1 / 4;
 
 export class AdmissionQueue {
   readonly #replica: Replica;
@@ -25,13 +25,13 @@ export class AdmissionQueue {
     this.#deliver = deliver;
   }
 
-  #limit(units: number): number {
-    return scaleLimit(units, this.#replica.settings);
+  get #inFlightUnitsMax(): number {
+    return scaleLimit(IN_FLIGHT_UNITS, this.#replica.settings);
   }
 
   #isFull(): boolean {
     const { role, acceptor } = this.#replica;
-    return role.kind === 'leader' && acceptor.openUnits >= this.#limit(IN_FLIGHT_UNITS);
+    return role.kind === 'leader' && acceptor.openUnits >= this.#inFlightUnitsMax;
   }
 
   /**
@@ -53,13 +53,13 @@ export class AdmissionQueue {
       (sum, message) => sum + clientMessageUnits(message),
       acceptor.openUnits,
     );
-    return this.#waiting.size === 0 && outOfOrder.size === 0 && units < this.#limit(IN_FLIGHT_UNITS);
+    return this.#waiting.size === 0 && outOfOrder.size === 0 && units < this.#inFlightUnitsMax;
   }
 
   /** Delivers a request to the replica immediately, or queues it until there is capacity. */
   offer(message: ClientMessage): void {
     const mustWait = this.#waiting.size > 0 || this.#isFull();
-    if (!mustWait || !this.#needsProposal(message) || this.#waitingUnits >= this.#limit(WAITING_UNITS_MAX)) {
+    if (!mustWait || !this.#needsProposal(message) || this.#waitingUnits >= WAITING_SHARE * this.#replica.capacity.logUnits) {
       this.#deliver(message);
       return;
     }

@@ -4,7 +4,7 @@
 
 import { newChangeFeed } from '../kv/changes.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
-import { VIEW_CLIENT } from '../protocol/ids.ts';
+import { CLIENT_ID_MAX, VIEW_CLIENT } from '../protocol/ids.ts';
 import type { ClientMessage, PeerMessage } from '../protocol/message.ts';
 import { onPeerDisconnected } from '../replica/election.ts';
 import type { Effect, Input } from '../replica/io.ts';
@@ -76,8 +76,9 @@ export class ReplicaService {
     this.#finishStep(onPeerDisconnected(this.#replica, peer), this.#host.nowMs());
   }
 
-  /** Handles client messages that arrived together. */
-  onClientMessages(messages: readonly ClientMessage[]): void {
+  /** Handles client messages that arrived together. Ignores those with a reserved client ID. */
+  onClientMessages(received: readonly ClientMessage[]): void {
+    const messages = received.filter(({ client }) => client <= CLIENT_ID_MAX);
     if (messages.length > 1 && messages.every(isForLeader) && this.#admission.hasRoomFor(messages)) {
       const nowMs = this.#host.nowMs();
       this.#finishStep(stepRequests(this.#replica, messages, nowMs), nowMs);

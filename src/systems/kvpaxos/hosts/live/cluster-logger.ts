@@ -25,6 +25,18 @@ export class ClusterLogger {
     }
   }
 
+  /** Warns if a new leader does not trust its clock. */
+  logClockCorrection({ clockCorrectionMs }: Replica): void {
+    if (clockCorrectionMs === 0) return;
+    const seconds = String(Math.round(Math.abs(clockCorrectionMs) / 1000));
+    const [relation, cause] =
+      clockCorrectionMs < 0 ? ['ahead of', 'the cluster was down or a clock'] : ['behind', 'a clock'];
+    this.#log(
+      `this replica's clock is ${seconds} s ${relation} the time in the log, because ${cause} is or was wrong; keys expire by the time in the log`,
+      'warn',
+    );
+  }
+
   logVoters({ number, voters }: Configuration): void {
     const names = voters.map(({ replica }) => String(replica)).join(', ');
     this.#log(`voters: ${names} (configuration ${String(number)})`, 'info');

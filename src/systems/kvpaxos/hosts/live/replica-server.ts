@@ -19,6 +19,7 @@ import type { DiskEvent, Recovery } from '../../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../../storage/finding.ts';
 import type { FilesOptions, OpenFiles } from '../files/files.ts';
 import { openFiles } from '../files/files.ts';
+import { CapacityMonitor } from './capacity.ts';
 import { ClientSocket } from './client-socket.ts';
 import { isNewSoleVoter, isVoterIn, withOwner } from './bootstrap.ts';
 import { nowMs } from './clock.ts';
@@ -90,6 +91,7 @@ export class ReplicaServer {
   readonly #counters: Counters = newCounters();
   readonly #coverageCounts = new Map<CoveragePoint, number>();
   readonly #checkpointer: Checkpointer;
+  readonly #capacity: CapacityMonitor;
   readonly #writePoller = new WritePoller();
   readonly #startupProbe: StartupProbe;
   readonly #peers: PeerSockets;
@@ -120,6 +122,7 @@ export class ReplicaServer {
       nowMs,
       perform: (effect) => this.#perform(effect),
     });
+    this.#capacity = new CapacityMonitor(this.#replica, config.dir, tell);
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
     );
@@ -165,7 +168,9 @@ export class ReplicaServer {
       if (event.kind === 'durable') this.#onDurable();
     };
     const { dir, cluster, replica } = this.#config;
-    const options = { ...this.#options.files, rules: this.#options.rules };
+    await this.#capacity.start();
+    const { segmentBytes } = this.#capacity;
+    const options = { segmentBytes, ...this.#options.files, rules: this.#options.rules };
     const { recovery, ...files } = await openFiles(dir, report, withOwner(this.#config, options));
     this.#files = files;
     if (files.isAdopted) {
@@ -263,6 +268,7 @@ export class ReplicaServer {
       counters: this.#counters,
       dropped: { peers: this.#peers.dropped(), clients: this.#clients.dropped },
       marks: this.#coverageCounts,
+      storage: this.#capacity.status(),
       upMs: nowMs() - this.#startedMs,
     };
   }
@@ -337,6 +343,7 @@ export class ReplicaServer {
         return;
       case 'lead':
         useDenseMaps(this.#replica);
+        this.#clusterLogger.logClockCorrection(this.#replica);
         this.#options.onLead?.(effect.ballot);
         return;
       case 'follow':
@@ -378,6 +385,7 @@ export class ReplicaServer {
     this.#hasEnded = true;
     this.#timers.cancelAll();
     this.#startupProbe.close();
+    this.#capacity.close();
     await this.#checkpointer.end();
     await this.#files?.close();
     this.#peers.close();

@@ -9,6 +9,7 @@ import type { QueryText } from '../../protocol/queries.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { CoveragePoint } from '../../replica/coverage-points.ts';
 import type { Replica } from '../../replica/replica.ts';
+import type { StorageStatus } from './capacity.ts';
 import type { ReplicaConfig } from './config.ts';
 import type { Counters } from './counters.ts';
 import { formatKeyedEndpoint } from './keys.ts';
@@ -67,6 +68,8 @@ export interface ReplicaStatus {
   readonly keys: number;
   /** Number of open client sessions. */
   readonly sessions: number;
+  /** The size of the data and the room for it. Omitted by versions up to 0.2.0. */
+  readonly storage?: StorageStatus;
   /** Network counters since the replica started. */
   readonly counters: Readonly<Counters>;
   /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
@@ -98,6 +101,7 @@ export interface StatusContext {
   readonly counters: Counters;
   readonly dropped: { readonly peers: ReadonlyMap<number, number>; readonly clients: number };
   readonly marks: ReadonlyMap<CoveragePoint, number>;
+  readonly storage: StorageStatus;
   readonly upMs: number;
 }
 
@@ -129,6 +133,7 @@ export function statusOf({
   counters,
   dropped,
   marks,
+  storage,
   upMs,
 }: StatusContext): ReplicaStatus {
   const { id, life, configuration, log, acceptor, store, sessions, role, leader } = replica;
@@ -147,6 +152,7 @@ export function statusOf({
     logFrom: log.base,
     keys: store.values.size,
     sessions: sessions.sessions.size,
+    storage,
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),
     marks: Object.fromEntries(marks),

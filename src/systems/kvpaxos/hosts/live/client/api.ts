@@ -19,9 +19,10 @@ export interface CallOptions {
 export interface ConnectOptions extends CallOptions {
   /**
    * Client endpoints of one or more replicas, as `tcp://HOST:PORT`, or `tcp://HOST:PORT#PUBLIC_KEY`
-   * if the cluster uses encryption. The remaining replicas are discovered automatically.
+   * if the cluster uses encryption. The remaining replicas are discovered automatically. A string
+   * lists the endpoints separated by commas, as a key file does.
    */
-  readonly endpoints: readonly string[];
+  readonly endpoints: readonly string[] | string;
   /**
    * This client's secret key, from `kvpaxos keygen`. Required if the cluster uses encryption.
    * Default: none.

@@ -128,6 +128,7 @@ export function liveClientOver(
   connection.setHandlers(
     (from, reply) => client.core.onReply(from, reply),
     (id, isUp) => client.core.onLink(id, isUp),
+    (reason) => client.core.abortAll(reason),
   );
   return client;
 }
