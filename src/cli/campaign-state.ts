@@ -39,6 +39,7 @@ export type CampaignSettings = Pick<
   | 'plateauChance'
   | 'statesMax'
   | 'allowInconclusive'
+  | 'shrink'
   | 'corpus'
 > &
   Pick<CampaignRequest, 'guarantees'>;

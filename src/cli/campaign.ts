@@ -63,6 +63,7 @@ export interface CampaignConfig
       | 'guarantees'
       | 'statesMax'
       | 'allowInconclusive'
+      | 'shrink'
       | 'signal'
     > {
   /** Identifies the campaign uniquely across machines. A resumed campaign keeps its ID. */
@@ -220,7 +221,7 @@ async function runCases(
     config;
   const strategies = [...config.strategies];
   const limits = { casesMax, secondsMax, plateauCases, plateauChance, findingsMax };
-  const { allowInconclusive } = config;
+  const { allowInconclusive, shrink } = config;
   const settings = {
     host,
     seed,
@@ -230,6 +231,7 @@ async function runCases(
     guarantees,
     statesMax,
     allowInconclusive,
+    shrink,
   };
   const spentMs = config.resumed?.spentMs ?? 0;
   const folder = await prepareFolder(io, config);

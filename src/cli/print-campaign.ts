@@ -15,10 +15,11 @@ import { failingCorpusResults, undecidedCorpusResults } from './campaign-status.
 import type { Io } from './io.ts';
 import { colorsFor, printCiCommand, print } from './io.ts';
 import { describeOtherFailures } from './other-failures.ts';
-import { formatReplayCommand } from './replay-command.ts';
+import { formatReplayCommand, formatSystemFlag } from './replay-command.ts';
 import { describeUnknowns } from './unknown-cases.ts';
 import {
   pluralize,
+  quoteArgument,
   coverageLine,
   formatDecimal,
   describeConfirmed,
@@ -48,7 +49,8 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
     io,
     `\n  ${String(position + 1)}. ${capitalize(describeAnomaly(anomaly))}${name}: ${summarizeVerdict(record)}`,
   );
-  const shrinkNote = finding.shrunkToTheEnd ? '' : ', not fully shrunk';
+  const isUnshrunk = finding.shrinkRuns === 0;
+  const shrinkNote = finding.shrunkToTheEnd ? '' : `, not ${isUnshrunk ? '' : 'fully '}shrunk`;
   print(io, `     ${summarizeScenario(scenario)}${shrinkNote}; ${describeConfirmed(finding)}`);
   if (finding.parting !== null) {
     print(io, colors.yellow(`     the system is not deterministic: ${finding.parting}`));
@@ -57,6 +59,10 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   const { system, host } = record;
   const target = { system, host, isFlaky: finding.rate !== null };
   print(io, `     ${formatReplayCommand(io, path, target, folder.systemGiven)}`);
+  if (!isUnshrunk) return;
+  const flags =
+    formatSystemFlag(system, folder.systemGiven) + (host === 'sim' ? '' : ` --host ${host}`);
+  print(io, `     to shrink it: ${io.command} shrink ${quoteArgument(path)}${flags}`);
 }
 
 function printCorpus(io: Io, output: CampaignOutput): void {

@@ -233,13 +233,16 @@ function findingFacts(finding: CampaignFinding, report: FindingReport | null): M
     ([host, isConfirmed]) =>
       `${host}: ${isConfirmed === null ? 'the host failed' : isConfirmed ? 'yes' : 'no'}`,
   );
+  const isShrunk = finding.shrinkRuns > 0;
   return factList([
     ['Signature', escapeInvisible(finding.signature)],
     ['First seen', `case ${formatNumber(finding.firstCase)}`],
-    ['Shrunk to', describeShrunkSize(finding, report)],
+    [isShrunk ? 'Shrunk to' : 'Size', describeShrunkSize(finding, report)],
     [
       'Shrinking',
-      `${formatNumber(finding.shrinkRuns)} runs in ${formatNumber(finding.shrinkMs)} ms`,
+      isShrunk
+        ? `${formatNumber(finding.shrinkRuns)} runs in ${formatNumber(finding.shrinkMs)} ms`
+        : 'not shrunk; run linlab shrink on the scenario',
     ],
     ...(finding.rate !== undefined
       ? [['Reproduced', describeRate(finding.rate)] as const]

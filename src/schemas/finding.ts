@@ -50,12 +50,12 @@ export const findingSchema = z.strictObject({
   ).optional(),
   scenario: z.string().describe('Path of the shrunk scenario, relative to the working directory.'),
   shrunk: sizeSchema,
-  shrinkRuns: count('Number of runs used for shrinking.'),
+  shrinkRuns: count('Number of runs used for shrinking. 0 if the scenario was not shrunk.'),
   shrinkMs: nonNegativeNumber('Wall-clock duration of shrinking in milliseconds.'),
   shrunkToTheEnd: z
     .boolean()
     .optional()
-    .describe('False if the run budget ran out before shrinking converged. Absent in older files.'),
+    .describe('False if shrinking was skipped or ran out of budget. Absent in older files.'),
   confirmed: z
     .strictObject({ zeromq: z.boolean().nullable() })
     .describe(

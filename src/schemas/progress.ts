@@ -83,6 +83,7 @@ const progressSchema = z.strictObject({
     .describe('Strategies used to generate cases.'),
   faultsNamed: z.array(z.string()).optional().describe('Fault kinds given to --faults.'),
   allowInconclusive: allowInconclusiveSchema,
+  shrink: z.boolean().optional().describe('False if the campaign runs with --no-shrink.'),
   shard: shardSchema,
   guarantees: guaranteesSchema.default(['linearizable']),
   casesMax: count('Maximum number of cases in this shard.').nullable(),

@@ -72,6 +72,7 @@ const INITIAL_OPTIONS = [
   'out',
   'strategy',
   'faults',
+  'shrink',
 ];
 
 function addRun(program: Command, context: Context): void {
@@ -95,6 +96,7 @@ function addRun(program: Command, context: Context): void {
     .addOption(strategyFlag())
     .addOption(faultsFlag())
     .addOption(checkBudgetFlag())
+    .option('--no-shrink', 'save each failure as generated; `linlab shrink` can shrink it later')
     .optionsGroup('Stop conditions:')
     .addOption(describeDefault(timeFlag(), '60, unless a case, time or plateau limit is set'))
     .addOption(casesFlag())

@@ -44,6 +44,8 @@ export interface RunFlags {
   /** True if the user set --replicas. */
   readonly hasReplicas?: boolean;
   readonly allowInconclusive?: boolean | undefined;
+  /** False if the user set --no-shrink. */
+  readonly shrink?: boolean | undefined;
   readonly strategy: readonly CampaignStrategy[];
   readonly faults?: readonly string[];
   readonly workers?: number;
@@ -91,6 +93,7 @@ function formatRerunCommand(
     | 'checkBudget'
     | 'findings'
     | 'allowInconclusive'
+    | 'shrink'
     | 'out'
   > & { readonly corpus: Corpus | null },
   redis: RedisAddress | null,
@@ -109,6 +112,7 @@ function formatRerunCommand(
   if (flags.checkBudget !== undefined) args.push('--check-budget', String(flags.checkBudget));
   if (flags.findings !== undefined) args.push('--findings', String(flags.findings));
   if (flags.allowInconclusive === true) args.push('--allow-inconclusive');
+  if (flags.shrink === false) args.push('--no-shrink');
   const { index, of } = flags.shard ?? UNSHARDED;
   if (of > 1) args.push('--shard', `${String(index)}/${String(of)}`);
   args.push('--cases', String(Math.max(1, cases) * of));
@@ -243,6 +247,7 @@ async function newCampaignOptions(
       formatRerunCommand(io, { ...flags, replicas, corpus }, redis, host, seed, cases),
     replicas,
     allowInconclusive: flags.allowInconclusive,
+    shrink: flags.shrink,
     id: newCampaignId(),
     strategies: supportedStrategies(host, flags.strategy),
     guarantees: flags.guarantee ?? LINEARIZABLE,
@@ -272,8 +277,8 @@ async function resumedCampaignOptions(
     throw new CliError('system', text, '--resume');
   }
   const allowInconclusive = flags.allowInconclusive ?? limits.allowInconclusive;
-  const systemFlags = { system: systemGiven, shard, replicas, allowInconclusive };
-  const { statesMax } = limits;
+  const { statesMax, shrink } = limits;
+  const systemFlags = { system: systemGiven, shard, replicas, allowInconclusive, shrink };
   const redis = parseBackend(flags, host);
   const budget = statesMax === null ? {} : { checkBudget: statesMax };
   const corpus = corpusOptions(flags);

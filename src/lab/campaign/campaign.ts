@@ -96,6 +96,11 @@ export interface CampaignRequest {
    */
   readonly allowInconclusive?: boolean | undefined;
   /**
+   * Whether to shrink failures. If false, each finding holds the scenario as it was generated. The
+   * campaign still reruns it to check that it reproduces. Default: `true`.
+   */
+  readonly shrink?: boolean | undefined;
+  /**
    * The backend that executes the cases, or null to use this process. The campaign stops the
    * backend when it ends.
    */
@@ -357,7 +362,7 @@ async function examineFailingCase(
   failing: FailingCase,
   generatedCase: GeneratedCase,
 ): Promise<ExaminationResult> {
-  const { system, host, seed, guarantees, findingsMax, signal } = request;
+  const { system, host, seed, guarantees, findingsMax, signal, shrink = true } = request;
   const { case: index, signature, judged } = failing;
   const scenario = scenarioFrom(generatedCase, { seed, case: index });
   if (hasEnoughFindings(request, tally)) {
@@ -372,9 +377,10 @@ async function examineFailingCase(
     statesMax: request.statesMax,
     judged,
     signal,
+    shrink,
   };
   if (isRealTime(system, host)) {
-    request.onProgress(progressOf(request, tally, 'shrinking'));
+    request.onProgress(progressOf(request, tally, shrink ? 'shrinking' : 'repeating'));
     const flakyFailure = {
       ...failure,
       firstCase: index,

@@ -46,9 +46,11 @@ export interface Examination {
   /** The maximum number of new findings to produce. */
   readonly findingsMax: number;
   readonly signal: AbortSignal;
+  /** If false, the finding holds the scenario as it was generated. */
+  readonly shrink: boolean;
   /** The signatures that have already been examined. */
   readonly known: ReadonlyMap<string, unknown>;
-  readonly onPhase: (phase: 'shrinking' | 'confirming') => void;
+  readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;
 }
 
 async function confirmTraceHash(
@@ -68,7 +70,7 @@ async function buildFinding(
   examination: Examination,
   original: Scenario,
   { outcome, judgement }: CheckedRun,
-  shrunk: ShrinkResult,
+  shrunk: Pick<ShrinkResult, 'scenario' | 'runs' | 'finished'>,
   shrinkMs: number,
 ): Promise<Finding> {
   const { system, seed, firstCase, guarantees } = examination;
@@ -173,6 +175,7 @@ async function examineOne(
       parting,
       judged,
       signal,
+      shrink: examination.shrink,
     });
   };
   const recheck = (candidate: Scenario, accepts?: SignaturePredicate) =>
@@ -180,6 +183,11 @@ async function examineOne(
   const before = await recheck(scenario);
   if (!before.isDeterministic) {
     return { finding: await examineFlaky(before, [scenario]), slipped: new Map() };
+  }
+  if (!examination.shrink) {
+    const unshrunk = { scenario, runs: 0, finished: false };
+    const finding = await buildFinding(examination, scenario, before, unshrunk, 0);
+    return { finding, slipped: new Map() };
   }
   const startedAt = performance.now();
   const shrunk = await shrinkDeterministic(examination, failure, acceptsSignature);
@@ -216,7 +224,7 @@ export async function examineFailure(examination: Examination): Promise<Examinat
       others.set(targetSignature, other);
       continue;
     }
-    examination.onPhase('shrinking');
+    examination.onPhase(examination.shrink ? 'shrinking' : 'repeating');
     // Shrinking takes about five times as many runs if it must preserve the exact failure
     // signature. If runs are slow, also accept an unreported signature that may have the same
     // cause.

@@ -101,6 +101,8 @@ export interface FlakyFailure extends TargetFailure {
   /** The failing run, or null if the case ran in another process. */
   readonly judged: CheckedRun | null;
   readonly signal: AbortSignal;
+  /** If false, the finding holds the original scenario. */
+  readonly shrink: boolean;
 }
 
 /**
@@ -189,23 +191,19 @@ function originalRunRecord(failure: FlakyFailure, original: Scenario): RunRecord
  * this one.
  */
 export async function buildFlakyFinding(failure: FlakyFailure): Promise<Finding | null> {
-  const { scenarios, signature, firstCase, parting } = failure;
+  const { scenarios, signature, firstCase, parting, running, host, signal } = failure;
   const original = scenarios.at(-1) ?? scenarios[0];
   const startedAt = performance.now();
-  const shrunk = await shrinkByRepeatedRuns(failure);
-  const tracedRecord = shrunk === null ? null : await traceFailure(failure, shrunk.scenario);
+  const measureOriginal = (): Promise<Rate> =>
+    measureFailureRate(running, original, failure, signal, repetitionsFor(host));
+  const shrunk = failure.shrink ? await shrinkByRepeatedRuns(failure) : null;
+  const originalRate = failure.shrink ? null : await measureOriginal();
+  const reproducing = (originalRate?.reproduced ?? 0) > 0 ? original : shrunk?.scenario;
+  const tracedRecord = reproducing === undefined ? null : await traceFailure(failure, reproducing);
   const record = tracedRecord ?? originalRunRecord(failure, original);
   if (record === null) return null;
-  const rate =
-    tracedRecord === null || shrunk === null
-      ? await measureFailureRate(
-          failure.running,
-          original,
-          failure,
-          failure.signal,
-          repetitionsFor(failure.host),
-        )
-      : shrunk.rate;
+  const shrunkRate = tracedRecord === null ? undefined : shrunk?.rate;
+  const rate = shrunkRate ?? originalRate ?? (await measureOriginal());
   return {
     signature,
     anomaly: record.judgement.anomaly ?? signature,

@@ -49,6 +49,7 @@ const OPTIONS: Readonly<Record<keyof CampaignRequest, true>> = {
   guarantees: true,
   statesMax: true,
   allowInconclusive: true,
+  shrink: true,
   backend: true,
   before: true,
   signal: true,

@@ -73,8 +73,9 @@ function findingTable(findings: readonly FindingWithReport[]): string[] {
     ];
     return `| ${String(index + 1)} | ${cells.map(escapeMarkdown).join(' | ')} |`;
   });
+  const size = findings.every(({ finding }) => finding.shrinkRuns > 0) ? 'shrunk to' : 'size';
   return [
-    '| # | finding | cases | first case | shrunk to | confirmed |',
+    `| # | finding | cases | first case | ${size} | confirmed |`,
     '| - | - | -: | -: | - | - |',
     ...rows,
     '',
