@@ -35,6 +35,7 @@ const COMMANDS = {
   },
   tool: {
     blind: tool('blind-reports'),
+    coverage: tool('coverage'),
     docs: tool('docs'),
     expected: tool('renew-expected'),
     explore: tool('explore'),
