@@ -19,7 +19,9 @@ describe('npm run tool -- coverage', () => {
 
   it('runs the same cases as linlab run', async () => {
     const run = await cli.run('run', '--host', 'sim', '--cases', '10', '--seed', '7', '--json');
-    expect(output).toContain(`(${String(parseJsonOutput(run)['operations'])} operations)`);
+    expect(output).toContain(
+      `(${String(parseJsonOutput(run)['virtualSeconds'])} s of virtual time)`,
+    );
   });
 
   it('lists every branch that the total does not count as reached', () => {

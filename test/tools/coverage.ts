@@ -25,7 +25,7 @@ const { result, files } = await measureCoverage(cases, seed, (progress) => {
 });
 const passed = result.verdicts.linearizable;
 console.log(
-  `kvpaxos on sim, seed ${String(seed)}: ${String(passed)} of ${String(cases)} cases passed (${String(result.operations)} operations)\n`,
+  `kvpaxos on sim, seed ${String(seed)}: ${String(passed)} of ${String(cases)} cases passed (${String(result.virtualMs / 1000)} s of virtual time)\n`,
 );
 console.log(formatCoverage(files));
 if (passed < cases) process.exitCode = 1;
