@@ -86,7 +86,14 @@ export function firstToLearn(acceptor: Acceptor, ballot: Ballot, fromSlot: Slot,
   const { learned } = acceptor;
   const known = learned && sameBallot(learned.ballot, ballot) ? learned.upTo : fromSlot;
   acceptor.learned = { ballot, upTo: slotAt(Math.max(known, upTo)) };
-  return upTo - fromSlot < LONG_GAP ? fromSlot : slotAt(Math.max(known, fromSlot));
+  if (upTo - fromSlot < LONG_GAP) return fromSlot;
+  const first = slotAt(Math.max(known, fromSlot));
+  if (upTo - first <= acceptor.accepted.size) return first;
+  // Only accepted slots can be learned. A restored log starts near slot 10^15, so a replica that
+  // has no state could never scan its way up from slot 0.
+  let lowest = upTo;
+  for (const slot of acceptor.accepted.keys()) if (slot >= first && slot < lowest) lowest = slot;
+  return lowest;
 }
 
 /**

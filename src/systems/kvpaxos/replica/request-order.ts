@@ -10,10 +10,11 @@ import type { Replica, RequestMessage } from './replica.ts';
 
 /**
  * Returns the map key of a buffered request. The low 16 bits of the sequence number suffice,
- * because no session has 65,536 requests in flight.
+ * because no session has 65,536 requests in flight. Only 37 bits of the session ID fit beside them
+ * in a safe integer. If two sessions ever share a key, one client has to retry its request.
  */
 const sequenceKey = (session: SessionId, sequence: number): number =>
-  session * 0x1_0000 + (sequence & 0xffff);
+  (session % 2 ** 37) * 0x1_0000 + (sequence & 0xffff);
 
 /**
  * Returns the session's last executed or proposed sequence number, or null if the session is
