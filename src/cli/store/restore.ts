@@ -3,16 +3,24 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
+import { replicaId, slotAt } from '../../systems/kvpaxos/protocol/ids.ts';
 import { CliError } from '../errors.ts';
 import { displayPath } from '../files.ts';
 import { jsonFlag } from '../flags.ts';
 import { examples } from '../help.ts';
-import { print, printJson } from '../io.ts';
+import { print, printJson, printStderr } from '../io.ts';
 import { pluralize } from '../numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
 import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';
+
+/**
+ * A restored log starts at the number of microseconds since 1970. No cluster decides a million slots
+ * per second, so that number exceeds every slot of the source cluster and of any earlier restore.
+ * Replicas then treat the watch revisions of those clusters as compacted, instead of mistaking them
+ * for their own. The number is a safe integer until the year 2255.
+ */
+const SLOTS_PER_MS = 1000;
 
 async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags): Promise<void> {
   const sourceDir = resolve(io.cwd, dirArg);
@@ -26,13 +34,20 @@ async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags)
     throw new CliError('arguments', text, '--config');
   }
   requireEmptyDirectory(io, config.dir, 'set dir in the configuration to an empty directory');
-  const state = salvage(replicaId(config.replica), contents);
+  const firstSlot = slotAt(Date.now() * SLOTS_PER_MS);
+  const state = salvage(replicaId(config.replica), contents, firstSlot);
   if (state === null) {
     const text = `${displayDir} contains no intact state. Use another replica's directory or an older backup`;
     throw new CliError('disk', text, displayDir);
   }
   const { replica, cluster } = config;
   await formatFiles(config.dir, state, { owner: { cluster, replica } });
+  if (state.snapshot.header.slot > firstSlot) {
+    printStderr(
+      io,
+      `warning: the system clock is behind the time at which the cluster of ${displayDir} was restored, so the new cluster may reuse its watch revisions. Correct the clock and restore again, or discard all saved revisions`,
+    );
+  }
   const { keys, leftOut } = state;
   const dir = displayPath(io, config.dir);
   if (flags.json === true) {

@@ -3,10 +3,12 @@
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { connect } from 'linlab/client';
 import { formatConfig, parseConfig } from '../../../src/schemas/kvpaxos-config.ts';
 import { waitUntil } from '../../systems/kvpaxos/hosts/live/cluster-harness.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
+import type { DevCluster } from './cli-harness.ts';
 import { createStoreCli, startDevCluster } from './cli-harness.ts';
 
 const cli = createStoreCli();
@@ -88,4 +90,79 @@ it('a replica stops if two directories were restored into the same new cluster',
     /replica [01] is already a voter\. Only one directory can bootstrap a cluster/,
   );
   await Promise.all(serving);
+}, 180_000);
+
+/** Restores the backup `saved` into a cluster like the one in `source`, and returns its warnings. */
+async function restoreSaved(dir: string, cluster: string): Promise<string> {
+  mkdirSync(join(cli.directory, dir));
+  for (const name of ['r0.yaml', 'r1.yaml', 'r2.yaml']) {
+    const config = parseConfig(readFileSync(join(cli.directory, 'source', name), 'utf8'), name);
+    const settings = { snapshotEverySlots: 20, keepSlots: 5 };
+    writeFileSync(join(cli.directory, dir, name), formatConfig({ ...config, cluster, settings }));
+  }
+  const { code, stderr } = await cli.run('restore', 'saved', '--config', `${dir}/r0.yaml`);
+  expect(code, stderr).toBe(0);
+  return stderr;
+}
+
+it('a watch that resumes on a restored cluster starts with the restored state', async () => {
+  const start = async (...argv: string[]): Promise<DevCluster> => {
+    const dev = await startDevCluster(cli, '--dir', ...argv);
+    onTestFinished(async () => void (await dev.stop('SIGTERM')));
+    return dev;
+  };
+  let dev = await start('source', '--port', '0');
+  const { endpoints } = dev;
+  cli.env['KVPAXOS_ENDPOINTS'] = endpoints.join(',');
+  /** Writes `count` keys, then returns the first event of a watch. */
+  const writeAndWatch = async (prefix: string, count: number, options: { after?: number } = {}) => {
+    const client = await connect({ endpoints, timeoutMs: 60_000 });
+    for (let index = 0; index < count; index++) await client.put(`${prefix}${String(index)}`, '1');
+    const signal = AbortSignal.timeout(30_000);
+    const { value } = await client
+      .watch('', { ...options, signal })
+      .next()
+      .finally(() => client.close());
+    if (value?.kind !== 'state') throw new Error('the watch did not start with a state event');
+    return { after: value.revision, keys: value.entries.size };
+  };
+  await writeAndWatch('kept', 1);
+  expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
+  let seen = await writeAndWatch('lost', 5);
+
+  // The second restore of the same backup must not reuse the revisions of the first.
+  for (const [dir, cluster] of Object.entries({
+    first: '00000000000000d1',
+    second: '00000000000000d2',
+  })) {
+    await dev.stop('SIGTERM');
+    expect(await restoreSaved(dir, cluster)).toBe('');
+    dev = await start(dir);
+    seen = await writeAndWatch(dir, 8, seen);
+    expect(seen.keys).toBe(9);
+  }
+
+  // A voter with an empty directory must catch up from slot 0.
+  for (const id of ['1', '2']) {
+    await waitUntil(
+      'the replica is a voter',
+      async () => (await cli.run('member', 'add', id)).code === 0,
+    );
+  }
+  await writeAndWatch('more', 50);
+  await dev.stop('SIGTERM');
+  rmSync(join(cli.directory, 'second/r2'), { recursive: true });
+  dev = await start('second');
+  await waitUntil('the replica votes again', async () =>
+    /^2 +(follower|leader)/m.test((await cli.run('status')).stdout),
+  );
+  expect(await cli.run('backup', 'saved', '--replace')).toMatchObject({ code: 0 });
+  await dev.stop('SIGTERM');
+  expect(await restoreSaved('third', '00000000000000d3')).toBe('');
+  await start('third');
+  expect(await writeAndWatch('third', 1, seen)).toMatchObject({ keys: 60 });
+
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2021, 0));
+  onTestFinished(() => clock.mockRestore());
+  expect(await restoreSaved('early', '00000000000000d4')).toContain('the system clock is behind');
 }, 180_000);

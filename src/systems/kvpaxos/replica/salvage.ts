@@ -8,7 +8,7 @@ import { advanceLogTo } from '../paxos/log.ts';
 import { CORRECT_RULES } from '../paxos/rules.ts';
 import { firstConfiguration } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
-import { nextSlot } from '../protocol/ids.ts';
+import { nextSlot, slotAt } from '../protocol/ids.ts';
 import type { DiskContents, DurableRecord } from '../protocol/record.ts';
 import type { Snapshot } from '../protocol/snapshot.ts';
 import { executeCommand } from './execute.ts';
@@ -45,9 +45,14 @@ function executeAccepted(step: Step, { records }: DiskContents, from: Slot): num
 
 /**
  * Recovers the state stored in `contents`. Returns null if the snapshot is missing, corrupted or
- * older than the start of the log.
+ * older than the start of the log. The new log starts at `firstSlot`, or at the end of the recovered
+ * log if that is later.
  */
-export function salvage(id: ReplicaId, contents: DiskContents): SalvageResult | null {
+export function salvage(
+  id: ReplicaId,
+  contents: DiskContents,
+  firstSlot: Slot = slotAt(0),
+): SalvageResult | null {
   const replica = newReplica(id, [], CORRECT_RULES);
   const { snapshot: baseSnapshot, compactedTo } = contents;
   if (
@@ -58,6 +63,7 @@ export function salvage(id: ReplicaId, contents: DiskContents): SalvageResult | 
     return null;
   const step: Step = { replica, nowMs: 0, effects: [], toSelf: [] };
   const leftOut = executeAccepted(step, contents, baseSnapshot.header.slot);
+  advanceLogTo(replica.log, firstSlot);
   // Client sessions of the old cluster do not carry over.
   replica.sessions = newSessionTable();
   const number = baseSnapshot.header.configuration.number + 1;
