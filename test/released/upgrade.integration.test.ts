@@ -1,11 +1,11 @@
 // Tests a rolling upgrade from each past release while old and new clients use the cluster.
 
-import { readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from 'linlab/client';
 import { ownProgram } from '../../src/cli/own-program.ts';
-import { parseConfig } from '../../src/schemas/kvpaxos-config.ts';
+import { formatConfig, parseConfig } from '../../src/schemas/kvpaxos-config.ts';
 import { findCluster } from '../../src/systems/kvpaxos/hosts/live/client/cluster.ts';
 import { NEWEST_FORMAT } from '../../src/systems/kvpaxos/protocol/configuration.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
@@ -84,5 +84,35 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
     expect(await readWithReleasedClient('key-2')).toBe('both\n');
     await store.close();
     cluster.close();
+  });
+
+  it('accepts the rollback of one upgraded replica, before and after it compacts its log', async () => {
+    const configs = await unpackStore(release, join(folder, 'rollback'));
+    const [first = ''] = configs;
+    const config = parseConfig(readFileSync(first, 'utf8'), first);
+    const settings = { ...config.settings, snapshotEverySlots: 20, keepSlots: 5 };
+    writeFileSync(first, formatConfig({ ...config, settings }));
+    const [, peer] = configs.map((path, id) => (id === 0 ? null : serve(releasedProgram, path)));
+    const store = await connect({
+      endpoints: config.replicas.map(({ client }) => client),
+      timeoutMs,
+    });
+    onTestFinished(() => store.close());
+    // From here on, every write needs the vote of replica 0.
+    peer?.kill('SIGKILL');
+    for (const count of [1, 60]) {
+      for (const program of [currentProgram, releasedProgram]) {
+        const replica = serve(program, first);
+        const write = async (): Promise<string> => {
+          for (let index = 0; index < count; index++) await store.append('log', '.');
+          return 'written';
+        };
+        expect(await Promise.race([write(), replica.ended]), replica.stderr()).toBe('written');
+        replica.kill('SIGTERM');
+        await replica.ended;
+      }
+    }
+    serve(releasedProgram, first);
+    expect(await store.get('log')).toHaveLength(122);
   });
 });

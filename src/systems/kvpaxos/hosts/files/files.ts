@@ -45,7 +45,10 @@ import { AcceptanceIndex } from './acceptance-index.ts';
 export interface FilesOptions {
   /** The replica and cluster that must own the directory. By default, any owner is accepted. */
   readonly owner?: Owner;
-  /** Format version to write until `useFormat` changes it. Default: the newest format. */
+  /**
+   * Format version to write until `useFormat` changes it. Default: the newest format for a new
+   * directory, and the format of the cluster for an existing one.
+   */
   readonly format?: Format;
   /** Approximate size of a log segment, in bytes. Default: 16 MiB. */
   readonly segmentBytes?: number;
@@ -275,10 +278,13 @@ async function prepareForWriting(
   names: readonly string[],
   image: DiskImage,
   recovery: ImageRecovery,
-  { owner, format = NEWEST_FORMAT }: FilesOptions,
+  options: FilesOptions,
 ): Promise<FileDiskState> {
   const { manifest: before, snapshots } = recovery;
-  const { compactedTo, isDoubtful } = recovery.contents;
+  const { compactedTo, isDoubtful, snapshot } = recovery.contents;
+  // An earlier version must be able to read the directory until the cluster raises its format.
+  // Without a snapshot the cluster's format is unknown, and every version reads format 1.
+  const { owner, format = snapshot?.header.configuration.format ?? 1 } = options;
   const { path, layer } = directory;
   for (const name of [SPARE_FILE, SPARSE_FILE])
     if (names.includes(name)) await layer.remove(join(path, name));
