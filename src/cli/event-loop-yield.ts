@@ -2,6 +2,7 @@
 // these pauses the process could not handle Ctrl-C.
 
 import type { HostName, RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
+import { withStart } from '../lab/run/system.ts';
 
 /**
  * Interval between yields: short enough for Ctrl-C to feel immediate, long enough to add no
@@ -30,5 +31,5 @@ export function makeInterruptible(system: SystemUnderTest): SystemUnderTest {
     const running = await system.start(host);
     return host === 'sim' ? withEventLoopYields(running) : running;
   };
-  return { ...system, start };
+  return withStart(system, start);
 }

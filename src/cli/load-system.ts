@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findClosestName } from '../base/nearest.ts';
 import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
-import { HostError } from '../lab/run/system.ts';
+import { HostError, withStart } from '../lab/run/system.ts';
 import { withDefaultWorkload } from '../systems/kvpaxos/default-workload.ts';
 import { isKvpaxosSystem, kvpaxos } from '../systems/kvpaxos/system.ts';
 import { SYSTEMS, findSystem } from '../systems/kvpaxos/registry.ts';
@@ -67,7 +67,7 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
       stop: () => inner.stop(),
     };
   };
-  return withDefaultWorkload({ ...system, start: (host) => wrapRunning(system.start(host)) });
+  return withDefaultWorkload(withStart(system, (host) => wrapRunning(system.start(host))));
 }
 
 /**

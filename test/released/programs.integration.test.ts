@@ -5,6 +5,9 @@ import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { parseScenario, CORRECT_STORE } from 'linlab';
 import { expect, it, onTestFinished } from 'vitest';
+import { loadShrinkOptions } from '../../src/lab/shrink/system-options.ts';
+import { parseCampaign } from '../../src/schemas/output.ts';
+import { createCliHarness } from '../cli/cli-harness.ts';
 import { freePort } from '../cli/queue/redis.ts';
 import { check, convert, placeOfError } from './0.1.0/programs/check.ts';
 import { ask } from './0.1.0/programs/client.ts';
@@ -12,7 +15,7 @@ import { firstFailure, run, search } from './0.1.0/programs/lab.ts';
 import { expectLinearizable } from './0.1.0/programs/matcher.ts';
 import { useEmbeddedStore } from './0.2.0/programs/replica.ts';
 import { observed } from './0.2.0/programs/wrapper.ts';
-import { newFolder } from './releases.ts';
+import { newFolder, releasePath } from './releases.ts';
 
 const folder = newFolder();
 
@@ -84,13 +87,27 @@ it('an embedded replica serves commits, watches and listings', async () => {
 
 // User code must not receive operation kinds that were added after the release. A type cast could
 // hide one from the compiler, so this test checks at run time.
-it('a system that wraps kvpaxos receives only released kinds of operations', async () => {
+it('a system that wraps kvpaxos receives only single-key operations', async () => {
   const kinds = new Set<string>();
-  await search(
-    observed(({ kind }) => kinds.add(kind)),
-    60,
-  );
-  expect(kinds).toContain('put');
-  const released = ['get', 'put', 'append', 'delete', 'cas', 'commit'];
-  expect([...kinds].filter((kind) => !released.includes(kind))).toStrictEqual([]);
+  const system = observed(({ kind }) => kinds.add(kind));
+  await search(system, 60);
+  const { known = [] } = await loadShrinkOptions(system);
+  expect(known.length).toBeGreaterThan(0);
+  for (const { operations } of known.flatMap(({ clients }) => clients)) {
+    for (const { operation } of operations) kinds.add(operation.kind);
+  }
+  expect([...kinds].sort()).toStrictEqual(['append', 'cas', 'delete', 'get', 'put']);
+});
+
+it('linlab run generates commits for kvpaxos, but not for a system that wraps it', async () => {
+  const cli = createCliHarness();
+  onTestFinished(cli.clear);
+  const run = async (system: string): Promise<string[]> => {
+    const flags = ['--host', 'sim', '--cases', '60', '--seed', '1', '--json'];
+    const { code, stdout, stderr } = await cli.run('run', '--system', system, ...flags);
+    expect(code, stderr).toBe(0);
+    return Object.keys(parseCampaign(stdout, 'stdout').service?.operations ?? {});
+  };
+  expect(await run('kvpaxos')).toContain('commit');
+  expect(await run(releasePath('0.1.0', 'programs/wrapping-system.ts'))).not.toContain('commit');
 });

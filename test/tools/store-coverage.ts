@@ -12,9 +12,9 @@ import { runCampaign } from '../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
+import { withStart } from '../../src/lab/run/system.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
 import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
-import { loadExtendedCases } from '../../src/systems/kvpaxos/system.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const STORE = 'src/systems/kvpaxos';
@@ -131,12 +131,7 @@ export async function measureCoverage(
   const store = await importStore(instrumented);
   const ignore = (): void => undefined;
   const result = await runCampaign({
-    system: {
-      ...CORRECT_STORE,
-      hosts: ['sim'],
-      cases: loadExtendedCases,
-      start: (host) => store.start(host),
-    },
+    system: { ...withStart(CORRECT_STORE, (host) => store.start(host)), hosts: ['sim'] },
     host: 'sim',
     seed,
     casesMax: cases,

@@ -111,6 +111,23 @@ export interface UnavailableFault {
   readonly why: string;
 }
 
+/**
+ * Returns a copy of a system with a different `start`. `cases` and `known` stay bound to the
+ * original, because they may adapt to a `start` that user code has replaced.
+ */
+export function withStart(
+  system: SystemUnderTest,
+  start: SystemUnderTest['start'],
+): SystemUnderTest {
+  const { cases, known } = system;
+  return {
+    ...system,
+    ...(cases === undefined ? {} : { cases: cases.bind(system) }),
+    ...(known === undefined ? {} : { known: known.bind(system) }),
+    start,
+  };
+}
+
 /** Returns the version stored in the system's run records and scenario expectations. */
 export function versionOf({ version = 1 }: SystemUnderTest): number {
   return version;
@@ -154,11 +171,11 @@ export async function generatorSettingsFor(
   replicas: number,
   faults: readonly FaultKind[] = faultsOn(system, host),
 ) {
-  const { operations, noise = [], nodes = replicas, cases, failoverMs = 0 } = system;
+  const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
   const workloadOptions = { noise, failoverMs, isRealTime: isRealTime(system, host) };
   const workloadSettings =
     operations === undefined ? {} : { asked: { operations, ...workloadOptions } };
-  return { replicas: nodes, faults, ...workloadSettings, ...(await cases?.()) };
+  return { replicas: nodes, faults, ...workloadSettings, ...(await system.cases?.()) };
 }
 
 /**

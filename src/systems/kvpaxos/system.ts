@@ -13,6 +13,7 @@ import { simulate } from './hosts/sim/simulate.ts';
 import type { GenerationHooks } from '../../lab/generate/interpreter-types.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { STORE_VOCABULARY } from './vocabulary.ts';
 
 /** kvpaxos, or a variant of it, as a system under test. */
@@ -99,7 +100,7 @@ async function startProcessHost(
  * The kvpaxos case generator and shrinker. They are imported on demand because replica processes do
  * not need them.
  */
-export const STORE_SCENARIO_LOADERS: Pick<SystemUnderTest, 'cases' | 'shrinking'> = {
+export const STORE_SCENARIO_LOADERS: Required<Pick<SystemUnderTest, 'cases' | 'shrinking'>> = {
   cases: async () => (await import('./generate/generator.ts')).STORE_CASES,
   shrinking: async () => (await import('./shrink/shrinking.ts')).KVPAXOS_SHRINK_HOOKS,
 };
@@ -107,8 +108,18 @@ export const STORE_SCENARIO_LOADERS: Pick<SystemUnderTest, 'cases' | 'shrinking'
 export const loadExtendedCases = async (): Promise<GenerationHooks> =>
   (await import('./generate/generator.ts')).EXTENDED_STORE_CASES;
 
+const SINGLE_KEY_KINDS: readonly string[] = ['get', 'put', 'append', 'delete', 'cas'];
+
+const isSingleKey = ({ clients }: Scenario): boolean =>
+  clients.every(({ operations }) =>
+    operations.every(({ operation }) => SINGLE_KEY_KINDS.includes(operation.kind)),
+  );
+
 /**
  * Creates a system under test from kvpaxos, optionally with some of its rules replaced.
+ *
+ * A copy of the system that replaces `start` receives only the single-key operations of
+ * `KvOperation`. To receive all operations, also give the copy `cases: () => original.cases!()`.
  *
  * @example
  * ```ts
@@ -135,6 +146,12 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     hasForerunners: usesExtendedSearch,
   };
   const module = variant.module ?? null;
+  const start: SystemUnderTest['start'] = (host) =>
+    host === 'sim'
+      ? Promise.resolve(startSimulator(code))
+      : startProcessHost(host, module, variant.name, code);
+  // User code that wraps `start` sees the scenarios, and its types promise single-key operations.
+  const isWrapped = (system?: SystemUnderTest): boolean => (system?.start ?? start) !== start;
   return {
     name: variant.name,
     description: variant.description,
@@ -152,12 +169,15 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     ...(variant.replicas === undefined ? {} : { replicas: variant.replicas }),
     module,
     ...STORE_SCENARIO_LOADERS,
-    ...(usesExtendedSearch ? { cases: loadExtendedCases } : {}),
-    known: async () => (await import('./known-scenarios.ts')).loadKnownScenarios(),
-    start: (host) =>
-      host === 'sim'
-        ? Promise.resolve(startSimulator(code))
-        : startProcessHost(host, module, variant.name, code),
+    cases() {
+      const isExtended = usesExtendedSearch && !isWrapped(this);
+      return isExtended ? loadExtendedCases() : STORE_SCENARIO_LOADERS.cases();
+    },
+    async known() {
+      const scenarios = (await import('./known-scenarios.ts')).loadKnownScenarios();
+      return isWrapped(this) ? scenarios.filter(isSingleKey) : scenarios;
+    },
+    start,
   };
 }
 
