@@ -1,6 +1,6 @@
 // Defines which directories may import which. The rules also apply to type-only imports.
 const PURE =
-  '^(checker/src/(?!(cli|page/client|race|record|text|vitest)/)|src/(base|systems/kvpaxos/(kv|protocol|storage|paxos|replica|explore|client|hosts/sim|hosts/world|mutants))/)';
+  '^(checker/src/(?!(cli|page/client|race|record|text|vitest)/)|src/(base|systems/kvpaxos/(kv|protocol|storage|paxos|replica|explore|client|server|hosts/sim|hosts/world|mutants))/)';
 /** The checker's core types, which every checker layer may import. */
 const CORE_TYPES = ['model', 'history', 'history-error', 'result', 'timeline'].map(
   (name) => `checker/src/${name}.ts`,
@@ -74,7 +74,7 @@ const allow = {
   'src/systems/kvpaxos/kv': ['checker/src/index.ts', 'src/base'],
   'src/systems/kvpaxos/protocol': [
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
   ],
   'src/systems/kvpaxos/storage': ['src/base', 'src/systems/kvpaxos/protocol'],
   'src/lab/faults': ['src/base', 'src/lab/generate/(draft|pick)[.]ts', 'src/lab/scenario'],
@@ -91,8 +91,20 @@ const allow = {
   ],
   'src/systems/kvpaxos/client': [
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
     'src/systems/kvpaxos/protocol',
+  ],
+  'src/systems/kvpaxos/server': [
+    'src/base',
+    'src/systems/kvpaxos/kv',
+    'src/systems/kvpaxos/protocol',
+    'src/systems/kvpaxos/replica',
+  ],
+  'src/systems/kvpaxos/history': [
+    'checker/src/index.ts',
+    'src/systems/kvpaxos/kv/(commit|operation|stream-operations)',
+    'src/systems/kvpaxos/protocol/settings.ts',
+    'src/lab/(run|scenario)',
   ],
   'src/systems/kvpaxos/explore': [
     'checker/src/index.ts',
@@ -119,6 +131,8 @@ const allow = {
     'src/systems/kvpaxos/storage',
     'src/lab/faults',
     'src/systems/kvpaxos/client',
+    'src/systems/kvpaxos/server',
+    'src/systems/kvpaxos/history/check.ts',
     'src/systems/kvpaxos/paxos/quorum.ts',
     'src/systems/kvpaxos/paxos/rules.ts',
     'src/systems/kvpaxos/replica',
@@ -130,7 +144,7 @@ const allow = {
     'checker/src/index.ts',
     'src/base',
     'src/systems/kvpaxos/(mutants|explanation|[^/]+[.]ts)',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|model|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|model|operation|stream-operations)',
     'src/systems/kvpaxos/protocol',
     'src/lab/faults',
     'src/systems/kvpaxos/client/(outcome|session)[.]ts',
@@ -138,13 +152,13 @@ const allow = {
     'src/systems/kvpaxos/replica',
     'src/systems/kvpaxos/hosts',
     'src/systems/kvpaxos/narrative/(cluster-descriptions|names)[.]ts',
-    'src/systems/kvpaxos/(generate|shrink)',
+    'src/systems/kvpaxos/(generate|shrink|history)',
     'src/lab',
   ],
   'src/systems/kvpaxos/(generate|shrink)': [
     'src/base',
     'src/systems/kvpaxos/(fault-descriptors|faults)[.]ts',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
     'src/systems/kvpaxos/protocol/(configuration|settings)[.]ts',
     'src/lab',
   ],
@@ -170,15 +184,15 @@ const allow = {
   'src/systems/kvpaxos/narrative': [
     'checker/src/index.ts',
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
-    'src/systems/kvpaxos/(type-extensions|faults|fault-descriptors)[.]ts',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
+    'src/systems/kvpaxos/(type-extensions|faults|fault-descriptors|hosts/library-ids)[.]ts',
     'src/systems/kvpaxos/protocol',
     'src/lab',
   ],
   'src/systems/kvpaxos/panels': [
     'checker/src/index.ts',
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
     'src/systems/kvpaxos/(type-extensions|fault-descriptors)[.]ts',
     'src/systems/kvpaxos/protocol',
     'src/systems/kvpaxos/hosts/observed-run.ts',
@@ -199,7 +213,7 @@ const allow = {
   'src/report': [
     'checker/src/index.ts',
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
     'src/systems/kvpaxos/protocol',
     'src/systems/kvpaxos/(type-extensions|faults|fault-descriptors|model-override)[.]ts',
     'src/systems/kvpaxos/hosts/esbuild.ts',
@@ -210,7 +224,7 @@ const allow = {
   'src/schemas': [
     'checker/src/index.ts',
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation)',
+    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
     'src/systems/kvpaxos/protocol',
     'src/systems/kvpaxos/(type-extensions|faults|(operation|scenario)-schema)[.]ts',
     'src/systems/kvpaxos/hosts/live/config.ts',

@@ -9,7 +9,11 @@ import { OPERATION_KINDS, OPERATIONS } from '../systems/kvpaxos/kv/operations.ts
 import { parseWithSchema, VERBATIM_MESSAGE } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { assertSameType } from '../lab/scenario/schema.ts';
-import { kvOperationSchema, STREAM_RESULTS, valuesSchema } from '../systems/kvpaxos/operation-schema.ts';
+import {
+  kvOperationSchema,
+  STREAM_RESULTS,
+  valuesSchema,
+} from '../systems/kvpaxos/operation-schema.ts';
 import { asStream } from '../systems/kvpaxos/kv/stream-operations.ts';
 import type { SpecName } from './specs.ts';
 
@@ -21,7 +25,9 @@ export interface HistoryFile<I = KvOperation, O = KvResult> {
 
 const KV_RESULT = 'a string, true, false or null';
 const kvResultSchema = z
-  .union([z.string(), z.boolean(), z.null(), valuesSchema, ...Object.values(STREAM_RESULTS)], { error: KV_RESULT })
+  .union([z.string(), z.boolean(), z.null(), valuesSchema, ...Object.values(STREAM_RESULTS)], {
+    error: KV_RESULT,
+  })
   .describe(
     'get returns the value, or null if the key is absent. cas returns whether it took effect. commit returns true, or the actual values of the compared keys. list-entries returns a list of pairs of key and value. watch-keys returns its events. Other operations return null.',
   ) as unknown as z.ZodType<KvResult>;

@@ -10,7 +10,7 @@ import { createCliHarness } from './cli-harness.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-describe.each([3, 4, 5, 6, 7, 8, 9, 10])('files saved under protocol version %i', (version) => {
+describe.each([3, 4, 5, 6, 7, 8, 9, 10, 11])('files saved under protocol version %i', (version) => {
   function copyFixture(name: string): string {
     const file = new URL(`fixtures/protocol-${String(version)}/${name}`, import.meta.url);
     copyFileSync(file, join(cli.folder, name));

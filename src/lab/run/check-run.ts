@@ -10,6 +10,7 @@ import {
   kvModel,
   minimalCore,
   operationsOf,
+  verifyWitness,
 } from 'linlab/porcupine';
 import type { RunFailure, RunOutcome } from './outcome.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -169,15 +170,35 @@ function explainKvViolation(
   return violation(anomaly, sentence, core);
 }
 
+function linearizableResult(witness: RunCheckResult['witness']): RunCheckResult {
+  const explanation = 'every operation took effect atomically between its call and its return';
+  return {
+    verdict: 'linearizable',
+    anomaly: null,
+    signature: null,
+    explanation,
+    core: [],
+    witness,
+  };
+}
+
 /**
  * Checks a history for linearizability. If a custom `model` is given, violations are explained in
  * terms of its operations.
  */
-function checkRunHistory(history: KvHistory, statesMax: number, model?: AnyModel): RunCheckResult {
+function checkRunHistory(
+  { history, model, witness: proposedOrder }: CheckableOutcome,
+  statesMax: number,
+): RunCheckResult {
   const operations: readonly Operation<OperationInput, unknown>[] = operationsOf(history);
   const effectiveModel: AnyModel = model ?? kvModel;
   let result: CheckResult;
   try {
+    if (
+      proposedOrder !== undefined &&
+      verifyWitness(effectiveModel, operations, proposedOrder) === undefined
+    )
+      return linearizableResult(proposedOrder);
     result = checkOperations(effectiveModel, operations, { maxStates: statesMax });
   } catch (error) {
     if (model === undefined) throw error;
@@ -186,12 +207,8 @@ function checkRunHistory(history: KvHistory, statesMax: number, model?: AnyModel
     return { verdict: 'unknown', ...emptyFields, explanation };
   }
   switch (result.verdict) {
-    case 'linearizable': {
-      const explanation = 'every operation took effect atomically between its call and its return';
-      const { witness } = result;
-      const emptyFields = { anomaly: null, signature: null };
-      return { verdict: 'linearizable', ...emptyFields, explanation, core: [], witness };
-    }
+    case 'linearizable':
+      return linearizableResult(result.witness);
     case 'unknown':
       return unknownResult(operations, result, statesMax);
     case 'violation': {
@@ -219,11 +236,12 @@ function findWeakestViolation(results: readonly GuaranteeResult[]): GuaranteeRes
  * linearizability.
  */
 function checkRunGuarantees(
-  { history, model }: CheckableOutcome,
+  outcome: CheckableOutcome,
   requestedGuarantees: readonly Guarantee[],
   sessionOf: SessionMapping,
   statesMax: number | null,
 ): RunCheckResult {
+  const { history, model } = outcome;
   let guarantees: readonly GuaranteeResult[];
   try {
     guarantees = checkGuarantees(
@@ -240,7 +258,7 @@ function checkRunGuarantees(
   }
   const weakestViolation = findWeakestViolation(guarantees);
   if (weakestViolation?.guarantee === 'linearizable') {
-    return { ...checkRunHistory(history, statesMax ?? STATES_MAX, model), guarantees };
+    return { ...checkRunHistory(outcome, statesMax ?? STATES_MAX), guarantees };
   }
   if (weakestViolation !== undefined) {
     const { guarantee, explanation, core } = weakestViolation;
@@ -267,7 +285,7 @@ function mostSevereFailure(failures: readonly RunFailure[]): RunFailure | undefi
 /** The fields of a run's outcome that determine its verdict. */
 export type CheckableOutcome = Pick<
   RunOutcome,
-  'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'complaint'
+  'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'witness' | 'complaint'
 > &
   Partial<Pick<RunOutcome, 'steps'>>;
 
@@ -317,7 +335,7 @@ export function checkRun(
     return violation(anomaly, sentence, core);
   }
   const checkResult = isLinearizabilityOnly(guarantees)
-    ? checkRunHistory(outcome.history, statesMax ?? STATES_MAX, outcome.model)
+    ? checkRunHistory(outcome, statesMax ?? STATES_MAX)
     : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax);
   if (failure === undefined) {
     const reason = undecidedReason(outcome);

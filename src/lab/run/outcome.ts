@@ -103,6 +103,11 @@ export interface RunOutcome extends RunLog {
   readonly history: History<ClientOperation, KvOutput>;
   /** The sequential model to check the history against. Default: the key-value model. */
   readonly model?: AnyModel;
+  /**
+   * An order of the operations that may be a valid linearization, as indices in
+   * `operationsOf(history)`. If it is valid, the checker does not need to search.
+   */
+  readonly witness?: readonly number[];
   /** A violation found by a system-specific check. */
   readonly complaint?: CustomViolation;
   /**

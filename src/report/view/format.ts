@@ -13,7 +13,11 @@ import type { KvOperation, KvResult } from '../../systems/kvpaxos/kv/operation.t
 import type { KvFormatter } from '../../systems/kvpaxos/kv/operation-descriptor.ts';
 import { argumentsOf } from '../../systems/kvpaxos/kv/operation-arguments.ts';
 import { operationDescriptor } from '../../systems/kvpaxos/kv/operations.ts';
-import { asStream, describeStream, describeStreamResult } from '../../systems/kvpaxos/kv/stream-operations.ts';
+import {
+  asStream,
+  describeStream,
+  describeStreamResult,
+} from '../../systems/kvpaxos/kv/stream-operations.ts';
 import type { Command } from '../../systems/kvpaxos/protocol/command.ts';
 import { describeConfiguration } from '../../systems/kvpaxos/narrative/cluster-descriptions.ts';
 import { processName, requestName } from '../../systems/kvpaxos/narrative/names.ts';

@@ -12,8 +12,10 @@ import { asStream } from './kv/stream-operations.ts';
 type History = RunOutcome['history'];
 
 export function modelOverrideFor(history: History): Pick<RunOutcome, 'model'> {
-  const hasStreams = history.some(({ input }) => input !== undefined && asStream(input) !== null);
-  const model = hasStreams ? clientModel(history, []) : modelFor(history);
+  const needsClientModel = history.some(
+    ({ input }) => input !== undefined && (asStream(input) !== null || 'ttlMs' in input),
+  );
+  const model = needsClientModel ? clientModel(history, []) : modelFor(history);
   return model === undefined ? {} : { model: model as unknown as AnyModel };
 }
 
@@ -21,6 +23,6 @@ export function modelOverrideFor(history: History): Pick<RunOutcome, 'model'> {
 export function clientChecksFor(
   history: History,
   context: RunContext = {},
-): Pick<RunOutcome, 'model' | 'complaint' | 'undecided'> {
+): Pick<RunOutcome, 'model' | 'witness' | 'complaint' | 'undecided'> {
   return { ...modelOverrideFor(history), ...checkClientGuarantees(history, context) };
 }

@@ -67,7 +67,11 @@ export const STREAM_RESULTS = {
   'watch-keys': z.strictObject({
     after: z.int().nullable(),
     events: z.array(
-      z.strictObject({ kind: z.enum(['state', 'change']), revision: z.int(), entries: entriesSchema }),
+      z.strictObject({
+        kind: z.enum(['state', 'change']),
+        revision: z.int(),
+        entries: entriesSchema,
+      }),
     ),
   }),
 };

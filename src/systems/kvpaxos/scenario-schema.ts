@@ -76,9 +76,13 @@ const settingsSchema = z.strictObject({
   keyUnitsMax: z.exactOptional(positive('Maximum key length, in UTF-16 code units.')),
   valueUnitsMax: z.exactOptional(positive('Maximum value length, in UTF-16 code units.')),
   clockSkewMs: z.exactOptional(
-    positiveMs("Largest clock error at which a new leader still trusts its clock, in milliseconds."),
+    positiveMs(
+      'Largest clock error at which a new leader still trusts its clock, in milliseconds.',
+    ),
   ),
-  quotaBytes: z.exactOptional(positive('Size of the store above which writes are refused, in bytes.')),
+  quotaBytes: z.exactOptional(
+    positive('Size of the store above which writes are refused, in bytes.'),
+  ),
   messageEntries: z.exactOptional(
     positive('Maximum number of entries in a page, a response to a watch or a catch-up message.'),
   ),
@@ -139,7 +143,9 @@ const clusterSchema = z.strictObject({
     .exactOptional(z.literal([1, 2, 3]))
     .describe('The newest wire and disk format that the replicas support at the start of the run.'),
   clockOffsetsMs: z
-    .exactOptional(z.array(boundedInt(0, CLOCK_OFFSET_MS_MAX, 'Offset of the replica at this index.')))
+    .exactOptional(
+      z.array(boundedInt(0, CLOCK_OFFSET_MS_MAX, 'Offset of the replica at this index.')),
+    )
     .describe("How far ahead each replica's clock is at the start of the run, in milliseconds."),
   fullStack: z
     .exactOptional(z.literal(true))

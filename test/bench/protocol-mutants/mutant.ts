@@ -8,10 +8,10 @@ import { applyEdit, listEdits } from './edits.ts';
 
 export const KVPAXOS_DIRECTORY = new URL('../../../src/systems/kvpaxos/', import.meta.url).pathname;
 
-const MUTATED_DIRECTORIES = ['replica', 'paxos', 'kv', 'client'];
+const MUTATED_DIRECTORIES = ['replica', 'paxos', 'kv', 'client', 'server'];
 /** These files only describe or check a replica and cannot change its behavior. */
 const EXCLUDED_FILES =
-  /\/(describe|digest|invariants|coverage-points|model|describe-commit|operation-arguments)\.ts$/;
+  /\/(describe|digest|invariants|coverage-points|model|describe-commit|operation-arguments|stream-operations)\.ts$/;
 
 export interface Mutant extends Edit {
   /**

@@ -84,6 +84,10 @@ const settings = optional<NonNullable<ClusterPlan['settings']>>({
   valueUnitsMax: positive,
   batchUnits: fc.integer({ min: 32, max: 1 << 20 }),
   gathersReads: fc.boolean(),
+  clockSkewMs: positiveMs,
+  quotaBytes: positive,
+  messageEntries: positive,
+  retainedEntries: positive,
 });
 
 function cluster(replicas: number, spares: number): fc.Arbitrary<ClusterPlan> {
@@ -97,6 +101,9 @@ function cluster(replicas: number, spares: number): fc.Arbitrary<ClusterPlan> {
     quorums,
     clocksPerMille: fc.array(clock, { maxLength: replicas + spares }),
     software: fc.constantFrom(1 as const, 2 as const),
+    clockOffsetsMs: fc.array(ms, { maxLength: replicas + spares }),
+    fullStack: fc.constant(true as const),
+    disconnects: fc.constant(true as const),
   }).map((rest) => (spares === 0 ? rest : { spares, ...rest }));
 }
 

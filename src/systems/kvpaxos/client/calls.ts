@@ -153,7 +153,8 @@ export class Calls {
       checkCommitSupport(this.queries, this.#options, (isSupported) => {
         this.#commitSupport = isSupported ? 'known' : 'unknown';
         for (const call of isSupported ? [] : this.#waiting.values()) {
-          if (asCommit(call.operation) !== null) this.#failWaiting(call, failure(COMMITS_UNSUPPORTED));
+          if (asCommit(call.operation) !== null)
+            this.#failWaiting(call, failure(COMMITS_UNSUPPORTED));
         }
         this.#sendWaiting();
       });

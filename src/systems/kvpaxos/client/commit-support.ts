@@ -21,7 +21,8 @@ export function checkCommitSupport(
 ): void {
   let [unanswered, hasOldFormat] = [replicas, false];
   const onStatus = (status: unknown): void => {
-    const format = (status as { configuration: Configuration | null } | null)?.configuration?.format;
+    const format = (status as { configuration: Configuration | null } | null)?.configuration
+      ?.format;
     const isSupported = format !== undefined && format >= COMMIT_FORMAT;
     if (format !== undefined && !isSupported) hasOldFormat = true;
     if (--unanswered > 0 && !isSupported) return;

@@ -33,9 +33,9 @@ export class Listing extends Stream<ListedPage> {
     super(context);
     this.#mode = mode;
     this.#request = request;
-    const { calls, options } = context;
-    // A stale view shows one replica's state, so it starts with the replica that the user named.
-    this.#replica = mode === 'stale' ? replicaId(options.firstReplica) : calls.session.target;
+    // Start with the client's first replica if it is connected, so that listings spare the leader.
+    const { firstReplica, replicas } = context.options;
+    this.#replica = this.replicaAfter(replicaId(firstReplica + replicas - 1));
   }
 
   protected fetch(): void {

@@ -5,6 +5,7 @@ import type { ChangedEntries } from '../kv/commit.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
 import { replicaId } from '../protocol/ids.ts';
 import type { ChangesResponse } from '../protocol/queries.ts';
+import { POLL_TIMEOUT_MS } from '../protocol/queries.ts';
 import { Listing } from './listing.ts';
 import type { StreamContext } from './stream.ts';
 import { Stream } from './stream.ts';
@@ -29,9 +30,6 @@ export type WatchEvent =
    */
   | { readonly kind: 'change'; readonly revision: number; readonly changes: ChangedEntries };
 
-/** It must be longer than the replica's long-poll timeout. */
-const POLL_TIMEOUT_MS = 3000;
-
 /** Yields non-empty batches of events, retrying through outages until it is aborted. */
 export class Watch extends Stream<readonly WatchEvent[]> {
   readonly #prefix: string;
@@ -40,50 +38,71 @@ export class Watch extends Stream<readonly WatchEvent[]> {
   /** False until a replica has reached the revision that the caller asked to resume from. */
   #isRevisionKnown = false;
   #replica: ReplicaId;
-  /** The numbers of `forgotten` and `behind` answers since the last successful poll. */
-  #problems = { forgotten: 0, behind: 0 };
+  /** The number of polls that have failed since the last successful one. */
+  #failures = 0;
+  #isForgotten = false;
+  /** Whether the replica has answered since the watch turned to it. */
+  #isReplicaAlive = false;
+  /** The number of polls that a replica must answer at once but did not. */
+  #missedProbes = 0;
 
   constructor(context: StreamContext, prefix: string, after: number | null) {
     super(context);
     this.#prefix = prefix;
     this.#revision = after;
+    // The leader, if the client knows it, is alive and learns of changes first.
     this.#replica = context.calls.session.target;
   }
 
   protected fetch(): void {
     const { calls, options } = this.context;
-    const { forgotten, behind } = this.#problems;
     const from = this.#revision;
-    const hasTriedAll = forgotten + behind >= options.replicas;
-    if (from === null || (hasTriedAll && forgotten > 0)) return this.#fetchState(null);
+    const hasTriedAll = this.#failures >= options.replicas;
+    if (from === null || (hasTriedAll && this.#isForgotten)) return this.#fetchState(null);
     // A revision that no replica has reached may belong to another cluster.
     if (hasTriedAll && !this.#isRevisionKnown) return this.#fetchState(from);
-    const query = { from, prefix: this.#prefix };
-    this.cancel = calls.queries.send(this.#replica, 'changes', query, POLL_TIMEOUT_MS, (answer) =>
-      this.#onChanges(answer as ChangesResponse | null),
-    );
+    // The first poll to a replica does not wait for changes, so that a dead replica is skipped
+    // quickly. That fails if all replicas are slow or of version 0.2.0, which always waits.
+    const isProbe = !this.#isReplicaAlive && this.#missedProbes < options.replicas;
+    const query = { from, prefix: this.#prefix, isProbe };
+    const timeoutMs = isProbe
+      ? options.timing.retryMs
+      : POLL_TIMEOUT_MS + 2 * options.timing.retryMs;
+    this.cancel = calls.queries.send(this.#replica, 'changes', query, timeoutMs, (answer) => {
+      if (isProbe && answer === null) this.#missedProbes++;
+      this.#onChanges(answer as ChangesResponse | null);
+    });
+  }
+
+  #switchReplica(): void {
+    this.#replica = this.replicaAfter(this.#replica);
+    this.#isReplicaAlive = false;
   }
 
   #onChanges(answer: ChangesResponse | null): void {
     if (answer === null || 'problem' in answer) {
-      if (answer !== null) this.#problems[answer.problem]++;
-      this.#replica = this.replicaAfter(this.#replica);
+      this.#failures++;
+      this.#isForgotten ||= answer?.problem === 'forgotten';
+      this.#switchReplica();
       return this.retryElsewhere(() => this.fetch());
     }
     this.#advanceTo(answer.next);
     const events = answer.changes.map(({ slot, changed }): WatchEvent => {
       return { kind: 'change', revision: slot + 1, changes: changed };
     });
+    if (answer.isCurrent === true) this.#missedProbes = 0;
     if (events.length > 0) return this.finish({ kind: 'ok', value: events });
     // An older replica does not say whether it is partitioned, in which case it sees no changes.
-    if (answer.isCurrent !== true) this.#replica = this.replicaAfter(this.#replica);
+    if (answer.isCurrent !== true) this.#switchReplica();
     this.fetch();
   }
 
   #advanceTo(revision: number): void {
     this.#revision = revision;
     this.#isRevisionKnown = true;
-    this.#problems = { forgotten: 0, behind: 0 };
+    this.#isReplicaAlive = true;
+    this.#failures = 0;
+    this.#isForgotten = false;
   }
 
   /** Yields the full state, or resumes from `resumeAt` if the cluster has reached that revision. */

@@ -87,8 +87,8 @@ export function clientPlans(
     const afterMs = Math.floor((operation.pause * paceMs(knobs) * 2) / 100);
     const client = operation.client % plans.length;
     const plain = generateOperation(operation, knobs, client, operationIndex, keys, written);
-    const value = uniqueValue(operationIndex);
-    const planned = swarm === null ? plain : swarmOperation(swarm, plain, operation, { value, keys });
+    const context = { index: operationIndex, value: uniqueValue(operationIndex), keys };
+    const planned = swarm === null ? plain : swarmOperation(swarm, plain, operation, context);
     const isLocalRead = planned.kind === 'get' && (knobs.cluster.here + operationIndex) % 4 === 3;
     const after = usesTriggers
       ? generateOperationTrigger(operation, operationIndex, isReadOnlyClient(knobs, client))

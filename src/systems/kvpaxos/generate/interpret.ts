@@ -4,7 +4,6 @@
 
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
-import { REPLICAS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import type { Draft, Knobs } from '../../../lab/generate/draft.ts';
 import { KNOBS_MAX } from '../../../lab/generate/draft.ts';
 import { faultContextOf } from '../../../lab/generate/faults.ts';
@@ -47,6 +46,12 @@ function rollingUpgrade(replicas: number, fromMs: number): Fault[] {
   });
 }
 
+function quickRestarts({ restartsMs, firstReplica, voters }: Swarm): Fault[] {
+  return restartsMs.map((atMs): Fault => {
+    return { kind: 'crash', target: firstReplica ?? atMs % voters, atMs, forMs: 10 };
+  });
+}
+
 /**
  * Returns the fault kinds for ordinary cases. Data-directory faults have dedicated cases and are
  * excluded, unless the user selected the fault kinds explicitly.
@@ -85,7 +90,11 @@ function operationsMax({ values, commits, ttls, cluster }: Swarm): number {
   return commits || ttls || cluster.fullStack === true ? MULTI_KEY_OPERATIONS_MAX : Infinity;
 }
 
-function clusterFor(draft: Draft, { replicas, faults }: InterpretContext, swarm: Swarm | null): ClusterPlan | null {
+function clusterFor(
+  draft: Draft,
+  { replicas, faults }: InterpretContext,
+  swarm: Swarm | null,
+): ClusterPlan | null {
   const plan = generateCluster(draft.knobs.cluster, replicas, faults.includes('reconfigure'));
   if (swarm === null) return plan;
   const { valueUnitsMax: _smallLimit, ...withoutValueLimit } = plan?.settings ?? {};
@@ -98,8 +107,11 @@ function clusterFor(draft: Draft, { replicas, faults }: InterpretContext, swarm:
 
 function clientsFor(draft: Draft, strategy: Strategy, swarm: Swarm | null): ClientPlan[] {
   let plans = clientPlans(draft, hasTriggers(strategy), swarm);
-  if (swarm?.bursts === true) plans = withBursts(plans);
-  return swarm?.idles === true ? withIdlePeriod(plans, IDLE_MS) : plans;
+  if (swarm === null) return plans;
+  const { bursts, idles, firstReplica } = swarm;
+  if (bursts) plans = withBursts(plans);
+  if (idles) plans = withIdlePeriod(plans, IDLE_MS);
+  return firstReplica === null ? plans : plans.map((plan) => ({ firstReplica, ...plan }));
 }
 
 function scenarioFor(
@@ -109,12 +121,16 @@ function scenarioFor(
   swarm: Swarm | null = null,
 ): Scenario {
   const { replicas, faults: supportedKinds, strategy } = context;
-  const operations = originalDraft.operations.slice(0, swarm === null ? Infinity : operationsMax(swarm));
+  const operations = originalDraft.operations.slice(
+    0,
+    swarm === null ? Infinity : operationsMax(swarm),
+  );
   const knobs = knobsForStrategy(strategy, originalDraft, specialCase === 'faults');
   const draft = { ...originalDraft, operations, knobs };
   const cluster = clusterFor(draft, context, swarm);
   const totalReplicas = replicas + (cluster?.spares ?? 0);
   const faults = generateFaults(draft, context, totalReplicas, specialCase);
+  if (swarm !== null && supportedKinds.includes('crash')) faults.push(...quickRestarts(swarm));
   if (cluster?.software !== undefined && supportedKinds.includes('upgrade')) {
     faults.push(...rollingUpgrade(totalReplicas, UPGRADE_EVERY_MS));
   }
@@ -125,7 +141,10 @@ function scenarioFor(
     clients: clientsFor(draft, strategy, swarm),
     faults: faults.sort((left, right) => left.atMs - right.atMs),
     // Noise would keep the cluster from ever counting as healthy.
-    noise: swarm?.idles === true ? null : noiseOrNull(noiseForStrategy(strategy, draft.knobs, generateNoise(draft.knobs))),
+    noise:
+      swarm?.idles === true
+        ? null
+        : noiseOrNull(noiseForStrategy(strategy, draft.knobs, generateNoise(draft.knobs))),
     seed: draft.seed,
     overrides: [],
     progressWithinMs: PROGRESS_WITHIN_MS,
@@ -159,10 +178,13 @@ function steadyCase(
   return withLoad(interpret(draft, { ...context, strategy: 'random-walk' }), draft);
 }
 
-function swarmCase(draft: Draft, context: InterpretContext, specialCase: SpecialCase | null): Scenario {
+function swarmCase(
+  draft: Draft,
+  context: InterpretContext,
+  specialCase: SpecialCase | null,
+): Scenario {
   const swarm = drawSwarm(draft.seed, context.replicas);
-  const replicas = Math.min(context.replicas + swarm.extraVoters, REPLICAS_MAX);
-  return scenarioFor(draft, { ...context, replicas }, specialCase, swarm);
+  return scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
 }
 
 /**

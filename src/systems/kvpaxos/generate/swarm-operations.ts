@@ -19,10 +19,13 @@ const BOUNDARY_KEYS = ['', '__proto__', 'x\u{1f600}', 'x\ud800', 'x'.repeat(10),
 const MAXIMAL_KEYS = [0, 1].map((excess) => 'k'.repeat(DEFAULT_SETTINGS.keyUnitsMax + excess));
 
 /** Returns the keys of a case that would otherwise use `usual`. */
-export function swarmKeys({ values, listings, watches }: Swarm, usual: readonly string[]): readonly string[] {
+export function swarmKeys(
+  { values, listings, watches }: Swarm,
+  usual: readonly string[],
+): readonly string[] {
   if (values === 'boundary') return ['x', ...BOUNDARY_KEYS];
   if (values === 'maximal') return ['x', 'y', ...MAXIMAL_KEYS];
-  return listings || watches ? RANGE_KEYS.slice(0, 2 + usual.length) : usual;
+  return listings > 0 || watches ? RANGE_KEYS.slice(0, 2 + usual.length) : usual;
 }
 
 /** The store hashes values of at least this length lazily. */
@@ -39,10 +42,17 @@ function reshape({ values }: Swarm, value: string): string {
     case 'short':
       return value;
     case 'boundary':
-      return pick(['', `${value}\u{1f600}`, `${value}\udc00`, value], number % 8, around(BOUNDARY_LIMITS.valueUnitsMax));
+      return pick(
+        ['', `${value}\u{1f600}`, `${value}\udc00`, value],
+        number % 8,
+        around(BOUNDARY_LIMITS.valueUnitsMax),
+      );
     case 'large':
       // One value in sixteen fills all the space that an acceptor has for undecided commands.
-      return value.padEnd(number % 16 === 5 ? 11 * BATCH_UNITS : BATCH_UNITS - ((number * 23) % 40), '-');
+      return value.padEnd(
+        number % 16 === 5 ? 11 * BATCH_UNITS : BATCH_UNITS - ((number * 23) % 40),
+        '-',
+      );
     case 'long':
       return number % 2 === 0 ? value : around(LONG_UNITS);
     case 'maximal':
@@ -54,11 +64,17 @@ function reshape({ values }: Swarm, value: string): string {
 const UNWRITTEN = '?';
 
 /** Builds a commit on the operation's key and `other`, or returns null to keep the operation. */
-function buildCommit(operation: KvOperation, other: string, value: string, shape: number): Commit | null {
+function buildCommit(
+  operation: KvOperation,
+  other: string,
+  value: string,
+  shape: number,
+): Commit | null {
   const { key } = operation;
   if (operation.kind === 'append' || shape % 4 === 0) return null;
   // The condition always fails, so the commit acts as a read of both keys.
-  if (operation.kind === 'get') return { kind: 'commit', if: { [key]: UNWRITTEN, [other]: UNWRITTEN }, set: {} };
+  if (operation.kind === 'get')
+    return { kind: 'commit', if: { [key]: UNWRITTEN, [other]: UNWRITTEN }, set: {} };
   const from = operation.kind === 'cas' ? operation.from : null;
   if (shape % 4 === 1) return { kind: 'commit', if: {}, set: { [key]: value, [other]: value } };
   return shape % 4 === 2
@@ -67,40 +83,73 @@ function buildCommit(operation: KvOperation, other: string, value: string, shape
 }
 
 const TTLS_MS = [1, 20, 50, 100, 200, 400, 1000, 3_600_000];
-const RANGES = [{}, {}, {}, { prefix: 'x' }, { from: 'xa' }, { to: 'y' }, { prefix: 'x', from: 'xa' }, { from: 'x', to: 'z' }];
+const RANGES = [
+  {},
+  {},
+  {},
+  { prefix: 'x' },
+  { from: 'xa' },
+  { to: 'y' },
+  { prefix: 'x', from: 'xa' },
+  { from: 'x', to: 'z' },
+];
 
 function buildStream(swarm: Swarm, draft: OperationDraft): StreamOperation | null {
   const { kind, pick: shape, moment, client } = draft;
   // `kind` also selects the single-key operation, but not by its remainder.
-  if (swarm.listings && kind % 4 === 0) {
-    const pauseMs = pick([0, 0, 10, 60, 250], moment, 0);
-    return { kind: 'list-entries', ...pick(RANGES, shape, {}), ...(pauseMs > 0 ? { pauseMs } : {}) };
+  if (kind % 4 < swarm.listings) {
+    const pauseMs = pick([0, 0, 0, 20, 150, 400], moment, 0);
+    return {
+      kind: 'list-entries',
+      ...pick(RANGES, shape % swarm.ranges, {}),
+      ...(pauseMs > 0 ? { pauseMs } : {}),
+    };
   }
-  if (!swarm.watches || kind % 4 !== 1 || client % 2 === 1) return null;
+  if (!swarm.watches || kind % 4 !== 3 || client % 2 === 1) return null;
   const prefix = client % 4 === 0 ? '' : 'x';
   const forMs = pick([30, 100, 200, 400, 700, 1200], moment, 0);
   return { kind: 'watch-keys', prefix, forMs, ...(shape % 8 === 0 ? {} : { resume: true }) };
 }
 
-/** `value` is unique to the operation, and `keys` are the keys of the case. */
+/** An operation's index in its case, a value that is unique to it, and the keys of the case. */
+interface OperationContext {
+  readonly index: number;
+  readonly value: string;
+  readonly keys: readonly string[];
+}
+
 export function swarmOperation(
   swarm: Swarm,
   plain: KvOperation,
   draft: OperationDraft,
-  { value, keys }: { readonly value: string; readonly keys: readonly string[] },
+  { index, value, keys }: OperationContext,
 ): KvOperation {
+  // Fill the store first, so that listings have several pages.
+  if (swarm.listings > 0 && index === 0)
+    return asOperation({
+      kind: 'commit',
+      if: {},
+      set: Object.fromEntries(keys.map((key) => [key, value])),
+    });
   const stream = buildStream(swarm, draft);
   if (stream !== null) return streamOperation(stream);
   const texts = argumentsOf(plain).map((text) => (text === null ? null : reshape(swarm, text)));
   const operation = buildOperation(plain.kind, plain.key, () => texts.shift() ?? null);
   const written = reshape(swarm, value);
-  const other = pick(keys.filter((key) => key !== plain.key), draft.moment, 'y');
+  const other = pick(
+    keys.filter((key) => key !== plain.key),
+    draft.moment,
+    'y',
+  );
   const commit = swarm.commits ? buildCommit(operation, other, written, draft.pick) : null;
   if (!swarm.ttls || plain.kind === 'get' || draft.pause % 2 === 1)
     return commit === null ? operation : asOperation(commit);
   const isInvalid = swarm.values === 'boundary' && draft.moment % 4 === 0;
   const ttlMs = isInvalid ? 0 : pick(TTLS_MS, draft.pause >> 1, 1);
-  return asOperation({ ...(commit ?? { kind: 'commit', if: {}, set: { [plain.key]: written } }), ttlMs });
+  return asOperation({
+    ...(commit ?? { kind: 'commit', if: {}, set: { [plain.key]: written } }),
+    ttlMs,
+  });
 }
 
 /** A burst has this many calls, which a client issues without pausing. */
@@ -113,7 +162,9 @@ const BURST_SIZE = 4;
 export function withBursts(plans: readonly ClientPlan[]): ClientPlan[] {
   const inBurst = (planned: PlannedOperation, index: number): PlannedOperation => {
     const { after: _trigger, ...untriggered } = planned;
-    return index % BURST_SIZE === 0 ? { ...planned, afterMs: planned.afterMs * BURST_SIZE } : { ...untriggered, afterMs: 0 };
+    return index % BURST_SIZE === 0
+      ? { ...planned, afterMs: planned.afterMs * BURST_SIZE }
+      : { ...untriggered, afterMs: 0 };
   };
   return [0, 1]
     .map((parity) => plans.filter((_, client) => client % 2 === parity))

@@ -2,6 +2,7 @@
 // of features and draws a random subset of the size limits small, so that a short run reaches them.
 
 import { hashToUnitInterval, mixInt } from '../../../base/hash.ts';
+import { REPLICAS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import type { ClusterPlan } from '../../../lab/scenario/scenario.ts';
 import type { Settings } from '../protocol/settings.ts';
 
@@ -9,7 +10,10 @@ import type { Settings } from '../protocol/settings.ts';
 export interface Swarm {
   readonly commits: boolean;
   readonly ttls: boolean;
-  readonly listings: boolean;
+  /** The share of the operations that are listings, in quarters. */
+  readonly listings: number;
+  /** The number of different key ranges that listings use. */
+  readonly ranges: number;
   readonly watches: boolean;
   /** Clients issue several overlapping calls at once. */
   readonly bursts: boolean;
@@ -20,8 +24,12 @@ export interface Swarm {
    * `long`: long enough that the store hashes them lazily. `maximal`: at the client's own limits.
    */
   readonly values: 'short' | 'boundary' | 'large' | 'long' | 'maximal';
-  /** The change to the number of voters, which makes an odd cluster size even. */
-  readonly extraVoters: number;
+  /** The number of voters. It may differ from the campaign's, to cover even sizes and a sole voter. */
+  readonly voters: number;
+  /** The replica that every client contacts first, or null if they differ. */
+  readonly firstReplica: number | null;
+  /** The times of quick restarts, which hit `firstReplica` if it is set. */
+  readonly restartsMs: readonly number[];
   /** Additions to the cluster options. */
   readonly cluster: ClusterPlan;
 }
@@ -56,24 +64,34 @@ export function drawSwarm(seed: number, size: number): Swarm {
   let draws = 0;
   const random = (): number => hashToUnitInterval(mixInt(seed, 0x5a17), draws++);
   const chance = (share: number): boolean => random() < share;
-  const oneOf = <T>(...choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
+  const oneOf = <T>(...choices: readonly T[]): T =>
+    choices[Math.floor(random() * choices.length)] as T;
+  const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
+  const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
   const fullStack = chance(0.55);
-  const [listings, watches] = [fullStack && chance(0.4), fullStack && chance(0.4)];
+  const [listings, watches] = [fullStack ? oneOf(0, 0, 0, 1, 2) : 0, fullStack && chance(0.4)];
   const [commits, ttls, bursts, idles] = [chance(0.25), chance(0.25), chance(0.3), chance(0.06)];
   const values = chance(0.01)
     ? 'maximal'
-    : oneOf<Swarm['values']>('boundary', 'large', chance(0.3) ? 'long' : 'short', 'short', 'short', 'short');
+    : oneOf<Swarm['values']>(
+        'boundary',
+        'large',
+        chance(0.3) ? 'long' : 'short',
+        'short',
+        'short',
+        'short',
+      );
   const small = Object.entries(SMALL_LIMITS).filter(() => chance(SMALL_LIMIT_SHARE));
   const settings: Partial<Settings> = {
     ...Object.fromEntries(small.map(([name, choices]) => [name, oneOf(...choices)])),
-    ...(chance(listings || watches ? 0.75 : 0.25) ? { messageEntries: oneOf(1, 1, 2, 3) } : {}),
+    ...(chance(listings > 0 || watches ? 0.75 : 0.25) ? { messageEntries: oneOf(1, 1, 2, 3) } : {}),
     ...(!fullStack && chance(0.5) ? { gathersReads: true } : {}),
     ...(values === 'boundary' ? BOUNDARY_LIMITS : {}),
     ...(values === 'large' ? { batchUnits: BATCH_UNITS } : {}),
     ...(idles ? { sessionTtlMs: oneOf(1000, 3000) } : {}),
     ...(ttls && chance(0.4) ? { clockSkewMs: oneOf(50, 400) } : {}),
   };
-  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * size) : -1;
+  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * voters) : -1;
   const offsetOf = (_: unknown, replica: number): number =>
     replica === wrongClock ? oneOf(...CLOCK_OFFSETS_MS) : 0;
   const cluster: ClusterPlan = {
@@ -82,6 +100,23 @@ export function drawSwarm(seed: number, size: number): Swarm {
     ...(fullStack ? { fullStack } : {}),
     ...(fullStack && chance(0.5) ? { disconnects: true } : {}),
   };
-  const extraVoters = size % 2 === 1 && size > 1 && chance(0.2) ? oneOf(-1, 1) : 0;
-  return { commits, ttls, listings, watches, bursts, idles, values, extraVoters, cluster };
+  const firstReplica = chance(0.5) ? Math.floor(random() * voters) : null;
+  const restartsMs = chance(fullStack ? 0.3 : 0.1)
+    ? [0, 1, 2].map(() => Math.floor(random() * 1200))
+    : [];
+  const ranges = oneOf(1, Infinity);
+  return {
+    commits,
+    ttls,
+    listings,
+    ranges,
+    watches,
+    bursts,
+    idles,
+    values,
+    voters,
+    firstReplica,
+    restartsMs,
+    cluster,
+  };
 }

@@ -6,7 +6,7 @@ import type { CustomViolation } from '../../../lab/run/custom-violation.ts';
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { RunClocks } from './expiry-window.ts';
 import { expiryWindow } from './expiry-window.ts';
-import type { ModelInput } from './model.ts';
+import type { ModelInput } from './operations.ts';
 import { clientModel } from './model.ts';
 import type { JoinedWatches, ModelOperation } from './watches.ts';
 import { joinWatches } from './watches.ts';
@@ -20,7 +20,8 @@ export interface RunContext {
 
 /** The anomalies, in the order in which they are tried, each with its explanation. */
 export const CLIENT_ANOMALIES = {
-  'writes-reordered': 'Overlapping writes of one client did not take effect in the order of their calls.',
+  'writes-reordered':
+    'Overlapping writes of one client did not take effect in the order of their calls.',
   'expired-early': 'A key expired before its TTL had passed.',
   'expired-late': 'A key was still present after the latest time at which it should have expired.',
   'wrong-watch-events':
@@ -44,9 +45,11 @@ function constrain(
   const fromMs = history[operation.call]?.time ?? 0;
   const toMs = history[operation.return ?? -1]?.time ?? Infinity;
   let input: ModelInput = { ...operation.input, fromMs, toMs };
-  const isWrite = input.kind !== 'get' && input.kind !== 'list-entries' && input.kind !== 'watch-keys';
+  const isWrite =
+    input.kind !== 'get' && input.kind !== 'list-entries' && input.kind !== 'watch-keys';
   // An indeterminate write may take effect late, and a failed commit has no effect.
-  const isEffective = operation.return !== null && (input.kind !== 'commit' || operation.output === true);
+  const isEffective =
+    operation.return !== null && (input.kind !== 'commit' || operation.output === true);
   if (clientOf !== undefined && isWrite && isEffective && anomalies.includes('writes-reordered'))
     input = { ...input, order: { client: clientOf(operation.process), rank: operation.call } };
   if (clocks !== undefined && input.kind === 'commit' && typeof input.ttlMs === 'number') {
@@ -60,20 +63,36 @@ function constrain(
   return { ...operation, input };
 }
 
+/** Adds the completed watches, which have no effect, to an order of the other operations. */
+function withWatches(order: ModelOperation[], recorded: readonly ModelOperation[]): number[] {
+  for (const watch of recorded) {
+    if (watch.input.kind !== 'watch-keys' || watch.return === null) continue;
+    const lastBefore = order.findLastIndex((other) => (other.return ?? Infinity) < watch.call);
+    order.splice(lastBefore + 1, 0, watch);
+  }
+  return order.map(({ origin }) => origin);
+}
+
 const NO_WATCHES: JoinedWatches = { watches: [], operations: [] };
 
 /**
- * Returns the violated guarantee as `complaint`, or `undecided` if the search gave up. Returns
- * neither if the history is not even linearizable, which the caller must check.
+ * Returns a valid order as `witness`, the violated guarantee as `complaint`, or `undecided` if the
+ * search gave up. Returns none of them if there is nothing to check or the history is not even linearizable, which the caller must check.
  */
 export function checkClientGuarantees(
   history: History,
   context: RunContext,
-): Pick<RunOutcome, 'complaint' | 'undecided'> {
-  const hasTimedKeys = context.clocks !== undefined && history.some(({ input }) => 'ttlMs' in (input ?? {}));
-  const hasWatches = history.some(({ input }) => (input as ModelInput | undefined)?.kind === 'watch-keys');
+): Pick<RunOutcome, 'witness' | 'complaint' | 'undecided'> {
+  const hasTimedKeys =
+    context.clocks !== undefined && history.some(({ input }) => 'ttlMs' in (input ?? {}));
+  const hasWatches = history.some(
+    ({ input }) => (input as ModelInput | undefined)?.kind === 'watch-keys',
+  );
   if (context.clientOf === undefined && !hasTimedKeys && !hasWatches) return {};
-  const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({ ...operation, origin }));
+  const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({
+    ...operation,
+    origin,
+  }));
   const joined = joinWatches(recorded);
   if ('problem' in joined) {
     const sentence = `A watch ${joined.problem}.`;
@@ -81,17 +100,32 @@ export function checkClientGuarantees(
   }
   const calls = recorded.filter(({ input }) => input.kind !== 'watch-keys');
   const check = (anomalies: readonly Anomaly[]) => {
-    const { watches, operations: events } = anomalies.includes('wrong-watch-events') ? joined : NO_WATCHES;
+    const { watches, operations: events } = anomalies.includes('wrong-watch-events')
+      ? joined
+      : NO_WATCHES;
     const model = clientModel(history, watches);
     // The checker requires sequential processes, but one watch can stand for several operations.
     const operations = [...calls, ...events].map((operation, process) => ({
       ...constrain(operation, history, context, anomalies),
       process,
     }));
-    return { model, operations, result: checkOperations(model, operations, { maxStates: STATES_MAX }) };
+    return {
+      model,
+      operations,
+      result: checkOperations(model, operations, { maxStates: STATES_MAX }),
+    };
   };
-  const { verdict } = check(ANOMALIES).result;
-  if (verdict === 'linearizable' || check([]).result.verdict === 'violation') return {};
+  const strict = check(ANOMALIES);
+  const { verdict } = strict.result;
+  if (strict.result.verdict === 'linearizable') {
+    return {
+      witness: withWatches(
+        strict.result.witness.flatMap((at) => calls[at] ?? []),
+        recorded,
+      ),
+    };
+  }
+  if (check([]).result.verdict === 'violation') return {};
   for (const [index, anomaly] of verdict === 'violation' ? ANOMALIES.entries() : []) {
     const { model, operations, result } = check(ANOMALIES.slice(0, index + 1));
     if (result.verdict !== 'violation') continue;
@@ -104,5 +138,7 @@ export function checkClientGuarantees(
     };
     return { complaint };
   }
-  return { undecided: 'the check of write order, expiry times and watches reached its state limit' };
+  return {
+    undecided: 'the check of write order, expiry times and watches reached its state limit',
+  };
 }

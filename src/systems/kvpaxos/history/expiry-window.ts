@@ -3,7 +3,7 @@
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { Settings } from '../protocol/settings.ts';
 import { clockSkewMsOf, expiryGraceMs } from '../protocol/settings.ts';
-import type { ExpiryWindow } from './model.ts';
+import type { ExpiryWindow } from './operations.ts';
 
 /** The facts about a run that the bounds depend on. */
 export interface RunClocks {
@@ -31,7 +31,8 @@ export function expiryWindow(
   // Whatever the clocks read, log time advances at the rate of the leader's clock, and a new leader
   // moves it by at most the tolerated skew.
   let earliestMs = fromMs + (ttlMs - (terms - 1) * skewMaxMs) / fastest;
-  let latestMs = Math.max(toMs, lastTermMs) + (ttlMs + lateMs + (terms > 1 ? skewMaxMs : 0)) / slowest;
+  let latestMs =
+    Math.max(toMs, lastTermMs) + (ttlMs + lateMs + (terms > 1 ? skewMaxMs : 0)) / slowest;
   // If no leader can have had a reason to distrust its clock, log time is the time on those clocks.
   if (offsetMs + fastest * lastTermMs < skewMaxMs) {
     earliestMs = Math.max(earliestMs, (fromMs * slowest + ttlMs - offsetMs) / fastest);

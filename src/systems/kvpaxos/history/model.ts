@@ -1,46 +1,21 @@
 // The sequential specification of everything that a kvpaxos client can call. It is written
 // independently of the store's own code. Expiry is its only nondeterminism.
 
-import type { Model } from 'linlab/porcupine';
-import { ILLEGAL, nondeterministic, UNKNOWN } from 'linlab/porcupine';
+import type { KvCommitsOutput, Model } from 'linlab/porcupine';
+import { ILLEGAL, kvCommits, nondeterministic, UNKNOWN } from 'linlab/porcupine';
 import type { ChangedEntries, Commit } from '../kv/commit.ts';
-import type { KvOperation } from '../kv/operation.ts';
-import type { ListOperation, WatchOperation } from '../kv/stream-operations.ts';
-import { listedEntries } from '../kv/stream-operations.ts';
-
-/** The period within which a key with a TTL must expire, on the history's clock. */
-export interface ExpiryWindow {
-  readonly earliestMs: number;
-  readonly latestMs: number;
-}
-
-/** The changes that a watch reported after one `state` event. */
-export interface WatchedChanges {
-  readonly prefix: string;
-  readonly changes: readonly ChangedEntries[];
-}
-
-/** Optional facts about an operation, each of which makes the model stricter. */
-export interface Constraints {
-  /** The times of the call and the response. */
-  readonly fromMs?: number;
-  readonly toMs?: number;
-  /** When the keys that the operation writes must expire, if it has a TTL. */
-  readonly window?: ExpiryWindow;
-  /** A write must not take effect after a write of the same client with a higher rank. */
-  readonly order?: { readonly client: number; readonly rank: number };
-  /** The index of the watch whose `state` event this listing stands for. */
-  readonly startsWatch?: number;
-  /** The number of changes that a watch had reported when the operation returned. */
-  readonly received?: { readonly watch: number; readonly count: number };
-}
-
-export type ModelInput = (KvOperation | Commit | ListOperation | WatchOperation) & Constraints;
+import type { KvFormatter } from '../kv/operation-descriptor.ts';
+import { describeStream, describeStreamResult, listedEntries } from '../kv/stream-operations.ts';
+import type { ExpiryWindow, ModelInput, WatchedChanges } from './operations.ts';
+import { readsKey, writtenKeys } from './operations.ts';
+import { searchHints } from './search-hints.ts';
 
 interface Cell {
   /** `UNOBSERVED` replaces a value that nothing in the history can depend on. */
   readonly value: string | typeof UNOBSERVED;
   readonly window: ExpiryWindow | null;
+  /** A text that is the same for equal cells of the same key. */
+  readonly id: string;
 }
 
 interface State {
@@ -59,37 +34,16 @@ const ANY_TIME: ExpiryWindow = { earliestMs: -Infinity, latestMs: Infinity };
 type Writes = readonly (readonly [key: string, value: Cell['value'] | null])[];
 
 function stateOf(cells: State['cells'], cursors: State['cursors'], ranks: State['ranks']): State {
-  let id = `${cursors.join()}|${ranks.join()}`;
-  for (const key of [...cells.keys()].sort()) {
-    const { value, window } = cells.get(key) ?? {};
-    id += JSON.stringify([key, value, window?.earliestMs, window?.latestMs, window === null]);
-  }
-  return { cells, cursors, ranks, id };
+  const cellIds = Array.from(cells.values(), ({ id }) => id).sort();
+  return { cells, cursors, ranks, id: `${cursors.join()}|${ranks.join()}|${cellIds.join()}` };
 }
 
 const valueIn = (cells: State['cells'], key: string): Cell['value'] | null =>
   cells.get(key)?.value ?? null;
 
-function keysRead(input: ModelInput, cells: State['cells']): readonly string[] {
-  switch (input.kind) {
-    case 'get':
-    case 'append':
-    case 'cas':
-      return [input.key];
-    case 'commit':
-      return Object.keys(input.if);
-    case 'list-entries': {
-      const { prefix = '', from = '', to } = input;
-      const isListed = (key: string): boolean =>
-        key.startsWith(prefix) && key >= from && (to === undefined || key < to);
-      return [...cells.keys()].filter(isListed).sort();
-    }
-    case 'put':
-    case 'delete':
-    case 'watch-keys':
-      return [];
-  }
-}
+/** Returns the present keys that the operation reads. */
+const keysRead = (input: ModelInput, cells: State['cells']): readonly string[] =>
+  [...cells.keys()].filter((key) => readsKey(input, key));
 
 /** Returns whether the key's absence could explain the operation's result. */
 function mayBeAbsent(input: ModelInput, output: unknown, key: string): boolean {
@@ -101,13 +55,19 @@ function mayBeAbsent(input: ModelInput, output: unknown, key: string): boolean {
 }
 
 /** Returns the operation's writes, or `ILLEGAL` if it cannot return `output`. */
-function writesOf(cells: State['cells'], input: ModelInput, output: unknown): Writes | typeof ILLEGAL {
+function writesOf(
+  cells: State['cells'],
+  input: ModelInput,
+  output: unknown,
+): Writes | typeof ILLEGAL {
   const returning = (isRight: () => boolean, writes: Writes = []): Writes | typeof ILLEGAL =>
     output === UNKNOWN || isRight() ? writes : ILLEGAL;
   const holds = (entries: ChangedEntries): boolean =>
     entries.every(([key, value]) => valueIn(cells, key) === value);
   const reports = (entries: ChangedEntries, keys: readonly string[]): boolean =>
-    holds(entries) && entries.length === keys.length && entries.every(([key], at) => key === keys[at]);
+    holds(entries) &&
+    entries.length === keys.length &&
+    entries.every(([key], at) => key === keys[at]);
   switch (input.kind) {
     case 'get':
       return returning(() => output === valueIn(cells, input.key));
@@ -131,7 +91,7 @@ function writesOf(cells: State['cells'], input: ModelInput, output: unknown): Wr
         return reports(Object.entries(output), Object.keys(input.if));
       });
     case 'list-entries':
-      return returning(() => reports(listedEntries(output), keysRead(input, cells)));
+      return returning(() => reports(listedEntries(output), keysRead(input, cells).toSorted()));
     case 'watch-keys':
       return [];
   }
@@ -162,9 +122,10 @@ class Specification {
     }
     const cells = new Map(state.cells);
     for (const [key, value] of writes) {
-      const isObserved = typeof value === 'string' && this.#isObserved(value);
+      const stored = typeof value === 'string' && this.#isObserved(value) ? value : UNOBSERVED;
+      const id = JSON.stringify([key, stored, window]);
       if (value === null) cells.delete(key);
-      else cells.set(key, { value: isObserved ? value : UNOBSERVED, window });
+      else cells.set(key, { value: stored, window, id });
     }
     return stateOf(cells, cursors, state.ranks);
   }
@@ -184,6 +145,7 @@ class Specification {
   }
 
   step(initial: State, input: ModelInput, output: unknown): State[] {
+    if (output === UNKNOWN && writtenKeys(input).length === 0) return [initial];
     const { toMs = Infinity } = input;
     const results: State[] = [];
     // The loop also visits the states that it adds, which follow from expiry alone.
@@ -209,11 +171,19 @@ class Specification {
   }
 
   /** Expires `keys` and executes the operation, as one log entry. */
-  #execute(state: State, keys: readonly string[], input: ModelInput, output: unknown): State | null {
+  #execute(
+    state: State,
+    keys: readonly string[],
+    input: ModelInput,
+    output: unknown,
+  ): State | null {
     const { fromMs = -Infinity, order, startsWatch, received } = input;
     const cells =
-      keys.length === 0 ? state.cells : new Map([...state.cells].filter(([key]) => !keys.includes(key)));
-    const isOverdue = (key: string): boolean => (cells.get(key)?.window?.latestMs ?? Infinity) < fromMs;
+      keys.length === 0
+        ? state.cells
+        : new Map([...state.cells].filter(([key]) => !keys.includes(key)));
+    const isOverdue = (key: string): boolean =>
+      (cells.get(key)?.window?.latestMs ?? Infinity) < fromMs;
     const writes = writesOf(cells, input, output);
     if (writes === ILLEGAL || keysRead(input, cells).some(isOverdue)) return null;
     const hasTtl = input.kind === 'commit' && typeof input.ttlMs === 'number';
@@ -221,7 +191,8 @@ class Specification {
     const next = this.#apply(state, [...deletionsOf(keys), ...writes], window);
     if (next === null) return null;
     const { cursors, ranks } = next;
-    if (received !== undefined) return (cursors[received.watch] ?? -1) >= received.count ? next : null;
+    if (received !== undefined)
+      return (cursors[received.watch] ?? -1) >= received.count ? next : null;
     if (startsWatch !== undefined) return stateOf(next.cells, cursors.with(startsWatch, 0), ranks);
     if (order === undefined) return next;
     if ((ranks[order.client] ?? -1) > order.rank) return null;
@@ -262,23 +233,50 @@ function observedValuesIn(
   };
 }
 
+const FORMATTER: KvFormatter = {
+  key: (key) => JSON.stringify(key),
+  value: (value) => (value === null ? 'absent' : JSON.stringify(value)),
+};
+
+function describe(input: ModelInput, output: unknown): string {
+  if (input.kind !== 'list-entries' && input.kind !== 'watch-keys')
+    return kvCommits.describeOperation?.(input, output as KvCommitsOutput) ?? input.kind;
+  const result = output === UNKNOWN ? '?' : describeStreamResult(input, output, FORMATTER);
+  return `${describeStream(input, FORMATTER)} -> ${result}`;
+}
+
 /** Returns the model for the operations of `history`. It must not be used for other histories. */
 export function clientModel(
   history: Parameters<typeof observedValuesIn>[0],
   watches: readonly WatchedChanges[],
 ): Model<readonly State[], ModelInput, unknown> {
   const specification = new Specification(watches, observedValuesIn(history));
-  return nondeterministic<State, ModelInput, unknown>({
+  const expiringKeys = history.flatMap(({ input }) => {
+    const { set = {}, ttlMs } = Object(input) as Partial<Commit>;
+    return ttlMs === undefined ? [] : Object.keys(set);
+  });
+  const model = nondeterministic<State, ModelInput, unknown>({
     name: 'kvpaxos',
-    init: () => [stateOf(new Map(), watches.map(() => -1), [])],
+    init: () => [
+      stateOf(
+        new Map(),
+        watches.map(() => -1),
+        [],
+      ),
+    ],
     step: (state, input, output) => specification.step(state, input, output),
     equal: (left, right) => left.id === right.id,
     hash: ({ id }) => id,
+    describeOperation: describe,
     describeState: ({ cells }) =>
       JSON.stringify(
         Object.fromEntries(
-          [...cells].map(([key, { value }]) => [key, value === UNOBSERVED ? '(never read)' : value]),
+          [...cells].map(([key, { value }]) => [
+            key,
+            value === UNOBSERVED ? '(never read)' : value,
+          ]),
         ),
       ),
   });
+  return { ...model, ...searchHints(watches, [...new Set(expiringKeys)]) };
 }

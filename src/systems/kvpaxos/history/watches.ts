@@ -4,7 +4,7 @@
 import type { Operation } from 'linlab/porcupine';
 import type { ChangedEntries } from '../kv/commit.ts';
 import { watchRecord } from '../kv/stream-operations.ts';
-import type { ModelInput, WatchedChanges } from './model.ts';
+import type { ModelInput, WatchedChanges } from './operations.ts';
 
 /** An operation for the model, and the index of the recorded operation that it stems from. */
 export type ModelOperation = Operation<ModelInput, unknown> & { readonly origin: number };
@@ -47,9 +47,15 @@ export function joinWatches(recorded: readonly ModelOperation[]): JoinedWatches 
       operations.push({ ...operation, input: { ...input, received: place } });
     };
     for (const { kind, revision, entries } of events) {
-      if (previous === null ? kind === 'change' : revision <= previous - (kind === 'state' ? 1 : 0)) {
-        const before = previous === null ? 'before any state' : `after revision ${String(previous)}`;
-        return { origin, problem: `reported a ${kind} with revision ${String(revision)} ${before}` };
+      if (
+        previous === null ? kind === 'change' : revision <= previous - (kind === 'state' ? 1 : 0)
+      ) {
+        const before =
+          previous === null ? 'before any state' : `after revision ${String(previous)}`;
+        return {
+          origin,
+          problem: `reported a ${kind} with revision ${String(revision)} ${before}`,
+        };
       }
       previous = revision;
       if (kind === 'state') {
@@ -61,7 +67,10 @@ export function joinWatches(recorded: readonly ModelOperation[]): JoinedWatches 
         const changes = watches[place.watch]?.changes ?? [];
         const change = (changes[place.count] ??= byKey(entries));
         if (JSON.stringify(change) !== JSON.stringify(byKey(entries)))
-          return { origin, problem: `disagrees with an earlier watch at revision ${String(revision)}` };
+          return {
+            origin,
+            problem: `disagrees with an earlier watch at revision ${String(revision)}`,
+          };
         place = { watch: place.watch, count: place.count + 1 };
       }
       if (place !== undefined) places.set(nameOf(revision), place);

@@ -13,7 +13,9 @@ export function isFullStack({ cluster, clients }: Scenario): boolean {
   return (
     cluster?.fullStack === true ||
     cluster?.disconnects === true ||
-    clients.some(({ operations }) => operations.some(({ operation }) => asStream(operation) !== null))
+    clients.some(({ operations }) =>
+      operations.some(({ operation }) => asStream(operation) !== null),
+    )
   );
 }
 
@@ -33,7 +35,11 @@ export class WatchPositions {
   }
 
   /** Ends a watch operation and returns its result. */
-  finish({ prefix }: WatchOperation, after: WatchRecord['after'], events: readonly WatchEvent[]): KvResult {
+  finish(
+    { prefix }: WatchOperation,
+    after: WatchRecord['after'],
+    events: readonly WatchEvent[],
+  ): KvResult {
     const last = events.at(-1);
     if (last !== undefined) this.#revisions.set(prefix, last.revision);
     const recorded = events.map((event): RecordedEvent => {
@@ -50,8 +56,13 @@ const probeKeyOf = (prefix: string): string => `${prefix}p`;
  * Returns the operations with which the liveness check verifies that a client's first watch can
  * still be resumed: a delete under its prefix, and a watch of `forMs` that must report the delete.
  */
-export function watchProbe(planned: readonly PlannedOperation[], forMs: number): PlannedOperation[] {
-  const watch = planned.map(({ operation }) => asStream(operation)).find((stream) => stream?.kind === 'watch-keys');
+export function watchProbe(
+  planned: readonly PlannedOperation[],
+  forMs: number,
+): PlannedOperation[] {
+  const watch = planned
+    .map(({ operation }) => asStream(operation))
+    .find((stream) => stream?.kind === 'watch-keys');
   if (watch?.prefix === undefined) return [];
   const { prefix } = watch;
   return [

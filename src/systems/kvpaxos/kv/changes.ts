@@ -70,7 +70,12 @@ function dropOlderHalf(changes: ChangeFeed): void {
  * Records the changes made by the slot that was just executed. Discards the older half of the feed
  * if its keys and values exceed `unitsMax` code units.
  */
-export function recordChanges(changes: ChangeFeed, slot: number, store: KvStore, unitsMax: number): void {
+export function recordChanges(
+  changes: ChangeFeed,
+  slot: number,
+  store: KvStore,
+  unitsMax: number,
+): void {
   // A gap means that a snapshot was installed, so the changes in the skipped slots are unknown.
   if (slot !== changes.next) Object.assign(changes, { from: slot, slots: [], units: 0 });
   changes.next = slot + 1;

@@ -2,7 +2,7 @@
 // operations and commits. Any other kind of operation is modeled by its descriptor.
 
 import type { KvInput, KvState, KvValues, Model } from 'linlab/porcupine';
-import { ILLEGAL, kvCommits, kvExpiring, kvModel, UNKNOWN } from 'linlab/porcupine';
+import { ILLEGAL, kvCommits, kvModel, UNKNOWN } from 'linlab/porcupine';
 import type { KvOperation, KvResult } from './operation.ts';
 import type { KvAccessor, ApplyOptions } from './operation-descriptor.ts';
 import { argumentsOf } from './operation-arguments.ts';
@@ -123,7 +123,6 @@ export function modelFor(
 ): AnyStoreModel | undefined {
   const inputs = history.flatMap(({ input }) => input ?? []);
   const hasCustom = inputs.some(isCustom);
-  if (inputs.some((input) => 'ttlMs' in input)) return kvExpiring as unknown as AnyStoreModel;
   if (inputs.some(({ kind }) => kind === 'commit')) {
     return hasCustom ? extendedCommitModel : (commitModel as AnyStoreModel);
   }

@@ -69,10 +69,15 @@ export interface ViewUnavailable {
   readonly isPassing: boolean;
 }
 
+/** Time after which a poll gets an empty response, which shows that the replica is still alive. */
+export const POLL_TIMEOUT_MS = 1000;
+
 export interface ChangesQuery {
   /** The first slot that the client has not seen. */
   readonly from: number;
   readonly prefix: string;
+  /** Requests an immediate response, even if there are no changes. Default: `false`. */
+  readonly isProbe?: boolean;
 }
 
 export type ChangesResponse =

@@ -29,7 +29,8 @@ export function applyDecided(step: Step): void {
     if (slot === null) break;
     if (replica.changes !== null) replica.store.written ??= [];
     executeCommand(step, slot, takeForApply(replica.log, slot));
-    if (replica.changes !== null) recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
+    if (replica.changes !== null)
+      recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
     if (replica.isWatched) {
       step.effects.push({ kind: 'apply', slot, digest: appliedDigest(replica) });
     }

@@ -38,10 +38,14 @@ function growthOf(store: KvStore, operation: KvOperation): number {
  * Returns the reason why the leader must refuse a write, or null. Undecided proposals count as new
  * data, but only by their text, so a burst of new keys can exceed the quota slightly.
  */
-export function quotaError({ store, acceptor, capacity }: Replica, operation: KvOperation): string | null {
+export function quotaError(
+  { store, acceptor, capacity }: Replica,
+  operation: KvOperation,
+): string | null {
   const { quotaBytes } = capacity;
   if (quotaBytes === Infinity) return null;
   const [growth, usedBytes] = [growthOf(store, operation), storeBytes(store)];
-  if (growth <= 0 || usedBytes + acceptor.openUnits * UNIT_BYTES + growth <= quotaBytes) return null;
+  if (growth <= 0 || usedBytes + acceptor.openUnits * UNIT_BYTES + growth <= quotaBytes)
+    return null;
   return `the write would exceed the storage quota: ${String(usedBytes)} of ${String(quotaBytes)} bytes are in use; delete keys or raise the quota`;
 }

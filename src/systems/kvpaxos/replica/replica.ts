@@ -245,7 +245,10 @@ export function newReplica(
     timeMs: 0,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
-    capacity: { quotaBytes: settings.quotaBytes ?? Infinity, logUnits: scaleLimit(LOG_UNITS, settings) },
+    capacity: {
+      quotaBytes: settings.quotaBytes ?? Infinity,
+      logUnits: scaleLimit(LOG_UNITS, settings),
+    },
     role: { kind: 'follower' },
     leader: null,
     heardAtMs: DISTANT_PAST,

@@ -123,7 +123,10 @@ function validationError(operation: KvOperation, settings: Settings): string | n
  * Responds `unchanged` to a write for which the store has no room. The response cannot be `refused`,
  * because an earlier attempt may be in the log. See `cancelWrite` for what the client does.
  */
-function refuseIfOverQuota(step: Step, { client, request, operation }: MessageOf<'request'>): boolean {
+function refuseIfOverQuota(
+  step: Step,
+  { client, request, operation }: MessageOf<'request'>,
+): boolean {
   const { replica } = step;
   const reason = replica.role.kind === 'leader' ? quotaError(replica, operation) : null;
   if (reason === null || replica.pending.has(pendingKey(client, request))) return false;

@@ -31,7 +31,12 @@ export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
     offerSnapshot(step, to, fromSlot);
     return;
   }
-  const commands = decidedFrom(log, fromSlot, catchUpBatch(settings), scaleLimit(BATCH_UNITS, settings));
+  const commands = decidedFrom(
+    log,
+    fromSlot,
+    catchUpBatch(settings),
+    scaleLimit(BATCH_UNITS, settings),
+  );
   if (commands.length === 0) return;
   const decidedUpTo = log.firstUndecided;
   send(step, to, { kind: 'decided', fromSlot, commands, decidedUpTo, round: highestRound });
@@ -49,7 +54,12 @@ export function sendLatestDecisions(step: Step, to: ReplicaId): void {
     offerSnapshot(step, to, slotAt(0));
     return;
   }
-  const { length } = decidedFrom(log, base, catchUpBatch(settings), scaleLimit(BATCH_UNITS, settings));
+  const { length } = decidedFrom(
+    log,
+    base,
+    catchUpBatch(settings),
+    scaleLimit(BATCH_UNITS, settings),
+  );
   sendDecided(step, to, base + length < firstUndecided ? slotAt(firstUndecided - 1) : base);
 }
 

@@ -10,12 +10,7 @@ import { discardDecidedBelow, advanceLogTo } from '../paxos/log.ts';
 import type { Configuration } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { sessionAt, slotAt } from '../protocol/ids.ts';
-import {
-  BATCH_UNITS,
-  IN_FLIGHT_UNITS,
-  scaleLimit,
-  commandUnits,
-} from '../protocol/limits.ts';
+import { BATCH_UNITS, IN_FLIGHT_UNITS, scaleLimit, commandUnits } from '../protocol/limits.ts';
 import type { Settings } from '../protocol/settings.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import type {

@@ -59,7 +59,11 @@ export class AdmissionQueue {
   /** Delivers a request to the replica immediately, or queues it until there is capacity. */
   offer(message: ClientMessage): void {
     const mustWait = this.#waiting.size > 0 || this.#isFull();
-    if (!mustWait || !this.#needsProposal(message) || this.#waitingUnits >= WAITING_SHARE * this.#replica.capacity.logUnits) {
+    if (
+      !mustWait ||
+      !this.#needsProposal(message) ||
+      this.#waitingUnits >= WAITING_SHARE * this.#replica.capacity.logUnits
+    ) {
       this.#deliver(message);
       return;
     }

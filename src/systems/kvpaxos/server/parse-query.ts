@@ -39,6 +39,8 @@ export function parseViewQuery(json: string): ViewQuery | null {
 
 /** Returns null if the JSON payload is malformed. */
 export function parseChangesQuery(json: string): ChangesQuery | null {
-  const { from, prefix } = parseJson(json);
-  return isCount(from) && typeof prefix === 'string' ? { from, prefix } : null;
+  const { from, prefix, isProbe } = parseJson(json);
+  return isCount(from) && typeof prefix === 'string'
+    ? { from, prefix, isProbe: isProbe === true }
+    : null;
 }

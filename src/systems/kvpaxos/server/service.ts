@@ -42,6 +42,7 @@ export class ReplicaService {
   readonly #catchUp: CatchUpPipeline;
   readonly #views: ViewServer;
   readonly #watches: WatchServer;
+  #lastReadMs = Infinity;
 
   /**
    * `replica` must not have started yet. The service numbers its views and reads from `idBase`,
@@ -64,7 +65,7 @@ export class ReplicaService {
 
   /** Handles the start of the replica, a timer or a disk event. */
   onInput(input: Input): void {
-    const nowMs = this.#host.nowMs();
+    const nowMs = this.#readClock();
     this.#finishStep(step(this.#replica, input, nowMs), nowMs);
   }
 
@@ -73,14 +74,18 @@ export class ReplicaService {
   }
 
   onPeerDisconnected(peer: ReplicaId): void {
-    this.#finishStep(onPeerDisconnected(this.#replica, peer), this.#host.nowMs());
+    this.#finishStep(onPeerDisconnected(this.#replica, peer), this.#readClock());
   }
 
   /** Handles client messages that arrived together. Ignores those with a reserved client ID. */
   onClientMessages(received: readonly ClientMessage[]): void {
     const messages = received.filter(({ client }) => client <= CLIENT_ID_MAX);
-    if (messages.length > 1 && messages.every(isForLeader) && this.#admission.hasRoomFor(messages)) {
-      const nowMs = this.#host.nowMs();
+    if (
+      messages.length > 1 &&
+      messages.every(isForLeader) &&
+      this.#admission.hasRoomFor(messages)
+    ) {
+      const nowMs = this.#readClock();
       this.#finishStep(stepRequests(this.#replica, messages, nowMs), nowMs);
     } else for (const message of messages) this.#onClientMessage(message);
   }
@@ -99,7 +104,7 @@ export class ReplicaService {
    * malformed query is null.
    */
   onQuery(question: string, respond: (answer: unknown) => void): void {
-    const nowMs = this.#host.nowMs();
+    const nowMs = this.#readClock();
     if (question.startsWith('view ')) {
       const query = parseViewQuery(question.slice('view '.length));
       if (query === null) respond(null);
@@ -113,8 +118,22 @@ export class ReplicaService {
 
   /** Starts one heartbeat round for all queued reads. Call it when no more input is waiting. */
   flush(): void {
-    for (const effect of startBatchedReadRound(this.#replica, this.#host.nowMs()))
+    for (const effect of startBatchedReadRound(this.#replica, this.#readClock()))
       this.#host.perform(effect);
+  }
+
+  /**
+   * Returns the current time. A leader sends no heartbeats and reads no responses while its process
+   * is stalled, so a stall counts as at most one election timeout of its followers' silence.
+   */
+  #readClock(): number {
+    const nowMs = this.#host.nowMs();
+    const { role, settings } = this.#replica;
+    const excessMs = nowMs - this.#lastReadMs - settings.electionMs;
+    this.#lastReadMs = nowMs;
+    if (excessMs > 0 && role.kind === 'leader')
+      for (const progress of role.followers.values()) progress.heardAtMs += excessMs;
+    return nowMs;
   }
 
   #finishStep(effects: readonly Effect[], nowMs: number): void {

@@ -31,7 +31,7 @@ interface PendingOpen {
  * without use, and the least recently used view is closed when there are too many.
  */
 const UNUSED_MS_MAX = 60_000;
-const VIEWS_MAX = 8;
+const VIEWS_MAX = 1024;
 
 /** The replica may abandon a read without replying, so it times out after this many elections. */
 const READ_TIMEOUTS = 4;
@@ -48,8 +48,8 @@ export class ViewServer {
   readonly #pendingOpens = new Map<number, PendingOpen>();
   /** The open views, least recently used first. */
   readonly #views = new Map<number, { readonly index: FrozenIndex; readonly usedMs: number }>();
-  #lastRead: number;
-  #lastView = 0;
+  /** Views are not numbered from 0, or a reader could continue in another view after a restart. */
+  #lastId: number;
 
   /**
    * `send` submits a client request to the local replica. The caller must pass the replies to
@@ -57,7 +57,7 @@ export class ViewServer {
    */
   constructor(replica: Replica, idBase: number, send: (message: ClientMessage) => void) {
     this.#replica = replica;
-    this.#lastRead = idBase;
+    this.#lastId = idBase;
     this.#send = send;
   }
 
@@ -68,7 +68,7 @@ export class ViewServer {
     } else if ('view' in query) respond(this.#readPage(query, nowMs));
     else if (query.open === 'stale') respond(this.#open(query.first, nowMs));
     else {
-      const request = ++this.#lastRead;
+      const request = ++this.#lastId;
       this.#pendingOpens.set(request, { first: query.first, respond, sinceMs: nowMs });
       this.#send({ kind: 'read', client: VIEW_CLIENT, request, key: '', mode: 'here' });
     }
@@ -99,10 +99,11 @@ export class ViewServer {
   #open(first: PageRequest | undefined, nowMs: number): OpenedView | ViewUnavailable {
     const { id, configuration, store, settings, log, highestRound, timeMs } = this.#replica;
     if (configuration === null) return { problem: 'the replica has no data yet', isPassing: true };
-    const view = ++this.#lastView;
+    const view = ++this.#lastId;
     const page = first === undefined ? null : readViewPage(store.index, 0, first, settings);
     // A listing that fits in one page needs no view.
-    if (page?.next !== null) this.#views.set(view, { index: freezeIndex(store.index), usedMs: nowMs });
+    if (page?.next !== null)
+      this.#views.set(view, { index: freezeIndex(store.index), usedMs: nowMs });
     return {
       view,
       parts: endPosition(store.index),
@@ -115,7 +116,10 @@ export class ViewServer {
     };
   }
 
-  #readPage(query: Extract<ViewQuery, { readonly view: number }>, nowMs: number): ViewPage | ViewUnavailable {
+  #readPage(
+    query: Extract<ViewQuery, { readonly view: number }>,
+    nowMs: number,
+  ): ViewPage | ViewUnavailable {
     const index = this.#views.get(query.view)?.index;
     if (index === undefined) {
       const problem = 'the replica restarted, or closed the view because it was not read in time';

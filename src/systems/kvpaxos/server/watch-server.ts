@@ -5,12 +5,10 @@ import type { SlotChanges } from '../kv/changes.ts';
 import { changesFrom } from '../kv/changes.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { ChangesQuery, ChangesResponse } from '../protocol/queries.ts';
+import { POLL_TIMEOUT_MS } from '../protocol/queries.ts';
 import { hasActiveLeader } from '../replica/election.ts';
 import type { Replica } from '../replica/replica.ts';
 import { isServing } from '../replica/replica.ts';
-
-/** Time after which a poll gets an empty response, which shows that the replica is still alive. */
-const POLL_TIMEOUT_MS = 1000;
 
 /** Returns the changes from slot `from` onward, or null if the replica no longer has them all. */
 function retainedChanges({ changes, log }: Replica, from: number): readonly SlotChanges[] | null {
@@ -71,7 +69,8 @@ export class WatchServer {
   /** Handles a poll. `notify` must have been called after the replica's latest step. */
   onQuery(query: ChangesQuery, nowMs: number, respond: Poll['respond']): void {
     const response = buildResponse(this.#replica, query, nowMs);
-    if ('problem' in response || response.changes.length > 0) return respond(response);
+    if (query.isProbe === true || 'problem' in response || response.changes.length > 0)
+      return respond(response);
     const { prefix } = query;
     const poll = { prefix, respond, sinceMs: nowMs };
     const byPrefix = this.#pollsByPrefix.get(prefix.length) ?? new Map<string, Set<Poll>>();

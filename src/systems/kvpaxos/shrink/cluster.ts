@@ -15,7 +15,15 @@ function isQuorumSystem({ phase1, phase2 }: NonNullable<ClusterPlan['quorums']>,
 
 /** Removes cluster options that are empty, redundant or invalid for the given number of voters. */
 export function normalizeCluster(cluster: ClusterPlan, replicas: number): ClusterPlan {
-  const { spares = 0, settings = {}, quorums, clocksPerMille = [], software, fullStack, disconnects } = cluster;
+  const {
+    spares = 0,
+    settings = {},
+    quorums,
+    clocksPerMille = [],
+    software,
+    fullStack,
+    disconnects,
+  } = cluster;
   const offsets = cluster.clockOffsetsMs?.slice(0, replicas + spares) ?? [];
   const clocks = clocksPerMille.slice(0, replicas + spares);
   return {

@@ -18,7 +18,7 @@ function applySlots(changes: ChangeFeed, slots: number, value: string): Map<stri
     const key = String(slot % 7);
     if (slot % 3 === 0) applyOperation(store, { kind: 'append', key, value });
     else if (slot % 5 === 0) applyOperation(store, { kind: 'delete', key });
-    recordChanges(changes, slotAt(slot), store);
+    recordChanges(changes, slotAt(slot), store, 1 << 23);
     return new Map(store.values);
   });
 }
@@ -49,7 +49,7 @@ test('the change feed discards old slots at its size limit and returns null for 
 test('the change feed returns null for slots before an installed snapshot', () => {
   const changes = newChangeFeed();
   applySlots(changes, 4, 'a');
-  recordChanges(changes, slotAt(9), newKvStore());
+  recordChanges(changes, slotAt(9), newKvStore(), 1 << 23);
   expect(changesFrom(changes, slotAt(4))).toBeNull();
   expect(changesFrom(changes, slotAt(9))).toEqual([]);
 });
@@ -59,6 +59,6 @@ test('the change feed records only the last value when a slot writes a key twice
   const store = newKvStore();
   store.written = [];
   for (const value of ['a', 'b']) applyOperation(store, { kind: 'put', key: 'k', value });
-  recordChanges(changes, slotAt(0), store);
+  recordChanges(changes, slotAt(0), store, 1 << 23);
   expect(changesFrom(changes, slotAt(0))).toEqual([{ slot: 0, changed: [['k', 'b']] }]);
 });

@@ -42,14 +42,22 @@ const LOG_UNITS_MIN = 1 << 16;
 const MEASURE_EVERY_MS = 1000;
 const WARNING_SHARE = 0.9;
 
-export function capacityFor(settings: Settings, heapLimitBytes: number, disk: DiskUsage | null): Capacity {
+export function capacityFor(
+  settings: Settings,
+  heapLimitBytes: number,
+  disk: DiskUsage | null,
+): Capacity {
   const { usedBytes = 0, freeBytes = Infinity } = disk ?? {};
-  const heapShare = Math.max(heapLimitBytes - HEAP_RESERVE_BYTES, heapLimitBytes / 8) / HEAP_BYTES_PER_BYTE;
+  const heapShare =
+    Math.max(heapLimitBytes - HEAP_RESERVE_BYTES, heapLimitBytes / 8) / HEAP_BYTES_PER_BYTE;
   const room = Math.min(heapShare, (usedBytes + freeBytes) / DISK_BYTES_PER_BYTE);
   const logUnits = Math.min(heapShare / UNIT_BYTES, freeBytes / DISK_BYTES_PER_LOG_UNIT);
   return {
     quotaBytes: settings.quotaBytes ?? Math.floor(room),
-    logUnits: Math.min(scaleLimit(LOG_UNITS, settings), Math.max(LOG_UNITS_MIN, Math.floor(logUnits))),
+    logUnits: Math.min(
+      scaleLimit(LOG_UNITS, settings),
+      Math.max(LOG_UNITS_MIN, Math.floor(logUnits)),
+    ),
   };
 }
 
@@ -60,7 +68,10 @@ async function measureDisk(dir: string): Promise<DiskUsage | null> {
   let usedBytes = 0;
   for (const name of await readdir(dir).catch(() => [])) {
     // The replica may delete a file at any time.
-    usedBytes += await stat(join(dir, name)).then(({ blocks }) => blocks * 512, () => 0);
+    usedBytes += await stat(join(dir, name)).then(
+      ({ blocks }) => blocks * 512,
+      () => 0,
+    );
   }
   return { usedBytes, freeBytes: system.bavail * system.bsize };
 }

@@ -30,7 +30,9 @@ export class ClusterLogger {
     if (clockCorrectionMs === 0) return;
     const seconds = String(Math.round(Math.abs(clockCorrectionMs) / 1000));
     const [relation, cause] =
-      clockCorrectionMs < 0 ? ['ahead of', 'the cluster was down or a clock'] : ['behind', 'a clock'];
+      clockCorrectionMs < 0
+        ? ['ahead of', 'the cluster was down or a clock']
+        : ['behind', 'a clock'];
     this.#log(
       `this replica's clock is ${seconds} s ${relation} the time in the log, because ${cause} is or was wrong; keys expire by the time in the log`,
       'warn',

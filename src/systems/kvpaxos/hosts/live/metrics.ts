@@ -35,12 +35,28 @@ const METRICS: readonly Metric[] = [
   gauge('log_slots', 'Decided slots retained in the log.', ({ decidedUpTo, logFrom }) =>
     Math.max(0, decidedUpTo - logFrom),
   ),
-  gauge('store_bytes', 'Size of the store as the quota counts it.', ({ storage }) => storage?.storeBytes),
-  gauge('quota_bytes', 'Store size above which writes are refused.', ({ storage }) => storage?.quotaBytes),
+  gauge(
+    'store_bytes',
+    'Size of the store as the quota counts it.',
+    ({ storage }) => storage?.storeBytes,
+  ),
+  gauge(
+    'quota_bytes',
+    'Store size above which writes are refused.',
+    ({ storage }) => storage?.quotaBytes,
+  ),
   gauge('heap_used_bytes', 'JavaScript heap in use.', ({ storage }) => storage?.heapUsedBytes),
-  gauge('heap_limit_bytes', 'Limit of the JavaScript heap.', ({ storage }) => storage?.heapLimitBytes),
+  gauge(
+    'heap_limit_bytes',
+    'Limit of the JavaScript heap.',
+    ({ storage }) => storage?.heapLimitBytes,
+  ),
   gauge('disk_used_bytes', 'Size of the data directory.', ({ storage }) => storage?.diskUsedBytes),
-  gauge('disk_free_bytes', 'Free space on the disk of the data directory.', ({ storage }) => storage?.diskFreeBytes),
+  gauge(
+    'disk_free_bytes',
+    'Free space on the disk of the data directory.',
+    ({ storage }) => storage?.diskFreeBytes,
+  ),
   counter('decided', 'Log slots known to be decided.', ({ decidedUpTo }) => decidedUpTo),
   counter('executed', 'Log slots applied to the store.', ({ appliedUpTo }) => appliedUpTo),
   counter('frames_received', 'Network frames received.', ({ counters }) => counters.framesIn),
@@ -67,10 +83,12 @@ const METRICS: readonly Metric[] = [
  */
 export function formatMetrics(status: ReplicaStatus): string {
   const replica = String(status.replica);
-  const lines = METRICS.filter(({ read }) => typeof read(status) === 'number').flatMap(({ name, type, help, read }) => [
-    `# HELP kvpaxos_${name} ${help}`,
-    `# TYPE kvpaxos_${name} ${type}`,
-    `kvpaxos_${name}{replica="${replica}"} ${String(read(status))}`,
-  ]);
+  const lines = METRICS.filter(({ read }) => typeof read(status) === 'number').flatMap(
+    ({ name, type, help, read }) => [
+      `# HELP kvpaxos_${name} ${help}`,
+      `# TYPE kvpaxos_${name} ${type}`,
+      `kvpaxos_${name}{replica="${replica}"} ${String(read(status))}`,
+    ],
+  );
   return `${lines.join('\n')}\n`;
 }

@@ -113,7 +113,13 @@ function buildHello({ config, format, replica: { settings } }: StatusContext): H
   }));
   const formats = { format: clientFormat(format), logFormat: format };
   const { sessionTtlMs, pipelineMax } = settings;
-  return { cluster, replica, ...formats, settings: { sessionTtlMs, pipelineMax }, replicas: endpoints };
+  return {
+    cluster,
+    replica,
+    ...formats,
+    settings: { sessionTtlMs, pipelineMax },
+    replicas: endpoints,
+  };
 }
 
 function roleOf({ configuration, id, life, role }: Replica): ReplicaStatus['role'] {

@@ -83,7 +83,8 @@ export class LibraryActor {
   }
 
   #invoke({ request, operation, read }: SessionInput & { readonly kind: 'invoke' }): void {
-    const complete: Complete = (outcome) => this.#effects.push({ kind: 'complete', request, outcome });
+    const complete: Complete = (outcome) =>
+      this.#effects.push({ kind: 'complete', request, outcome });
     const stream = asStream(operation);
     this.#lastRequest = stream === null ? request - 1 : request;
     if (stream === null) this.core.begin(operation, read, complete);

@@ -85,7 +85,11 @@ function observeReplica(
   };
 }
 
-function observeClient({ heap }: World, { sessions, libraries }: Actors, client: Client): ObservedSession {
+function observeClient(
+  { heap }: World,
+  { sessions, libraries }: Actors,
+  client: Client,
+): ObservedSession {
   const session = sessions.get(client.session) ?? libraries.get(client.session)?.core.session;
   const timers = heap.flatMap(({ atMs, event }) => {
     if (event.kind !== 'client-timer' || event.session !== client.session) return [];

@@ -25,12 +25,15 @@ function coalesceSends(effects: Effect[]): Effect[] {
   return effects.flatMap((effect): Effect[] => {
     if (effect.kind !== 'send') return [effect];
     const { messages = [], last } = byPeer.get(effect.to) ?? {};
-    return effect === last ? coalesceMessages(messages).map((message) => ({ ...effect, message })) : [];
+    return effect === last
+      ? coalesceMessages(messages).map((message) => ({ ...effect, message }))
+      : [];
   });
 }
 
 /** Keeps the IDs of different replicas and incarnations apart, also in their low 20 bits. */
-const idBaseOf = (replica: number, incarnation: number): number => (incarnation * 37 + replica) * 2 ** 10;
+const idBaseOf = (replica: number, incarnation: number): number =>
+  (incarnation * 37 + replica) * 2 ** 10;
 
 export class ServerActor {
   readonly #replica: Replica;
@@ -48,13 +51,19 @@ export class ServerActor {
     });
   }
 
-  step({ input, link, clockMs, hasMore }: ScheduledAction & { readonly kind: 'replica' }): Effect[] {
+  step({
+    input,
+    link,
+    clockMs,
+    hasMore,
+  }: ScheduledAction & { readonly kind: 'replica' }): Effect[] {
     this.#effects = [];
     this.#clockMs = clockMs;
     if (link !== null) this.#service.onPeerDisconnected(replicaId(link.peer));
     else if (input.kind === 'message') this.#service.onPeerMessage(input.from, input.message);
     else if (input.kind !== 'client') this.#service.onInput(input);
-    else if (input.message.kind === 'read' && input.message.request >= FIRST_QUERY_ID) this.#query(input.message);
+    else if (input.message.kind === 'read' && input.message.request >= FIRST_QUERY_ID)
+      this.#query(input.message);
     else this.#batch.push(input.message);
     if (!hasMore) {
       if (this.#batch.length > 0) this.#service.onClientMessages(this.#batch.splice(0));

@@ -138,7 +138,10 @@ export function performAction(
       return { kind: 'digest', digest: replicaDigest(replicaOf(actors, action)) };
     case 'client':
       if (action.libraryFormat === null)
-        return { kind: 'client', effects: stepSession(sessionOf(actors, action, plan), action.input) };
+        return {
+          kind: 'client',
+          effects: stepSession(sessionOf(actors, action, plan), action.input),
+        };
       try {
         const library = libraryOf(actors, action, plan, action.libraryFormat);
         return { kind: 'client', effects: library.step(action) };

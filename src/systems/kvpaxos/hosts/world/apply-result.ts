@@ -185,8 +185,13 @@ function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | 
  * Returns the input to which a step's effects can be attributed. The server batches and queues
  * requests, so their effects may appear in another step.
  */
-function observedInput({ input, isFullStack }: ScheduledAction & { kind: 'replica' }): Input | undefined {
-  return isFullStack && input.kind === 'client' && input.message.kind === 'request' ? undefined : input;
+function observedInput({
+  input,
+  isFullStack,
+}: ScheduledAction & { kind: 'replica' }): Input | undefined {
+  return isFullStack && input.kind === 'client' && input.message.kind === 'request'
+    ? undefined
+    : input;
 }
 
 function applyReplicaEffects(
@@ -201,7 +206,12 @@ function applyReplicaEffects(
     const frame = onReplicaEffect(world, node, effect);
     if (frame !== null) sent.push(frame);
   }
-  const violation = observeStep(world.invariants, replicaId(node.id), effects, observedInput(action));
+  const violation = observeStep(
+    world.invariants,
+    replicaId(node.id),
+    effects,
+    observedInput(action),
+  );
   if (violation !== null) {
     recordFailure(world, { kind: 'invariant', ...violation, atMs: world.nowMs, step: action.step });
   }
@@ -322,7 +332,8 @@ function applyClientEffects(
   if (input.kind === 'message') {
     const lane = laneOf(client, input.message.request);
     if (lane !== undefined) lane.responses++;
-    if (input.message.kind === 'registered' && !client.usesLibrary) client.timers.delete(timerKey('retry', 0));
+    if (input.message.kind === 'registered' && !client.usesLibrary)
+      client.timers.delete(timerKey('retry', 0));
   }
   for (const effect of effects) {
     if (world.trace !== null) foldSessionEffect(world.trace, effect);
@@ -347,7 +358,11 @@ function recordException(world: World, action: ScheduledAction, detail: string):
   recordFailure(
     world,
     action.kind === 'client'
-      ? { kind: 'liveness', atMs, detail: `c${String(action.session)} threw an exception: ${detail}` }
+      ? {
+          kind: 'liveness',
+          atMs,
+          detail: `c${String(action.session)} threw an exception: ${detail}`,
+        }
       : { kind: 'crash', replica: action.replica, atMs, step, detail },
   );
   world.phase = 'over';

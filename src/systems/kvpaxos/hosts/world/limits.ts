@@ -28,7 +28,8 @@ export function limitsOf({ cluster, clients }: Scenario): Settings {
   let largestUnits = PROBE_UNITS;
   for (const { operations } of clients) {
     for (const { operation } of operations) {
-      if (asStream(operation) === null) largestUnits = Math.max(largestUnits, operationUnits(operation));
+      if (asStream(operation) === null)
+        largestUnits = Math.max(largestUnits, operationUnits(operation));
     }
   }
   const capacity = Math.ceil(
@@ -47,17 +48,20 @@ export function mayFailWhenHealthy(
   const stream = asStream(operation);
   if (stream !== null) return settings.retainedEntries !== undefined;
   const isInvalid = (candidate: KvOperation): boolean =>
-    asStream(candidate) === null && (isTooLong(candidate, settings) || asCommit(candidate)?.ttlMs === 0);
+    asStream(candidate) === null &&
+    (isTooLong(candidate, settings) || asCommit(candidate)?.ttlMs === 0);
   // An evicted session or a rejected write ends a session with all its calls. A leader whose clock
   // is far ahead makes all sessions expire.
   const maySessionEnd =
     settings.sessionsMax < DEFAULT_SETTINGS.sessionsMax ||
     cluster.clockOffsetsMs !== undefined ||
     clients.some(
-      ({ pipeline = 1, operations }) => pipeline > 1 && operations.some((planned) => isInvalid(planned.operation)),
+      ({ pipeline = 1, operations }) =>
+        pipeline > 1 && operations.some((planned) => isInvalid(planned.operation)),
     );
   if (maySessionEnd || error === 'info') return maySessionEnd;
   const isUnsupported = asCommit(operation) !== null && cluster.software !== undefined;
-  const mayExceedQuota = settings.quotaBytes !== undefined && operation.kind !== 'get' && operation.kind !== 'delete';
+  const mayExceedQuota =
+    settings.quotaBytes !== undefined && operation.kind !== 'get' && operation.kind !== 'delete';
   return isInvalid(operation) || isUnsupported || mayExceedQuota;
 }

@@ -4,6 +4,7 @@
 // therefore only lengthens the run, while a cluster that never recovers fails the check.
 
 import type { OperationOutcome } from '../../client/outcome.ts';
+import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { ClientPlan, PlannedOperation } from '../../../../lab/scenario/scenario.ts';
 import { asStream } from '../../kv/stream-operations.ts';
 import { hasSeenProbe, watchProbe } from '../full-stack.ts';
@@ -38,17 +39,24 @@ const GET: PlannedOperation = { afterMs: PAUSE_MS, operation: { kind: 'get', key
  */
 const READS: ClientPlan = { operations: [GET] };
 const WRITES: ClientPlan = { operations: [PUT, GET] };
-const DELETES: ClientPlan = { operations: [{ ...PUT, operation: { kind: 'delete', key: KEY } }, GET] };
+const DELETES: ClientPlan = {
+  operations: [{ ...PUT, operation: { kind: 'delete', key: KEY } }, GET],
+};
 const PIPELINED: ClientPlan = { operations: [PUT, PUT] };
 
 /** The plan of a probe client: one read that a follower serves locally. */
 const FOLLOWER_READ: ClientPlan = { operations: [{ ...GET, read: 'here' }] };
 
-/** The time in which a watch must report a write, beyond the heartbeat that announces it. */
-const WATCH_DELAY_MS = 150;
-
-function livenessPlanFor({ limits }: World, { plan: { operations }, lanes }: Client): ClientPlan {
-  const watch = watchProbe(operations, 2 * limits.heartbeatMs + WATCH_DELAY_MS);
+function livenessPlanFor(
+  { limits, nodes, healedQuorum }: World,
+  { plan: { operations }, lanes }: Client,
+): ClientPlan {
+  // A watch may have to wait for a heartbeat, and time out once at each replica that is not healed.
+  const timeouts = 1 + nodes.length - (healedQuorum?.size ?? nodes.length);
+  const watch = watchProbe(
+    operations,
+    2 * limits.heartbeatMs + timeouts * DEFAULT_SESSION_TIMING.retryMs,
+  );
   if (watch.length > 0) return { operations: watch };
   if (operations.every(({ operation }) => operation.kind === 'get')) return READS;
   // A full store refuses a put, but it must still accept a delete.
@@ -110,7 +118,10 @@ function startWaitingClients(world: World, liveness: LivenessCheck): void {
 }
 
 /** Returns a healed replica that has not applied all slots that were chosen before the healing. */
-function findLaggingReplica({ nodes, invariants, healedQuorum }: World, { catchUpSlot }: LivenessCheck): number | undefined {
+function findLaggingReplica(
+  { nodes, invariants, healedQuorum }: World,
+  { catchUpSlot }: LivenessCheck,
+): number | undefined {
   const isLagging = ({ id }: Node): boolean =>
     healedQuorum?.has(id) !== false && (invariants.watched[id]?.nextToApply ?? 0) < catchUpSlot;
   // A spare that was never upgraded cannot read the log.
@@ -121,7 +132,8 @@ function findLaggingReplica({ nodes, invariants, healedQuorum }: World, { catchU
 /** Ends the run once all clients have been served and all healed replicas have caught up. */
 export function endIfCaughtUp(world: World): void {
   const { liveness } = world;
-  if (liveness?.isServed === true && findLaggingReplica(world, liveness) === undefined) world.phase = 'closing';
+  if (liveness?.isServed === true && findLaggingReplica(world, liveness) === undefined)
+    world.phase = 'closing';
 }
 
 export function onCatchUpDeadline(world: World): void {

@@ -21,7 +21,12 @@ import type { Delivery, FrameId, WorldEvent } from './event.ts';
 import { beginFault, endFault, halt } from './faults.ts';
 import { assessDataLoss } from './data-loss.ts';
 import { nextOperatorRequest } from './operator.ts';
-import { endIfCaughtUp, onCatchUpDeadline, onLivenessDeadline, startLivenessCheck } from './liveness.ts';
+import {
+  endIfCaughtUp,
+  onCatchUpDeadline,
+  onLivenessDeadline,
+  startLivenessCheck,
+} from './liveness.ts';
 import type { ScheduledAction } from './action.ts';
 import type { HeapEntry } from '../../../../base/heap.ts';
 import { pop } from '../../../../base/heap.ts';

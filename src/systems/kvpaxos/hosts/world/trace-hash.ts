@@ -191,7 +191,8 @@ export function foldAction(trace: TraceHash, atMs: number, action: ScheduledActi
   const { hash } = trace;
   mix(hash, ACTION_CODES[action.kind]);
   mixWide(hash, atMs);
-  if ('link' in action && action.link !== null) mix(hash, 2 * action.link.peer + Number(action.link.isUp));
+  if ('link' in action && action.link !== null)
+    mix(hash, 2 * action.link.peer + Number(action.link.isUp));
   if (action.kind === 'client') {
     mix(hash, action.session);
     foldSessionInput(trace, action);

@@ -8,7 +8,8 @@ import type { Message } from '../../protocol/message.ts';
 export class WireCopier {
   readonly #writer = newWriter();
   /** A broadcast sends the same object several times. */
-  #last: { readonly message: Message; readonly format: Format; readonly copy: Message } | null = null;
+  #last: { readonly message: Message; readonly format: Format; readonly copy: Message } | null =
+    null;
 
   copy(message: Message, format: Format): Message {
     if (this.#last?.message === message && this.#last.format === format) return this.#last.copy;

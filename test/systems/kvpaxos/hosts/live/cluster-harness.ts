@@ -6,10 +6,8 @@ import { ClusterConnection } from '../../../../../src/systems/kvpaxos/hosts/live
 import type { KvClient } from '../../../../../src/systems/kvpaxos/hosts/live/client/connect.ts';
 import { clientOver } from '../../../../../src/systems/kvpaxos/hosts/live/client/connect.ts';
 import { CORRECT_CODE } from '../../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import {
-  LabClient,
-  Recorder,
-} from '../../../../../src/systems/kvpaxos/hosts/live/lab/lab-client.ts';
+import { LabClient } from '../../../../../src/systems/kvpaxos/hosts/live/lab/lab-client.ts';
+import { Recorder } from '../../../../../src/systems/kvpaxos/hosts/live/lab/workload.ts';
 import { LabCluster } from '../../../../../src/systems/kvpaxos/hosts/live/lab/lab-cluster.ts';
 import { ReplicaProcessPool } from '../../../../../src/systems/kvpaxos/hosts/live/lab/process-pool.ts';
 import type { Bundle } from '../../../../../src/systems/kvpaxos/hosts/zeromq/bundle.ts';
@@ -96,7 +94,7 @@ export class ClusterHarness {
 
 /** Invokes an operation, asserts that it succeeds and returns its result. */
 export async function invokeOk(client: LabClient, operation: KvOperation): Promise<KvResult> {
-  const outcome = await client.session.invoke(operation);
+  const outcome = await client.invoke(operation);
   expect(outcome).toMatchObject({ kind: 'ok' });
   return outcome.kind === 'ok' ? outcome.output : null;
 }
@@ -175,7 +173,7 @@ export class Workload {
     while (!this.#isStopped) {
       const operation = this.#operation(this.#invocations++);
       this.recorder.invoke(process, operation);
-      const outcome = await client.session.invoke(operation);
+      const outcome = await client.invoke(operation);
       this.recorder.complete(process, outcome);
       if (outcome.kind === 'info') process = this.#processes++;
       // A failed test closes its clients without calling stop(). Retrying would then spin forever.

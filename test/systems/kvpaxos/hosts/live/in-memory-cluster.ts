@@ -3,7 +3,7 @@
 
 import { assert, expect } from 'vitest';
 import { LIVE_SETTINGS } from '../../../../../src/systems/kvpaxos/hosts/live/config.ts';
-import { coalesceMessages } from '../../../../../src/systems/kvpaxos/hosts/live/coalesce.ts';
+import { coalesceMessages } from '../../../../../src/systems/kvpaxos/server/coalesce.ts';
 import { encodePart } from '../../../../../src/systems/kvpaxos/hosts/live/frame-parts.ts';
 import { CORRECT_RULES } from '../../../../../src/systems/kvpaxos/paxos/rules.ts';
 import {

@@ -16,7 +16,7 @@ function createFakeClient(failureCount: number) {
       succeeds ? { kind: 'ok', output: null } : { kind: 'info', reason: 'no response' },
     );
   };
-  return { session: { invoke } };
+  return { client: { invoke } };
 }
 
 const checkFakeClients = (...failureCounts: number[]) =>

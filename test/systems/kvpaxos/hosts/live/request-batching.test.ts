@@ -4,9 +4,9 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { AdmissionQueue } from '../../../../../src/systems/kvpaxos/hosts/live/admission.ts';
+import { AdmissionQueue } from '../../../../../src/systems/kvpaxos/server/admission.ts';
 import { useDenseMaps } from '../../../../../src/systems/kvpaxos/hosts/live/dense-layout.ts';
-import { coalesceMessages } from '../../../../../src/systems/kvpaxos/hosts/live/coalesce.ts';
+import { coalesceMessages } from '../../../../../src/systems/kvpaxos/server/coalesce.ts';
 import { clientId, sessionAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { IN_FLIGHT_UNITS } from '../../../../../src/systems/kvpaxos/protocol/limits.ts';
 import { replicaDigest } from '../../../../../src/systems/kvpaxos/replica/digest.ts';

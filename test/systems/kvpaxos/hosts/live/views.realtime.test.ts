@@ -4,8 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { ClusterConnection } from '../../../../../src/systems/kvpaxos/hosts/live/client/cluster.ts';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { findCluster } from '../../../../../src/systems/kvpaxos/hosts/live/client/cluster.ts';
 import type { KvClient } from '../../../../../src/systems/kvpaxos/hosts/live/client/connect.ts';
 import { connect } from '../../../../../src/systems/kvpaxos/hosts/live/client/connect.ts';
@@ -13,40 +12,45 @@ import type { StateView } from '../../../../../src/systems/kvpaxos/hosts/live/cl
 import { openView } from '../../../../../src/systems/kvpaxos/hosts/live/client/view.ts';
 import type { RunningReplica } from '../../../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
 import { startReplica } from '../../../../../src/systems/kvpaxos/hosts/live/start-replica.ts';
-import type { KeyRange } from '../../../../../src/systems/kvpaxos/replica/view.ts';
+import type { KeyRange } from '../../../../../src/systems/kvpaxos/protocol/queries.ts';
 import { freePort } from '../../../../cli/queue/redis.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+let config: Parameters<typeof startReplica>[0];
 let replica: RunningReplica;
 let client: KvClient;
-let connection: ClusterConnection;
 
 beforeAll(async () => {
   const [peer, clientEndpoint] = [await freePort(), await freePort()].map(
     (port) => `tcp://127.0.0.1:${String(port)}`,
   );
-  replica = await startReplica({
+  config = {
     cluster: '00000000000000ab',
     replica: 0,
     dir: join(directory, 'r0'),
     voters: [0],
     replicas: [{ id: 0, peer: peer as string, client: clientEndpoint as string }],
-    settings: { snapshotEverySlots: 7, keepSlots: 1, chunkEntries: 3 },
-  });
+    settings: { snapshotEverySlots: 7, keepSlots: 1, chunkEntries: 3, ...{ messageEntries: 4 } },
+  };
+  replica = await startReplica(config);
   client = await connect({ endpoints: [replica.client] });
-  connection = await findCluster([replica.client], 10_000);
 });
 afterAll(async () => {
   await client.close();
-  connection.close();
   await replica.stop();
   rmSync(directory, { recursive: true });
 });
 
-async function readView(view: StateView, range: KeyRange = {}): Promise<Map<string, string>> {
+/** Each view has its own connection, because a view takes over the handlers of its connection. */
+async function open(mode: 'here' | 'stale', range: KeyRange = {}): Promise<StateView> {
+  const own = await findCluster([replica.client], 10_000);
+  onTestFinished(() => own.close());
+  return openView(own, mode, { range, withValues: true }, 10_000);
+}
+
+async function readView(view: StateView): Promise<Map<string, string>> {
   const allEntries: (readonly [string, string])[] = [];
-  for await (const { entries } of view.pages({ range, withValues: true }))
-    allEntries.push(...entries);
+  for await (const { entries } of view.pages) allEntries.push(...entries);
   const contents = new Map(allEntries);
   // The pages must not contain duplicate keys.
   expect(contents.size).toBe(allEntries.length);
@@ -65,13 +69,13 @@ it('a view contains the data from when it was opened, regardless of later writes
       await client.append(key, String(index));
       model.set(key, (model.get(key) ?? '') + String(index));
     }
-    if (index % 9 === 0) views.push([await openView(connection, 'here', 10_000), new Map(model)]);
+    if (index % 9 === 0) views.push([await open('here'), new Map(model)]);
   }
   expect(replica.status().marks['snapshot-taken']).toBeGreaterThan(3);
   expect(views).toHaveLength(7);
   for (const [view, contents] of views) expect(await readView(view)).toStrictEqual(contents);
-  const last = await openView(connection, 'stale', 10_000);
-  expect([...(await readView(last, { from: 'k2', to: 'k4' })).keys()].sort()).toStrictEqual(
+  const last = await open('stale', { from: 'k2', to: 'k4' });
+  expect([...(await readView(last)).keys()]).toStrictEqual(
     [...model.keys()].filter((key) => key >= 'k2' && key < 'k4').sort(),
   );
 });
@@ -79,25 +83,40 @@ it('a view contains the data from when it was opened, regardless of later writes
 it('a large view is split into several pages', async () => {
   const largeValue = 'x'.repeat(400_000);
   await Promise.all(['a', 'b', 'c', 'd', 'e'].map((key) => client.put(`long/${key}`, largeValue)));
-  const view = await openView(connection, 'here', 10_000);
+  const view = await open('here', { prefix: 'long/' });
   const sizes: number[] = [];
-  for await (const { entries } of view.pages({ range: { prefix: 'long/' }, withValues: true })) {
+  for await (const { entries } of view.pages) {
     sizes.push(entries.length);
   }
   expect(sizes.length).toBeGreaterThan(1);
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(5);
 });
 
-it('paging through a snapshot fails with an explanation after newer snapshots have evicted it', async () => {
-  const first = await openView(connection, 'here', 10_000);
-  for (let count = 0; count < 8; count++) await openView(connection, 'stale', 10_000);
-  await expect(readView(first)).rejects.toThrow(/no longer has the view .*; retry from the start/);
+it('hundreds of overlapping listings on one client each see the write that preceded them', async () => {
+  const tasks = Array.from({ length: 200 }, async (_, task) => {
+    await client.put(`own/${String(task)}`, 'v');
+    const keys: string[] = [];
+    for await (const [key] of client.entries({ prefix: 'own/' })) keys.push(key);
+    return keys.includes(`own/${String(task)}`);
+  });
+  expect(await Promise.all(tasks)).not.toContain(false);
 });
 
-it.each(['view', 'view ', 'view null', 'view {"part":-1,"range":{}}', 'view {"part":0}'])(
-  'a replica ignores the malformed view query %j and keeps running',
-  async (query) => {
-    expect(await connection.query(0, query as 'view ', 5000)).toBeNull();
-    expect(replica.status().role).toBe('leader');
-  },
-);
+it('a listing fails with an explanation if its replica restarts, although newer listings are open', async () => {
+  const firstEntry = async () => {
+    const listing = client.entries();
+    await listing.next();
+    return listing;
+  };
+  const restart = async () => {
+    await replica.stop();
+    replica = await startReplica(config);
+  };
+  await restart();
+  const interrupted = await firstEntry();
+  await restart();
+  await Promise.all(Array.from({ length: 20 }, firstEntry));
+  await expect(async () => {
+    for await (const _ of interrupted);
+  }).rejects.toThrow(/no longer has the view .*; retry from the start/);
+});

@@ -100,7 +100,8 @@ export interface KvClient {
   /** Appends `value` to the key's current value. An absent key is treated as an empty string. */
   append(key: string, value: string, options?: CallOptions): Promise<void>;
   /** Deletes a key if it exists. */
-  delete(key: string, options?: CallOptions): Promise<void>;
+  // `toFixed` lets a number pass as `options`, so that `keys.map(store.delete)` compiles.
+  delete(key: string, options?: CallOptions & { readonly toFixed?: unknown }): Promise<void>;
   /**
    * Compare-and-swap: sets the key to `to` if its current value is `from`, where null means absent.
    * Returns whether the key was set.
@@ -124,4 +125,3 @@ export interface KvClient {
   /** Closes the connections. Pending operations reject with a `KvError`. */
   close(): Promise<void>;
 }
-

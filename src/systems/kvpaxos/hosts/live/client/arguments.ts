@@ -58,7 +58,8 @@ function checkTtl(ttlMs: unknown): number | undefined {
 /** Checks the options of any method. */
 export function checkOptions(options: unknown): CheckedOptions {
   if (options === undefined || options === null) return NO_OPTIONS;
-  if (options instanceof AbortSignal) throw invalid('options', 'an object like { signal }', options);
+  if (options instanceof AbortSignal)
+    throw invalid('options', 'an object like { signal }', options);
   const fields = checkObject('options', options);
   const { signal, read, ttlMs, after } = fields;
   if (signal !== undefined && typeof (Object(signal) as Fields)['addEventListener'] !== 'function')

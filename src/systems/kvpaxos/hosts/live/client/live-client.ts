@@ -62,7 +62,8 @@ export class LiveClient {
   ): void {
     if (this.#isClosed) return settle({ kind: 'fail', reason: CLOSED });
     if (signal === undefined) return void this.core.begin(operation, read, settle);
-    if (signal.aborted) return settle({ kind: 'fail', reason: 'aborted before the request was sent' });
+    if (signal.aborted)
+      return settle({ kind: 'fail', reason: 'aborted before the request was sent' });
     const onAbort = (): void => this.core.abort(call);
     signal.addEventListener('abort', onAbort);
     const call: Call = this.core.begin(operation, read, (outcome) => {

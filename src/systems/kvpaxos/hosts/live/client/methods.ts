@@ -8,7 +8,13 @@ import type { KvOperation, KvResult } from '../../../kv/operation.ts';
 import type { Entry } from '../../../protocol/queries.ts';
 import type { CommitResult, ConnectOptions, KvClient } from './api.ts';
 import type { CheckedOptions } from './arguments.ts';
-import { checkCommit, checkOptions, checkRange, checkString, checkStringOrNull } from './arguments.ts';
+import {
+  checkCommit,
+  checkOptions,
+  checkRange,
+  checkString,
+  checkStringOrNull,
+} from './arguments.ts';
 import type { ClusterConnection } from './cluster.ts';
 import { failureMessage } from './failure-message.ts';
 import { KvError } from './kv-error.ts';
@@ -106,7 +112,11 @@ export function createClient(
     put: (key, value, options) =>
       invoke(({ ttlMs }) => putOperation(keyOf(key), valueOf(value), ttlMs), ignoreResult, options),
     append: (key, value, options) =>
-      invoke(() => ({ kind: 'append', key: keyOf(key), value: valueOf(value) }), ignoreResult, options),
+      invoke(
+        () => ({ kind: 'append', key: keyOf(key), value: valueOf(value) }),
+        ignoreResult,
+        options,
+      ),
     delete: (key, options) =>
       invoke(() => ({ kind: 'delete', key: keyOf(key) }), ignoreResult, ignoringIndex(options)),
     cas: (key, expected, value, options) => {

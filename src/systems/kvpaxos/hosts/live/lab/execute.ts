@@ -40,13 +40,16 @@ async function waitForLeader(cluster: LabCluster): Promise<void> {
 }
 
 /** The time for which the liveness check watches before it resumes the watch. */
-const WATCH_PROBE_MS = 300;
+const WATCH_PROBE_MS = 500;
 
 /** Each process reads the system clock once, and then adds its own monotonic time. */
 const CLOCK_TOLERANCE_MS = 50;
 
 /** Names the clients for the liveness check. The last client has no plan. */
-function probeClients({ clients: plans }: Scenario, clients: readonly LabClient[]): Map<string, ProbeClient> {
+function probeClients(
+  { clients: plans }: Scenario,
+  clients: readonly LabClient[],
+): Map<string, ProbeClient> {
   return new Map(
     clients.map((client, index): [string, ProbeClient] => {
       const plan = plans[index];
@@ -72,7 +75,11 @@ function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
   ];
 }
 
-async function run(cluster: LabCluster, scenario: Scenario, clients: readonly LabClient[]): Promise<RunOutcome> {
+async function run(
+  cluster: LabCluster,
+  scenario: Scenario,
+  clients: readonly LabClient[],
+): Promise<RunOutcome> {
   await waitForLeader(cluster);
   await Promise.allSettled(clients.map(({ connected }) => connected));
   const startedMs = performance.now();
@@ -83,13 +90,16 @@ async function run(cluster: LabCluster, scenario: Scenario, clients: readonly La
   await Promise.all(
     clients.map(async (client, index) => {
       const [plan, firstProcess] = [plans[index], processStride(plans.slice(0, index))];
-      if (plan !== undefined) await runClientPlan(plan, client, recorder, firstProcess, processStride(plans));
+      if (plan !== undefined)
+        await runClientPlan(plan, client, recorder, firstProcess, processStride(plans));
     }),
   );
   const lastResponseMs = recorder.nowMs();
   await faults.healAll();
   const progressFailure =
-    progressWithinMs === null ? null : await checkClientProgress(progressWithinMs, probeClients(scenario, clients));
+    progressWithinMs === null
+      ? null
+      : await checkClientProgress(progressWithinMs, probeClients(scenario, clients));
   const clocks = {
     cluster: {},
     settings: { ...LIVE_SETTINGS, ...scenario.cluster?.settings },

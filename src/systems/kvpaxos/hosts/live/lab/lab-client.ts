@@ -6,7 +6,11 @@ import { DEFAULT_SESSION_TIMING } from '../../../client/timing.ts';
 import type { Commit } from '../../../kv/commit.ts';
 import { asResult } from '../../../kv/commit.ts';
 import type { KvOperation, KvResult } from '../../../kv/operation.ts';
-import type { ListOperation, StreamOperation, WatchOperation } from '../../../kv/stream-operations.ts';
+import type {
+  ListOperation,
+  StreamOperation,
+  WatchOperation,
+} from '../../../kv/stream-operations.ts';
 import { streamResult } from '../../../kv/stream-operations.ts';
 import { WatchPositions } from '../../full-stack.ts';
 import type { Entry, KvClient, ReadMode, WatchEvent } from '../client/connect.ts';
@@ -37,7 +41,10 @@ async function commit(client: KvClient, operation: Commit): Promise<KvResult> {
   return result.done || asResult(result.values);
 }
 
-async function list(client: KvClient, { kind: _, pauseMs = 0, ...range }: ListOperation): Promise<KvResult> {
+async function list(
+  client: KvClient,
+  { kind: _, pauseMs = 0, ...range }: ListOperation,
+): Promise<KvResult> {
   const entries: Entry[] = [];
   for await (const entry of client.entries(range)) {
     entries.push(entry);

@@ -43,10 +43,16 @@ export interface ProgressFailure {
 }
 
 /** Retries each probe operation until it succeeds or the check ends. */
-async function runProbes({ client, probes = [] }: ProbeClient, isFinished: () => boolean): Promise<void> {
+async function runProbes(
+  { client, probes = [] }: ProbeClient,
+  isFinished: () => boolean,
+): Promise<void> {
   const succeeds = async (operation: KvOperation): Promise<boolean> => {
     const [outcome, stream] = [await client.invoke(operation), asStream(operation)];
-    return outcome.kind === 'ok' && (stream?.kind !== 'watch-keys' || hasSeenProbe(stream, outcome.output));
+    return (
+      outcome.kind === 'ok' &&
+      (stream?.kind !== 'watch-keys' || hasSeenProbe(stream, outcome.output))
+    );
   };
   for (const operation of [...PROBE_OPERATIONS, ...probes]) {
     while (!(await succeeds(operation))) {

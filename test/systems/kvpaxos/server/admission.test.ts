@@ -2,13 +2,13 @@
 // not resend them.
 
 import { expect, it } from 'vitest';
-import { AdmissionQueue } from '../../../../../src/systems/kvpaxos/hosts/live/admission.ts';
-import { CORRECT_RULES } from '../../../../../src/systems/kvpaxos/paxos/rules.ts';
-import { clientId, replicaId, sessionAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
-import { IN_FLIGHT_UNITS } from '../../../../../src/systems/kvpaxos/protocol/limits.ts';
-import type { ClientMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
-import type { Replica } from '../../../../../src/systems/kvpaxos/replica/replica.ts';
-import { newReplica } from '../../../../../src/systems/kvpaxos/replica/replica.ts';
+import { AdmissionQueue } from '../../../../src/systems/kvpaxos/server/admission.ts';
+import { CORRECT_RULES } from '../../../../src/systems/kvpaxos/paxos/rules.ts';
+import { clientId, replicaId, sessionAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { IN_FLIGHT_UNITS } from '../../../../src/systems/kvpaxos/protocol/limits.ts';
+import type { ClientMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';
+import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
+import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 
 function put(client: number, units = 1 << 20): ClientMessage {
   return {

@@ -1,10 +1,10 @@
 // Tests how `coalesceMessages` merges the messages queued for one peer.
 
 import { expect, it } from 'vitest';
-import { coalesceMessages } from '../../../../../src/systems/kvpaxos/hosts/live/coalesce.ts';
-import { NO_OP } from '../../../../../src/systems/kvpaxos/protocol/command.ts';
-import { replicaId, slotAt } from '../../../../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage } from '../../../../../src/systems/kvpaxos/protocol/message.ts';
+import { coalesceMessages } from '../../../../src/systems/kvpaxos/server/coalesce.ts';
+import { NO_OP } from '../../../../src/systems/kvpaxos/protocol/command.ts';
+import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';
 
 const ballot = { round: 3, replica: replicaId(0) };
 const accept = (slot: number, decidedUpTo = 0, round = 3): PeerMessage => ({
