@@ -24,8 +24,22 @@ function schemaOf(kind: KvKind): z.ZodObject {
 const [first, ...others] = KINDS_BY_CODE.map(schemaOf);
 assert(first !== undefined, 'expected at least one operation kind');
 
+/** Renames the keys of an object that match `pattern`, and leaves any other value unchanged. */
+function renameKeys<Value>(value: Value, pattern: RegExp, replacement: string): Value {
+  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+  const entries = Object.entries(value as object);
+  return Object.fromEntries(
+    entries.map(([name, field]) => [name.replace(pattern, replacement), field]),
+  ) as Value;
+}
+
+// Zod drops the key `__proto__`, which is valid in the store, so it is escaped during validation.
 export const valuesSchema = z
-  .record(z.string(), z.string({ error: 'a string or null' }).nullable())
+  .preprocess(
+    (values) => renameKeys(values, /^_*__proto__$/, '_$&'),
+    z.record(z.string(), z.string({ error: 'a string or null' }).nullable()),
+  )
+  .overwrite((values) => renameKeys(values, /^_(_*__proto__)$/, '$1'))
   .describe('Values by key. Null means that the key is absent.');
 
 const commitSchema = z.strictObject({

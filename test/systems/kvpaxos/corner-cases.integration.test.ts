@@ -7,13 +7,6 @@ import { listMutants } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
 
 const MUTATIONS = [
-  ['gathered-reads', 'replica/reads.ts', 'first === undefined && first.round'],
-  ['gathered-reads', 'replica/reads.ts', "if (!(role.kind === 'leader' && first !=="],
-  ['at-the-limits', 'kv/commit.ts', 'commitUnits(commit) < unitsMax'],
-  ['at-the-limits', 'kv/commit.ts', 'ttlMs >= 0'],
-  ['at-the-limits', 'client/oversized.ts', 'text.length >= VALUE_UNITS_MAX'],
-  ['at-the-limits', 'client/oversized.ts', 'key.length >= KEY_UNITS_MAX'],
-  ['long-values', 'kv/apply.ts', 'if (!(cachedDigest !== undefined))'],
   ['full-acceptors', 'replica/step.ts', 'log.firstUndecided <= message.decidedUpTo'],
   ['second-life', 'replica/step.ts', 'if (!(disk.isDoubtful ||'],
   ['empty-successor', 'replica/membership.ts', '!mayCampaign(replica) && replica.leader'],

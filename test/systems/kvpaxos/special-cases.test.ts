@@ -1,5 +1,5 @@
 // Checks that unmodified kvpaxos passes the generated cases that use special workloads or faults,
-// such as expiring keys. The runs also check the invariants that detect protocol errors before
+// such as a steady load. The runs also check the invariants that detect protocol errors before
 // clients can see them.
 
 import { expect, test } from 'vitest';
@@ -11,10 +11,7 @@ import {
 } from '../../../src/lab/generate/generate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
-import {
-  EXTENDED_STORE_CASES,
-  STORE_CASES,
-} from '../../../src/systems/kvpaxos/generate/generator.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
 import type { SpecialCase } from '../../../src/systems/kvpaxos/generate/special-cases.ts';
 import {
   isCornerCase,
@@ -29,19 +26,14 @@ const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const indices = range(runs(8000));
 /**
- * The generator produces each scripted corner case only once in 512 cases, so finding them takes
+ * The generator produces each scripted corner case only once in 640 cases, so finding them takes
  * more case indices.
  */
 const cornerCaseIndices = range(runs(40_000));
 
 test.each<[SpecialCase, RegExp]>([
-  ['commits', /"kind":"commit"/],
-  ['ends', /"ttlMs"/],
   ['faults', /"message":"heard"|"event":"answers"/],
   ['backlog', /"batchUnits".*"rounds".*"drop"|"rounds".*"drop".*"batchUnits"/],
-  ['gathered-reads', /"gathersReads":true/],
-  ['at-the-limits', /"ttlMs":0/],
-  ['long-values', /-{4000}/],
   ['full-acceptors', /-{700}/],
   ['second-life', /"old":true/],
   ['empty-successor', /"wipe".*"transfer"/],
@@ -59,15 +51,4 @@ test.each<[SpecialCase, RegExp]>([
     return verdict === 'linearizable' ? [] : [explanation];
   });
   expect(failed).toEqual([]);
-});
-
-test('enabling special cases does not change the other generated cases', () => {
-  const baseGenerator = newGenerator({ ...limits, ...STORE_CASES });
-  for (const index of indices
-    .filter((candidate) => selectSpecialCase(candidate) === null)
-    .slice(0, 50)) {
-    expect(generateScenario(generator, SEED, index)).toEqual(
-      generateScenario(baseGenerator, SEED, index),
-    );
-  }
 });

@@ -57,7 +57,7 @@ const SMALL_LIMITS = {
 /** Each limit is small in this share of the cases. Too many small limits leave little throughput. */
 const SMALL_LIMIT_SHARE = 1 / 7;
 
-const CLOCK_OFFSETS_MS = [100, 1000, 86_400_000];
+const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
 
 /** Returns the features of the case with this seed. `size` is the number of replicas. */
 export function drawSwarm(seed: number, size: number): Swarm {
@@ -82,6 +82,7 @@ export function drawSwarm(seed: number, size: number): Swarm {
         'short',
       );
   const small = Object.entries(SMALL_LIMITS).filter(() => chance(SMALL_LIMIT_SHARE));
+  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * voters) : -1;
   const settings: Partial<Settings> = {
     ...Object.fromEntries(small.map(([name, choices]) => [name, oneOf(...choices)])),
     ...(chance(listings > 0 || watches ? 0.75 : 0.25) ? { messageEntries: oneOf(1, 1, 2, 3) } : {}),
@@ -89,9 +90,8 @@ export function drawSwarm(seed: number, size: number): Swarm {
     ...(values === 'boundary' ? BOUNDARY_LIMITS : {}),
     ...(values === 'large' ? { batchUnits: BATCH_UNITS } : {}),
     ...(idles ? { sessionTtlMs: oneOf(1000, 3000) } : {}),
-    ...(ttls && chance(0.4) ? { clockSkewMs: oneOf(50, 400) } : {}),
+    ...(wrongClock >= 0 || (ttls && chance(0.2)) ? { clockSkewMs: oneOf(50, 400) } : {}),
   };
-  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * voters) : -1;
   const offsetOf = (_: unknown, replica: number): number =>
     replica === wrongClock ? oneOf(...CLOCK_OFFSETS_MS) : 0;
   const cluster: ClusterPlan = {

@@ -45,11 +45,20 @@ const valueIn = (cells: State['cells'], key: string): Cell['value'] | null =>
 const keysRead = (input: ModelInput, cells: State['cells']): readonly string[] =>
   [...cells.keys()].filter((key) => readsKey(input, key));
 
+/** Returns whether the key had to expire before the operation was called. */
+const isOverdue = (
+  cells: State['cells'],
+  key: string,
+  { fromMs = -Infinity }: ModelInput,
+): boolean => (cells.get(key)?.window?.latestMs ?? Infinity) < fromMs;
+
 /** Returns whether the key's absence could explain the operation's result. */
 function mayBeAbsent(input: ModelInput, output: unknown, key: string): boolean {
   if (input.kind === 'list-entries')
     return output !== UNKNOWN && listedEntries(output).every(([listed]) => listed !== key);
   if (input.kind !== 'commit') return true;
+  // The result of a failed commit lacks its values if the first response was lost.
+  if (output === false) return input.if[key] !== null;
   const values = typeof output === 'object' ? (output as Commit['if']) : input.if;
   return values[key] === null;
 }
@@ -156,7 +165,10 @@ class Specification {
         return window !== null && window.earliestMs <= toMs;
       };
       const read = keysRead(input, state.cells);
-      const absent = read.filter((key) => mayExpire(key) && mayBeAbsent(input, output, key));
+      const absent = read.filter(
+        (key) =>
+          isOverdue(state.cells, key, input) || (mayExpire(key) && mayBeAbsent(input, output, key)),
+      );
       for (const watched of this.#watchedExpiries(state, mayExpire)) {
         const expired = this.#apply(state, deletionsOf(watched), null);
         if (expired !== null) reachable.set(expired.id, expired);
@@ -177,15 +189,14 @@ class Specification {
     input: ModelInput,
     output: unknown,
   ): State | null {
-    const { fromMs = -Infinity, order, startsWatch, received } = input;
+    const { order, startsWatch, received } = input;
     const cells =
       keys.length === 0
         ? state.cells
         : new Map([...state.cells].filter(([key]) => !keys.includes(key)));
-    const isOverdue = (key: string): boolean =>
-      (cells.get(key)?.window?.latestMs ?? Infinity) < fromMs;
     const writes = writesOf(cells, input, output);
-    if (writes === ILLEGAL || keysRead(input, cells).some(isOverdue)) return null;
+    if (writes === ILLEGAL || keysRead(input, cells).some((key) => isOverdue(cells, key, input)))
+      return null;
     const hasTtl = input.kind === 'commit' && typeof input.ttlMs === 'number';
     const window = hasTtl ? (input.window ?? ANY_TIME) : null;
     const next = this.#apply(state, [...deletionsOf(keys), ...writes], window);

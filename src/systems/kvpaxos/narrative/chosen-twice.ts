@@ -2,6 +2,7 @@
 // command's ballot and acceptors, and the acceptances reported in the promises for the second
 // ballot.
 
+import { CLOCK_CLIENT } from '../protocol/ids.ts';
 import type { RunOperation } from './events.ts';
 import { joinWithAnd, processName, replicaName, requestName } from './names.ts';
 import type {
@@ -31,6 +32,8 @@ export function describeLogCommand(command: Command, operations: OperationsByReq
     case 'register':
       return `a session for ${processName(command.client)}`;
     case 'request': {
+      if (command.client === CLOCK_CLIENT)
+        return `the time ${String(command.timeMs)} ms, so that keys expire`;
       const operation = operations.get(requestName(command.client, command.request));
       const client = processName(operation?.process ?? command.client);
       return `${describeOperation(command.operation)} from ${client}`;

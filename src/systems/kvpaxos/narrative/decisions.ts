@@ -3,6 +3,7 @@
 // are omitted.
 
 import type { TraceEntry } from '../../../lab/run/outcome.ts';
+import { CLOCK_CLIENT } from '../protocol/ids.ts';
 import type { RunOperation } from './events.ts';
 import { describeLogCommand } from './chosen-twice.ts';
 import { processName, replicaName, requestName } from './names.ts';
@@ -21,6 +22,8 @@ function commandKey({ command }: Decision): string {
     case 'noop':
       return 'no-op';
     case 'request':
+      // Commands that only advance log time all have the same request ID.
+      if (command.client === CLOCK_CLIENT) return `time ${String(command.timeMs)}`;
       return requestName(command.client, command.request);
     case 'register':
       return `session of ${processName(command.client)} at ${String(command.timeMs)}`;

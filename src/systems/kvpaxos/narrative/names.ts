@@ -2,6 +2,7 @@
 
 import { joinWithAnd, replicaName } from '../../../lab/faults/describe.ts';
 import { ownerOf } from '../hosts/library-ids.ts';
+import { CLIENT_ID_MAX } from '../protocol/ids.ts';
 
 export { joinWithAnd, replicaName };
 
@@ -12,7 +13,9 @@ const REPLICAS_MAX = 32;
 export const voterName = (index: number): string =>
   index < REPLICAS_MAX ? replicaName(index) : 'a replica that does not exist';
 
-export const processName = (process: number): string => `c${String(ownerOf(process))}`;
+/** Names a client. Replicas use the IDs above `CLIENT_ID_MAX` for reads of their own. */
+export const processName = (process: number): string =>
+  process > CLIENT_ID_MAX ? 'a replica' : `c${String(ownerOf(process))}`;
 
 /** Names a request by its session and request number, such as `c0/2`. */
 export const requestName = (session: number, request: number): string =>

@@ -7,18 +7,12 @@ import { listMutants } from '../../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../../bench/protocol-mutants/searcher.ts';
 
 const MUTATIONS = [
-  ['ends-as-asked', 'replica/execute.ts', 'if (value !== null) ;'],
-  ['ends-as-asked', 'replica/execute.ts', 'replica.timeMs - commit.ttlMs'],
-  ['changes-told', 'kv/changes.ts', '?? slot) <= slot'],
-  ['range-is-state', 'replica/view.ts', 'key <= to'],
-  ['range-is-state', 'replica/view.ts', 'keysWritten(command.operation)) ;'],
   ['books-right', 'paxos/acceptor.ts', 'if (previous !== undefined) ;'],
   ['books-right', 'replica/execute.ts', 'if (session !== null) break;'],
   ['limits-kept', 'kv/commit.ts', 'key.length >= keyUnitsMax'],
   ['answer-owed', 'replica/reads.ts', 'if (read.id === id) ;'],
   ['answer-owed', 'replica/requests.ts', "if (role.kind !== 'leader') return true;"],
   ['answer-owed', 'replica/requests.ts', "mode !== 'here' &&"],
-  ['changes-told', 'kv/changes.ts', 'slot < from || slot >= next'],
   ['books-right', 'replica/learn.ts', 'acceptor.lost !== 0 ?'],
   ['gets-on', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],
   ['gets-on', 'replica/learn.ts', 'if (rules.isDecidedAs(accepted.ballot, ballot)) ;'],

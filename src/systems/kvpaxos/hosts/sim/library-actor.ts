@@ -93,7 +93,9 @@ export class LibraryActor {
   }
 
   #list(request: number, operation: ListOperation, complete: Complete): void {
-    const { kind: _, pauseMs = 0, ...range } = operation;
+    const { prefix = '', from = '', to, pauseMs = 0 } = operation;
+    // The order of the fields in a scenario file must not affect the text of the query.
+    const range = { prefix, from, ...(to === undefined ? {} : { to }) };
     const listing = this.core.list('here', { range, withValues: true });
     const entries: Entry[] = [];
     const readPage = (): void =>

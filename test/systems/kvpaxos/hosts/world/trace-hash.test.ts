@@ -67,6 +67,8 @@ function createReplicaAction(input: Input): ScheduledAction {
     payloadHash: 0,
     checkpoint: false,
     hasMore: false,
+    isFullStack: false,
+    link: null,
   };
 }
 

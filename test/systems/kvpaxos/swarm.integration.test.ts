@@ -1,0 +1,145 @@
+// Checks that generated cases find bugs in the client library and the server, and that they run
+// identically over ZeroMQ.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, it } from 'vitest';
+import {
+  DEFAULT_LIMITS,
+  generateScenario,
+  newGenerator,
+} from '../../../src/lab/generate/generate.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
+import { KVPAXOS_DIRECTORY, listMutants } from '../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+import { expectSameOverZeromq } from '../../saved-scenarios.ts';
+
+/** Each bug replaces the last occurrence of an expression. */
+const BUGS = [
+  [
+    'an idle session is not replaced',
+    'client/calls.ts',
+    'nowMs - this.#activeAtMs',
+    '0',
+    /^liveness/,
+  ],
+  [
+    'a write overtakes a commit',
+    'client/calls.ts',
+    'this.#waiting.size > 0 || !this.#maySendWrite(call)',
+    '!this.#maySendWrite(call) || (asCommit(operation) !== null && this.#inFlight.size > 0)',
+    /reordered|watch/,
+  ],
+  [
+    'answers are matched by the text of the request',
+    'client/queries.ts',
+    '{ ...payload, id }',
+    '(payload)',
+    /linearizable|watch/,
+  ],
+  [
+    'a leader trusts a wrong clock',
+    'replica/log-time.ts',
+    'isTrusted ? 0 : -aheadMs',
+    '0',
+    /^expired/,
+  ],
+  [
+    'a read does not wait for an overdue key',
+    'replica/log-time.ts',
+    'expiryGraceMs(replica.settings)',
+    'Infinity',
+    /late|watch/,
+  ],
+  [
+    'a key with a TTL never expires',
+    'replica/execute.ts',
+    'replica.timeMs + commit.ttlMs',
+    '2 ** 45',
+    /^expired-late/,
+  ],
+  [
+    'a listing includes its upper bound',
+    'server/pages.ts',
+    'key >= to',
+    'key > to',
+    /linearizable/,
+  ],
+  [
+    'a view sees later writes',
+    'kv/ordered-index.ts',
+    'leaf?.version === version',
+    'leaf !== undefined',
+    /linearizable|watch|snapshot/,
+  ],
+  [
+    'a resumed watch skips a slot',
+    'kv/changes.ts',
+    '(slots[middle]?.slot ?? slot) < slot',
+    '(slots[middle]?.slot ?? slot) <= slot',
+    /watch|liveness/,
+  ],
+] as const;
+
+/** One-line mutations that only small limits, boundary values or batched reads reveal. */
+const MUTATIONS = [
+  ['replica/reads.ts', 'first === undefined && first.round'],
+  ['replica/reads.ts', "if (!(role.kind === 'leader' && first !=="],
+  ['kv/commit.ts', 'commitUnits(commit) < unitsMax'],
+  ['kv/commit.ts', 'ttlMs >= 0'],
+  ['client/oversized.ts', 'text.length >= VALUE_UNITS_MAX'],
+  ['client/oversized.ts', 'key.length >= KEY_UNITS_MAX'],
+  ['kv/apply.ts', 'if (!(cachedDigest !== undefined))'],
+] as const;
+
+const mutantOf = (path: string, line: string): Mutant =>
+  listMutants(path).find(({ name }) => name.includes(line)) as Mutant;
+
+const signatures = new Map<string, string | null>();
+
+beforeAll(async () => {
+  const mutants = BUGS.map(([name, path, expression, text]): Mutant => {
+    const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').lastIndexOf(expression);
+    expect(start, name).toBeGreaterThan(0);
+    return { name, path, start, end: start + expression.length, text };
+  });
+  mutants.push(...MUTATIONS.map(([path, line]) => mutantOf(path, line)));
+  for await (const { mutant, as, found } of searchMutants(mutants, 3000)) {
+    console.log(mutant, as, found);
+    signatures.set(mutant, as);
+  }
+}, 600_000);
+
+it.each(BUGS)(
+  'generated cases detect the bug if %s',
+  (name, _path, _expression, _text, signature) => {
+    expect(signatures.get(name)).toMatch(signature);
+  },
+);
+
+it.each(MUTATIONS)(
+  'generated cases detect the bug if a line of %s is changed to `%s`',
+  (path, line) => {
+    expect(signatures.get(mutantOf(path, line).name)).toBeTypeOf('string');
+  },
+);
+
+it('cases with listings, watches and broken connections have the same trace over ZeroMQ', async () => {
+  const generator = newGenerator({
+    ...DEFAULT_LIMITS,
+    replicas: 3,
+    faults: FAULT_KINDS,
+    ...EXTENDED_STORE_CASES,
+  });
+  const scenarios = Array.from({ length: 300 }, (_, index) =>
+    generateScenario(generator, 52, index),
+  ).filter((scenario) =>
+    ['list-entries', 'watch-keys', 'disconnects', 'crash'].every((word) =>
+      JSON.stringify(scenario).includes(word),
+    ),
+  );
+  expect(scenarios.length).toBeGreaterThan(3);
+  await expectSameOverZeromq('kvpaxos', scenarios.slice(0, 4));
+});
