@@ -60,7 +60,7 @@ describe('parseHistory', () => {
     expect(parseHistory(registerHistory, 'h.json', 'register')).toHaveLength(2);
     expect(parseHistory(registerHistory, 'h.json', 'cas-register')).toHaveLength(2);
     expect(errorMessageOf(() => parseHistory(registerHistory, 'h.json', 'kv'))).toBe(
-      `h.json:4:59: events.0.input.kind: expected one of get, put, append, delete, cas, commit; got "read"
+      `h.json:4:59: events.0.input.kind: expected one of get, put, append, delete, cas, commit, list-entries, watch-keys; got "read"
 h.json:5:48: events.1.output: expected a string, true, false or null; got 5 (quote it)`,
     );
   });

@@ -32,7 +32,7 @@ const LOGIC = [
 ];
 const HOSTS = ['hosts/live', 'hosts/files'];
 const TEST_ONLY =
-  /^(replica\/(audit\/|invariants)|storage\/simulated|kv\/model\.ts|hosts\/live\/lab\/)|\/(describe[^/]*|message-descriptors)\.ts$/;
+  /^(replica\/(audit\/|invariants)|storage\/simulated|kv\/(model|stream-operations)\.ts|hosts\/live\/lab\/)|\/(describe[^/]*|message-descriptors)\.ts$/;
 
 type Counters = ReturnType<ReturnType<typeof createInstrumenter>['lastFileCoverage']>;
 

@@ -123,7 +123,7 @@ function* coverageGaps(sum: CaseStatistics, marks: readonly string[]): Iterable<
     const remedy = `${MORE_CASES} with the system's faults enabled`;
     yield gap('no write was in flight during any fault', remedy, isShort);
   }
-  if (leaderChanges === 0) {
+  if (hasFaults && leaderChanges === 0) {
     yield gap('the leader never changed', `${MORE_CASES} with crashes or partitions`, true);
   }
   const unreached = marks.filter((mark) => coverage.marks[mark] === undefined);

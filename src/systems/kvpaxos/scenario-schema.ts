@@ -188,6 +188,12 @@ export const STORE_FIELDS = {
       .describe(
         'Makes a get a follower read: the contacted replica serves it after checking with the leader.',
       ),
+    abortAfterMs: z.exactOptional(
+      ms('Aborts a read or write that is still pending after this many milliseconds.'),
+    ),
+    abortBy: z
+      .exactOptional(z.literal('close'))
+      .describe('Aborts the call by closing the client, which then connects again.'),
   },
   clientFields: {
     rounds: z

@@ -77,6 +77,13 @@ declare module '../../lab/scenario/scenario.ts' {
      * leader.
      */
     readonly read?: 'here';
+    /**
+     * Aborts the call if it is still pending after this many milliseconds. It implies
+     * `cluster.fullStack`, and has no effect on listings and watches. Default: none.
+     */
+    readonly abortAfterMs?: number;
+    /** Aborts the call by closing the client, which then connects again. Default: a signal. */
+    readonly abortBy?: 'close';
   }
   interface Overrides {
     /**

@@ -20,7 +20,6 @@ slower:
   'paxos/rules.ts: isOverdue: (age) => age >= 0,': 'Proposals are retransmitted one heartbeat earlier.'
   'replica/replica.ts: if (leader !== null || voterOf(configuration, leader) !== undefined) return leader;': 'Clients are redirected to a removed leader, which redirects them again.'
   'client/session.ts: leader === from &&': 'A client ignores redirects and tries each replica in rotation.'
-  "client/session.ts: if (kind === 'redirect' || kind !== 'busy') return true;": 'After a busy response, a client retries its registration at the normal timeout instead of the shorter delay.'
   'client/session.ts: if (!isWrite(pending) && pending.sentTo === null) return completed;': 'A read that times out ends its session unnecessarily, but every reported outcome remains correct.'
   'client/session.ts: if (session.target !== replica) session.target = nextReplica(session);': 'A client switches replicas when another replica disconnects, and detects the loss of its own only by a timeout.'
   'paxos/acceptor.ts: if (!(slot - openFrom <= accepted.size)) {': 'The acceptor computes the same sum by the slower method.'
@@ -51,7 +50,7 @@ off-by-one:
   'replica/request-order.ts: if (nowMs - sinceMs <= afterMs) return;': 'An out-of-order request stays buffered slightly longer, at most until the client retries it.'
   'replica/leader.ts: for (const { heardAtMs } of leader.followers.values()) if (nowMs - heardAtMs <= silentMs) count++;': 'An unresponsive voter still counts as reachable at the exact timeout.'
   'kv/expiry.ts: if (expiries.queue.length > Math.max(QUEUE_MIN, 2 * expiries.at.size)) rebuildQueue(expiries);': 'The expiry queue is rebuilt one entry later.'
-  'kv/changes.ts: if (changes.slots.length >= SLOTS_MAX || changes.units > UNITS_MAX) dropOlderHalf(changes);': 'The change feed discards old entries one slot earlier.'
+  'kv/changes.ts: if (changes.slots.length >= changes.slotsMax || changes.units > unitsMax) dropOlderHalf(changes);': 'The change feed discards old entries one slot earlier.'
   'paxos/acceptor.ts: for (let at = fromSlot; at <= acceptor.openFrom && sum <= units; at = nextSlot(at)) {': 'One slot is counted twice, so the acceptor sends decisions instead of a promise at a slightly lower size.'
 
 # These mutants affect only coverage points and descriptive text.

@@ -106,8 +106,7 @@ beforeAll(async () => {
     return { name, path, start, end: start + expression.length, text };
   });
   mutants.push(...MUTATIONS.map(([path, line]) => mutantOf(path, line)));
-  for await (const { mutant, as, found } of searchMutants(mutants, 3000)) {
-    console.log(mutant, as, found);
+  for await (const { mutant, as } of searchMutants(mutants, 3000)) {
     signatures.set(mutant, as);
   }
 }, 600_000);

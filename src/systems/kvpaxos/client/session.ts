@@ -31,6 +31,9 @@ export type SessionInput =
       readonly operation: KvOperation;
       /** The read mode for a get. Ignored for writes. */
       readonly read: ReadMode;
+      /** When and how a simulated application aborts the call. A session ignores this. */
+      readonly abortAfterMs?: number;
+      readonly abortBy?: 'close';
     }
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: ClientReply }
   | { readonly kind: 'timer'; readonly timer: SessionTimer; readonly request: number };

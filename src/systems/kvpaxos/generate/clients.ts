@@ -9,7 +9,7 @@ import { generateOperationTrigger } from './triggers.ts';
 import { paceMs } from '../../../lab/generate/pace.ts';
 import { pick } from '../../../lab/generate/pick.ts';
 import type { Swarm } from './swarm.ts';
-import { swarmKeys, swarmOperation } from './swarm-operations.ts';
+import { abortOf, swarmKeys, swarmOperation } from './swarm-operations.ts';
 
 const KEYS = ['x', 'y', 'z'];
 
@@ -98,6 +98,7 @@ export function clientPlans(
       afterMs,
       operation: planned,
       ...(isLocalRead ? { read: 'here' } : {}),
+      ...(swarm?.aborts === true ? abortOf(planned, operation) : {}),
     });
   });
   const nonEmptyPlans = plans.filter((plan) => plan.length > 0);

@@ -15,6 +15,7 @@ export function features({ cluster = {}, clients, progressBy }: Scenario): strin
     'reads at the asked replica': clients.some((plan) =>
       plan.operations.some(({ read }) => read === 'here'),
     ),
+    'aborted calls': clients.some((plan) => plan.operations.some((each) => 'abortAfterMs' in each)),
     'large values': settings.batchUnits !== undefined,
     'a steady client': clients.some(({ rounds }) => rounds !== undefined),
     'server and client library': cluster.fullStack === true,

@@ -23,7 +23,7 @@ import { isCornerCase, selectSpecialCase } from './special-cases.ts';
 import { knobsForCompoundFault } from './compound-faults.ts';
 import type { Swarm } from './swarm.ts';
 import { drawSwarm } from './swarm.ts';
-import { withBursts, withIdlePeriod } from './swarm-operations.ts';
+import { observerPlan, withBursts, withIdlePeriod } from './swarm-operations.ts';
 
 /** The time within which kvpaxos must respond after all faults have healed. */
 const PROGRESS_WITHIN_MS = 10_000;
@@ -45,6 +45,12 @@ function rollingUpgrade(replicas: number, fromMs: number): Fault[] {
     return { kind: 'upgrade', target, atMs: fromMs + target * UPGRADE_EVERY_MS, forMs: 60 };
   });
 }
+
+/**
+ * Only hosts with simulated time support torn writes, so this fault identifies them. Other hosts
+ * cannot select messages by kind, and are too slow for a long fixed-rate workload.
+ */
+const isSimulated = ({ faults }: InterpretContext): boolean => faults.includes('tear');
 
 function quickRestarts({ restartsMs, firstReplica, voters }: Swarm): Fault[] {
   return restartsMs.map((atMs): Fault => {
@@ -108,9 +114,10 @@ function clusterFor(
 function clientsFor(draft: Draft, strategy: Strategy, swarm: Swarm | null): ClientPlan[] {
   let plans = clientPlans(draft, hasTriggers(strategy), swarm);
   if (swarm === null) return plans;
-  const { bursts, idles, firstReplica } = swarm;
+  const { bursts, idles, observerMs, firstReplica } = swarm;
   if (bursts) plans = withBursts(plans);
   if (idles) plans = withIdlePeriod(plans, IDLE_MS);
+  if (observerMs !== null) plans = [...plans, observerPlan(observerMs)];
   return firstReplica === null ? plans : plans.map((plan) => ({ firstReplica, ...plan }));
 }
 
@@ -131,6 +138,8 @@ function scenarioFor(
   const totalReplicas = replicas + (cluster?.spares ?? 0);
   const faults = generateFaults(draft, context, totalReplicas, specialCase);
   if (swarm !== null && supportedKinds.includes('crash')) faults.push(...quickRestarts(swarm));
+  if (swarm !== null && isSimulated(context))
+    faults.push(...swarm.messageFaults.filter(({ kind }) => supportedKinds.includes(kind)));
   if (cluster?.software !== undefined && supportedKinds.includes('upgrade')) {
     faults.push(...rollingUpgrade(totalReplicas, UPGRADE_EVERY_MS));
   }
@@ -193,21 +202,21 @@ function swarmCase(
  */
 export const interpretWithSpecialCases: Interpret = (draft, context) => {
   const specialCase = selectSpecialCase(context.index);
-  // Only hosts with simulated time support torn writes, so this fault identifies them. Cases with a
-  // long fixed-rate workload would be too slow on other hosts.
-  const isSimulated = context.faults.includes('tear');
   if (isCornerCase(specialCase)) {
     const base = interpret(draft, context);
-    return isSimulated ? applyCornerCase(specialCase, base, context) : base;
+    return isSimulated(context) ? applyCornerCase(specialCase, base, context) : base;
   }
   switch (specialCase) {
     case 'faults':
-      if (!isSimulated) return swarmCase(draft, context, null);
+      if (!isSimulated(context)) return swarmCase(draft, context, null);
       return swarmCase(draft, { ...context, strategy: 'scenes' }, specialCase);
     case 'steady':
-      return isSimulated ? steadyCase(draft, context, withSteadyClient) : interpret(draft, context);
+      return isSimulated(context)
+        ? steadyCase(draft, context, withSteadyClient)
+        : interpret(draft, context);
     case 'backlog':
-      if (!isSimulated || !context.faults.includes('drop')) return interpret(draft, context);
+      if (!isSimulated(context) || !context.faults.includes('drop'))
+        return interpret(draft, context);
       return steadyCase(draft, context, withBacklog);
     case 'folders':
       if (!FOLDER_FAULTS.every((kind) => context.faults.includes(kind)))

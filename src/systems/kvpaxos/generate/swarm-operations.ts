@@ -1,5 +1,6 @@
 // Turns a case's single-key operations into the workload that its swarm features describe.
 
+import { hashToUnitInterval } from '../../../base/hash.ts';
 import type { OperationDraft } from '../../../lab/generate/draft.ts';
 import { pick } from '../../../lab/generate/pick.ts';
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
@@ -8,7 +9,8 @@ import { asOperation } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { argumentsOf, buildOperation } from '../kv/operation-arguments.ts';
 import type { StreamOperation } from '../kv/stream-operations.ts';
-import { streamOperation } from '../kv/stream-operations.ts';
+import { asStream, streamOperation } from '../kv/stream-operations.ts';
+import type { KeyRange } from '../protocol/queries.ts';
 import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
 import type { Swarm } from './swarm.ts';
 import { BATCH_UNITS, BOUNDARY_LIMITS } from './swarm.ts';
@@ -41,6 +43,8 @@ function reshape({ values }: Swarm, value: string): string {
   switch (values) {
     case 'short':
       return value;
+    case 'few':
+      return `${String(number % 2)}.`;
     case 'boundary':
       return pick(
         ['', `${value}\u{1f600}`, `${value}\udc00`, value],
@@ -83,25 +87,28 @@ function buildCommit(
 }
 
 const TTLS_MS = [1, 20, 50, 100, 200, 400, 1000, 3_600_000];
-const RANGES = [
-  {},
-  {},
-  {},
-  { prefix: 'x' },
-  { from: 'xa' },
-  { to: 'y' },
-  { prefix: 'x', from: 'xa' },
-  { from: 'x', to: 'z' },
-];
 
-function buildStream(swarm: Swarm, draft: OperationDraft): StreamOperation | null {
+/** Returns one of many ranges. Each bound is absent or one of the case's keys. */
+function buildRange(shape: number, keys: readonly string[]): KeyRange {
+  const bounds = ['prefix', 'from', 'to'].flatMap((name, index) => {
+    const key = keys[Math.floor(hashToUnitInterval(shape, index) * keys.length * 3)];
+    return key === undefined ? [] : [[name, key] as const];
+  });
+  return shape === 0 ? {} : Object.fromEntries(bounds);
+}
+
+function buildStream(
+  swarm: Swarm,
+  draft: OperationDraft,
+  keys: readonly string[],
+): StreamOperation | null {
   const { kind, pick: shape, moment, client } = draft;
   // `kind` also selects the single-key operation, but not by its remainder.
   if (kind % 4 < swarm.listings) {
     const pauseMs = pick([0, 0, 0, 20, 150, 400], moment, 0);
     return {
       kind: 'list-entries',
-      ...pick(RANGES, shape % swarm.ranges, {}),
+      ...buildRange(shape % swarm.ranges, keys),
       ...(pauseMs > 0 ? { pauseMs } : {}),
     };
   }
@@ -131,7 +138,7 @@ export function swarmOperation(
       if: {},
       set: Object.fromEntries(keys.map((key) => [key, value])),
     });
-  const stream = buildStream(swarm, draft);
+  const stream = buildStream(swarm, draft, keys);
   if (stream !== null) return streamOperation(stream);
   const texts = argumentsOf(plain).map((text) => (text === null ? null : reshape(swarm, text)));
   const operation = buildOperation(plain.kind, plain.key, () => texts.shift() ?? null);
@@ -150,6 +157,16 @@ export function swarmOperation(
     ...(commit ?? { kind: 'commit', if: {}, set: { [plain.key]: written } }),
     ttlMs,
   });
+}
+
+/** Aborts about a quarter of the reads and writes, some before any response can arrive. */
+export function abortOf(
+  operation: KvOperation,
+  { moment }: OperationDraft,
+): Pick<PlannedOperation, 'abortAfterMs' | 'abortBy'> {
+  const abortAfterMs = [0, 3, 8, 50][moment % 17];
+  if (abortAfterMs === undefined || asStream(operation) !== null) return {};
+  return moment % 3 === 0 ? { abortAfterMs, abortBy: 'close' } : { abortAfterMs };
 }
 
 /** A burst has this many calls, which a client issues without pausing. */
@@ -173,6 +190,18 @@ export function withBursts(plans: readonly ClientPlan[]): ClientPlan[] {
       pipeline: BURST_SIZE,
       operations: merged.flatMap(({ operations }) => operations).map(inBurst),
     }));
+}
+
+/** Returns a client that watches all keys during the run and then lists them, so no write is missed. */
+export function observerPlan(forMs: number): ClientPlan {
+  const watch = streamOperation({ kind: 'watch-keys', prefix: '', forMs, resume: true });
+  const operations = [watch, watch, watch, streamOperation({ kind: 'list-entries' })];
+  return {
+    operations: operations.map((operation, index) => ({
+      afterMs: index === 2 ? forMs : 0,
+      operation,
+    })),
+  };
 }
 
 /** Makes each client pause for `idleMs` halfway through its operations. */

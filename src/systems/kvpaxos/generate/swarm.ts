@@ -2,6 +2,7 @@
 // of features and draws a random subset of the size limits small, so that a short run reaches them.
 
 import { hashToUnitInterval, mixInt } from '../../../base/hash.ts';
+import type { LinkFault } from '../../../lab/faults/fault.ts';
 import { REPLICAS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import type { ClusterPlan } from '../../../lab/scenario/scenario.ts';
 import type { Settings } from '../protocol/settings.ts';
@@ -15,21 +16,27 @@ export interface Swarm {
   /** The number of different key ranges that listings use. */
   readonly ranges: number;
   readonly watches: boolean;
+  /** The length of each watch of an extra client that observes all keys, or null for no such client. */
+  readonly observerMs: number | null;
   /** Clients issue several overlapping calls at once. */
   readonly bursts: boolean;
+  /** Clients abort some calls early. */
+  readonly aborts: boolean;
   /** Clients pause until their sessions expire and the cluster has recovered from all faults. */
   readonly idles: boolean;
   /**
-   * `boundary`: empty, unusual, at a limit or just above it. `large`: as long as a message.
+   * `few`: the same two values again and again. `boundary`: empty, unusual, at a limit or just above it. `large`: as long as a message.
    * `long`: long enough that the store hashes them lazily. `maximal`: at the client's own limits.
    */
-  readonly values: 'short' | 'boundary' | 'large' | 'long' | 'maximal';
+  readonly values: 'short' | 'few' | 'boundary' | 'large' | 'long' | 'maximal';
   /** The number of voters. It may differ from the campaign's, to cover even sizes and a sole voter. */
   readonly voters: number;
   /** The replica that every client contacts first, or null if they differ. */
   readonly firstReplica: number | null;
   /** The times of quick restarts, which hit `firstReplica` if it is set. */
   readonly restartsMs: readonly number[];
+  /** Faults that hit a large share of one kind of message, for most of the run. */
+  readonly messageFaults: readonly LinkFault[];
   /** Additions to the cluster options. */
   readonly cluster: ClusterPlan;
 }
@@ -54,8 +61,14 @@ const SMALL_LIMITS = {
   quotaBytes: [100, 300, 600],
 } satisfies Partial<Record<keyof Settings, number[]>>;
 
-/** Each limit is small in this share of the cases. Too many small limits leave little throughput. */
-const SMALL_LIMIT_SHARE = 1 / 7;
+/** A case draws one of these shares of the limits small. Many small limits leave little throughput. */
+const SMALL_LIMIT_SHARES = [0, 0.15, 0.25, 0.5];
+
+/** Responses are the most likely victims, because a retry after a lost response is the hardest kind. */
+const FAULTY_MESSAGES = [
+  ...['reply', 'reply', 'reply', 'reply', 'request', 'read', 'registered'],
+  ...['accept', 'accepted', 'heartbeat', 'heard', 'decided', 'snapshot', 'promise', 'read-at'],
+];
 
 const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
 
@@ -68,20 +81,21 @@ export function drawSwarm(seed: number, size: number): Swarm {
     choices[Math.floor(random() * choices.length)] as T;
   const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
   const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
-  const fullStack = chance(0.55);
+  const fullStack = chance(0.7);
   const [listings, watches] = [fullStack ? oneOf(0, 0, 0, 1, 2) : 0, fullStack && chance(0.4)];
-  const [commits, ttls, bursts, idles] = [chance(0.25), chance(0.25), chance(0.3), chance(0.06)];
+  const [commits, ttls, bursts, idles] = [chance(0.4), chance(0.35), chance(0.4), chance(0.06)];
   const values = chance(0.01)
     ? 'maximal'
     : oneOf<Swarm['values']>(
         'boundary',
         'large',
         chance(0.3) ? 'long' : 'short',
-        'short',
+        'few',
         'short',
         'short',
       );
-  const small = Object.entries(SMALL_LIMITS).filter(() => chance(SMALL_LIMIT_SHARE));
+  const smallShare = oneOf(...SMALL_LIMIT_SHARES);
+  const small = Object.entries(SMALL_LIMITS).filter(() => chance(smallShare));
   const wrongClock = ttls && chance(0.4) ? Math.floor(random() * voters) : -1;
   const settings: Partial<Settings> = {
     ...Object.fromEntries(small.map(([name, choices]) => [name, oneOf(...choices)])),
@@ -104,19 +118,30 @@ export function drawSwarm(seed: number, size: number): Swarm {
   const restartsMs = chance(fullStack ? 0.3 : 0.1)
     ? [0, 1, 2].map(() => Math.floor(random() * 1200))
     : [];
-  const ranges = oneOf(1, Infinity);
+  const ranges = oneOf(1, Infinity, Infinity);
+  const aborts = fullStack && chance(0.2);
+  const observerMs = fullStack && values !== 'maximal' && chance(0.5) ? oneOf(150, 250, 400) : null;
+  const messageFaults = Array.from({ length: idles ? 0 : oneOf(0, 0, 1, 2) }, (): LinkFault => {
+    const [atMs, perMille] = [Math.floor(random() * 300), oneOf(250, 500)];
+    const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
+    if (chance(0.6)) return { kind: 'drop', ...selection };
+    return { kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300), ...selection };
+  });
   return {
     commits,
     ttls,
     listings,
     ranges,
     watches,
+    observerMs,
     bursts,
+    aborts,
     idles,
     values,
     voters,
     firstReplica,
     restartsMs,
+    messageFaults,
     cluster,
   };
 }

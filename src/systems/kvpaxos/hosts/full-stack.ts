@@ -14,7 +14,9 @@ export function isFullStack({ cluster, clients }: Scenario): boolean {
     cluster?.fullStack === true ||
     cluster?.disconnects === true ||
     clients.some(({ operations }) =>
-      operations.some(({ operation }) => asStream(operation) !== null),
+      operations.some(
+        (each) => asStream(each.operation) !== null || each.abortAfterMs !== undefined,
+      ),
     )
   );
 }

@@ -21,7 +21,7 @@ export interface ExpiryIndex {
 }
 
 /** The queue is rebuilt when it has at least this many entries and half of them are stale. */
-const QUEUE_MIN = 64;
+const QUEUE_MIN = 2;
 
 export function newExpiryIndex(): ExpiryIndex {
   return { at: new Map(), queue: [], sum: 0 };

@@ -60,7 +60,7 @@ export function describeStream(operation: StreamOperation, { key }: KvFormatter)
   }
   const keys = bounds.length === 0 ? 'all keys' : `keys ${bounds.join(' ')}`;
   if (operation.kind === 'list-entries') return `list ${keys}`;
-  return `${operation.resume === true ? 'resume watching' : 'watch-keys'} ${keys}`;
+  return `${operation.resume === true ? 'resume watching' : 'watch'} ${keys}`;
 }
 
 function describeEntries(entries: ChangedEntries, { key, value }: KvFormatter): string {

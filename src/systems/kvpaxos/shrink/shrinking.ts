@@ -29,10 +29,10 @@ export const KVPAXOS_SHRINK_HOOKS: ShrinkHooks = {
   makeOrdinary: resetClusterOptions,
   usualCluster: typicalCluster,
   standards: selectStandardScenarios,
-  /** Sends a read to the leader instead of serving it on the contacted replica. */
+  /** Sends a read to the leader, and lets a call run until it completes. */
   usual: (planned) => {
-    const { read, ...leaderRead } = planned;
-    return read === undefined ? planned : leaderRead;
+    const { read, abortAfterMs, abortBy: _abortBy, ...plain } = planned;
+    return read === undefined && abortAfterMs === undefined ? planned : plain;
   },
   endingAsUsual: (scenario) => {
     const { progressBy, ...withDefaultEnd } = scenario;

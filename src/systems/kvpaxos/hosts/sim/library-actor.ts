@@ -82,14 +82,21 @@ export class LibraryActor {
     this.core.onAnswer(from, question, answer);
   }
 
-  #invoke({ request, operation, read }: SessionInput & { readonly kind: 'invoke' }): void {
+  #invoke(input: SessionInput & { readonly kind: 'invoke' }): void {
+    const { request, operation, read, abortAfterMs, abortBy } = input;
     const complete: Complete = (outcome) =>
       this.#effects.push({ kind: 'complete', request, outcome });
     const stream = asStream(operation);
     this.#lastRequest = stream === null ? request - 1 : request;
-    if (stream === null) this.core.begin(operation, read, complete);
-    else if (stream.kind === 'list-entries') this.#list(request, stream, complete);
-    else this.#watch(request, stream, complete);
+    if (stream?.kind === 'list-entries') return this.#list(request, stream, complete);
+    if (stream !== null) return this.#watch(request, stream, complete);
+    const call = this.core.begin(operation, read, complete);
+    if (abortAfterMs === undefined) return;
+    this.#setTimer('deadline', FIRST_QUERY_ID + request, abortAfterMs, () => {
+      if (call.settle === null) return;
+      if (abortBy === 'close') this.core.abortAll('the client was closed');
+      else this.core.abort(call);
+    });
   }
 
   #list(request: number, operation: ListOperation, complete: Complete): void {

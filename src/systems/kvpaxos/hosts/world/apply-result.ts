@@ -29,6 +29,7 @@ import { recordLivenessOutcome } from './liveness.ts';
 import { foldDigest, foldEffect, foldSessionEffect } from './trace-hash.ts';
 import type { World } from './world.ts';
 import {
+  markDisrupted,
   recordDeviation,
   recordFailure,
   fireTriggers,
@@ -249,9 +250,12 @@ function onComplete(
   request: number,
   outcome: OperationOutcome,
   timedOut: boolean,
+  isAborted: boolean,
 ): void {
   const lane = laneOf(client, request);
   assert(lane !== undefined, 'a client completed an operation that is not in flight');
+  // The library keeps retrying an aborted request, which adds load that no lane accounts for.
+  if (isAborted) markDisrupted(world, lane.invokedAtMs + client.deadlineMs);
   if (world.phase === 'running') {
     checkResponsiveness(world, lane, timedOut);
     if (client.usesLibrary) checkError(world, lane, outcome);
@@ -260,8 +264,10 @@ function onComplete(
   }
   lane.request = null;
   world.operationsInFlight--;
-  client.timers.delete(timerKey('retry', request));
-  client.timers.delete(timerKey('deadline', request));
+  if (!isAborted) {
+    client.timers.delete(timerKey('retry', request));
+    client.timers.delete(timerKey('deadline', request));
+  }
   if (outcome.kind === 'info') retireProcess(client, lane);
   if (world.phase === 'serving') recordLivenessOutcome(world, client, lane, outcome);
   scheduleNextOperation(world, client);
@@ -302,15 +308,15 @@ function onSessionEffect(
     }
     case 'complete': {
       const { request, outcome } = effect;
-      const timedOut =
-        input.kind === 'timer' && input.timer === 'deadline' && input.request === request;
+      const expired = input.kind === 'timer' && input.timer === 'deadline' ? input.request : -1;
+      const [timedOut, isAborted] = [expired === request, expired >= FIRST_QUERY_ID];
       const lane = laneOf(client, request);
       // A response to another request can end the session while this request is still waiting. The
       // cluster had no time to respond, so the liveness checks must not count this attempt as
       // unanswered.
       const isInterrupted = input.kind === 'message' && input.message.request !== request;
       if (isInterrupted && lane !== undefined && lane.responses < lane.sends) lane.responses++;
-      onComplete(world, client, request, outcome, timedOut);
+      onComplete(world, client, request, outcome, timedOut, isAborted);
       return null;
     }
     case 'over':

@@ -1,7 +1,8 @@
 // The final liveness check: a healed cluster must serve every client promptly. The scenario's
 // clients continue in their sessions at their original concurrency, and then a probe client reads
-// from each follower. Every healed replica must also apply all that was chosen before. Clients repeat their operations until each completes promptly. Slow recovery
-// therefore only lengthens the run, while a cluster that never recovers fails the check.
+// from each follower. Every healed replica must also apply all that was chosen before. Clients
+// repeat their operations until each completes promptly. Slow recovery therefore only lengthens the
+// run, while a cluster that never recovers fails the check.
 
 import type { OperationOutcome } from '../../client/outcome.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
@@ -12,6 +13,7 @@ import { describeAttempts, isPrompt } from './responsiveness.ts';
 import type { Client, Lane } from './client.ts';
 import { newProbeClient, renewSession } from './client.ts';
 import { newestConfiguration } from './data-loss.ts';
+import { BASE_DELAY_MS } from './network.ts';
 import type { Node } from './node.ts';
 import { leaderOf } from './leader.ts';
 import { endFaults } from './heal.ts';
@@ -47,16 +49,22 @@ const PIPELINED: ClientPlan = { operations: [PUT, PUT] };
 /** The plan of a probe client: one read that a follower serves locally. */
 const FOLLOWER_READ: ClientPlan = { operations: [{ ...GET, read: 'here' }] };
 
-function livenessPlanFor(
-  { limits, nodes, healedQuorum }: World,
-  { plan: { operations }, lanes }: Client,
-): ClientPlan {
-  // A watch may have to wait for a heartbeat, and time out once at each replica that is not healed.
-  const timeouts = 1 + nodes.length - (healedQuorum?.size ?? nodes.length);
-  const watch = watchProbe(
-    operations,
-    2 * limits.heartbeatMs + timeouts * DEFAULT_SESSION_TIMING.retryMs,
-  );
+/** The length of a client's first watch. It is usually enough, and keeps the run short. */
+const QUICK_WATCH_MS = 30;
+
+/**
+ * Returns the longest time that a watch may need. It may wait for a heartbeat, ask every replica for
+ * changes and then for the state, time out at each one that is not healed, and read a page per key.
+ */
+function watchLimitMs({ limits, nodes, healedQuorum, scenario }: World): number {
+  const timeouts = 2 * (1 + nodes.length - (healedQuorum?.size ?? nodes.length));
+  const keysMax = scenario.clients.reduce((sum, plan) => sum + plan.operations.length, 0);
+  const roundTripsMs = (2 * nodes.length + keysMax + 8) * 2 * BASE_DELAY_MS;
+  return 2 * limits.heartbeatMs + timeouts * DEFAULT_SESSION_TIMING.retryMs + roundTripsMs;
+}
+
+function livenessPlanFor({ limits }: World, { plan: { operations }, lanes }: Client): ClientPlan {
+  const watch = watchProbe(operations, QUICK_WATCH_MS);
   if (watch.length > 0) return { operations: watch };
   if (operations.every(({ operation }) => operation.kind === 'get')) return READS;
   // A full store refuses a put, but it must still accept a delete.
@@ -190,6 +198,8 @@ export function recordLivenessOutcome(
   if (liveness === null || remaining === undefined) return;
   if (outcome.kind === 'ok') liveness.hasAnySuccess = true;
   if (isServedPromptly(world, client, lane, outcome)) remaining.delete(lane.operationIndex);
+  else if (asStream(lane.operation) !== null)
+    client.plan = { operations: watchProbe(client.plan.operations, watchLimitMs(world)) };
   // Reset the probe's session so that it contacts its assigned replica again, even after a
   // redirect.
   if (client.plan === FOLLOWER_READ) renewSession(client, client.firstTarget);

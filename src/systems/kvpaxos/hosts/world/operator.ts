@@ -102,11 +102,9 @@ export function nextOperatorRequest(
   if (node.leaderBallot === null || isDown(node) || node.pauses > 0) return null;
   if (!isSafeChange(world, fault)) return null;
   const client = clientId(OPERATOR);
-  const change = changeOf(fault);
-  return {
-    node,
-    input: { kind: 'client', message: { kind: 'change', client, request: index, change } },
-  };
+  const request = { kind: 'change', client, request: index, change: changeOf(fault) } as const;
+  const message = (world.wire?.copy(request, world.clientFormat) ?? request) as typeof request;
+  return { node, input: { kind: 'client', message } };
 }
 
 /** Marks an operator request as finished if the effect is a reply that confirms or rejects it. */

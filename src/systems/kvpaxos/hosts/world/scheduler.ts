@@ -303,8 +303,8 @@ function onInvoke(world: World, event: WorldEvent & { kind: 'invoke' }): Schedul
     world.history.push({ process, type: 'invoke', time: world.nowMs, input: operation });
   }
   if (findFreeLane(client) !== undefined) scheduleNextOperation(world, client);
-  const read = planned.read ?? 'leader';
-  return clientAction(world, client, { kind: 'invoke', request: lane.request, operation, read });
+  const { after: _trigger, afterMs: _pause, read = 'leader', ...call } = planned;
+  return clientAction(world, client, { kind: 'invoke', request: lane.request, ...call, read });
 }
 
 function onEvent(world: World, item: HeapEntry<WorldEvent>): ScheduledAction | null {

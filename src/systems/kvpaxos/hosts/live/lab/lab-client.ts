@@ -1,5 +1,6 @@
 // Performs scenario operations through the public client API, as an application would.
 
+import type { PlannedOperation } from '../../../../../lab/scenario/scenario.ts';
 import type { OperationOutcome, SessionRules } from '../../../client/outcome.ts';
 import type { SessionTiming } from '../../../client/timing.ts';
 import { DEFAULT_SESSION_TIMING } from '../../../client/timing.ts';
@@ -13,7 +14,7 @@ import type {
 } from '../../../kv/stream-operations.ts';
 import { streamResult } from '../../../kv/stream-operations.ts';
 import { WatchPositions } from '../../full-stack.ts';
-import type { Entry, KvClient, ReadMode, WatchEvent } from '../client/connect.ts';
+import type { CallOptions, Entry, KvClient, ReadMode, WatchEvent } from '../client/connect.ts';
 import { connect, KvError } from '../client/connect.ts';
 import type { LabConnectOptions } from '../client/methods.ts';
 import { LAB_OVERRIDES } from '../client/methods.ts';
@@ -32,12 +33,17 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resume) => setTimeout(resume, ms));
 }
 
-async function commit(client: KvClient, operation: Commit): Promise<KvResult> {
+async function commit(
+  client: KvClient,
+  operation: Commit,
+  options: CallOptions,
+): Promise<KvResult> {
   const { if: conditions, set, ttlMs } = operation;
   const [[key, value] = ['', null], ...others] = Object.entries(set);
   const isPut = Object.keys(conditions).length + others.length === 0 && value !== null;
-  if (isPut && ttlMs !== undefined) return client.put(key, value, { ttlMs }).then(() => true);
-  const result = await client.commit(operation);
+  if (isPut && ttlMs !== undefined)
+    return client.put(key, value, { ttlMs, ...options }).then(() => true);
+  const result = await client.commit(operation, options);
   return result.done || asResult(result.values);
 }
 
@@ -55,28 +61,53 @@ async function list(
 
 export class LabClient {
   /** Rejects with a `KvError` if no replica responds. */
-  readonly connected: Promise<KvClient>;
+  connected: Promise<KvClient>;
+  readonly #options: LabConnectOptions;
   readonly #positions = new WatchPositions();
   readonly #closing = new AbortController();
 
   constructor({ cluster, firstReplica, rules, timing = DEFAULT_SESSION_TIMING }: LabClientOptions) {
-    const options: LabConnectOptions = {
+    this.#options = {
       endpoints: cluster.replicas.map(({ id }) => cluster.links.endpoint(null, id)),
       timeoutMs: CONNECT_TIMEOUT_MS,
       signal: this.#closing.signal,
       [LAB_OVERRIDES]: { firstReplica: firstReplica % cluster.size, rules, timing },
     };
-    this.connected = connect(options);
-    this.connected.catch(() => undefined);
+    this.connected = this.#connect();
+  }
+
+  #connect(): Promise<KvClient> {
+    const connected = connect(this.#options);
+    connected.catch(() => undefined);
+    return connected;
   }
 
   /** Operations start in the order of the calls to this method. */
-  async invoke(operation: KvOperation, read: ReadMode = 'leader'): Promise<OperationOutcome> {
+  async invoke(
+    operation: KvOperation,
+    { read, abortAfterMs, abortBy }: Partial<PlannedOperation> = {},
+  ): Promise<OperationOutcome> {
+    const { connected } = this;
+    const controller = new AbortController();
+    let timer: NodeJS.Timeout | undefined;
     try {
-      return { kind: 'ok', output: await this.#perform(await this.connected, operation, read) };
+      const client = await connected;
+      const abort = (): void => {
+        if (abortBy !== 'close') return controller.abort();
+        if (this.connected === connected) this.connected = this.#connect();
+        void client.close();
+      };
+      if (abortAfterMs !== undefined) timer = setTimeout(abort, abortAfterMs);
+      const options = { signal: controller.signal };
+      return {
+        kind: 'ok',
+        output: await this.#perform(client, operation, read ?? 'leader', options),
+      };
     } catch (error) {
       if (!(error instanceof KvError)) throw error;
       return { kind: error.code === 'fail' ? 'fail' : 'info', reason: error.message };
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -84,19 +115,20 @@ export class LabClient {
     client: KvClient,
     operation: KvOperation | Commit | StreamOperation,
     read: ReadMode,
+    options: CallOptions,
   ): Promise<KvResult> {
     switch (operation.kind) {
       case 'get':
-        return client.get(operation.key, { read });
+        return client.get(operation.key, { read, ...options });
       case 'put':
       case 'append':
-        return client[operation.kind](operation.key, operation.value).then(() => null);
+        return client[operation.kind](operation.key, operation.value, options).then(() => null);
       case 'delete':
-        return client.delete(operation.key).then(() => null);
+        return client.delete(operation.key, options).then(() => null);
       case 'cas':
-        return client.cas(operation.key, operation.from, operation.to);
+        return client.cas(operation.key, operation.from, operation.to, options);
       case 'commit':
-        return commit(client, operation);
+        return commit(client, operation, options);
       case 'list-entries':
         return list(client, operation);
       case 'watch-keys':

@@ -55,7 +55,7 @@ export async function runClientPlan(
     for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
       if (next.afterMs > 0) await pause(next.afterMs);
       recorder.invoke(process, next.operation);
-      const outcome = await client.invoke(next.operation, next.read);
+      const outcome = await client.invoke(next.operation, next);
       recorder.complete(process, outcome);
       if (outcome.kind === 'info') process += stride;
     }
