@@ -242,10 +242,10 @@ export const parseNodeCount = wholeNumber(1, REPLICAS_MAX);
 
 export const parseReplicaId = wholeNumber(0, REPLICAS_MAX - 1);
 
-export const replicasFlag = (): Option =>
+export const replicasFlag = (note = ''): Option =>
   new Option(
     '--replicas <n>',
-    `number of replicas in the cluster, from 1 to ${String(REPLICAS_MAX)}`,
+    `number of replicas in the cluster, from 1 to ${String(REPLICAS_MAX)}${note}`,
   ).argParser(parseNodeCount);
 
 export const allowInconclusiveFlag = (): Option =>

@@ -82,7 +82,7 @@ function addRun(program: Command, context: Context): void {
     .optionsGroup('System under test:')
     .addOption(systemFlag().default('kvpaxos'))
     .addOption(supportedHostFlag())
-    .addOption(replicasFlag().default(3))
+    .addOption(replicasFlag('; kvpaxos varies it in some cases').default(3))
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(allowInconclusiveFlag())
     .option('--corpus <dir>', 'run the saved scenarios in this directory first')

@@ -49,6 +49,9 @@ it('serve exposes /metrics and /health until it stops, and logs the leader as JS
     );
   }
   expect(text).toContain('\nkvpaxos_leads{replica="0"} 1\n');
+  expect(text).toContain('\nkvpaxos_store_bytes{replica="0"} 0\n');
+  for (const name of ['quota', 'heap_used', 'heap_limit', 'disk_used', 'disk_free'])
+    expect(text).toMatch(new RegExp(`^kvpaxos_${name}_bytes\\S+ [1-9]\\d+$`, 'm'));
   expect((await httpGet('/other'))[0]).toBe(404);
   stop.abort('SIGTERM');
   const { code: exitCode, stderr } = await serving;

@@ -40,6 +40,13 @@ const BUGS = [
     /linearizable|watch/,
   ],
   [
+    'closing a client reports a write in flight as failed',
+    'client/calls.ts',
+    "wasSent ? 'info' : 'fail'",
+    "'fail'",
+    /never-written|linearizable|watch/,
+  ],
+  [
     'a leader trusts a wrong clock',
     'replica/log-time.ts',
     'isTrusted ? 0 : -aheadMs',

@@ -42,6 +42,8 @@ test.each([
   '"gathersReads":true',
   '"clockOffsetsMs"',
   '"quotaBytes"',
+  '"abortAfterMs":0}',
+  '"abortBy":"close"',
   '"afterMs":6000',
   '"replicas":1,',
   '"replicas":2,',

@@ -375,8 +375,8 @@ function onResult(session: Session, pending: PendingRequest, output: KvResult): 
 
 /**
  * Returns whether this kind of reply is valid for the request. Any request can receive `redirect`,
- * `busy` or `refused`. Otherwise, the reply must be `registered` if and only if the request is a session
- * registration.
+ * `busy` or `refused`. Otherwise, the reply must be `registered` if and only if the request is a
+ * session registration.
  */
 function isReplyTo({ operation }: PendingRequest, { kind }: ClientReply): boolean {
   if (kind === 'redirect' || kind === 'busy' || kind === 'refused') return true;

@@ -192,7 +192,7 @@ export function withBursts(plans: readonly ClientPlan[]): ClientPlan[] {
     }));
 }
 
-/** Returns a client that watches all keys during the run and then lists them, so no write is missed. */
+/** Returns a client that watches all keys and then lists them, so that every write is observed. */
 export function observerPlan(forMs: number): ClientPlan {
   const watch = streamOperation({ kind: 'watch-keys', prefix: '', forMs, resume: true });
   const operations = [watch, watch, watch, streamOperation({ kind: 'list-entries' })];

@@ -16,7 +16,7 @@ export interface Swarm {
   /** The number of different key ranges that listings use. */
   readonly ranges: number;
   readonly watches: boolean;
-  /** The length of each watch of an extra client that observes all keys, or null for no such client. */
+  /** The length of each watch of an extra client that observes all keys, or null for none. */
   readonly observerMs: number | null;
   /** Clients issue several overlapping calls at once. */
   readonly bursts: boolean;
@@ -25,11 +25,14 @@ export interface Swarm {
   /** Clients pause until their sessions expire and the cluster has recovered from all faults. */
   readonly idles: boolean;
   /**
-   * `few`: the same two values again and again. `boundary`: empty, unusual, at a limit or just above it. `large`: as long as a message.
-   * `long`: long enough that the store hashes them lazily. `maximal`: at the client's own limits.
+   * - `few`: only two different values, so that a failed comparison can succeed later.
+   * - `boundary`: empty, unusual, at a limit or just above it.
+   * - `large`: as long as a message.
+   * - `long`: long enough that the store hashes them lazily.
+   * - `maximal`: at the client's own limits.
    */
   readonly values: 'short' | 'few' | 'boundary' | 'large' | 'long' | 'maximal';
-  /** The number of voters. It may differ from the campaign's, to cover even sizes and a sole voter. */
+  /** The number of voters, which may differ from the campaign's to cover even sizes and one. */
   readonly voters: number;
   /** The replica that every client contacts first, or null if they differ. */
   readonly firstReplica: number | null;
@@ -61,10 +64,10 @@ const SMALL_LIMITS = {
   quotaBytes: [100, 300, 600],
 } satisfies Partial<Record<keyof Settings, number[]>>;
 
-/** A case draws one of these shares of the limits small. Many small limits leave little throughput. */
+/** Each case draws one of these shares of the limits small. */
 const SMALL_LIMIT_SHARES = [0, 0.15, 0.25, 0.5];
 
-/** Responses are the most likely victims, because a retry after a lost response is the hardest kind. */
+/** Responses are listed several times, because a lost response makes a client retry a write. */
 const FAULTY_MESSAGES = [
   ...['reply', 'reply', 'reply', 'reply', 'request', 'read', 'registered'],
   ...['accept', 'accepted', 'heartbeat', 'heard', 'decided', 'snapshot', 'promise', 'read-at'],

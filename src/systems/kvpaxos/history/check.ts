@@ -11,7 +11,7 @@ import { clientModel } from './model.ts';
 import type { JoinedWatches, ModelOperation } from './watches.ts';
 import { joinWatches } from './watches.ts';
 
-/** What the host of a run knows beyond the history. A missing member disables its check. */
+/** Facts about a run that its history lacks. A missing member disables its check. */
 export interface RunContext {
   /** Maps a process to its client, which must apply its writes in call order. */
   readonly clientOf?: (process: number) => number;
@@ -77,7 +77,8 @@ const NO_WATCHES: JoinedWatches = { watches: [], operations: [] };
 
 /**
  * Returns a valid order as `witness`, the violated guarantee as `complaint`, or `undecided` if the
- * search gave up. Returns none of them if there is nothing to check or the history is not even linearizable, which the caller must check.
+ * search gave up. Returns none of them if there is nothing to check, or if the history is not even
+ * linearizable, which the caller must check.
  */
 export function checkClientGuarantees(
   history: History,

@@ -28,7 +28,7 @@ export function expiryWindow(
   const [slowest, fastest] = [Math.min(...rates), Math.max(...rates)];
   const offsetMs = Math.max(0, ...(cluster.clockOffsetsMs ?? []));
   const [skewMaxMs, lateMs] = [clockSkewMsOf(settings), expiryGraceMs(settings)];
-  // Whatever the clocks read, log time advances at the rate of the leader's clock, and a new leader
+  // Even if clocks are wrong, log time advances at the rate of the leader's clock. A new leader
   // moves it by at most the tolerated skew.
   let earliestMs = fromMs + (ttlMs - (terms - 1) * skewMaxMs) / fastest;
   let latestMs =

@@ -1,4 +1,4 @@
-// What the simulator and the live host share for scenarios that use the server and the client library.
+// Helpers for scenarios that use the server and the client library, on simulated and live hosts.
 
 import type { PlannedOperation, Scenario } from '../../../lab/scenario/scenario.ts';
 import { locateProcess } from '../../../lab/scenario/size.ts';

@@ -11,7 +11,7 @@ export async function use(endpoints: readonly string[]): Promise<(string | boole
     await store.append('greeting', ', world');
     const said = await store.get('greeting');
     const wasSet = await store.cas('greeting', said, 'bye');
-    await store.delete('greeting');
+    await Promise.all(['greeting'].map(store.delete));
     return [said, wasSet, await store.get('greeting', { read: 'here' })];
   } finally {
     await store.close();

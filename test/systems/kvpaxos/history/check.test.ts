@@ -19,7 +19,7 @@ import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts'
 import { clientChecksFor } from '../../../../src/systems/kvpaxos/model-override.ts';
 import { DEFAULT_SETTINGS } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
 
-/** An operation with its call time, response time and result. Without a result, it is indeterminate. */
+/** An operation with its call time, response time and result. It is indeterminate without one. */
 type Row = readonly [fromMs: number, toMs: number, input: object, output?: unknown];
 
 const clocks = { cluster: {}, settings: DEFAULT_SETTINGS, terms: 1, lastTermMs: 0, toleranceMs: 0 };

@@ -64,3 +64,11 @@ test.each([36, 50])(
     ]);
   },
 );
+
+test('continues a transfer after another peer offers an outdated snapshot', () => {
+  const replica = startedReplica();
+  replica.configuration = configuration;
+  offerSnapshot(replica, 0, 40, 10);
+  expect(offerSnapshot(replica, 1, 0, 20)).toEqual([]);
+  expect(replica.incoming?.header.slot).toBe(40);
+});

@@ -122,8 +122,8 @@ function thrown(error: unknown): ActionResult {
 }
 
 /**
- * Performs one action on an in-process actor. An exception from a replica or the client library is returned as a
- * `thrown` result.
+ * Performs one action on an in-process actor. An exception from a replica or the client library
+ * is returned as a `thrown` result.
  */
 export function performAction(
   actors: Actors,

@@ -1,4 +1,4 @@
-// Passes messages through their wire format, so that a receiver sees what it would read from a socket.
+// Encodes and decodes messages, so that simulated runs test the wire format.
 
 import { newWriter } from '../../../../base/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec/message.ts';

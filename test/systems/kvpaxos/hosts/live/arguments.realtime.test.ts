@@ -1,4 +1,4 @@
-// Tests that the client library rejects a call with an invalid argument, and that no other call suffers.
+// Tests that the client library rejects a call with an invalid argument and serves other calls.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

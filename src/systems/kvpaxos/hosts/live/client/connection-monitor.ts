@@ -60,7 +60,7 @@ export class ConnectionMonitor {
     }
     this.#refusalTicks++;
     // An unreachable replica may be restarting, and may serve the client afterward. It may also be
-    // gone for good, so the wait is limited.
+    // down permanently, so the wait is limited.
     if (refusals.length < states.length && this.#refusalTicks <= DEAD_AFTER_S) return;
     if (!this.#isReportDue) return;
     this.#isReportDue = false;
