@@ -47,6 +47,13 @@ const BUGS = [
     /never-written|linearizable|watch/,
   ],
   [
+    'a read in flight is forgotten when the session is replaced',
+    'client/calls.ts',
+    'this.#invoke(read)',
+    'void read',
+    /^liveness/,
+  ],
+  [
     'a leader trusts a wrong clock',
     'replica/log-time.ts',
     'isTrusted ? 0 : -aheadMs',

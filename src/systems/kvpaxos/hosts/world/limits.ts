@@ -2,7 +2,7 @@
 // within these limits.
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
-import { asCommit } from '../../kv/commit.ts';
+import { asCommit, keysWritten } from '../../kv/commit.ts';
 import type { KvOperation } from '../../kv/operation.ts';
 import { asStream } from '../../kv/stream-operations.ts';
 import { isTooLong } from '../../replica/audit/responses.ts';
@@ -36,6 +36,16 @@ export function limitsOf({ cluster, clients }: Scenario): Settings {
     scaleLimit(IN_FLIGHT_UNITS, settings) / (COMMAND_UNITS + largestUnits),
   );
   return capacity < settings.pendingMax ? { ...settings, pendingMax: capacity } : settings;
+}
+
+/** Returns an upper bound on the number of pages in a listing: one per key, and two more. */
+export function pagesMax({ clients }: Scenario): number {
+  const writes = clients.flatMap(({ operations }) =>
+    operations.flatMap(({ operation }) =>
+      asStream(operation) === null ? keysWritten(operation) : [],
+    ),
+  );
+  return new Set(writes).size + 2;
 }
 
 /** Returns whether the scenario's limits allow an operation to end with an error without a fault. */

@@ -13,6 +13,7 @@ import { describeAttempts, isPrompt } from './responsiveness.ts';
 import type { Client, Lane } from './client.ts';
 import { newProbeClient, renewSession } from './client.ts';
 import { newestConfiguration } from './data-loss.ts';
+import { pagesMax } from './limits.ts';
 import { BASE_DELAY_MS } from './network.ts';
 import type { Node } from './node.ts';
 import { leaderOf } from './leader.ts';
@@ -58,8 +59,7 @@ const QUICK_WATCH_MS = 30;
  */
 function watchLimitMs({ limits, nodes, healedQuorum, scenario }: World): number {
   const timeouts = 2 * (1 + nodes.length - (healedQuorum?.size ?? nodes.length));
-  const keysMax = scenario.clients.reduce((sum, plan) => sum + plan.operations.length, 0);
-  const roundTripsMs = (2 * nodes.length + keysMax + 8) * 2 * BASE_DELAY_MS;
+  const roundTripsMs = (2 * nodes.length + pagesMax(scenario) + 8) * 2 * BASE_DELAY_MS;
   return 2 * limits.heartbeatMs + timeouts * DEFAULT_SESSION_TIMING.retryMs + roundTripsMs;
 }
 

@@ -4,7 +4,8 @@
 
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { OperationOutcome } from '../../client/outcome.ts';
-import { mayFailWhenHealthy } from './limits.ts';
+import { asStream } from '../../kv/stream-operations.ts';
+import { mayFailWhenHealthy, pagesMax } from './limits.ts';
 import type { Client, Lane } from './client.ts';
 import type { World } from './world.ts';
 import { recordFailure } from './world.ts';
@@ -92,4 +93,25 @@ export function checkError(world: World, lane: Lane, outcome: OperationOutcome):
   const call = `the ${lane.operation.kind} of c${String(lane.process)} at ${String(lane.invokedAtMs)} ms`;
   const detail = `${call} ended with the error "${outcome.reason}", although the cluster had been fault-free since ${String(world.disruptedUntilMs)} ms`;
   recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
+}
+
+/** Returns the time after which a call must have ended, whether it succeeds or not. */
+function callLimitMs({ scenario }: World, { deadlineMs }: Client, { operation }: Lane): number {
+  const stream = asStream(operation);
+  if (stream === null) return 2 * deadlineMs;
+  if (stream.kind === 'watch-keys') return stream.forMs + deadlineMs;
+  return pagesMax(scenario) * (deadlineMs + (stream.pauseMs ?? 0));
+}
+
+/** Fails the run if a call has outlived its timeout. The run would otherwise never end. */
+export function checkHungCalls(world: World): void {
+  for (const client of world.clients) {
+    for (const lane of client.lanes) {
+      const waitedMs = lane.request === null ? 0 : world.nowMs - lane.invokedAtMs;
+      if (waitedMs <= client.deadlineMs || waitedMs <= callLimitMs(world, client, lane)) continue;
+      const detail = `the ${lane.operation.kind} of c${String(lane.process)} at ${String(lane.invokedAtMs)} ms has neither completed nor timed out`;
+      recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
+      world.phase = 'closing';
+    }
+  }
 }

@@ -13,7 +13,7 @@ import { ownerOf } from '../library-ids.ts';
 import { breakConnection, reportReplicaLinks } from './connections.ts';
 import { abstractState } from './abstract-state.ts';
 import { checkStepBudget, TRACED_STEPS_MAX } from './budget.ts';
-import { isOverloaded } from './responsiveness.ts';
+import { checkHungCalls, isOverloaded } from './responsiveness.ts';
 import type { Client } from './client.ts';
 import { CLIENT_ENDPOINT_BASE, findFreeLane, nextOperation, timerKey } from './client.ts';
 import { failWrite, finishWrite, recordKinds } from './disks.ts';
@@ -351,7 +351,10 @@ function onEvent(world: World, item: HeapEntry<WorldEvent>): ScheduledAction | n
 }
 
 /** Advances to the next phase once all workload operations have completed. */
+const HUNG_CHECK_STEPS = 4096;
+
 function advancePhase(world: World): void {
+  if (world.phase === 'running' && world.steps % HUNG_CHECK_STEPS === 0) checkHungCalls(world);
   if (world.phase === 'serving') endIfCaughtUp(world);
   if (world.phase !== 'running' || world.remainingOperations > 0) return;
   const { progressWithinMs } = world.scenario;
