@@ -244,6 +244,7 @@ export function violatedRuleSection(
   context: RuleViolationContext,
   divergence: { readonly found: RunDivergence; readonly context: DivergenceContext } | null,
 ): Markup {
+  if (description === null && breach === null && divergence === null) return NOTHING;
   const firstDivergence =
     divergence === null
       ? NOTHING

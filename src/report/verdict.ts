@@ -84,6 +84,10 @@ const ANOMALY_PHRASES: Readonly<Record<string, string>> = {
   'wrong-absence': 'reported a present element as absent',
   'released-twice': 'released a lock that was not held',
   'released-by-another': 'let a client release another client’s lock',
+  'writes-reordered': 'reordered a client’s writes',
+  'expired-early': 'expired a key too early',
+  'expired-late': 'expired a key too late',
+  'wrong-watch-events': 'reported wrong events to a watch',
   'node-crash': 'exited unexpectedly',
   'protocol-error': 'sent a message that violates the protocol',
 };

@@ -1,6 +1,8 @@
 // Checks that generated cases use every swarm feature, that unmodified kvpaxos passes them, and that
 // such runs can be saved and described.
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { formatRun, narrateRun, parseRun, runRecord } from '../../../src/index.ts';
@@ -67,4 +69,10 @@ test.each([
     );
     expect(narrateRun(record).join('\n')).not.toMatch(/undefined|\[object|c\d{8}/);
   }
+});
+
+test('a run with ten indeterminate writes, TTLs and watches gets a verdict', () => {
+  const file = join(import.meta.dirname, 'history/fixtures/unobserved-writes.json');
+  const scenario = parseScenario(readFileSync(file, 'utf8'), file);
+  expect(checkRun(simulate(scenario, CORRECT_STORE.code)).verdict).toBe('linearizable');
 });

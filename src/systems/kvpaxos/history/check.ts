@@ -6,8 +6,9 @@ import type { CustomViolation } from '../../../lab/run/custom-violation.ts';
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { RunClocks } from './expiry-window.ts';
 import { expiryWindow } from './expiry-window.ts';
+import { explainWatch } from './explain-watch.ts';
 import type { ModelInput } from './operations.ts';
-import { clientModel } from './model.ts';
+import { clientModel, unobservedWritesIn } from './model.ts';
 import type { JoinedWatches, ModelOperation } from './watches.ts';
 import { joinWatches } from './watches.ts';
 
@@ -73,6 +74,7 @@ function withWatches(order: ModelOperation[], recorded: readonly ModelOperation[
   return order.map(({ origin }) => origin);
 }
 
+const NONE = (_operation: ModelOperation): boolean => false;
 const NO_WATCHES: JoinedWatches = { watches: [], operations: [] };
 
 /**
@@ -100,15 +102,16 @@ export function checkClientGuarantees(
     return { complaint: { anomaly: 'wrong-watch-events', sentence, core: [joined.origin] } };
   }
   const calls = recorded.filter(({ input }) => input.kind !== 'watch-keys');
-  const check = (anomalies: readonly Anomaly[]) => {
+  const check = (anomalies: readonly Anomaly[], watched = joined, isPostponed = NONE) => {
     const { watches, operations: events } = anomalies.includes('wrong-watch-events')
-      ? joined
+      ? watched
       : NO_WATCHES;
     const model = clientModel(history, watches);
     // The checker requires sequential processes, but one watch can stand for several operations.
     const operations = [...calls, ...events].map((operation, process) => ({
       ...constrain(operation, history, context, anomalies),
       process,
+      ...(isPostponed(operation) ? { call: history.length + process } : {}),
     }));
     return {
       model,
@@ -116,7 +119,11 @@ export function checkClientGuarantees(
       result: checkOperations(model, operations, { maxStates: STATES_MAX }),
     };
   };
-  const strict = check(ANOMALIES);
+  // An indeterminate write that nobody observed can almost always take effect last. Trying that
+  // first avoids a search through the subsets of such writes.
+  const isUnobserved = unobservedWritesIn(history);
+  const shortcut = calls.some(isUnobserved) ? check(ANOMALIES, joined, isUnobserved) : null;
+  const strict = shortcut?.result.verdict === 'linearizable' ? shortcut : check(ANOMALIES);
   const { verdict } = strict.result;
   if (strict.result.verdict === 'linearizable') {
     return {
@@ -130,6 +137,10 @@ export function checkClientGuarantees(
   for (const [index, anomaly] of verdict === 'violation' ? ANOMALIES.entries() : []) {
     const { model, operations, result } = check(ANOMALIES.slice(0, index + 1));
     if (result.verdict !== 'violation') continue;
+    const isViolation = (watched: JoinedWatches): boolean =>
+      check(ANOMALIES, watched).result.verdict === 'violation';
+    const details = anomaly === 'wrong-watch-events' && explainWatch(joined, calls, isViolation);
+    if (details) return { complaint: { anomaly, ...details } };
     const { core } = minimalCore(model, operations, { maxStates: STATES_MAX, result });
     const origins = new Set(core.flatMap((at) => operations[at]?.origin ?? []));
     const complaint: CustomViolation = {

@@ -9,6 +9,7 @@ import { describeStream, describeStreamResult, listedEntries } from '../kv/strea
 import type { ExpiryWindow, ModelInput, WatchedChanges } from './operations.ts';
 import { readsKey, writtenKeys } from './operations.ts';
 import { searchHints } from './search-hints.ts';
+import type { ModelOperation } from './watches.ts';
 
 interface Cell {
   /** `UNOBSERVED` replaces a value that nothing in the history can depend on. */
@@ -220,19 +221,39 @@ function collectStrings(data: unknown, strings: Set<string>): void {
     for (const field of Object.values(data)) collectStrings(field, strings);
 }
 
-/**
- * Returns a test for values that some operation reads or expects, possibly after appends. All other
- * values are equivalent, which keeps indeterminate appends from multiplying the number of states.
- */
-function observedValuesIn(
-  history: readonly { readonly input?: unknown; readonly output?: unknown }[],
-): (value: string) => boolean {
+type Events = readonly { readonly input?: unknown; readonly output?: unknown }[];
+
+/** Returns the strings that some operation reads or expects. */
+function observedStrings(history: Events): string[] {
   const strings = new Set<string>();
   for (const { input, output } of history) {
     const { from, if: conditions } = Object(input) as Partial<Record<string, unknown>>;
     collectStrings([from, conditions, output], strings);
   }
-  const sorted = [...strings].sort();
+  return [...strings];
+}
+
+/** Returns a test for indeterminate writes of values that no operation reads or expects. */
+export function unobservedWritesIn(history: Events): (operation: ModelOperation) => boolean {
+  let strings: readonly string[] | undefined;
+  return ({ input, return: returned }) => {
+    if (returned !== null || input.kind === 'list-entries') return false;
+    const { value, to, set } = input as Partial<Record<'value' | 'to' | 'set', unknown>>;
+    const values = new Set<string>();
+    collectStrings([value, to, set], values);
+    const observed = (strings ??= observedStrings(history));
+    return (
+      values.size > 0 && [...values].every((each) => !observed.some((text) => text.includes(each)))
+    );
+  };
+}
+
+/**
+ * Returns a test for values that some operation reads or expects, possibly after appends. All other
+ * values are equivalent, which keeps indeterminate appends from multiplying the number of states.
+ */
+function observedValuesIn(history: Events): (value: string) => boolean {
+  const sorted = observedStrings(history).sort();
   return (value) => {
     let [low, high] = [0, sorted.length];
     while (low < high) {
@@ -258,7 +279,7 @@ function describe(input: ModelInput, output: unknown): string {
 
 /** Returns the model for the operations of `history`. It must not be used for other histories. */
 export function clientModel(
-  history: Parameters<typeof observedValuesIn>[0],
+  history: Events,
   watches: readonly WatchedChanges[],
 ): Model<readonly State[], ModelInput, unknown> {
   const specification = new Specification(watches, observedValuesIn(history));

@@ -7,6 +7,8 @@ import { asCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { operationDescriptor } from '../kv/operations.ts';
 import { valuesWrittenBy } from '../kv/operation-arguments.ts';
+import { commandUnits } from '../protocol/limits.ts';
+import type { Step } from './outbox.ts';
 import type { Replica } from './replica.ts';
 
 /** The memory that a key needs in the map, the index and the latest snapshot, apart from its text. */
@@ -34,18 +36,27 @@ function growthOf(store: KvStore, operation: KvOperation): number {
   return isAppended ? (value?.length ?? 0) * UNIT_BYTES : growthBy(key, value);
 }
 
-/**
- * Returns the reason why the leader must refuse a write, or null. Undecided proposals count as new
- * data, but only by their text, so a burst of new keys can exceed the quota slightly.
- */
-export function quotaError(
-  { store, acceptor, capacity }: Replica,
-  operation: KvOperation,
-): string | null {
+/** Returns the reason why the leader must refuse a write, or null. */
+export function quotaError({ store, capacity }: Replica, operation: KvOperation): string | null {
   const { quotaBytes } = capacity;
   if (quotaBytes === Infinity) return null;
   const [growth, usedBytes] = [growthOf(store, operation), storeBytes(store)];
-  if (growth <= 0 || usedBytes + acceptor.openUnits * UNIT_BYTES + growth <= quotaBytes)
-    return null;
+  if (growth <= 0 || usedBytes + growth <= quotaBytes) return null;
   return `the write would exceed the storage quota: ${String(usedBytes)} of ${String(quotaBytes)} bytes are in use; delete keys or raise the quota`;
+}
+
+/** Returns whether a write must wait, because undecided writes may use up the room that it needs. */
+export function isRoomReserved({ replica, gathered = [] }: Step, operation: KvOperation): boolean {
+  const { store, capacity, acceptor, role } = replica;
+  if (capacity.quotaBytes === Infinity || role.kind !== 'leader') return false;
+  const growth = growthOf(store, operation);
+  let room = capacity.quotaBytes - storeBytes(store) - growth;
+  // A large store has room even if every code unit in flight were a new key.
+  const units = gathered.reduce((sum, { command }) => sum + commandUnits(command), 0);
+  if (growth <= 0 || (acceptor.openUnits + units) * (KEY_BYTES + UNIT_BYTES) <= room) return false;
+  for (const { entry } of role.proposals.values()) {
+    const { command } = entry;
+    if (command.kind === 'request') room -= Math.max(0, growthOf(store, command.operation));
+  }
+  return room < 0;
 }

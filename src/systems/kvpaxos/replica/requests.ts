@@ -16,7 +16,7 @@ import { onChange } from './membership.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply } from './outbox.ts';
 import { propose } from './propose.ts';
-import { quotaError } from './quota.ts';
+import { isRoomReserved, quotaError } from './quota.ts';
 import { serveLocalRead, readAsLeader, readAsFollower } from './reads.ts';
 import { pendingKey, leaderHint } from './replica.ts';
 import { bufferIfOutOfOrder, takeNextBuffered } from './request-order.ts';
@@ -121,7 +121,7 @@ function validationError(operation: KvOperation, settings: Settings): string | n
 
 /**
  * Responds `unchanged` to a write for which the store has no room. The response cannot be `refused`,
- * because an earlier attempt may be in the log. See `cancelWrite` for what the client does.
+ * because an earlier attempt may be in the log. The client then cancels the write (`cancelWrite`).
  */
 function refuseIfOverQuota(
   step: Step,
@@ -129,8 +129,10 @@ function refuseIfOverQuota(
 ): boolean {
   const { replica } = step;
   const reason = replica.role.kind === 'leader' ? quotaError(replica, operation) : null;
-  if (reason === null || replica.pending.has(pendingKey(client, request))) return false;
-  reply(step, { kind: 'unchanged', client, request, reason });
+  if (reason === null && !isRoomReserved(step, operation)) return false;
+  if (replica.pending.has(pendingKey(client, request))) return false;
+  if (reason === null) reply(step, { kind: 'busy', client, request });
+  else reply(step, { kind: 'unchanged', client, request, reason });
   return true;
 }
 

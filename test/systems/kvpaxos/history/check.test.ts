@@ -25,7 +25,7 @@ type Row = readonly [fromMs: number, toMs: number, input: object, output?: unkno
 const clocks = { cluster: {}, settings: DEFAULT_SETTINGS, terms: 1, lastTermMs: 0, toleranceMs: 0 };
 
 /** All operations belong to one client. */
-function anomalyOf(...rows: Row[]): string | null {
+function resultOf(...rows: Row[]) {
   const history = rows
     .flatMap(([fromMs, toMs, input, output], process) => [
       { process, type: 'invoke', time: fromMs, input },
@@ -40,8 +40,10 @@ function anomalyOf(...rows: Row[]): string | null {
     ...clientChecksFor(history, { clocks, clientOf: () => 0 }),
   });
   expect(result.verdict).not.toBe('unknown');
-  return result.anomaly;
+  return result;
 }
+
+const anomalyOf = (...rows: Row[]): string | null => resultOf(...rows).anomaly;
 
 const put = (key: string, value: string) => ({ kind: 'put', key, value });
 const get = (key: string) => ({ kind: 'get', key });
@@ -142,6 +144,13 @@ test.each([
   expect(anomalyOf([0, 5, WATCH, { after: null, events: [first] }], ...WRITES, resumed)).toBe(
     expected,
   );
+});
+
+test('the explanation names the first wrong event of a watch, and the core has the skipped write', () => {
+  const events = [state(1, {}), A, C, change(5, { y: 'd' })];
+  const { explanation, core } = resultOf([0, 20, WATCH, { after: null, events }], ...WRITES);
+  expect(explanation).toContain('A watch reported {"x": "c"} right after {"x": "a"}');
+  expect(core).toEqual([0, 1, 2, 3]);
 });
 
 test('a watch may report an expiry alone or with the next write, but not early', () => {

@@ -15,7 +15,9 @@ export function isOverloaded(
   { limits, operationsInFlight, clients }: World,
   { lanes }: Client,
 ): boolean {
-  const { pendingMax, pipelineMax, sessionsMax } = limits;
+  const { pendingMax, pipelineMax, sessionsMax, quotaBytes } = limits;
+  // Near the quota, a write waits for other writes that may need the same room.
+  if (quotaBytes !== undefined && operationsInFlight > 1) return true;
   return (
     operationsInFlight > pendingMax || lanes.length > pipelineMax || clients.length > sessionsMax
   );

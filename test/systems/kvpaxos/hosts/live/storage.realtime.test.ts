@@ -63,6 +63,16 @@ it('refuses writes above the configured quota, and warns shortly before', async 
   await expect.poll(replica.stderr, { timeout: 30_000 }).toContain('of its quota of 2100000');
 });
 
+it('admits exactly the overlapping writes that fit the quota', async () => {
+  const { client } = await start(() => [process.execPath], { quotaBytes: 100_000 });
+  const putAll = async (keyOf: (index: number) => string) => {
+    const calls = Array.from({ length: 20 }, (_, at) => client.put(keyOf(at), 'v'.repeat(10_000)));
+    return (await Promise.allSettled(calls)).filter(({ status }) => status === 'fulfilled').length;
+  };
+  expect(await putAll(() => 'same')).toBe(20);
+  expect(await putAll(String)).toBe(3);
+});
+
 it('refuses writes before a small heap is full', async () => {
   const { client } = await start(() => [process.execPath, '--max-old-space-size=64']);
   expect(await expectQuota(client)).toBeGreaterThan(10);

@@ -29,8 +29,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly secretKey?: string;
   /**
-   * Timeout for connecting and for each operation, in milliseconds. A call that times out rejects
-   * with a `KvError`. Default: `10000`.
+   * Timeout for connecting, for each read or write and for each page of a listing, in milliseconds.
+   * A call that times out rejects with a `KvError`. A watch never times out. Default: `10000`.
    */
   readonly timeoutMs?: number;
 }
@@ -47,7 +47,7 @@ export interface GetOptions extends CallOptions {
 /** Options for writing keys that expire. */
 export interface ExpiryOptions {
   /**
-   * Time to live, in milliseconds. Unless the key is written again first, it then expires for all
+   * Time to live, as a positive whole number of milliseconds. Unless the key is written again first, it then expires for all
    * readers at once. It expires at most two heartbeat intervals late, if the replicas' clocks agree.
    * By default, keys do not expire.
    */

@@ -30,12 +30,24 @@ function checkObject(name: string, value: unknown): Fields {
   throw invalid(name, 'an object', value);
 }
 
+/** Rejects a field such as `If` or `ttl`. Ignoring it would drop a condition or a TTL. */
+function checkSpelling(name: string, fields: Fields, known: readonly string[]): void {
+  for (const field in fields) {
+    if (known.includes(field)) continue;
+    const lower = field === 'ttl' ? 'ttlms' : field.toLowerCase();
+    const meant = known.find((each) => each.toLowerCase() === lower);
+    if (meant !== undefined)
+      throw new KvError('fail', `${name} cannot have the field ${field}; use ${meant}`);
+  }
+}
+
 /**
  * Rejects an object that has only unknown fields, such as `commit({ key: 'value' })`. Extra fields
  * beside known ones are allowed, as they are by the types.
  */
 function checkFields(name: string, value: unknown, known: readonly string[]): Fields {
   const fields = checkObject(name, value);
+  checkSpelling(name, fields, known);
   if (Object.keys(fields).length === 0 || known.some((field) => field in fields)) return fields;
   throw invalid(name, `an object with the fields ${known.join(', ')}`, value);
 }
@@ -48,6 +60,7 @@ export interface CheckedOptions {
 }
 
 const READ_MODES: readonly unknown[] = ['leader', 'here', 'stale'] satisfies ReadMode[];
+const OPTIONS = ['signal', 'read', 'ttlMs', 'after'];
 const NO_OPTIONS: CheckedOptions = {};
 
 function checkTtl(ttlMs: unknown): number | undefined {
@@ -61,6 +74,7 @@ export function checkOptions(options: unknown): CheckedOptions {
   if (options instanceof AbortSignal)
     throw invalid('options', 'an object like { signal }', options);
   const fields = checkObject('options', options);
+  checkSpelling('options', fields, OPTIONS);
   const { signal, read, ttlMs, after } = fields;
   if (signal !== undefined && typeof (Object(signal) as Fields)['addEventListener'] !== 'function')
     throw invalid('signal', 'an AbortSignal', signal);
@@ -83,8 +97,10 @@ function checkValues(name: string, values: unknown = {}): Values {
   );
 }
 
-export function checkCommit(commit: unknown): Commit {
+export function checkCommit(commit: unknown, options: CheckedOptions): Commit {
   const fields = checkFields('the commit', commit, ['if', 'set', 'ttlMs']);
+  if (options.ttlMs !== undefined && fields['ttlMs'] === undefined)
+    throw new KvError('fail', 'ttlMs must be a field of the commit, not of its options');
   const ttlMs = checkTtl(fields['ttlMs']);
   return {
     kind: 'commit',

@@ -127,7 +127,11 @@ export function createClient(
       return invoke(build, isTrue, options);
     },
     commit: (commit, options) =>
-      invoke(() => asOperation(checkCommit(commit)), toCommitResult, ignoringIndex(options)),
+      invoke(
+        (checked) => asOperation(checkCommit(commit, checked)),
+        toCommitResult,
+        ignoringIndex(options),
+      ),
     entries: (range, options) => listEntries(client, range, options),
     watch: (prefix = '', options) => watchPrefix(client, prefix, options),
     close: () => {
