@@ -10,7 +10,6 @@ import type { KvOperation } from '../kv/operation.ts';
 import { argumentsOf, buildOperation } from '../kv/operation-arguments.ts';
 import type { StreamOperation } from '../kv/stream-operations.ts';
 import { asStream, streamOperation } from '../kv/stream-operations.ts';
-import type { KeyRange } from '../protocol/queries.ts';
 import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
 import type { Swarm } from './swarm.ts';
 import { BATCH_UNITS, BOUNDARY_LIMITS } from './swarm.ts';
@@ -89,7 +88,7 @@ function buildCommit(
 const TTLS_MS = [1, 20, 50, 100, 200, 400, 1000, 3_600_000];
 
 /** Returns one of many ranges. Each bound is absent or one of the case's keys. */
-function buildRange(shape: number, keys: readonly string[]): KeyRange {
+function buildRange(shape: number, keys: readonly string[]): Record<string, string> {
   const bounds = ['prefix', 'from', 'to'].flatMap((name, index) => {
     const key = keys[Math.floor(hashToUnitInterval(shape, index) * keys.length * 3)];
     return key === undefined ? [] : [[name, key] as const];

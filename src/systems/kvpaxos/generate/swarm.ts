@@ -75,13 +75,33 @@ const FAULTY_MESSAGES = [
 
 const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
 
-/** Returns the features of the case with this seed. `size` is the number of replicas. */
-export function drawSwarm(seed: number, size: number): Swarm {
+interface Dice {
+  readonly random: () => number;
+  readonly chance: (share: number) => boolean;
+  readonly oneOf: <T>(...choices: readonly T[]) => T;
+}
+
+function newDice(seed: number): Dice {
   let draws = 0;
   const random = (): number => hashToUnitInterval(mixInt(seed, 0x5a17), draws++);
-  const chance = (share: number): boolean => random() < share;
-  const oneOf = <T>(...choices: readonly T[]): T =>
-    choices[Math.floor(random() * choices.length)] as T;
+  return {
+    random,
+    chance: (share) => random() < share,
+    oneOf: <T>(...choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T,
+  };
+}
+
+function drawMessageFault({ random, chance, oneOf }: Dice): LinkFault {
+  const [atMs, perMille] = [Math.floor(random() * 300), oneOf(250, 500)];
+  const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
+  if (chance(0.6)) return { kind: 'drop', ...selection };
+  return { kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300), ...selection };
+}
+
+/** Returns the features of the case with this seed. `size` is the number of replicas. */
+export function drawSwarm(seed: number, size: number): Swarm {
+  const dice = newDice(seed);
+  const { random, chance, oneOf } = dice;
   const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
   const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
   const fullStack = chance(0.7);
@@ -124,12 +144,9 @@ export function drawSwarm(seed: number, size: number): Swarm {
   const ranges = oneOf(1, Infinity, Infinity);
   const aborts = fullStack && chance(0.2);
   const observerMs = fullStack && values !== 'maximal' && chance(0.5) ? oneOf(150, 250, 400) : null;
-  const messageFaults = Array.from({ length: idles ? 0 : oneOf(0, 0, 1, 2) }, (): LinkFault => {
-    const [atMs, perMille] = [Math.floor(random() * 300), oneOf(250, 500)];
-    const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
-    if (chance(0.6)) return { kind: 'drop', ...selection };
-    return { kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300), ...selection };
-  });
+  const messageFaults = Array.from({ length: idles ? 0 : oneOf(0, 0, 1, 2) }, () =>
+    drawMessageFault(dice),
+  );
   return {
     commits,
     ttls,

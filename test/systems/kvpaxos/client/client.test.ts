@@ -191,3 +191,10 @@ test('a watch falls back to long polls if no replica answers a first poll at onc
   client.answer(-1, { entries: [], next: null });
   expect(client.queries.at(-1)?.question).toContain('"isProbe":false');
 });
+
+test('a write fails if the replica refuses to register a session', () => {
+  const client = scriptedClient();
+  client.call(PUT);
+  client.reply({ kind: 'refused', reason: 'this key is read-only' });
+  expect(client.outcomes).toEqual([{ kind: 'fail', reason: 'this key is read-only' }]);
+});

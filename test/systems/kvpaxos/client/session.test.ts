@@ -85,15 +85,6 @@ describe('pending registration', () => {
       expect(request).toMatchObject({ kind: 'request', request: 1, operation: put });
     },
   );
-
-  test('fails the waiting writes if the registration is refused', () => {
-    const session = createSession();
-    stepSession(session, invoke(1, put));
-    const reason = 'this key is read-only';
-    expect(stepSession(session, response({ kind: 'refused', client, request: 0, reason }))).toEqual(
-      [{ kind: 'complete', request: 1, outcome: { kind: 'fail', reason } }],
-    );
-  });
 });
 
 describe('replica selection', () => {
