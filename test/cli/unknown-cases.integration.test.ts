@@ -16,8 +16,8 @@ import { normalizeCampaign, spawnLinlab, until } from './child-processes.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-/** With this state budget, about a fifth of the cases are undecided. */
-const BUDGET = 12;
+/** With this state budget, more than a tenth of the cases are undecided. */
+const BUDGET = 3;
 const SAVED_CASES_MAX = 10;
 const RUN = ['run', '--host', 'sim', '--seed', '1', '--check-budget', String(BUDGET)];
 const CAMPAIGN = [...RUN, '--cases', '100', '--json'];

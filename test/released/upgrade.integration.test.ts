@@ -98,6 +98,9 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
       timeoutMs,
     });
     onTestFinished(() => store.close());
+    // The stored cluster has been down for months. As in a real upgrade, it serves a write first,
+    // which brings the time in its log up to date.
+    await store.put('log', '');
     // From here on, every write needs the vote of replica 0.
     peer?.kill('SIGKILL');
     for (const count of [1, 60]) {

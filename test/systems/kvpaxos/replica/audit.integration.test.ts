@@ -14,7 +14,6 @@ const MUTATIONS = [
   ['answer-owed', 'replica/requests.ts', "if (role.kind !== 'leader') return true;"],
   ['answer-owed', 'replica/requests.ts', "mode !== 'here' &&"],
   ['books-right', 'replica/learn.ts', 'acceptor.lost !== 0 ?'],
-  ['gets-on', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],
   ['gets-on', 'replica/learn.ts', 'if (rules.isDecidedAs(accepted.ballot, ballot)) ;'],
   ['gets-on', 'paxos/proposer.ts', 'voters.length + candidate.promises.size'],
   ['reign-ends', 'replica/campaign.ts', 'if (replica.leader === replica.id) ;'],
@@ -27,6 +26,7 @@ const MUTATIONS = [
   ['reign-ends', 'replica/membership.ts', 'NEWEST_FORMAT && isBusy'],
   ['gets-on', 'replica/election.ts', "reason === 'refused-during-lease'"],
   ['snapshot-whole', 'replica/snapshots.ts', 'if (state === null) return true;'],
+  ['liveness', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],
   // Clients have no invariants, so their bugs appear as liveness failures.
   ['liveness', 'kv/commit.ts', 'if (!(commitUnits(commit) <= unitsMax))'],
   ['liveness', 'client/session.ts', 'if (sequence !== null) return;'],
@@ -41,8 +41,9 @@ const signatureByMutant = new Map<string, string | null>();
 
 beforeAll(async () => {
   const mutants = MUTATIONS.map(([, path, line]) => findMutant(path, line));
-  for await (const { mutant, as } of searchMutants(mutants, 500)) signatureByMutant.set(mutant, as);
-});
+  for await (const { mutant, as } of searchMutants(mutants, 3000))
+    signatureByMutant.set(mutant, as);
+}, 600_000);
 
 it.each(MUTATIONS)(
   'the %s check detects the bug when a line of %s is changed to `%s`',

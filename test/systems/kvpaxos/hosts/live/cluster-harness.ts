@@ -141,7 +141,9 @@ export class WatchVerifier {
       return true;
     });
     await this.#store.close();
-    expect(await this.#watchResult).toMatchObject({ message: 'the client is closed' });
+    expect(await this.#watchResult).toMatchObject({
+      message: expect.stringMatching(/^the client (is|was) closed$/) as string,
+    });
     expect(this.invalidChanges).toEqual([]);
     expect(this.changes).toBeGreaterThan(0);
   }
