@@ -5,17 +5,20 @@ import type { GeneratorSettings } from './lab/generate/generate.ts';
 import type { CampaignRequest, CampaignResult } from './lab/campaign/campaign.ts';
 import { runLibraryCampaign } from './lab/campaign/library.ts';
 import { strategiesOf } from './lab/generate/generate.ts';
-import { newGenerator } from './systems/kvpaxos/generate/generator.ts';
-import { interpret } from './systems/kvpaxos/generate/interpret.ts';
-import { withDefaultWorkload } from './systems/kvpaxos/default-workload.ts';
+import { newGenerator } from './systems/kvpaxos/testing/generate/generator.ts';
+import { interpret } from './systems/kvpaxos/testing/generate/interpret.ts';
+import { withDefaultWorkload } from './systems/kvpaxos/testing/default-workload.ts';
 
 export { InputError } from './base/input-error.ts';
 export type { InputProblem } from './base/input-error.ts';
 
 export type { KvOperation, KvResult } from './systems/kvpaxos/kv/operation.ts';
-export { FIRST_FAULT_KINDS as FAULT_KINDS, FOLDER_FAULTS } from './systems/kvpaxos/faults.ts';
+export {
+  FIRST_FAULT_KINDS as FAULT_KINDS,
+  FOLDER_FAULTS,
+} from './systems/kvpaxos/testing/faults.ts';
 export type { Fault, FaultKind, Link, PartitionShape, Target } from './lab/faults/fault.ts';
-export type { Membership } from './systems/kvpaxos/faults.ts';
+export type { Membership } from './systems/kvpaxos/testing/faults.ts';
 export type {
   Change,
   Configuration,
@@ -42,15 +45,15 @@ export {
   CORRECT_CODE,
   /** @deprecated Use `CORRECT_CODE`. */
   CORRECT_CODE as SOUND_CODE,
-} from './systems/kvpaxos/hosts/protocol-rules.ts';
+} from './systems/kvpaxos/testing/protocol-rules.ts';
 export type {
   ProtocolRules,
   /** @deprecated Use `ProtocolRules`. */
   ProtocolRules as Code,
-} from './systems/kvpaxos/hosts/protocol-rules.ts';
+} from './systems/kvpaxos/testing/protocol-rules.ts';
 
-export { kvpaxos } from './systems/kvpaxos/system.ts';
-export type { KvpaxosSystem, Variant } from './systems/kvpaxos/system.ts';
+export { kvpaxos } from './systems/kvpaxos/testing/system.ts';
+export type { KvpaxosSystem, Variant } from './systems/kvpaxos/testing/system.ts';
 export {
   CORRECT_STORE,
   /** @deprecated Use `CORRECT_STORE`. */
@@ -59,7 +62,7 @@ export {
   findSystem,
   /** @deprecated Use `findSystem`. */
   findSystem as systemNamed,
-} from './systems/kvpaxos/registry.ts';
+} from './systems/kvpaxos/testing/registry.ts';
 export {
   maelstromSystem,
   /** @deprecated Use `maelstromSystem`. */
@@ -93,9 +96,9 @@ export { HostError } from './lab/run/system.ts';
 export type { HostName, RunningSystem, SystemUnderTest } from './lab/run/system.ts';
 export type { Vocabulary } from './lab/scenario/vocabulary.ts';
 
-export { simulate } from './systems/kvpaxos/hosts/sim/simulate.ts';
+export { simulate } from './systems/kvpaxos/testing/sim/simulate.ts';
 export type { RunFailure, RunOptions, RunOutcome, TraceEntry } from './lab/run/outcome.ts';
-export type { SentFrame } from './systems/kvpaxos/type-extensions.ts';
+export type { SentFrame } from './systems/kvpaxos/testing/type-extensions.ts';
 
 export type {
   ClientPlan,
@@ -108,7 +111,7 @@ export type {
   Provenance,
   Scenario,
 } from './lab/scenario/scenario.ts';
-export { formatScenario, parseScenario } from './schemas/scenario.ts';
+export { formatScenario, parseScenario } from './builtin/formats.ts';
 
 export {
   DEFAULT_LIMITS,
@@ -119,7 +122,7 @@ export {
   /** @deprecated Use `generateScenario`. */
   generateScenario as scenarioOf,
 } from './lab/generate/generate.ts';
-export { newGenerator } from './systems/kvpaxos/generate/generator.ts';
+export { newGenerator } from './systems/kvpaxos/testing/generate/generator.ts';
 export type {
   GeneratedCase,
   /** @deprecated Use `GeneratedCase`. */
@@ -141,7 +144,7 @@ export type {
   CampaignStrategy as Arm,
   Strategy,
 } from './lab/generate/strategies.ts';
-export { interpret } from './systems/kvpaxos/generate/interpret.ts';
+export { interpret } from './systems/kvpaxos/testing/generate/interpret.ts';
 
 /**
  * Returns a fast-check arbitrary that generates and shrinks kvpaxos scenarios, for use in your own
@@ -164,7 +167,7 @@ export function scenarioArbitrary(settings: GeneratorSettings) {
   return generator.arbitrary.map((draft) => interpret(draft, interpretOptions));
 }
 
-export { draftArbitrary } from './systems/kvpaxos/generate/generator.ts';
+export { draftArbitrary } from './systems/kvpaxos/testing/generate/generator.ts';
 export type { Draft, DraftLimits } from './lab/generate/draft.ts';
 
 export {
@@ -214,12 +217,12 @@ export {
   narrateRun,
   /** @deprecated Use `narrateRun`. */
   narrateRun as tellStory,
-} from './systems/kvpaxos/narrative/narrative.ts';
+} from './builtin/reports.ts';
 
 export { searchVariations } from './lab/replay/search.ts';
 export type { VariationResult, VariationSearch } from './lab/replay/search.ts';
 
-export { shrink, shrinkFlaky } from './systems/kvpaxos/shrink/shrinking.ts';
+export { shrink, shrinkFlaky } from './systems/kvpaxos/testing/shrink/shrinking.ts';
 export type {
   FlakyShrinkRequest,
   /** @deprecated Use `FlakyShrinkRequest`. */
@@ -271,10 +274,11 @@ export type {
 export type { Coverage } from './lab/campaign/coverage.ts';
 export type { Finding } from './lab/campaign/finding.ts';
 
-export { formatHistory, parseHistory } from './schemas/history.ts';
-export type { HistoryFile } from './schemas/history.ts';
+export { formatHistory, parseHistory } from './systems/kvpaxos/schemas/history.ts';
+export type { HistoryFile } from './systems/kvpaxos/schemas/history.ts';
 export type { SpecName } from './schemas/specs.ts';
-export { formatRun, parseRun } from './schemas/run.ts';
+export { formatRun } from './schemas/run.ts';
+export { parseRun } from './builtin/formats.ts';
 export { parseStatus } from './schemas/status.ts';
 export type { StatusLine } from './schemas/status.ts';
 export {
@@ -294,7 +298,7 @@ export type {
   ShrinkOutput,
 } from './schemas/output.ts';
 
-export { renderCampaignReport, renderRunReport } from './report/report.ts';
+export { renderCampaignReport, renderRunReport } from './builtin/reports.ts';
 export type {
   CampaignSummary,
   FindingReport,

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { checkRun } from '../src/lab/run/check-run.ts';
 import type { Scenario } from '../src/lab/scenario/scenario.ts';
-import { parseScenario } from '../src/schemas/scenario.ts';
-import { simulate } from '../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { findSystem } from '../src/systems/kvpaxos/registry.ts';
+import { parseScenario } from '../src/builtin/formats.ts';
+import { simulate } from '../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { findSystem } from '../src/systems/kvpaxos/testing/registry.ts';
 
 export const SCENARIOS_DIRECTORY = new URL('../scenarios/', import.meta.url);
 

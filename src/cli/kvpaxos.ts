@@ -3,8 +3,8 @@
 // directory.
 
 import { bytesOfStream } from 'linlab/porcupine/text';
-import { EXIT } from './exit-codes.ts';
-import type { Io } from './io.ts';
+import { EXIT } from './io/exit-codes.ts';
+import type { Io } from './io/io.ts';
 import { runStoreProgram } from './store/program.ts';
 
 /** Requests a graceful stop on the first SIGINT or SIGTERM, and exits immediately on the second. */

@@ -7,13 +7,13 @@ import { addHistoryCommands } from './arguments/histories.ts';
 import { addToolCommands } from './arguments/tools.ts';
 import { addReportCommands } from './arguments/reports.ts';
 import { addScenarioCommands } from './arguments/scenarios.ts';
-import type { Context } from './context.ts';
-import { failureOf } from './errors.ts';
-import type { ExitCode } from './exit-codes.ts';
-import { EXIT } from './exit-codes.ts';
-import { exitCodes } from './help.ts';
-import type { Io } from './io.ts';
-import { colorsFor, sanitizeOutput, printJson, printStderr } from './io.ts';
+import type { Context } from './io/context.ts';
+import { failureOf } from './io/errors.ts';
+import type { ExitCode } from './io/exit-codes.ts';
+import { EXIT } from './io/exit-codes.ts';
+import { exitCodes } from './arguments/help.ts';
+import type { Io } from './io/io.ts';
+import { colorsFor, sanitizeOutput, printJson, printStderr } from './io/io.ts';
 import { VERSION } from './version.ts';
 
 const EXIT_CODES = exitCodes({

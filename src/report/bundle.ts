@@ -12,7 +12,7 @@ const scripts = new Map<string, Promise<string>>();
 async function load(entry: string): Promise<string> {
   const path = fileURLToPath(new URL(`../${entry}`, import.meta.url));
   if (!import.meta.url.endsWith('.ts')) return readFile(`${path}.js`, 'utf8');
-  const { buildWithRestart: buildAnyway } = await import('../systems/kvpaxos/hosts/esbuild.ts');
+  const { buildWithRestart: buildAnyway } = await import('../platform/esbuild.ts');
   const { outputFiles } = await buildAnyway({
     entryPoints: [`${path}.ts`],
     bundle: true,

@@ -11,10 +11,10 @@ import {
 } from './campaign/sections.ts';
 import { unanalyzedFailuresSection } from './campaign/unanalyzed-failures.ts';
 import { unknownsSection } from './campaign/unknowns.ts';
-import { isStandalone, scenarioCounts } from '../systems/kvpaxos/narrative/scenario-size.ts';
-import { summarizeVerdict } from '../systems/kvpaxos/narrative/summary.ts';
+import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
+import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { describeRate } from '../lab/run/rate.ts';
-import type { CampaignFinding, CampaignSummary, FindingReport } from './campaign-summary.ts';
+import type { CampaignFinding, CampaignSummary, ReportedFinding } from './campaign-summary.ts';
 import type { CorpusSummary } from './corpus-section.ts';
 import { corpusSection, overallResult } from './corpus-section.ts';
 import { describeStopReason } from './stop-reason.ts';
@@ -68,7 +68,7 @@ const formatNumber = (value: number): string =>
 
 function renderHeadline(
   campaign: CampaignSummary,
-  reports: readonly (FindingReport | null)[],
+  reports: readonly (ReportedFinding | null)[],
 ): Markup {
   const { system, cases, findings, verdicts, vacuous = [] } = campaign;
   const isUnknown =
@@ -213,7 +213,7 @@ function coverageSection(campaign: CampaignSummary): Markup {
     ${facts}${discoverySection(campaign)}${coveragePointsSection(campaign)}`;
 }
 
-function describeShrunkSize({ shrunk }: CampaignFinding, report: FindingReport | null): string {
+function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding | null): string {
   if (report !== null && isStandalone(report.record.scenario))
     return scenarioCounts(report.record.scenario, count).join(', ');
   const { operations, faults, overrides, replicas, clients } = shrunk;
@@ -228,7 +228,7 @@ function describeShrunkSize({ shrunk }: CampaignFinding, report: FindingReport |
   return nonZero.map(([amount, noun]) => count(amount, noun)).join(', ');
 }
 
-function findingFacts(finding: CampaignFinding, report: FindingReport | null): Markup {
+function findingFacts(finding: CampaignFinding, report: ReportedFinding | null): Markup {
   const confirmed = Object.entries(finding.confirmed).map(
     ([host, isConfirmed]) =>
       `${host}: ${isConfirmed === null ? 'the host failed' : isConfirmed ? 'yes' : 'no'}`,
@@ -269,7 +269,7 @@ interface RenderedFinding {
 
 function renderFinding(
   { finding, index }: IndexedFinding<CampaignFinding>,
-  report: FindingReport | null,
+  report: ReportedFinding | null,
   caseCountText: string,
   run: number,
 ): RenderedFinding {
@@ -313,7 +313,7 @@ function renderStatistics(campaign: CampaignSummary): Markup {
  */
 export function campaignSection(
   campaign: CampaignSummary,
-  findings: readonly (FindingReport | null)[],
+  findings: readonly (ReportedFinding | null)[],
   extra: Pick<RunReportOptions, 'command' | 'version'>,
 ): Markup {
   let run = 0;

@@ -11,6 +11,7 @@ import type { RunRecord } from '../lab/run/record.ts';
 import type { Guarantee } from '../lab/scenario/guarantee.ts';
 import type { CorpusSummary } from './corpus-section.ts';
 import type { RunReportOptions } from './run-section.ts';
+import type { ReportedRun } from './plugin.ts';
 
 /** The fields of a `linlab/campaign@1` result that a campaign report displays. */
 export interface CampaignSummary extends Assessment {
@@ -119,4 +120,8 @@ export interface CampaignFinding {
 export interface FindingReport {
   readonly record: RunRecord;
   readonly extra: RunReportOptions;
+}
+
+export interface ReportedFinding extends FindingReport {
+  readonly record: ReportedRun;
 }

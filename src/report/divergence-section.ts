@@ -1,7 +1,7 @@
 // Renders the sections that compare a mutant with unmodified kvpaxos: the protocol rule that the
 // mutant violated, and the first step at which the two runs diverge.
 
-import type { RuleBreach, BrokenRule } from '../systems/kvpaxos/hosts/observed-run.ts';
+import type { RuleBreach, BrokenRule } from './view/broken-rule.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import type { RunDivergence } from './view/divergence.ts';

@@ -4,13 +4,11 @@
 import type { RunCheckResult } from '../lab/run/check-run.ts';
 import type { GuaranteeResult } from '../lab/run/guarantees.ts';
 import { checkGuarantees, sessionMapping } from '../lab/run/guarantees.ts';
-import type { RunRecord } from '../lab/run/record.ts';
-import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import { GUARANTEES } from '../lab/scenario/guarantee.ts';
-import { modelOverrideFor } from '../systems/kvpaxos/model-override.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import { asSentence } from './verdict.ts';
+import type { ReportedRun } from './plugin.ts';
 
 /** Scripts match these verdicts in exported tables, so they must not change. */
 const RESULT_LABELS = { holds: '✓ holds', violation: '✗ broken', unknown: '? not known' } as const;
@@ -46,16 +44,19 @@ export const GUARANTEE_COLUMNS = ['Guarantee', 'This run', 'Why'] as const;
 type GuaranteeRow = readonly [guarantee: string, result: string, reason: string];
 
 /** Returns one row per guarantee, stating whether the run satisfied it. */
-export function guaranteeRows({ format, history, scenario, judgement }: RunRecord): GuaranteeRow[] {
+export function guaranteeRows({
+  plugin,
+  history,
+  scenario,
+  judgement,
+}: ReportedRun): GuaranteeRow[] {
   const statesMax = judgement.gaveUp?.statesMax;
   const recorded = recordedResults(judgement);
-  // The model of a system other than kvpaxos is unknown here, so no additional guarantees can be
-  // checked for it.
-  const isKvpaxos = (format as string) !== SYSTEM_RUN_FORMAT;
-  const guarantees = isKvpaxos ? GUARANTEES : recorded.map(({ guarantee }) => guarantee);
+  // Further guarantees can be checked only if the system's model is known.
+  const guarantees = plugin.modelOf ? GUARANTEES : recorded.map(({ guarantee }) => guarantee);
   const results = checkGuarantees(
     ...([history, guarantees, sessionMapping(scenario), statesMax, recorded] as const),
-    modelOverrideFor(history).model,
+    plugin.modelOf?.(history),
   );
   return results.map(({ guarantee, verdict, explanation }) => {
     return [guarantee, RESULT_LABELS[verdict], verdict === 'holds' ? '' : asSentence(explanation)];
@@ -78,7 +79,7 @@ function summarizeRows(rows: readonly GuaranteeRow[]): string {
 }
 
 /** Renders the guarantee table in a collapsed section. */
-export function guaranteesMarkup(record: RunRecord): Markup {
+export function guaranteesMarkup(record: ReportedRun): Markup {
   const rows = guaranteeRows(record);
   if (rows.length === 0) return NOTHING;
   const lines = rows.map(

@@ -5,7 +5,7 @@ import type { Markup } from './markup.ts';
 import { html } from './markup.ts';
 import { failureView } from './view/failure-view.ts';
 import type { DeliveryView, MessageView, OperationView, RunView } from './view/run-view.ts';
-import { lifelineLegend } from '../systems/kvpaxos/panels/legend.ts';
+import { lifelineLegend } from './lifeline-legend.ts';
 
 /**
  * A legend entry: whether the diagram uses the symbol, the symbol's CSS class, and its description.

@@ -1,6 +1,6 @@
 // Renders the narrative of a run as a list of timestamped events.
 
-import type { Narrative, NarrativeEvent } from '../systems/kvpaxos/narrative/narrative.ts';
+import type { Narrative, NarrativeEvent } from '../lab/narrative/narrative.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import { escapeInvisible } from './view/format.ts';

@@ -1,8 +1,7 @@
 // The entry point for reports. Renders a run or a campaign as a single HTML file that works
 // offline.
 
-import type { RunRecord } from '../lab/run/record.ts';
-import type { CampaignSummary, FindingReport } from './campaign-summary.ts';
+import type { CampaignSummary, ReportedFinding } from './campaign-summary.ts';
 import { campaignSection } from './campaign-section.ts';
 import type { ComparePage } from './compare-section.ts';
 import { formatComparisonTitle, compareSection } from './compare-section.ts';
@@ -13,6 +12,7 @@ import { runSection } from './run-section.ts';
 import { escapeInvisible } from './view/format.ts';
 import type { MutationPage } from './mutation-section.ts';
 import { mutationSection } from './mutation-section.ts';
+import type { ReportedRun } from './plugin.ts';
 
 export { describeStatus, overallResult } from './corpus-section.ts';
 export type { ComparedCampaign } from './compare-section.ts';
@@ -33,25 +33,16 @@ export { formatGitHubAnnotations } from './outputs/annotations.ts';
 export { formatJUnit } from './outputs/junit.ts';
 export { formatCampaignMarkdown } from './outputs/markdown.ts';
 export { mutationTable } from './mutation-section.ts';
-export type { CampaignSummary, FindingReport } from './campaign-summary.ts';
+export type { CampaignSummary, FindingReport, ReportedFinding } from './campaign-summary.ts';
 export type { RunReportOptions } from './run-section.ts';
 export { MODULE_PLACEHOLDER } from './run-section.ts';
 export type { ReplicaStateSource } from './run-views.ts';
 
-/**
- * Renders the report of one run as a self-contained HTML document. Rejects with `HistoryError` if
- * the run's history is malformed.
- *
- * @example
- * ```ts
- * const page = await renderRunReport(run, {
- *   command: 'npx linlab replay scenario.json',
- *   version: '1.0.0',
- * });
- * await writeFile('report.html', page);
- * ```
- */
-export async function renderRunReport(record: RunRecord, extra: RunReportOptions): Promise<string> {
+/** Renders the report of one run as an HTML document. */
+export async function renderRunReport(
+  record: ReportedRun,
+  extra: RunReportOptions,
+): Promise<string> {
   const { markup } = runSection(record, extra, 0);
   const title = `${record.judgement.verdict}: ${escapeInvisible(record.system)}`;
   return renderDocument(title, html`<main>${markup}</main>`);
@@ -67,23 +58,10 @@ export async function renderMutationReport(page: MutationPage): Promise<string> 
   return renderDocument('mutation benchmark', html`<main>${mutationSection(page)}</main>`);
 }
 
-/**
- * Renders the report of a campaign as a self-contained HTML document. `findings[i]` holds the run
- * of `campaign.findings[i]`, or null to list that finding without a timeline.
- *
- * @example
- * ```ts
- * const runs = campaign.findings.map(() => null);
- * const page = await renderCampaignReport(campaign, runs, {
- *   command: 'npx linlab run --seed 1',
- *   version: '1.0.0',
- * });
- * await writeFile('report.html', page);
- * ```
- */
+/** Renders the report of a campaign. `findings[i]` holds the run of `campaign.findings[i]`. */
 export async function renderCampaignReport(
   campaign: CampaignSummary,
-  findings: readonly (FindingReport | null)[],
+  findings: readonly (ReportedFinding | null)[],
   extra: Pick<RunReportOptions, 'command' | 'version'>,
 ): Promise<string> {
   const title = `campaign: ${escapeInvisible(campaign.system)}`;

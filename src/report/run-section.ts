@@ -1,12 +1,10 @@
 // Renders the verdict, timeline, narrative, tables and metadata of one run. Run reports and
 // campaign reports both use this section.
 
-import type { BrokenRule } from '../systems/kvpaxos/hosts/observed-run.ts';
-import type { RunRecord } from '../lab/run/record.ts';
-import { isStandalone, scenarioCounts } from '../systems/kvpaxos/narrative/scenario-size.ts';
-import { describeClusterPlan } from '../systems/kvpaxos/narrative/cluster-descriptions.ts';
-import { summarizeVerdict } from '../systems/kvpaxos/narrative/summary.ts';
-import { buildNarrative, explainViolation } from '../systems/kvpaxos/narrative/narrative.ts';
+import type { BrokenRule } from './view/broken-rule.ts';
+import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
+import { summarizeVerdict } from '../lab/narrative/summary.ts';
+import { buildNarrative, explainViolation } from '../lab/narrative/narrative.ts';
 import { latencyMarkup } from './charts/latency.ts';
 import { embedRunData } from './data-script.ts';
 import { guaranteesMarkup } from './guarantees-section.ts';
@@ -22,6 +20,8 @@ import { buildRunViews } from './run-views.ts';
 import type { RunView } from './view/run-view.ts';
 import { count, escapeInvisible } from './view/format.ts';
 import { renderStaticTimeline } from './static-timeline.ts';
+import type { ReportedRun } from './plugin.ts';
+import type { RunRecord } from '../lab/run/record.ts';
 
 /** Information that a run report displays in addition to the run record. */
 export interface RunReportOptions {
@@ -81,7 +81,7 @@ export function commandBox(command: string): Markup {
  * Formats the number of steps. The total matches the step-by-step view, which also counts network
  * and fault events.
  */
-function formatStepCount({ steps }: RunRecord, { travel }: RunView): string {
+function formatStepCount({ steps }: ReportedRun, { travel }: RunView): string {
   const total = travel.kind === 'travel' ? travel.travel.count : steps;
   const breakdown =
     steps === total ? '' : `, including ${steps.toLocaleString('en')} replica and client steps`;
@@ -89,13 +89,13 @@ function formatStepCount({ steps }: RunRecord, { travel }: RunView): string {
 }
 
 function runFacts(
-  record: RunRecord,
+  record: ReportedRun,
   extra: Pick<RunReportOptions, 'version'>,
   view: RunView,
 ): readonly Fact[] {
   const { scenario } = record;
-  const { provenance, cluster } = scenario;
-  const clusterSettings = describeClusterPlan(cluster ?? {}).join('; ');
+  const { provenance } = scenario;
+  const clusterSettings = record.plugin.describeSettings?.(scenario).join('; ') ?? '';
   const origin: Fact[] =
     provenance === undefined
       ? [['Seed', String(scenario.seed)]]
@@ -133,7 +133,7 @@ const LIVENESS_UNKNOWN_NOTE =
 const BUDGET_FACTOR = 10;
 
 /** Suggests a command with a larger budget if the run or the checker exhausted its budget. */
-function renderBudgetAdvice({ judgement, host, ...run }: RunRecord, command: string): Markup {
+function renderBudgetAdvice({ judgement, host, ...run }: ReportedRun, command: string): Markup {
   if (judgement.verdict === 'unknown' && run.isCutShort === true) {
     return html`<h2>Next step</h2>
       <p class="note">The run exceeded its step budget. Retry with ten times the budget:</p>
@@ -154,7 +154,7 @@ function renderBudgetAdvice({ judgement, host, ...run }: RunRecord, command: str
     ${advice}`;
 }
 
-function explainUnknownVerdict({ isCutShort, undecided }: RunRecord): string {
+function explainUnknownVerdict({ isCutShort, undecided }: ReportedRun): string {
   if (isCutShort === true) return RUN_TRUNCATED_NOTE;
   return undecided === undefined ? CHECK_INCOMPLETE_NOTE : LIVENESS_UNKNOWN_NOTE;
 }
@@ -163,7 +163,7 @@ function explainUnknownVerdict({ isCutShort, undecided }: RunRecord): string {
  * Repeats the cause of the failure in the header, so readers do not have to search the narrative
  * for it.
  */
-function renderCause(record: RunRecord): Markup {
+function renderCause(record: ReportedRun): Markup {
   const lines = explainViolation(record);
   if (lines.length === 0) return NOTHING;
   return html`<ul class="why">
@@ -171,7 +171,7 @@ function renderCause(record: RunRecord): Markup {
   </ul>`;
 }
 
-function verdictMarkup(record: RunRecord, headingLevel: HeadingLevel): Markup {
+function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
   const meaning =
     verdict === 'unknown' ? html`<p class="meaning">${explainUnknownVerdict(record)}</p>` : NOTHING;
@@ -268,7 +268,7 @@ interface TimelineOptions {
 }
 
 function timelineMarkup(
-  record: RunRecord,
+  record: ReportedRun,
   view: RunView,
   run: number,
   labelSuffix: string,
@@ -296,7 +296,7 @@ function timelineMarkup(
 }
 
 function renderBaselineRun(
-  baseline: RunRecord | undefined,
+  baseline: ReportedRun | undefined,
   view: RunView | null,
   run: number,
 ): Markup {
@@ -330,7 +330,7 @@ interface Section {
  * Renders nothing if there is no run to compare with.
  */
 function ruleMarkup(
-  { system }: RunRecord,
+  { system }: ReportedRun,
   { broken, sound: baseline }: RunReportOptions,
   { view, divergence, context }: ReturnType<typeof buildRunViews>,
   run: number,
@@ -349,7 +349,7 @@ function ruleMarkup(
 }
 
 /** Returns the line limit for the narrative. Runs without a violation get a shorter narrative. */
-const narrativeLineLimit = ({ judgement }: RunRecord): number =>
+const narrativeLineLimit = ({ judgement }: ReportedRun): number =>
   judgement.verdict === 'violation' ? 40 : 12;
 
 /**
@@ -357,7 +357,7 @@ const narrativeLineLimit = ({ judgement }: RunRecord): number =>
  * deep links use.
  */
 export function runSection(
-  record: RunRecord,
+  record: ReportedRun,
   extra: RunReportOptions,
   run: number,
   headingLevel: HeadingLevel = 'h1',
@@ -377,7 +377,8 @@ export function runSection(
     </header>
     <h2 class="unseen">Timeline</h2>
     ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel), { narrative, baselineFor: '' })}
-    ${renderBaselineRun(extra.sound, baselineView, run + 1)} ${guaranteesMarkup(record)}
+    ${renderBaselineRun(extra.sound && { ...extra.sound, plugin: record.plugin }, baselineView, run + 1)}
+    ${guaranteesMarkup(record)}
     <details class="table kept about-run">
       <summary>Details <span class="gist">versions, seed, size, hash</span></summary>
       ${factList(runFacts(record, extra, view))}

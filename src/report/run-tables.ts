@@ -1,6 +1,5 @@
 // Builds the tables of a run for export, with the same columns as the report.
 
-import type { RunRecord } from '../lab/run/record.ts';
 import type { Cell, DataTable } from './data-table.ts';
 import { longestPrefixRows, RUN_COLUMNS } from './tables.ts';
 import { GUARANTEE_COLUMNS, guaranteeRows } from './guarantees-section.ts';
@@ -12,6 +11,7 @@ import { withSharedSteps } from './view/step-navigation.ts';
 import type { RunDivergence } from './view/divergence.ts';
 import type { StateChanges, StepLog } from './view/step-log.ts';
 import { parsePath } from './view/step-log.ts';
+import type { ReportedRun } from './plugin.ts';
 
 type Rows = readonly (readonly Cell[])[];
 
@@ -88,7 +88,7 @@ function divergenceTable(divergence: RunDivergence | null, names: readonly strin
  * Builds the tables of one run, including its steps if they are available. The export format names
  * the client column `Process`.
  */
-function tablesOfView(record: RunRecord, view: RunView, stepLog: StepLog | null): DataTable[] {
+function tablesOfView(record: ReportedRun, view: RunView, stepLog: StepLog | null): DataTable[] {
   const overrides = view.overrides.map(({ id, sentence, messages }): Cell[] => {
     return [id, sentence, messages.join(' ')];
   });
@@ -124,7 +124,7 @@ const stepLogOf = ({ travel: result }: RunView): StepLog | null =>
  * kvpaxos.
  */
 function baselineTables(
-  baseline: RunRecord,
+  baseline: ReportedRun,
   view: RunView,
   mutantLog: StepLog | null,
 ): DataTable[] {
@@ -142,7 +142,7 @@ function baselineTables(
  * the replica states if `extra` provides them. Throws `HistoryError` if the history is malformed.
  */
 export function runTables(
-  record: RunRecord,
+  record: ReportedRun,
   extra: Pick<RunReportOptions, 'sound' | 'states'> = {},
 ): DataTable[] {
   const { view, baselineView, divergence } = buildRunViews(record, extra, 0, true);
@@ -153,6 +153,6 @@ export function runTables(
     ...divergenceTable(divergence, [record.system, baseline?.system ?? '']),
     ...(baseline === undefined || baselineView === null
       ? []
-      : baselineTables(baseline, baselineView, stepLog)),
+      : baselineTables({ ...baseline, plugin: record.plugin }, baselineView, stepLog)),
   ].filter((table) => table.rows.length > 0);
 }

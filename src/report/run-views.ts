@@ -1,16 +1,16 @@
 // Builds the views of a run and of its baseline, which is the same scenario on unmodified kvpaxos.
 // Adds the replica states of each step if they are available.
 
-import type { BrokenRule, ObservedRun } from '../systems/kvpaxos/hosts/observed-run.ts';
-import type { RunRecord } from '../lab/run/record.ts';
+import type { BrokenRule } from './view/broken-rule.ts';
 import type { RunDivergence } from './view/divergence.ts';
 import type { DivergenceContext } from './divergence-section.ts';
 import { buildRunView } from './view/build.ts';
 import type { EventView, RunView } from './view/run-view.ts';
-import { buildStepLogs } from './view/build-step-log.ts';
 import type { StepLog } from './view/step-log.ts';
 import { extractRuleDescription } from './verdict.ts';
 import { escapeInvisible } from './view/format.ts';
+import type { ReplayedSteps, ReportedRun } from './plugin.ts';
+import type { RunRecord } from '../lab/run/record.ts';
 
 /**
  * Functions that re-execute a run to observe its replica states, or the reason why the states are
@@ -21,12 +21,12 @@ export type ReplicaStateSource =
   | {
       readonly kind: 'again';
       /** Re-executes the scenario and yields each step. */
-      readonly watch: () => ObservedRun;
+      readonly watch: () => ReplayedSteps;
       /**
        * Re-executes the scenario on unmodified kvpaxos. Null if the run already used unmodified
        * kvpaxos.
        */
-      readonly watchSound: (() => ObservedRun) | null;
+      readonly watchSound: (() => ReplayedSteps) | null;
       /**
        * Describes each protocol rule as a question, such as "Which replica does the client try
        * next?". Keyed by rule name.
@@ -122,14 +122,17 @@ const SHARED_PAGE_UNITS_MAX = 1_000_000;
  * is true for a run report and false for a campaign report.
  */
 export function buildRunViews(
-  record: RunRecord,
+  record: ReportedRun,
   { sound: baseline, states, broken }: ViewOptions,
   run: number,
   isStandalone: boolean,
 ): Views {
   const view = withRuleViolation(buildRunView(record), broken);
-  const baselineView = baseline === undefined ? null : buildRunView(baseline);
-  if (states === undefined) return { view, baselineView, divergence: null, context: null };
+  const baselineView =
+    baseline === undefined ? null : buildRunView({ ...baseline, plugin: record.plugin });
+  const { stepLogs: buildStepLogs } = record.plugin;
+  if (states === undefined || buildStepLogs === undefined)
+    return { view, baselineView, divergence: null, context: null };
   if (states.kind === 'none') {
     return { view: { ...view, travel: states }, baselineView, divergence: null, context: null };
   }

@@ -2,7 +2,7 @@
 // string because the Content Security Policy allows it by hash.
 
 import { CHART_STYLE } from './chart-style.ts';
-import { FAULT_COLOR_GROUPS } from '../systems/kvpaxos/faults.ts';
+import { FAULT_COLOR_GROUPS } from './fault-colors.ts';
 import { STEPS_STYLE } from './style-steps.ts';
 
 const COLORS = `

@@ -3,6 +3,7 @@
 import type { Verdict } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { escapeInvisible } from './view/format.ts';
+import { startsWithName } from '../lab/narrative/names.ts';
 
 /** Symbols that distinguish the verdicts without relying on color. */
 export const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
@@ -183,7 +184,7 @@ export function asSentence(text: string): string {
  * name such as `c0`.
  */
 export const formatSummarySentence = (text: string): string =>
-  /^[cr]\d/.test(text) ? escapeInvisible(text.trim()) : asSentence(text);
+  startsWithName(text) ? escapeInvisible(text.trim()) : asSentence(text);
 
 /** Strips the prefix and the citation from the description of a mutant's violated rule. */
 export const extractRuleDescription = (description: string): string =>

@@ -3,14 +3,11 @@
 
 import * as z from 'zod';
 import { corpusSchema } from './corpus.ts';
-import type { BatchResult } from '../lab/campaign/batch.ts';
 import type { CampaignState } from '../lab/campaign/campaign.ts';
 import { CAMPAIGN_STRATEGIES } from '../lab/generate/strategies.ts';
-import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { guaranteesSchema } from '../lab/scenario/schema.ts';
-import { scenarioSchema } from './scenario.ts';
 import { counterFields } from './counts.ts';
 import { allowInconclusiveSchema, evidenceSchema } from './evidence.ts';
 import { findingSchema } from './finding.ts';
@@ -23,132 +20,125 @@ import {
   undecidedCaseSchema,
 } from './output.ts';
 import { checkResultSchema } from './run.ts';
+import type { Scenario } from '../lab/scenario/scenario.ts';
 
-const totalsSchema = z.strictObject({
-  cases: count('Number of cases included in these totals.'),
-  operations: count('Total number of client operations.'),
-  virtualMs: z.number().min(0),
-  verdicts: z.strictObject({
-    linearizable: count('Cases.'),
-    holds: count('Cases.').default(0),
-    violation: count('Cases.'),
-    unknown: count('Cases.'),
-  }),
-  kept: z.partialRecord(z.enum(GUARANTEES), guaranteeCountsSchema).default({}),
-  coverage: coverageSchema,
-  evidence: evidenceSchema,
-  broken: z.array(
-    z.strictObject({
-      case: count('Case number.'),
-      code: z.string(),
-      message: z.string(),
-      detail: z.unknown(),
-      scenario: scenarioSchema,
+const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
+  z.strictObject({
+    cases: count('Number of cases included in these totals.'),
+    operations: count('Total number of client operations.'),
+    virtualMs: z.number().min(0),
+    verdicts: z.strictObject({
+      linearizable: count('Cases.'),
+      holds: count('Cases.').default(0),
+      violation: count('Cases.'),
+      unknown: count('Cases.'),
     }),
-  ),
-  ...counterFields,
-});
-
-const batchResultSchema = z.strictObject({
-  sum: totalsSchema,
-  failing: z.array(
-    z.strictObject({
-      case: count('Case number.'),
-      signature: z.string(),
-      judged: z.null(),
-    }),
-  ),
-  undecided: z
-    .array(
+    kept: z.partialRecord(z.enum(GUARANTEES), guaranteeCountsSchema).default({}),
+    coverage: coverageSchema,
+    evidence: evidenceSchema,
+    broken: z.array(
       z.strictObject({
         case: count('Case number.'),
-        judgement: checkResultSchema,
-        judged: z.null(),
-      }),
-    )
-    .default([]),
-});
-
-const progressSchema = z.strictObject({
-  format: z.literal('linlab/progress@1'),
-  id: z.string().optional().describe('ID of the campaign on a shared Redis server.'),
-  system: z.string().describe('The system under test.'),
-  systemGiven: z.string().describe('Value of --system.'),
-  host: z.enum(['sim', 'zeromq', 'live']),
-  seed: count('Seed of the campaign.'),
-  replicas: count('Replicas in the cluster.'),
-  strategies: z
-    .array(z.enum(CAMPAIGN_STRATEGIES))
-    .min(1)
-    .describe('Strategies used to generate cases.'),
-  faultsNamed: z.array(z.string()).optional().describe('Fault kinds given to --faults.'),
-  allowInconclusive: allowInconclusiveSchema,
-  shrink: z.boolean().optional().describe('False if the campaign runs with --no-shrink.'),
-  shard: shardSchema,
-  guarantees: guaranteesSchema.default(['linearizable']),
-  casesMax: count('Maximum number of cases in this shard.').nullable(),
-  secondsMax: z.number().nullable().describe('Time limit in seconds.'),
-  findingsMax: count('Stop after this many findings.').nullable().default(null),
-  plateauCases: count(
-    'Stop after this many consecutive cases without a new coverage point or outcome.',
-  )
-    .nullable()
-    .default(null),
-  plateauChance: z
-    .number()
-    .nullable()
-    .default(null)
-    .describe(
-      'Stop when the probability that the next case finds new coverage falls to this value.',
-    ),
-  statesMax: count('Maximum number of states that the checker may explore per case.')
-    .nullable()
-    .default(null),
-  corpus: z
-    .strictObject({
-      folder: z.string().describe('Corpus directory, as given on the command line.'),
-      recordsStatus: z.boolean().describe('Whether results are recorded in status.jsonl.'),
-      isExact: z.literal(true).optional().describe('Nearby schedules were not searched.'),
-      results: z.array(corpusSchema),
-    })
-    .nullable()
-    .default(null)
-    .describe('Results of the corpus scenarios, which run before the generated cases.'),
-  commits: commitsSchema.default([]),
-  spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
-  runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
-  sum: totalsSchema,
-  knowledge: explorationStateSchema.nullable().default(null),
-  findings: z
-    .array(findingSchema)
-    .describe('Findings so far. Their files are in the campaign directory.'),
-  others: z
-    .array(
-      z.strictObject({
-        signature: z.string(),
-        case: count('Case number.'),
+        code: z.string(),
+        message: z.string(),
+        detail: z.unknown(),
         scenario: scenarioSchema,
       }),
-    )
-    .default([])
-    .describe('Failures that were not shrunk.'),
-  unknowns: z
-    .array(undecidedCaseSchema)
-    .default([])
-    .describe('Cases with an unknown verdict. Their files are in the campaign directory.'),
-});
+    ),
+    ...counterFields,
+  });
 
-export type ProgressFile = Omit<z.output<typeof progressSchema>, 'sum'> & {
+export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
+  z.strictObject({
+    sum: totalsSchema(scenarioSchema),
+    failing: z.array(
+      z.strictObject({
+        case: count('Case number.'),
+        signature: z.string(),
+        judged: z.null(),
+      }),
+    ),
+    undecided: z
+      .array(
+        z.strictObject({
+          case: count('Case number.'),
+          judgement: checkResultSchema,
+          judged: z.null(),
+        }),
+      )
+      .default([]),
+  });
+
+export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
+  z.strictObject({
+    format: z.literal('linlab/progress@1'),
+    id: z.string().optional().describe('ID of the campaign on a shared Redis server.'),
+    system: z.string().describe('The system under test.'),
+    systemGiven: z.string().describe('Value of --system.'),
+    host: z.enum(['sim', 'zeromq', 'live']),
+    seed: count('Seed of the campaign.'),
+    replicas: count('Replicas in the cluster.'),
+    strategies: z
+      .array(z.enum(CAMPAIGN_STRATEGIES))
+      .min(1)
+      .describe('Strategies used to generate cases.'),
+    faultsNamed: z.array(z.string()).optional().describe('Fault kinds given to --faults.'),
+    allowInconclusive: allowInconclusiveSchema,
+    shrink: z.boolean().optional().describe('False if the campaign runs with --no-shrink.'),
+    shard: shardSchema,
+    guarantees: guaranteesSchema.default(['linearizable']),
+    casesMax: count('Maximum number of cases in this shard.').nullable(),
+    secondsMax: z.number().nullable().describe('Time limit in seconds.'),
+    findingsMax: count('Stop after this many findings.').nullable().default(null),
+    plateauCases: count(
+      'Stop after this many consecutive cases without a new coverage point or outcome.',
+    )
+      .nullable()
+      .default(null),
+    plateauChance: z
+      .number()
+      .nullable()
+      .default(null)
+      .describe(
+        'Stop when the probability that the next case finds new coverage falls to this value.',
+      ),
+    statesMax: count('Maximum number of states that the checker may explore per case.')
+      .nullable()
+      .default(null),
+    corpus: z
+      .strictObject({
+        folder: z.string().describe('Corpus directory, as given on the command line.'),
+        recordsStatus: z.boolean().describe('Whether results are recorded in status.jsonl.'),
+        isExact: z.literal(true).optional().describe('Nearby schedules were not searched.'),
+        results: z.array(corpusSchema),
+      })
+      .nullable()
+      .default(null)
+      .describe('Results of the corpus scenarios, which run before the generated cases.'),
+    commits: commitsSchema.default([]),
+    spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
+    runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
+    sum: totalsSchema(scenarioSchema),
+    knowledge: explorationStateSchema.nullable().default(null),
+    findings: z
+      .array(findingSchema)
+      .describe('Findings so far. Their files are in the campaign directory.'),
+    others: z
+      .array(
+        z.strictObject({
+          signature: z.string(),
+          case: count('Case number.'),
+          scenario: scenarioSchema,
+        }),
+      )
+      .default([])
+      .describe('Failures that were not shrunk.'),
+    unknowns: z
+      .array(undecidedCaseSchema)
+      .default([])
+      .describe('Cases with an unknown verdict. Their files are in the campaign directory.'),
+  });
+
+export type ProgressFile = Omit<z.output<ReturnType<typeof progressSchema>>, 'sum'> & {
   readonly sum: CampaignState['sum'];
 };
-
-/** Parses a campaign's progress file. Throws `InputError` if it is invalid. */
-export function parseProgress(text: string, fileName: string): ProgressFile {
-  return parseWithSchema(progressSchema, text, fileName);
-}
-
-/** Validates a batch result from a remote worker. Returns null if it is invalid. */
-export function parseBatchResult(value: unknown): BatchResult | null {
-  const parsed = batchResultSchema.safeParse(value);
-  return parsed.success ? parsed.data : null;
-}

@@ -6,18 +6,16 @@ import type { RunFailure } from '../lab/run/outcome.ts';
 import type { RunCheckResult } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
-import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
-import { storeScenarioSchema } from '../systems/kvpaxos/scenario-schema.ts';
-import { anyEventSchema, checkHistory, kvEventSchema } from './history.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
-import { traceEntrySchema } from './trace.ts';
-import { declaredFormat } from './format.ts';
+import { anyEventSchema } from './event.ts';
 
 const locationFields = {
-  replica: z.int().describe('Replica on which the failure was detected.'),
+  replica: z
+    .int()
+    .describe('Replica on which the failure was detected, or -1 for the whole system.'),
   atMs: z.number().describe('Virtual milliseconds.'),
   step: count('Step number.'),
   detail: z.string(),
@@ -117,10 +115,29 @@ const logLineSchema = z.strictObject({
   text: z.string(),
 });
 
-const createRunSchema = <F extends string, S extends z.ZodType, E extends z.ZodType>(
+const leaderChangeSchema = z.strictObject({
+  atMs: z.number(),
+  replica: count('The new leader, or null if there is none.').nullable(),
+});
+
+const stateChangeSchema = z.strictObject({
+  atMs: z.number(),
+  replica: count('Node whose state changed.'),
+  fields: z
+    .record(z.string(), z.string().nullable())
+    .describe('New values as text. Null marks a removed field.'),
+});
+
+export const createRunSchema = <
+  F extends string,
+  S extends z.ZodType,
+  E extends z.ZodType,
+  T extends z.ZodType,
+>(
   format: F,
   scenario: S,
   event: E,
+  traceEntry: T,
 ) =>
   z.strictObject({
     format: z.literal(format),
@@ -148,7 +165,7 @@ const createRunSchema = <F extends string, S extends z.ZodType, E extends z.ZodT
       .describe('Why the run is inconclusive even though no violation was found.'),
     virtualMs: z.number().describe('Virtual time of the last response.'),
     trace: z
-      .array(traceEntrySchema)
+      .array(traceEntry)
       .nullable()
       .describe('All steps of the run, or null if no trace was recorded.'),
     messages: z
@@ -157,42 +174,45 @@ const createRunSchema = <F extends string, S extends z.ZodType, E extends z.ZodT
     faultPeriods: z
       .exactOptional(z.array(periodSchema))
       .describe('Intervals in which faults were active, for runs without a trace.'),
+    nodeNames: z
+      .exactOptional(z.array(z.string()))
+      .describe('Name of each node, by its index in the scenario.'),
+    responders: z
+      .exactOptional(z.array(count('Node index.').nullable()))
+      .describe('Node that responded to each operation, in invocation order.'),
+    leaders: z.exactOptional(z.array(leaderChangeSchema)).describe('Observed changes of leader.'),
+    stateChanges: z
+      .exactOptional(z.array(stateChangeSchema))
+      .describe('Observed changes in the state of the nodes.'),
+    property: z
+      .exactOptional(z.string())
+      .describe('The checked property, if it is not linearizability.'),
     log: z.exactOptional(z.array(logLineSchema)).describe('Log output of the nodes.'),
     isLogCut: z
       .exactOptional(z.literal(true))
       .describe('The log was truncated to the lines closest to the violation.'),
   });
 
-export const runSchema = createRunSchema('linlab/run@1', storeScenarioSchema, kvEventSchema)
-  .superRefine(({ history }, context) => checkHistory(history, ['history'], context))
-  .meta({ title: 'linlab run' });
-
 /** The schema of run records for systems that define their own operations and results. */
 export const systemRunSchema = createRunSchema(
   SYSTEM_RUN_FORMAT,
   systemScenarioSchema,
   anyEventSchema,
+  z.looseObject({ kind: z.string(), atMs: z.number() }),
 ).meta({
   title: 'linlab run of any system',
 });
 
-assertSameType<Omit<z.output<typeof runSchema>, 'trace'>, Omit<RunRecord, 'trace'>>(true);
 assertSameType<z.output<typeof failureSchema>, RunFailure>(true);
 assertSameType<z.output<typeof checkResultSchema>, RunCheckResult>(true);
 
-/** Parses a run record. Throws `InputError` if it is invalid. */
-export function parseRun(text: string, fileName: string): RunRecord {
-  // The cast is needed because the schema validates only the displayed fields of trace steps and
-  // produces unbranded numbers.
-  const isCustomSystem = declaredFormat(text, fileName) === SYSTEM_RUN_FORMAT;
-  return parseWithSchema(
-    isCustomSystem ? systemRunSchema : runSchema,
-    text,
-    fileName,
-  ) as unknown as RunRecord;
-}
-
-const MULTILINE_FIELDS: ReadonlySet<string> = new Set(['history', 'trace', 'messages', 'log']);
+const MULTILINE_FIELDS: ReadonlySet<string> = new Set([
+  'history',
+  'trace',
+  'messages',
+  'log',
+  'stateChanges',
+]);
 
 /** Serializes a run record as JSON, with one line per field, history event and trace step. */
 export function formatRun(record: RunRecord): string {

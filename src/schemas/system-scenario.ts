@@ -13,7 +13,7 @@ import {
 } from '../lab/scenario/schema.ts';
 import { ms } from '../lab/scenario/schema-parts.ts';
 import { checkSpans } from '../lab/scenario/span.ts';
-import { STORE_FIELDS } from '../systems/kvpaxos/scenario-schema.ts';
+import { SHARED_FIELDS } from '../lab/scenario/shared-fields.ts';
 
 const span = z
   .exactOptional(
@@ -30,9 +30,8 @@ export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT,
   operation: anyOperationSchema,
   fault: faultSchemaOf(COMMON_FAULTS, 'common-fault'),
   clusterFields: {},
-  // Only kvpaxos uses these fields. They are accepted here for compatibility with existing files.
-  ...STORE_FIELDS,
-  operationFields: { ...STORE_FIELDS.operationFields, span },
+  ...SHARED_FIELDS,
+  operationFields: { ...SHARED_FIELDS.operationFields, span },
   clientFields: {},
 })
   .superRefine((scenario, context) => {

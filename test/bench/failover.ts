@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
-import { connect } from '../../src/systems/kvpaxos/hosts/live/client/connect.ts';
+import { connect } from '../../src/systems/kvpaxos/runtime/client/connect.ts';
 
 const SECONDS = 20;
 const KILL_AFTER_SECONDS = 5;

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
-import { renderRunReport } from '../../src/report/report.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
 import { launchChromium } from '../report/chromium.ts';
 import { largeRun } from './large-run.ts';
 import { findLimitViolations, LIMITS } from './report-limits.ts';

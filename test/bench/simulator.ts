@@ -2,13 +2,13 @@
 // With `hash`, every run also computes its trace hash, which campaigns do only for findings.
 // Usage: npm run bench -- sim [cases] [replicas] [system] [hash]
 
-import { FAULT_KINDS } from '../../src/systems/kvpaxos/faults.ts';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { FAULT_KINDS } from '../../src/systems/kvpaxos/testing/faults.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { COVERAGE_POINTS } from '../../src/systems/kvpaxos/replica/coverage-points.ts';
-import { findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 
 const [cases = '5000', replicas = '3', name = 'kvpaxos', hashArgument = ''] = process.argv.slice(2);
 const system = findSystem(name);

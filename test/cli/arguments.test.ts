@@ -1,7 +1,7 @@
 // Tests argument parsing and the error messages for invalid arguments.
 
 import { afterAll, describe, expect, it } from 'vitest';
-import { strategyFlag, strategyArgs } from '../../src/cli/flags.ts';
+import { strategyFlag, strategyArgs } from '../../src/cli/arguments/flags.ts';
 import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
 import { PORTFOLIO, STRATEGIES } from '../../src/lab/generate/strategies.ts';
 import { parseErrorOutput } from '../../src/schemas/output.ts';

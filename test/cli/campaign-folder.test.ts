@@ -4,22 +4,22 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FolderOptions } from '../../src/cli/campaign-folder.ts';
+import type { FolderOptions } from '../../src/cli/campaign/folder.ts';
 import {
   addFinding,
   campaignOutput,
   closeFolder,
   findingOutputs,
   openFolder,
-} from '../../src/cli/campaign-folder.ts';
-import { loadFinding } from '../../src/cli/campaign-state.ts';
-import { executeOnce, expectationOf } from '../../src/cli/execute.ts';
-import type { Io } from '../../src/cli/io.ts';
+} from '../../src/cli/campaign/folder.ts';
+import { loadFinding } from '../../src/cli/campaign/state.ts';
+import { executeOnce, expectationOf } from '../../src/cli/scenario/execute.ts';
+import type { Io } from '../../src/cli/io/io.ts';
 import { EMPTY_SUM } from '../../src/lab/campaign/batch.ts';
 import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';
 import type { Finding } from '../../src/lab/campaign/finding.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
+import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -3,12 +3,11 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { exitCodeOf } from '../../src/cli/exit-codes.ts';
-import { progressLine, secondsLeft, shortProgressLine } from '../../src/cli/progress.ts';
+import { exitCodeOf } from '../../src/cli/io/exit-codes.ts';
+import { progressLine, secondsLeft, shortProgressLine } from '../../src/cli/output/progress.ts';
 import type { Progress } from '../../src/lab/campaign/campaign.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
-import { parseRun } from '../../src/schemas/run.ts';
 import type { CliResult } from './cli-harness.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 import { missing } from '../setup/prerequisites.ts';

@@ -2,9 +2,9 @@
 // linlab suggests a larger budget.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { formatScenario } from '../../src/schemas/scenario.ts';
+import { formatScenario, parseRun } from '../../src/builtin/formats.ts';
 import { parseReplay } from '../../src/schemas/output.ts';
-import { parseRun, formatRun } from '../../src/schemas/run.ts';
+import { formatRun } from '../../src/schemas/run.ts';
 import { SMALL_CHECK_BUDGET, mixedFaultScenario, createUndecidedRun } from '../report/records.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { parseCompare } from '../../src/schemas/compare.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
-import { parseRun } from '../../src/schemas/run.ts';
+import { parseRun } from '../../src/builtin/formats.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { missing } from '../setup/prerequisites.ts';
 

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isCaught, hasPassed } from '../../src/cli/commands/demo.ts';
-import type { FinishedCampaign } from '../../src/cli/campaign.ts';
+import { isCaught, hasPassed } from '../../src/cli/mutants/demo.ts';
+import type { FinishedCampaign } from '../../src/cli/campaign/campaign.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { CommanderError } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { Io } from '../../src/cli/io.ts';
+import type { Io } from '../../src/cli/io/io.ts';
 import { newProgram } from '../../src/cli/main.ts';
 import { ROOT } from './child-processes.ts';
 

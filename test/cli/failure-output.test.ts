@@ -2,13 +2,12 @@
 
 import { resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { summarizeScenario } from '../../src/cli/format.ts';
+import { summarizeScenario } from '../../src/cli/output/format.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { FIRST_PROBE_PROCESS } from '../../src/lab/scenario/size.ts';
 import { runSection } from '../../src/report/run-section.ts';
 import { describeAnomaly } from '../../src/report/verdict.ts';
-import { narrateRun } from '../../src/systems/kvpaxos/narrative/narrative.ts';
-import { summarizeVerdict } from '../../src/systems/kvpaxos/narrative/summary.ts';
+import { narrateRun, summarizeVerdict, withPlugin } from '../../src/builtin/reports.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';
 import { createCliHarness } from './cli-harness.ts';
 
@@ -76,6 +75,10 @@ it('the narrative explains the clients that make the final reads', () => {
 });
 
 it('the report of a live run shows real time', () => {
-  const { markup } = runSection({ ...record, host: 'live' }, { command: '', version: '' }, 0);
+  const { markup } = runSection(
+    withPlugin({ ...record, host: 'live' }),
+    { command: '', version: '' },
+    0,
+  );
   expect(JSON.stringify(markup)).toContain('ms of real time');
 });

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listCampaignFiles } from '../../src/cli/serve/campaigns.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';

@@ -3,7 +3,7 @@
 
 import { resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import { parseCampaign, parseReplay, parseShrink } from '../../src/schemas/output.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { appendingClient, lossyScenario } from './lossy-scenarios.ts';

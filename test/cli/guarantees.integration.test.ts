@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { afterAll, expect, it } from 'vitest';
-import type { Io } from '../../src/cli/io.ts';
+import type { Io } from '../../src/cli/io/io.ts';
 import { newProgram } from '../../src/cli/main.ts';
 import { newStoreProgram } from '../../src/cli/store/program.ts';
 import { createCliHarness } from './cli-harness.ts';

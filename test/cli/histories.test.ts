@@ -1,11 +1,11 @@
 // Tests `check` and `recheck`, which check histories without running a system.
 
 import { afterAll, describe, expect, it } from 'vitest';
-import { formatScenario, parseScenario } from '../../src/schemas/scenario.ts';
+import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { executeOnce } from '../../src/cli/execute.ts';
+import { executeOnce } from '../../src/cli/scenario/execute.ts';
 import { formatRun } from '../../src/schemas/run.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -1,10 +1,10 @@
 // Tests the warnings of `check` and `recheck`, and that file format detection ignores key order.
 
 import { afterAll, describe, expect, it } from 'vitest';
-import { executeOnce } from '../../src/cli/execute.ts';
-import { detectFileKind } from '../../src/cli/load-file.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { executeOnce } from '../../src/cli/scenario/execute.ts';
+import { detectFileKind } from '../../src/cli/load/load-file.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
+import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

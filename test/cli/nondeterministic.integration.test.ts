@@ -4,10 +4,9 @@
 import { copyFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
 import type { FindingOutput } from '../../src/schemas/output.ts';
 import { parseCampaign, parseShrink } from '../../src/schemas/output.ts';
-import { parseRun } from '../../src/schemas/run.ts';
 import type { CliResult } from './cli-harness.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { ROOT } from './child-processes.ts';

@@ -3,12 +3,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { codeOf, findingReport } from '../../src/cli/report-parts.ts';
+import { findingReport } from '../../src/cli/output/report-parts.ts';
+import { codeOf } from '../../src/systems/kvpaxos/report/replay.ts';
 import { guaranteeRows } from '../../src/report/guarantees-section.ts';
-import { renderRunReport } from '../../src/report/report.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
+import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';
+import type { ObservedStep } from '../../src/systems/kvpaxos/testing/observed-run.ts';
+import { withPlugin } from '../../src/builtin/reports.ts';
 
 const IO = { command: 'npx linlab' };
 
@@ -19,7 +22,7 @@ describe('replica states in a report', () => {
     const run = simulateRecord(STALE_READ, 'local-reads');
     const mutantStates = statesOf(run);
     if (mutantStates?.kind !== 'again') throw new Error('expected the states to be available');
-    const steps = [...mutantStates.watch()].map(({ entry }) => entry);
+    const steps = [...mutantStates.watch()].map((step) => (step as ObservedStep).entry);
     expect(steps).toEqual(run.trace);
     expect(mutantStates.watchSound).not.toBeNull();
     const correctStates = statesOf(simulateRecord(STALE_READ, null));
@@ -78,6 +81,6 @@ it('the report shows the result of a commit operation and the guarantee that it 
   const { extra } = findingReport(IO, run, 'x.json', 'x.ts');
   const html = await renderRunReport(run, extra);
   expect(html).toContain('not done, ');
-  const verdicts = guaranteeRows(run).map(([guarantee, sign]) => [guarantee, sign]);
+  const verdicts = guaranteeRows(withPlugin(run)).map(([guarantee, sign]) => [guarantee, sign]);
   expect(verdicts).toContainEqual(['linearizable', '✗ broken']);
 });

@@ -1,11 +1,10 @@
 // Tests --step-budget. A run that exhausts its step budget has an unknown verdict.
 
 import { afterAll, expect, it } from 'vitest';
-import { formatScenario } from '../../src/schemas/scenario.ts';
-import { parseRun } from '../../src/schemas/run.ts';
+import { formatScenario, parseRun } from '../../src/builtin/formats.ts';
 import { LOST_WRITE } from '../report/records.ts';
-import { executeOnce } from '../../src/cli/execute.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { executeOnce } from '../../src/cli/scenario/execute.ts';
+import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

@@ -2,8 +2,8 @@
 
 import { Writable } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { OutputStream } from '../../src/cli/io.ts';
-import { newProgressView } from '../../src/cli/progress.ts';
+import type { OutputStream } from '../../src/cli/io/io.ts';
+import { newProgressView } from '../../src/cli/output/progress.ts';
 import type { Progress } from '../../src/lab/campaign/campaign.ts';
 import { createCliHarness } from './cli-harness.ts';
 

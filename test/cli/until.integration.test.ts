@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseDurationSeconds } from '../../src/cli/until.ts';
+import { parseDurationSeconds } from '../../src/cli/arguments/until.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { createCliHarness } from './cli-harness.ts';

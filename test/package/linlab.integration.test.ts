@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { VERSION } from '../../src/cli/version.ts';
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
-import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 import { freePort } from '../cli/queue/redis.ts';
 import {
   expectModulesToLoad,

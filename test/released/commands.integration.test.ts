@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../checker/src/cli/arguments.ts';
-import type { Context } from '../../src/cli/context.ts';
+import type { Context } from '../../src/cli/io/context.ts';
 import { newProgram } from '../../src/cli/main.ts';
 import { newStoreProgram } from '../../src/cli/store/program.ts';
 import type { CommandTree, Flag } from './command-tree.ts';

@@ -4,9 +4,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { formatHistory } from '../../src/schemas/history.ts';
+import { formatHistory } from '../../src/systems/kvpaxos/schemas/history.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
-import { parseRun } from '../../src/schemas/run.ts';
+import { parseRun } from '../../src/builtin/formats.ts';
 import { formatStatus, parseStatus } from '../../src/schemas/status.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { loadReleasedSchemas } from './fields.ts';

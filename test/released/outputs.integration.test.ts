@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 import { newRepository } from '../cli/bisect/repository.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { findBrokenFields, loadReleasedSchemas } from './fields.ts';

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { describeAnomaly } from '../../src/report/report.ts';
 import { replicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { showMessage } from '../../src/systems/kvpaxos/panels/message-descriptions.ts';
-import { describeRuleDifference } from '../../src/systems/kvpaxos/panels/rule-results.ts';
+import { showMessage } from '../../src/systems/kvpaxos/report/panels/message-descriptions.ts';
+import { describeRuleDifference } from '../../src/systems/kvpaxos/report/panels/rule-results.ts';
 
 describe('description of a nack message', () => {
   const ballot = { round: 2, replica: replicaId(1) };

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
-import { renderRunReport } from '../../src/report/report.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
 import type { PageOptions, PageOpener } from './chromium.ts';
 import { createPageOpener } from './chromium.ts';
 import { memoize } from './memoize.ts';

@@ -2,7 +2,7 @@
 
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderRunReport } from '../../src/report/report.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
 import type { PageOptions, PageOpener } from './chromium.ts';
 import { createPageOpener } from './chromium.ts';
 import { simulateRecord, STALE_READ } from './records.ts';

@@ -4,7 +4,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { renderRunReport } from '../../src/report/report.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
 import { largeRun } from '../bench/large-run.ts';
 import { findAxeViolations } from './axe.ts';
 import type { PageOpener } from './chromium.ts';

@@ -5,8 +5,7 @@ import { pairEvents } from 'porcupine-ts';
 import type { KvOperation, KvResult } from '../../src/systems/kvpaxos/kv/operation.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
-import { runTables } from '../../src/report/report.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
+import { runTables, buildRunView } from './with-plugin.ts';
 import {
   LOST_WRITE,
   simulateRecord,

@@ -4,8 +4,8 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { renderRunReport } from '../../src/report/report.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
+import { buildRunView } from './with-plugin.ts';
 import { HIDDEN_BY_DEFAULT } from '../../src/report/view/message-filter.ts';
 import type { MessageView } from '../../src/report/view/run-view.ts';
 import { findAxeViolations } from './axe.ts';

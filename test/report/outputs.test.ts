@@ -2,17 +2,18 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseScenario } from '../../src/schemas/scenario.ts';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
-import type { CampaignSummary, FindingReport } from '../../src/report/report.ts';
+import type { CampaignSummary, ReportedFinding } from '../../src/report/report.ts';
 import {
   formatGitHubAnnotations,
   formatJUnit,
   formatCampaignMarkdown,
 } from '../../src/report/report.ts';
-import { findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { withPlugin } from '../../src/builtin/reports.ts';
 
 const INJECTION_TEXT = ']]> <b>&amp;</b> "quoted" `code` | # [x](y) \u0007\ufffe\n::error::no';
 
@@ -20,11 +21,11 @@ const system = findSystem('kvpaxos:no-dedup');
 const path = new URL('../../scenarios/mutants/no-dedup.json', import.meta.url);
 const scenario = parseScenario(readFileSync(path, 'utf8'), 'no-dedup.json');
 
-function createFindingReport(explanation: string | null): FindingReport {
+function createFindingReport(explanation: string | null): ReportedFinding {
   if (system === undefined) throw new Error('the no-dedup mutant is not registered');
   const outcome = simulate(scenario, system.code, { trace: true });
   const environment = { system: system.name, host: 'sim', protocolVersion: 2 } as const;
-  const record = runRecord(environment, scenario, outcome, checkRun(outcome));
+  const record = withPlugin(runRecord(environment, scenario, outcome, checkRun(outcome)));
   const judgement = explanation === null ? record.judgement : { ...record.judgement, explanation };
   const extra = { command: 'linlab replay x.json', version: '0' };
   return { record: { ...record, judgement }, extra };

@@ -11,12 +11,11 @@ import {
   campaignTables,
   compareCampaigns,
   displayLabel,
-  renderCampaignReport,
   renderComparison,
-  renderRunReport,
   renderMutationReport,
-  renderRunSvg,
 } from '../../src/report/report.ts';
+import { renderRunSvg } from './with-plugin.ts';
+import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
 import {
   getPassingCampaign,

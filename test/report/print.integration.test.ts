@@ -3,11 +3,8 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  renderCampaignReport,
-  renderRunReport,
-  renderMutationReport,
-} from '../../src/report/report.ts';
+import { renderMutationReport } from '../../src/report/report.ts';
+import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
 import { findAxeViolations } from './axe.ts';
 import { getPassingCampaign, renderCampaignWithFindings } from './campaigns.ts';

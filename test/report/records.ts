@@ -1,6 +1,6 @@
 // Scenarios and simulated run records for report tests.
 
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import { sessionMapping } from '../../src/lab/run/guarantees.ts';
@@ -8,7 +8,7 @@ import { checkRun } from '../../src/lab/run/check-run.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
 import type { PlannedOperation, Scenario } from '../../src/lab/scenario/scenario.ts';
 import type { KvOperation } from '../../src/systems/kvpaxos/kv/operation.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 
 const after = (afterMs: number, operation: KvOperation): PlannedOperation => ({
   afterMs,

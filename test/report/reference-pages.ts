@@ -2,7 +2,7 @@
 // its own test suite takes that screenshot.
 
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { renderCampaignReport, renderRunReport } from '../../src/report/report.ts';
+import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { getPassingCampaign } from './campaigns.ts';
 import {
   corruptRunData,

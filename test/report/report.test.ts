@@ -5,8 +5,8 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
-import { renderCampaignReport, renderRunReport } from '../../src/report/report.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
+import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
+import { buildRunView } from './with-plugin.ts';
 import {
   LOST_WRITE,
   simulateRecord,

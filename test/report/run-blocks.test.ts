@@ -8,7 +8,7 @@ import type { DisplayOptions } from '../../src/report/draw/layout.ts';
 import { computeLayout } from '../../src/report/draw/layout.ts';
 import { drawDiagram } from '../../src/report/draw/diagram.ts';
 import type { Shape } from '../../src/report/draw/shapes.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
+import { buildRunView } from './with-plugin.ts';
 import type { Block } from '../../src/report/view/run-blocks.ts';
 import {
   eventBlocks,

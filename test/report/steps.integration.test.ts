@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
-import { renderRunReport } from '../../src/report/report.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
 import { createRunWithTwoViolations, LOST_WRITE, simulateRecord, STALE_READ } from './records.ts';
 import { simulateStepLogs, createReportOptions } from './observed-runs.ts';
 import { findAxeViolationsInBothThemes } from './axe.ts';

@@ -5,12 +5,11 @@ import type { CampaignSummary, DataTable } from '../../src/report/report.ts';
 import {
   campaignTables,
   compareCampaigns,
-  renderCampaignReport,
   renderComparison,
-  renderRunReport,
-  runTables,
   withDisplayLabels,
 } from '../../src/report/report.ts';
+import { runTables } from './with-plugin.ts';
+import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { getPassingCampaign, withInjectedMarkup } from './campaigns.ts';
 import { LOST_WRITE, simulateRecord, RECONFIGURATION, STALE_READ } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';

@@ -6,9 +6,10 @@ import type { LogLine } from '../../src/lab/run/log.ts';
 import type { RunOutcome } from '../../src/lab/run/outcome.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
-import { renderRunReport } from '../../src/report/report.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
-import { formatRun, parseRun } from '../../src/schemas/run.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
+import { buildRunView } from './with-plugin.ts';
+import { formatRun } from '../../src/schemas/run.ts';
+import { parseRun } from '../../src/builtin/formats.ts';
 import { get, put, scenario } from '../systems/process/store.ts';
 
 const CRASH = { kind: 'crash', target: 0, atMs: 60_000, forMs: 10 } as const;

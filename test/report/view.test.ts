@@ -14,7 +14,7 @@ import {
   parseViewSettings,
   formatDeepLink,
 } from '../../src/report/page/deep-links.ts';
-import { buildRunView } from '../../src/report/view/build.ts';
+import { buildRunView } from './with-plugin.ts';
 import { failureView } from '../../src/report/view/failure-view.ts';
 import {
   detailsOf,
@@ -23,8 +23,9 @@ import {
   itemsOf,
 } from '../../src/report/view/items.ts';
 import type { RunView } from '../../src/report/view/run-view.ts';
-import { showOperation, escapeInvisible } from '../../src/report/view/format.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { escapeInvisible } from '../../src/report/view/format.ts';
+import { showOperation } from '../../src/systems/kvpaxos/report/panels/format.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import {
   LOST_WRITE,
   simulateRecord,

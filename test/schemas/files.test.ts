@@ -2,15 +2,15 @@
 // rejected with a position.
 
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
-import { CORRECT_CODE } from '../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import type { HistoryFile } from '../../src/schemas/history.ts';
-import { formatHistory, parseHistory } from '../../src/schemas/history.ts';
+import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
+import { CORRECT_CODE } from '../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import type { HistoryFile } from '../../src/systems/kvpaxos/schemas/history.ts';
+import { formatHistory, parseHistory } from '../../src/systems/kvpaxos/schemas/history.ts';
 import { parseCampaign, parseErrorOutput, parseReplay } from '../../src/schemas/output.ts';
-import { formatRun, parseRun } from '../../src/schemas/run.ts';
+import { formatRun } from '../../src/schemas/run.ts';
 
 const SCENARIO = parseScenario(
   `format: linlab/scenario@1

@@ -2,7 +2,7 @@
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
-import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 
 describe('published schemas', () => {
   const ajv = new Ajv2020({ strict: false });

@@ -4,20 +4,20 @@
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { observeRun } from '../../src/systems/kvpaxos/hosts/sim/observe.ts';
-import { explainBrokenRule } from '../../src/systems/kvpaxos/explanation/broken-rule.ts';
-import { guaranteesFor } from '../../src/cli/execute.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
+import { explainBrokenRule } from '../../src/systems/kvpaxos/report/explanation/broken-rule.ts';
+import { guaranteesFor } from '../../src/cli/scenario/execute.ts';
 import { sessionMapping } from '../../src/lab/run/guarantees.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { renderRunReport } from '../../src/report/report.ts';
-import type { KvpaxosSystem } from '../../src/systems/kvpaxos/system.ts';
-import { findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { renderRunReport } from '../../src/builtin/reports.ts';
+import type { KvpaxosSystem } from '../../src/systems/kvpaxos/testing/system.ts';
+import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 
 const SCENARIOS = new URL('../../scenarios/mutants/', import.meta.url);
 

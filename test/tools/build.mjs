@@ -9,7 +9,7 @@ import {
   writeFile,
 } from '../../checker/tools/build-steps.mjs';
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
-import { publishedSchemas } from '../../src/schemas/publish.ts';
+import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 import { clockScript, PREBUILT_CLOCK_SCRIPT } from '../../src/systems/maelstrom/clock-script.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -22,9 +22,9 @@ const ENTRIES = [
   'cli/kvpaxos',
   'cli/workers/worker-main',
   'systems/kvpaxos/registry',
-  'systems/kvpaxos/hosts/live/lab/process-main',
-  'systems/kvpaxos/hosts/zeromq/find-rules',
-  'systems/kvpaxos/hosts/zeromq/process-main',
+  'systems/kvpaxos/testing/live/process-main',
+  'systems/kvpaxos/testing/zeromq/find-rules',
+  'systems/kvpaxos/testing/zeromq/process-main',
   'systems/process/power/disk-main',
 ];
 

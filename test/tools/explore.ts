@@ -5,15 +5,12 @@
 
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import {
-  CONFIGURATIONS,
-  CORRECT_IMPLEMENTATION,
-} from '../../src/systems/kvpaxos/explore/configurations.ts';
-import type { ExploreResult } from '../../src/systems/kvpaxos/explore/explore.ts';
-import { DEFAULT_OPTIONS, explore } from '../../src/systems/kvpaxos/explore/explore.ts';
-import { describePath } from '../../src/systems/kvpaxos/explore/describe-path.ts';
-import type { Implementation, Configuration } from '../../src/systems/kvpaxos/explore/types.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/mutants/mutants.ts';
+import { CONFIGURATIONS, CORRECT_IMPLEMENTATION } from '../explorer/configurations.ts';
+import type { ExploreResult } from '../explorer/explore.ts';
+import { DEFAULT_OPTIONS, explore } from '../explorer/explore.ts';
+import { describePath } from '../explorer/describe-path.ts';
+import type { Implementation, Configuration } from '../explorer/types.ts';
+import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 
 const { values } = parseArgs({
   options: {

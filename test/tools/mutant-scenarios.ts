@@ -5,18 +5,18 @@
 // npm run tool -- scenarios from mutant file …
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../src/lab/generate/generate.ts';
 import { generateCase } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
-import { formatScenario, parseScenario } from '../../src/schemas/scenario.ts';
+import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { sizeOf } from '../../src/lab/shrink/parts.ts';
-import { shrink } from '../../src/systems/kvpaxos/shrink/shrinking.ts';
+import { shrink } from '../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
 import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/mutants/mutants.ts';
-import type { KvpaxosSystem } from '../../src/systems/kvpaxos/system.ts';
-import { findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import type { KvpaxosSystem } from '../../src/systems/kvpaxos/testing/system.ts';
+import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { generatorFor, PORTFOLIO_SET } from '../bench/searches.ts';
 
 const [first = '30', second = '600', ...others] = process.argv.slice(2);

@@ -4,12 +4,16 @@
 // Usage: npm run tool -- expected
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { describeMismatches, expectationOf, buildCheckedRecord } from '../../src/cli/execute.ts';
-import { withExpected } from '../../src/cli/update-expected.ts';
-import { simulate } from '../../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { parseScenario } from '../../src/schemas/scenario.ts';
+import {
+  describeMismatches,
+  expectationOf,
+  buildCheckedRecord,
+} from '../../src/cli/scenario/execute.ts';
+import { withExpected } from '../../src/cli/scenario/update-expected.ts';
+import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { findSystem } from '../../src/systems/kvpaxos/registry.ts';
+import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 
 const directory = new URL('../../scenarios/', import.meta.url);
 const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();

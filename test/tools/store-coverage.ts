@@ -14,7 +14,7 @@ import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
 import { withStart } from '../../src/lab/run/system.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/registry.ts';
+import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const STORE = 'src/systems/kvpaxos';
@@ -30,7 +30,7 @@ const LOGIC = [
   'client',
   'server',
 ];
-const HOSTS = ['hosts/live', 'hosts/files'];
+const HOSTS = ['runtime'];
 const TEST_ONLY =
   /^(replica\/(audit\/|invariants)|storage\/simulated|kv\/(model|stream-operations)\.ts|hosts\/live\/lab\/)|\/(describe[^/]*|message-descriptors)\.ts$/;
 

@@ -3,12 +3,12 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { DemoFlags } from '../commands/demo.ts';
+import type { DemoFlags } from '../mutants/demo.ts';
 import type { MergeFlags } from '../commands/merge.ts';
 import type { RunFlags } from '../commands/run.ts';
 import type { ServeFlags } from '../commands/serve.ts';
 import type { WorkerFlags } from '../commands/worker.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '../io/context.ts';
 import {
   allowInconclusiveFlag,
   backendFlag,
@@ -32,9 +32,9 @@ import {
   systemFlag,
   timeFlag,
   workersFlag,
-} from '../flags.ts';
-import { examples } from '../help.ts';
-import { untilFlag } from '../until.ts';
+} from './flags.ts';
+import { examples } from './help.ts';
+import { untilFlag } from './until.ts';
 import { addMaelstrom } from './maelstrom.ts';
 
 function addDemo(program: Command, context: Context): void {
@@ -52,7 +52,7 @@ function addDemo(program: Command, context: Context): void {
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab demo', 'linlab demo --host sim --time 10'))
     .action(async (flags: DemoFlags) => {
-      const { demoCommand } = await import('../commands/demo.ts');
+      const { demoCommand } = await import('../mutants/demo.ts');
       context.setExitCode(await demoCommand(context, flags));
     });
 }

@@ -7,9 +7,9 @@ import completions from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 import { printable } from 'linlab/porcupine/text';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
-import type { Context } from '../context.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
+import type { Context } from '../io/context.ts';
+import { examples } from './help.ts';
+import type { Io } from '../io/io.ts';
 
 const FILES_MAX = 200;
 
@@ -51,7 +51,7 @@ export function addCompletion(program: Command, { io }: Context): void {
     // Load the system names only when a completion script calls the hidden `complete` command.
     if (command.name() !== 'complete') continue;
     command.hook('preAction', async () => {
-      systems = (await import('../../systems/kvpaxos/registry.ts')).SYSTEMS;
+      systems = (await import('../../builtin/systems.ts')).BUILT_IN_SYSTEMS;
     });
   }
   for (const command of root.commands.values()) {

@@ -5,7 +5,7 @@ import type { Command, CommanderError } from 'commander';
 import { Option } from 'commander';
 import { SPECS } from '../../schemas/specs.ts';
 import type { CheckFlags } from '../commands/check.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '../io/context.ts';
 import {
   checkBudgetFlag,
   clientsFlag,
@@ -13,9 +13,9 @@ import {
   guaranteeFlag,
   jsonFlag,
   savedGuaranteeFlag,
-} from '../flags.ts';
-import { examples } from '../help.ts';
-import type { HistoryFlags } from '../history-check.ts';
+} from './flags.ts';
+import { examples } from './help.ts';
+import type { HistoryFlags } from '../history/history-check.ts';
 
 const strictFlag = (): Option =>
   new Option(

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import type { MaelstromFlags } from '../commands/maelstrom.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '../io/context.ts';
 import {
   allowInconclusiveFlag,
   casesFlag,
@@ -15,9 +15,9 @@ import {
   parseSeconds,
   seedFlag,
   wholeNumber,
-} from '../flags.ts';
-import { examples } from '../help.ts';
-import { warnNoEffect } from '../io.ts';
+} from './flags.ts';
+import { examples } from './help.ts';
+import { warnNoEffect } from '../io/io.ts';
 
 const GENERATED_REASON = 'linlab generates this setting for each case';
 const RECORDED_REASON = 'the report of a finding shows every message';

@@ -6,9 +6,9 @@ import { Option } from 'commander';
 import type { CompareFlags } from '../commands/compare.ts';
 import type { ReportFlags } from '../commands/report.ts';
 import type { TableFormat, TablesFlags } from '../commands/tables.ts';
-import type { Context } from '../context.ts';
-import { checkBudgetFlag, jsonFlag, scenarioSystemFlag } from '../flags.ts';
-import { examples } from '../help.ts';
+import type { Context } from '../io/context.ts';
+import { checkBudgetFlag, jsonFlag, scenarioSystemFlag } from './flags.ts';
+import { examples } from './help.ts';
 
 function addReport(program: Command, context: Context): void {
   program

@@ -7,7 +7,7 @@ import type { BisectFlags } from '../commands/bisect.ts';
 import type { CorpusFlags } from '../commands/corpus.ts';
 import type { ReplayFlags } from '../commands/replay.ts';
 import type { ShrinkFlags } from '../commands/shrink.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '../io/context.ts';
 import {
   budgetFlag,
   checkBudgetFlag,
@@ -17,8 +17,8 @@ import {
   stepBudgetFlag,
   supportedHostFlag,
   timesFlag,
-} from '../flags.ts';
-import { examples } from '../help.ts';
+} from './flags.ts';
+import { examples } from './help.ts';
 
 function addReplay(program: Command, context: Context): void {
   const singleRunOptions = [

@@ -4,8 +4,8 @@
 import type { Command } from 'commander';
 import { Argument, Option } from 'commander';
 import type { TemplateName } from '../commands/init.ts';
-import type { MutantsFlags } from '../commands/mutants.ts';
-import type { Context } from '../context.ts';
+import type { MutantsFlags } from '../mutants/mutants.ts';
+import type { Context } from '../io/context.ts';
 import {
   casesFlag,
   isExplicit,
@@ -15,8 +15,8 @@ import {
   seedFlag,
   strategyFlag,
   trialsFlag,
-} from '../flags.ts';
-import { examples } from '../help.ts';
+} from './flags.ts';
+import { examples } from './help.ts';
 import { addCompletion } from './completion.ts';
 
 function addSystems(program: Command, context: Context): void {
@@ -26,7 +26,7 @@ function addSystems(program: Command, context: Context): void {
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab systems'))
     .action(async (flags: { readonly json?: true }) => {
-      const { systemsCommand } = await import('../commands/systems.ts');
+      const { systemsCommand } = await import('../mutants/systems.ts');
       systemsCommand(context, flags.json === true);
     });
 }
@@ -117,7 +117,7 @@ function addMutants(program: Command, context: Context): void {
       ),
     )
     .action(async (flags: MutantsFlags, command: Command) => {
-      const { mutantsCommand } = await import('../commands/mutants.ts');
+      const { mutantsCommand } = await import('../mutants/mutants.ts');
       await mutantsCommand(context, flags, isExplicit(command, 'replicas'));
     });
 }

@@ -2,8 +2,8 @@
 // Git handles merges and skipped commits, and a probe function tests each commit.
 
 import type { BisectOutput } from '../../schemas/output.ts';
-import { CliError } from '../errors.ts';
-import type { ProgramResult } from '../run-program.ts';
+import { CliError } from '../io/errors.ts';
+import type { ProgramResult } from './run-program.ts';
 import type { ProbeResult } from './probe.ts';
 import type { Worktree } from './worktree.ts';
 import { throwIfInterrupted } from './worktree.ts';

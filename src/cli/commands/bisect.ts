@@ -2,22 +2,22 @@
 
 import { relative, resolve, sep } from 'node:path';
 import { realpathSync } from 'node:fs';
-import { formatScenario } from '../../schemas/scenario.ts';
+import { formatScenario } from '../../builtin/formats.ts';
 import type { BisectOutput } from '../../schemas/output.ts';
 import { defaultHost } from '../../lab/run/system.ts';
-import { findSystem } from '../../systems/kvpaxos/registry.ts';
+import { findSystem } from '../../builtin/systems.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { bisect } from '../bisect/bisect.ts';
 import { isLinlabRepository, probeCommit } from '../bisect/probe.ts';
 import { Worktree } from '../bisect/worktree.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import type { Io } from '../io.ts';
-import { colorsFor, print, printJson, printStderr } from '../io.ts';
-import { checkScenarioNames, loadScenario } from '../load-file.ts';
-import { loadSystem } from '../load-system.ts';
-import { pluralize } from '../format.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
+import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
+import { loadSystem } from '../load/load-system.ts';
+import { pluralize } from '../output/format.ts';
 
 export interface BisectFlags {
   readonly good: string;

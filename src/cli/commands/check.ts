@@ -1,10 +1,14 @@
 // `linlab check` checks a history recorded by any tool against a sequential specification.
 
 import type { SpecName } from '../../schemas/specs.ts';
-import type { Context } from '../context.ts';
-import { readText } from '../files.ts';
-import type { HistoryFlags } from '../history-check.ts';
-import { checkHistoryText, printCheckedHistory, checkOptionsFromFlags } from '../history-check.ts';
+import type { Context } from '../io/context.ts';
+import { readText } from '../io/files.ts';
+import type { HistoryFlags } from '../history/history-check.ts';
+import {
+  checkHistoryText,
+  printCheckedHistory,
+  checkOptionsFromFlags,
+} from '../history/history-check.ts';
 
 export interface CheckFlags extends HistoryFlags {
   readonly spec: SpecName;

@@ -10,13 +10,13 @@ import {
   withDisplayLabels,
 } from '../../report/report.ts';
 import type { CompareOutput } from '../../schemas/compare.ts';
-import { loadCampaignSummary } from '../campaign-summary.ts';
-import type { Context } from '../context.ts';
-import { EXIT } from '../exit-codes.ts';
-import { displayPath, writeText } from '../files.ts';
-import type { Io } from '../io.ts';
-import { colorsFor, print, printJson } from '../io.ts';
-import { tableLines } from '../text-table.ts';
+import { loadCampaignSummary } from '../campaign/summary.ts';
+import type { Context } from '../io/context.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { displayPath, writeText } from '../io/files.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson } from '../io/io.ts';
+import { tableLines } from '../output/text-table.ts';
 import { VERSION } from '../version.ts';
 
 export interface CompareFlags {

@@ -6,12 +6,12 @@ import { ISOLATION_PROBES } from '../../doctor/isolation.ts';
 import { MACHINE_PROBES } from '../../doctor/machine.ts';
 import { LOOPBACK_PROBE, createPortsProbe } from '../../doctor/ports.ts';
 import { SERVER_PROBES } from '../../doctor/servers.ts';
-import { ZEROMQ_PROBE } from '../../systems/kvpaxos/hosts/zeromq/probe.ts';
-import type { Context } from '../context.ts';
-import { EXIT } from '../exit-codes.ts';
-import { SERVE_PORT } from '../flags.ts';
-import type { Io } from '../io.ts';
-import { colorsFor, print, printJson } from '../io.ts';
+import { ZEROMQ_PROBE } from '../../builtin/systems.ts';
+import type { Context } from '../io/context.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { SERVE_PORT } from '../arguments/flags.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson } from '../io/io.ts';
 import { DEV_PORT, PEER_PORT_OFFSET } from '../store/context.ts';
 
 /** The client and peer ports of the default three-replica development cluster. */

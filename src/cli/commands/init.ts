@@ -3,11 +3,11 @@
 import { chmodSync, copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import type { Io } from '../io.ts';
-import { print } from '../io.ts';
-import { writeText } from '../files.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import type { Io } from '../io/io.ts';
+import { print } from '../io/io.ts';
+import { writeText } from '../io/files.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 

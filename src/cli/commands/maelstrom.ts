@@ -7,9 +7,9 @@ import { formatMaelstromCommand } from '../../systems/maelstrom/command-line.ts'
 import { DEFAULT_CONSISTENCY } from '../../systems/maelstrom/workloads.ts';
 import { DELAY_MS_MAX } from '../../lab/generate/interpret.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
-import type { Context } from '../context.ts';
-import type { Io } from '../io.ts';
-import { warnNoEffect } from '../io.ts';
+import type { Context } from '../io/context.ts';
+import type { Io } from '../io/io.ts';
+import { warnNoEffect } from '../io/io.ts';
 import type { RunFlags } from './run.ts';
 import { runCommand } from './run.ts';
 

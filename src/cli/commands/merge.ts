@@ -10,11 +10,11 @@ import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { firstUnknowns } from '../../lab/campaign/unknown.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
-import { parseScenario } from '../../schemas/scenario.ts';
+import { parseScenario } from '../../builtin/formats.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseCampaign } from '../../schemas/output.ts';
-import { groupHostErrors } from '../host-errors.ts';
-import { reportUnsavedFindings } from '../campaign.ts';
+import { groupHostErrors } from '../campaign/host-errors.ts';
+import { reportUnsavedFindings } from '../campaign/campaign.ts';
 import {
   addFinding,
   addUnknown,
@@ -24,20 +24,20 @@ import {
   campaignOutput,
   closeFolder,
   openFolder,
-} from '../campaign-folder.ts';
-import { loadFinding } from '../campaign-state.ts';
-import { exitCodeOfCampaign } from '../campaign-status.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import { mergeCorpusResults } from '../corpus.ts';
-import { EXIT } from '../exit-codes.ts';
-import { readText } from '../files.ts';
-import type { Io } from '../io.ts';
-import { print, printJson, printStderr } from '../io.ts';
-import { findSystem } from '../../systems/kvpaxos/registry.ts';
-import { printCampaign } from '../print-campaign.ts';
-import { loadOtherFailure } from '../other-failures.ts';
-import { loadUnknownCase } from '../unknown-cases.ts';
+} from '../campaign/folder.ts';
+import { loadFinding } from '../campaign/state.ts';
+import { exitCodeOfCampaign } from '../campaign/status.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import { mergeCorpusResults } from '../campaign/corpus.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { readText } from '../io/files.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson, printStderr } from '../io/io.ts';
+import { findSystem } from '../../builtin/systems.ts';
+import { printCampaign } from '../output/print-campaign.ts';
+import { loadOtherFailure } from '../campaign/other-failures.ts';
+import { loadUnknownCase } from '../campaign/unknown-cases.ts';
 import { assessEvidence } from '../../lab/campaign/inconclusive.ts';
 
 export interface MergeFlags {

@@ -3,17 +3,20 @@
 import type { CheckableOutcome, RunCheckResult } from '../../lab/run/check-run.ts';
 import { sessionMapping } from '../../lab/run/guarantees.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
-import { parseHistory } from '../../schemas/history.ts';
-import { parseRun } from '../../schemas/run.ts';
-import { CLIENT_ANOMALIES } from '../../systems/kvpaxos/history/check.ts';
-import { clientChecksFor, modelOverrideFor } from '../../systems/kvpaxos/model-override.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import { readText } from '../files.ts';
-import { printStderr } from '../io.ts';
-import type { HistoryFlags, HistoryCheckOptions } from '../history-check.ts';
-import { checkKvHistory, printCheckedHistory, checkOptionsFromFlags } from '../history-check.ts';
-import { detectFileKind } from '../load-file.ts';
+import { parseHistory, parseRun } from '../../builtin/formats.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import { readText } from '../io/files.ts';
+import { printStderr } from '../io/io.ts';
+import type { HistoryFlags, HistoryCheckOptions } from '../history/history-check.ts';
+import {
+  checkKvHistory,
+  printCheckedHistory,
+  checkOptionsFromFlags,
+} from '../history/history-check.ts';
+import { detectFileKind } from '../load/load-file.ts';
+import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
+import { KV_KINDS } from '../../lab/narrative/key-value.ts';
 
 interface SavedRun extends CheckableOutcome {
   /** The check result saved in the run record, or null for a plain history. */
@@ -22,14 +25,12 @@ interface SavedRun extends CheckableOutcome {
   readonly checkOptions?: HistoryCheckOptions;
 }
 
-const KV_KINDS = ['get', 'put', 'append', 'delete', 'cas'];
-
 /**
  * Throws CliError if the history contains operations other than key-value operations. A run record
  * does not name its sequential model, so `recheck` can only assume the key-value model.
  */
 function requireKeyValue({ history, failures }: CheckableOutcome, file: string): void {
-  if (failures.length > 0 || modelOverrideFor(history).model !== undefined) return;
+  if (failures.length > 0 || extendedModelOf(history) !== undefined) return;
   const unsupported = history.find(
     ({ input }) => input && !(KV_KINDS.includes(input.kind) && 'key' in input),
   );
@@ -49,11 +50,7 @@ function parseSavedRun(text: string, file: string): SavedRun {
         sessionOf: sessionMapping(scenario),
         statesMax: null,
       };
-      // Like failures, these anomalies depend on facts about the run that its record does not hold.
-      const { anomaly, explanation: sentence, core } = judgement;
-      const isKept = anomaly !== null && Object.hasOwn(CLIENT_ANOMALIES, anomaly);
-      const complaint = isKept ? { complaint: { anomaly, sentence, core } } : {};
-      return { ...savedRun, ...complaint, originalResult: judgement, checkOptions };
+      return { ...savedRun, originalResult: judgement, checkOptions };
     }
     case 'scenario':
     case 'campaign':
@@ -83,7 +80,7 @@ export async function recheckCommand(
   const options = checkOptionsFromFlags(flags, checkOptions);
   const { output } = checkKvHistory(history, 'kv', options, {
     ...savedRun,
-    ...clientChecksFor(history),
+    ...keyValueChecks(history, originalResult),
   });
   setExitCode(printCheckedHistory(io, { output, history }, flags));
   if (originalResult === null || originalResult.verdict === output.verdict) return;

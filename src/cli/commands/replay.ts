@@ -8,48 +8,50 @@ import type { RunRecord } from '../../lab/run/record.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
-import type { BrokenRule } from '../../systems/kvpaxos/hosts/observed-run.ts';
-import { summarizeVerdict } from '../../systems/kvpaxos/narrative/summary.ts';
-import { narrateRun, findIncorrectResponse } from '../../systems/kvpaxos/narrative/narrative.ts';
-import { renderRunReport } from '../../report/report.ts';
-import { formatSummarySentence, extractRuleDescription } from '../../report/verdict.ts';
-import type { ReplayOutput } from '../../schemas/output.ts';
+import type { BrokenRule } from '../../report/view/broken-rule.ts';
 import {
+  summarizeVerdict,
+  narrateRun,
+  renderRunReport,
   explainBrokenRule,
   formatBrokenRule,
-} from '../../systems/kvpaxos/explanation/broken-rule.ts';
-import { makeInterruptible } from '../event-loop-yield.ts';
-import { withCommit } from '../commit.ts';
-import type { Context } from '../context.ts';
-import { emitTest } from '../emit-test.ts';
-import { CliError } from '../errors.ts';
+  withPlugin,
+} from '../../builtin/reports.ts';
+import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
+import { formatSummarySentence, extractRuleDescription } from '../../report/verdict.ts';
+import type { ReplayOutput } from '../../schemas/output.ts';
+import { makeInterruptible } from '../scenario/event-loop-yield.ts';
+import { withCommit } from '../io/commit.ts';
+import type { Context } from '../io/context.ts';
+import { emitTest } from '../scenario/emit-test.ts';
+import { CliError } from '../io/errors.ts';
 import {
   describeMismatches,
   executeOnce,
   expectationOf,
   guaranteesFor,
   whyHashNotCompared,
-} from '../execute.ts';
-import type { ExitCode } from '../exit-codes.ts';
-import { EXIT, exitCodeOfVerdict } from '../exit-codes.ts';
-import { isSameFile, readText, displayPath, writeText } from '../files.ts';
-import type { Budget } from '../flags.ts';
-import { selectHost } from '../flags.ts';
-import type { Io } from '../io.ts';
-import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io.ts';
-import { messageLines } from '../message-lines.ts';
-import { detectFileKind, loadScenario, loadScenarioSystem } from '../load-file.ts';
-import { describeNearby, nearbyOutput } from '../nearby.ts';
-import { repeatScenario } from '../repeat.ts';
-import { findingReport, MODULE_PLACEHOLDER } from '../report-parts.ts';
-import { withExpected, withSchedule } from '../update-expected.ts';
+} from '../scenario/execute.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT, exitCodeOfVerdict } from '../io/exit-codes.ts';
+import { isSameFile, readText, displayPath, writeText } from '../io/files.ts';
+import type { Budget } from '../arguments/flags.ts';
+import { selectHost } from '../arguments/flags.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
+import { messageLines } from '../output/message-lines.ts';
+import { detectFileKind, loadScenario, loadScenarioSystem } from '../load/load-file.ts';
+import { describeNearby, nearbyOutput } from '../output/nearby.ts';
+import { repeatScenario } from '../scenario/repeat.ts';
+import { findingReport, MODULE_PLACEHOLDER } from '../output/report-parts.ts';
+import { withExpected, withSchedule } from '../scenario/update-expected.ts';
 import {
   pluralize,
   formatGuaranteeResults,
   formatLargerBudgetFlag,
   colorVerdict,
   exhaustedBudgetOf,
-} from '../format.ts';
+} from '../output/format.ts';
 
 export interface ReplayFlags {
   readonly system?: string;
@@ -112,7 +114,7 @@ function replayOutput(
 function explainFailure(record: RunRecord, broken: BrokenRule | null): string | null {
   const { what = null } = broken ?? {};
   return what === null
-    ? (findIncorrectResponse(record)?.why ?? null)
+    ? (findIncorrectResponse(withPlugin(record))?.why ?? null)
     : extractRuleDescription(what);
 }
 

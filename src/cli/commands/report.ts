@@ -7,25 +7,25 @@ import type { RunRecord } from '../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { narrateRun } from '../../systems/kvpaxos/narrative/narrative.ts';
-import { renderRunReport, renderRunSvg } from '../../report/report.ts';
+import { narrateRun, renderRunReport, withPlugin } from '../../builtin/reports.ts';
+import { renderRunSvg } from '../../report/report.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
-import { parseRun } from '../../schemas/run.ts';
-import { RERUN_FILE, readCampaignCounts, runPathOf } from '../campaign-folder.ts';
-import { renderCampaignPage } from '../campaign-page.ts';
-import { rebaseCampaignPaths } from '../campaign-summary.ts';
-import { withCommit } from '../commit.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import { executeOnce } from '../execute.ts';
-import { isFolder, isSameFile, readText, displayPath, writeText } from '../files.ts';
-import type { Io } from '../io.ts';
-import { print, printStderr, warnNoEffect } from '../io.ts';
-import type { Reportable } from '../load-file.ts';
-import { loadReportable, loadScenarioSystem } from '../load-file.ts';
-import { loadSystem } from '../load-system.ts';
-import { findingReport, MODULE_PLACEHOLDER } from '../report-parts.ts';
-import { quoteArgument } from '../format.ts';
+import { parseRun } from '../../builtin/formats.ts';
+import { RERUN_FILE, readCampaignCounts, runPathOf } from '../campaign/folder.ts';
+import { renderCampaignPage } from '../campaign/page.ts';
+import { rebaseCampaignPaths } from '../campaign/summary.ts';
+import { withCommit } from '../io/commit.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import { executeOnce } from '../scenario/execute.ts';
+import { isFolder, isSameFile, readText, displayPath, writeText } from '../io/files.ts';
+import type { Io } from '../io/io.ts';
+import { print, printStderr, warnNoEffect } from '../io/io.ts';
+import type { Reportable } from '../load/load-file.ts';
+import { loadReportable, loadScenarioSystem } from '../load/load-file.ts';
+import { loadSystem } from '../load/load-system.ts';
+import { findingReport, MODULE_PLACEHOLDER } from '../output/report-parts.ts';
+import { quoteArgument } from '../output/format.ts';
 
 export interface ReportFlags {
   readonly out?: string;
@@ -173,7 +173,7 @@ async function writeDiagram(
           input.scenario,
           flags,
         );
-  writeText(io, out, renderRunSvg(record, narrateRun(record)));
+  writeText(io, out, renderRunSvg(withPlugin(record), narrateRun(record)));
   print(io, displayPath(io, resolve(io.cwd, out)));
 }
 

@@ -8,30 +8,30 @@ import { hasTriggers, NOVELTY, PORTFOLIO } from '../../lab/generate/strategies.t
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
-import type { CampaignConfig } from '../campaign.ts';
+import type { CampaignConfig } from '../campaign/campaign.ts';
 import {
   newCampaignId,
   performCampaign,
   formatResumeHint,
   reportUnsavedFindings,
-} from '../campaign.ts';
-import { fileNameFor } from '../files.ts';
-import { chooseFaults } from '../faults.ts';
-import { loadResumable } from '../campaign-state.ts';
-import { exitCodeOfCampaign } from '../campaign-status.ts';
-import type { Context } from '../context.ts';
-import type { Corpus } from '../corpus.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { selectHost, strategyArgs } from '../flags.ts';
-import type { StopConditions } from '../until.ts';
-import { mergeStopConditions, NO_CONDITIONS } from '../until.ts';
-import type { Io } from '../io.ts';
-import { print, printJson, printStderr, warnNoEffect } from '../io.ts';
-import { loadSystem } from '../load-system.ts';
+} from '../campaign/campaign.ts';
+import { fileNameFor } from '../io/files.ts';
+import { chooseFaults } from '../arguments/faults.ts';
+import { loadResumable } from '../campaign/state.ts';
+import { exitCodeOfCampaign } from '../campaign/status.ts';
+import type { Context } from '../io/context.ts';
+import type { Corpus } from '../campaign/corpus.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { selectHost, strategyArgs } from '../arguments/flags.ts';
+import type { StopConditions } from '../arguments/until.ts';
+import { mergeStopConditions, NO_CONDITIONS } from '../arguments/until.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
+import { loadSystem } from '../load/load-system.ts';
 import type { RedisAddress } from '../queue/address.ts';
 import { parseRedisAddress } from '../queue/address.ts';
-import { pluralize, quoteArgument } from '../format.ts';
+import { pluralize, quoteArgument } from '../output/format.ts';
 import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
 
 export interface RunFlags {
@@ -330,7 +330,7 @@ async function runAndReport({ io, setExitCode }: Context, options: CampaignConfi
   const { result, output } = finished;
   if (json) printJson(io, output);
   else {
-    const { printCampaign } = await import('../print-campaign.ts');
+    const { printCampaign } = await import('../output/print-campaign.ts');
     printCampaign(io, finished, options.rerunCommand(result.cases));
   }
   // With --json, stdout must contain exactly one object, so other messages go to stderr.

@@ -10,7 +10,7 @@ import { checkRun } from '../../lab/run/check-run.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost, HostError } from '../../lab/run/system.ts';
 import { checkDeterminism } from '../../lab/run/determinism.ts';
-import { formatScenario, parseScenario } from '../../schemas/scenario.ts';
+import { formatScenario, parseScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { loadShrinkOptions } from '../../lab/shrink/system-options.ts';
@@ -20,26 +20,30 @@ import type { ShrinkResult } from '../../lab/shrink/shrink.ts';
 import { shrink } from '../../lab/shrink/shrink.ts';
 import { RUNS_TO_ACCEPT_MIN } from '../../lab/shrink/sequential-test.ts';
 import type { ShrinkOutput } from '../../schemas/output.ts';
-import { narrateRun } from '../../systems/kvpaxos/narrative/narrative.ts';
-import { withEventLoopYields } from '../event-loop-yield.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
+import { narrateRun } from '../../builtin/reports.ts';
+import { withEventLoopYields } from '../scenario/event-loop-yield.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
 import {
   executeOnce,
   expectationOf,
   guaranteesFor,
   buildCheckedRecord,
   withSystem,
-} from '../execute.ts';
-import { EXIT } from '../exit-codes.ts';
-import { fileNameFor, readText, displayPath, writeText } from '../files.ts';
-import type { Budget } from '../flags.ts';
-import { selectHost } from '../flags.ts';
-import type { Io } from '../io.ts';
-import { print, printJson, printStderr } from '../io.ts';
-import { loadScenario, loadScenarioSystem } from '../load-file.ts';
-import { printRepeatedShrink, shrinkByRepeatedRuns, DEFAULT_REPEAT_RUNS } from '../shrink-flaky.ts';
-import { pluralize, describeSize, shrunkSize } from '../format.ts';
+} from '../scenario/execute.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { fileNameFor, readText, displayPath, writeText } from '../io/files.ts';
+import type { Budget } from '../arguments/flags.ts';
+import { selectHost } from '../arguments/flags.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson, printStderr } from '../io/io.ts';
+import { loadScenario, loadScenarioSystem } from '../load/load-file.ts';
+import {
+  printRepeatedShrink,
+  shrinkByRepeatedRuns,
+  DEFAULT_REPEAT_RUNS,
+} from '../scenario/shrink-flaky.ts';
+import { pluralize, describeSize, shrunkSize } from '../output/format.ts';
 
 export interface ShrinkFlags {
   readonly system?: string;

@@ -16,17 +16,18 @@ import {
 } from '../../report/report.ts';
 import type { MutationBenchmarkOutput } from '../../schemas/mutation-benchmark.ts';
 import { parseMutationBenchmark } from '../../schemas/mutation-benchmark.ts';
-import { loadCampaignSummary } from '../campaign-summary.ts';
-import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
-import { findRegressions } from '../mutation-baseline.ts';
-import { executeOnce } from '../execute.ts';
-import { isFolder, readText, writeText } from '../files.ts';
-import type { Io } from '../io.ts';
-import { print, printData, warnNoEffect } from '../io.ts';
-import { findingReport, MODULE_PLACEHOLDER } from '../report-parts.ts';
-import { detectFileKind, loadReportable, loadScenarioSystem } from '../load-file.ts';
-import { pluralize } from '../format.ts';
+import { loadCampaignSummary } from '../campaign/summary.ts';
+import type { Context } from '../io/context.ts';
+import { CliError } from '../io/errors.ts';
+import { findRegressions } from '../mutants/mutation-baseline.ts';
+import { executeOnce } from '../scenario/execute.ts';
+import { isFolder, readText, writeText } from '../io/files.ts';
+import type { Io } from '../io/io.ts';
+import { print, printData, warnNoEffect } from '../io/io.ts';
+import { findingReport, MODULE_PLACEHOLDER } from '../output/report-parts.ts';
+import { detectFileKind, loadReportable, loadScenarioSystem } from '../load/load-file.ts';
+import { pluralize } from '../output/format.ts';
+import { withPlugin } from '../../builtin/reports.ts';
 
 export type TableFormat = 'csv' | 'json';
 
@@ -130,7 +131,7 @@ function buildRunTables(
   system?: SystemUnderTest,
 ): readonly DataTable[] {
   const { extra } = findingReport(io, record, file, MODULE_PLACEHOLDER, system);
-  return runTables(record, extra);
+  return runTables(withPlugin(record), extra);
 }
 
 /** Builds the tables that compare two campaigns. */

@@ -2,13 +2,13 @@
 
 import { availableParallelism } from 'node:os';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
-import type { Context } from '../context.ts';
-import { EXIT } from '../exit-codes.ts';
-import type { Io } from '../io.ts';
-import { print, printStderr } from '../io.ts';
+import type { Context } from '../io/context.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import type { Io } from '../io/io.ts';
+import { print, printStderr } from '../io/io.ts';
 import { parseRedisAddress } from '../queue/address.ts';
 import { runQueueWorker } from '../queue/queue-worker.ts';
-import { pluralize, formatDecimal } from '../format.ts';
+import { pluralize, formatDecimal } from '../output/format.ts';
 
 export interface WorkerFlags {
   readonly backend: string;

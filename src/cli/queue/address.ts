@@ -1,7 +1,7 @@
 // Parses the Redis URL passed to `--backend`. The URL may contain a password, so print or store
 // only `redactedUrl`.
 
-import { CliError } from '../errors.ts';
+import { CliError } from '../io/errors.ts';
 
 /** How long to retry a lost connection. This is long enough to outlast a failover. */
 const RETRY_TIMEOUT_MS = 30_000;

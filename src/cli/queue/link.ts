@@ -4,8 +4,8 @@
 
 import type * as bullmq from 'bullmq';
 import type * as ioredis from 'ioredis';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
 import type { RedisAddress } from './address.ts';
 import { PREFIX } from './batch-job.ts';
 import {

@@ -3,8 +3,8 @@
 
 import type { Job, Worker } from 'bullmq';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
-import { CliError } from '../errors.ts';
-import { loadSystem } from '../load-system.ts';
+import { CliError } from '../io/errors.ts';
+import { loadSystem } from '../load/load-system.ts';
 import { VERSION } from '../version.ts';
 import { ProcessPool } from '../workers/worker-pool.ts';
 import type { RedisAddress } from './address.ts';

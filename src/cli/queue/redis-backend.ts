@@ -5,10 +5,10 @@
 import type { Job, Queue, QueueEvents } from 'bullmq';
 import type { Backend } from '../../lab/campaign/backend.ts';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
-import { parseBatchResult } from '../../schemas/progress.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { pluralize } from '../format.ts';
+import { parseBatchResult } from '../../builtin/formats.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { pluralize } from '../output/format.ts';
 import type { RedisAddress } from './address.ts';
 import type { BatchJob, JobRejection } from './batch-job.ts';
 import * as protocol from './batch-job.ts';

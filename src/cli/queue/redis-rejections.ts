@@ -2,8 +2,8 @@
 // memory, read-only, the wrong cluster node, or unable to persist. Commands fail immediately in
 // these states, so callers must wait before retrying.
 
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
 import type { RedisAddress } from './address.ts';
 
 /** An explanation, and a remedy if there is one, for each Redis error code. */

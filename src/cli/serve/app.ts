@@ -8,16 +8,16 @@ import { bodyLimit } from 'hono/body-limit';
 import { decodeText } from 'linlab/porcupine/text';
 import type { ComparedCampaign } from '../../report/report.ts';
 import { compareCampaigns, renderComparison } from '../../report/report.ts';
-import { parseScenario } from '../../schemas/scenario.ts';
+import { parseScenario } from '../../builtin/formats.ts';
 import type { HostName } from '../../lab/run/system.ts';
-import { findSystem } from '../../systems/kvpaxos/registry.ts';
+import { findSystem } from '../../builtin/systems.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
-import { loadCampaignSummary } from '../campaign-summary.ts';
-import type { Io } from '../io.ts';
-import { printStderr } from '../io.ts';
-import { detectFileKind } from '../load-file.ts';
+import { loadCampaignSummary } from '../campaign/summary.ts';
+import type { Io } from '../io/io.ts';
+import { printStderr } from '../io/io.ts';
+import { detectFileKind } from '../load/load-file.ts';
 import { VERSION } from '../version.ts';
-import { quoteArgument } from '../format.ts';
+import { quoteArgument } from '../output/format.ts';
 import type { Campaign } from './campaigns.ts';
 import {
   findCampaign,

@@ -2,8 +2,8 @@
 // which are available while the campaign is still running.
 
 import { formatSummarySentence } from '../../report/verdict.ts';
-import { parseRun } from '../../schemas/run.ts';
-import { summarizeVerdict } from '../../systems/kvpaxos/narrative/summary.ts';
+import { parseRun } from '../../builtin/formats.ts';
+import { summarizeVerdict } from '../../builtin/reports.ts';
 import type { Campaign, CampaignFile } from './campaigns.ts';
 import { openFile, runFileOf } from './campaigns.ts';
 import { summaryOf } from './pages/summary.ts';

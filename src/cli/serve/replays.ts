@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ReplayOutput } from '../../schemas/output.ts';
 import { parseErrorOutput, parseReplay } from '../../schemas/output.ts';
-import type { Io } from '../io.ts';
-import { ownProgram } from '../own-program.ts';
-import type { ProgramResult } from '../run-program.ts';
-import { runProgram } from '../run-program.ts';
+import type { Io } from '../io/io.ts';
+import { ownProgram } from '../workers/own-program.ts';
+import type { ProgramResult } from '../bisect/run-program.ts';
+import { runProgram } from '../bisect/run-program.ts';
 
 export interface ReplayLimits {
   readonly runningMax: number;

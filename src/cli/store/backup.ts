@@ -5,14 +5,14 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { isEmptyDirectory } from '../../systems/kvpaxos/hosts/live/empty-directory.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { makeFolder, displayPath } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import { print, printJson } from '../io.ts';
-import { pluralize, formatPercent } from '../numbers.ts';
+import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { makeFolder, displayPath } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { print, printJson } from '../io/io.ts';
+import { pluralize, formatPercent } from '../output/numbers.ts';
 import type { StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import type { ViewFlags } from './keys.ts';
@@ -27,8 +27,8 @@ interface BackupFlags extends ViewFlags {
 /** Throws CliError unless `dir` is empty, or contains a backup and `replace` is set. */
 async function checkDestination(dir: string, displayDir: string, replace: boolean): Promise<void> {
   if (isEmptyDirectory(dir)) return;
-  const { recoverFiles } = await import('../../systems/kvpaxos/hosts/files/files.ts');
-  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/hosts/files/owner.ts');
+  const { recoverFiles } = await import('../../systems/kvpaxos/runtime/files/files.ts');
+  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/runtime/files/owner.ts');
   const owner = await recoverFiles(dir).then(
     (recovery) => recovery.owner?.replica,
     () => null,
@@ -46,8 +46,8 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   const dir = resolve(io.cwd, dirArg);
   const displayDir = displayPath(io, dir);
   await checkDestination(dir, displayDir, flags.replace === true);
-  const { openView } = await import('../../systems/kvpaxos/hosts/live/client/view.ts');
-  const { writeBackup } = await import('../../systems/kvpaxos/hosts/live/backup.ts');
+  const { openView } = await import('../../systems/kvpaxos/runtime/client/view.ts');
+  const { writeBackup } = await import('../../systems/kvpaxos/runtime/backup.ts');
   // Write to a temporary directory and rename it, so that `dir` never contains a partial backup.
   // The random suffix keeps the temporary names distinct from the user's own directories.
   const suffix = randomBytes(6).toString('hex');

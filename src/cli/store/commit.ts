@@ -1,14 +1,14 @@
 // `kvpaxos commit` compares and writes several keys atomically.
 
 import type { Command } from 'commander';
-import type { Commit, KvClient } from '../../systems/kvpaxos/hosts/live/client/connect.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { examples } from '../help.ts';
+import type { Commit, KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { examples } from '../arguments/help.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import type { OperationResult, TtlFlags } from './operations.ts';
 import { addClientCommand, runOperation, ttlFlag, ttlOptions } from './operations.ts';
-import { warnNoEffect } from '../io.ts';
+import { warnNoEffect } from '../io/io.ts';
 
 interface CommitFlags extends ConnectionFlags, TtlFlags {
   readonly if?: readonly string[];

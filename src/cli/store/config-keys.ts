@@ -1,13 +1,13 @@
 // Adds encryption keys to the configuration files of a cluster.
 
 import { isSeq, parseDocument } from 'yaml';
-import type { ReplicaConfig } from '../../systems/kvpaxos/hosts/live/config.ts';
-import type { KeyPair } from '../../systems/kvpaxos/hosts/live/keys.ts';
-import { newKeyPair, formatKeyedEndpoint } from '../../systems/kvpaxos/hosts/live/keys.ts';
-import type { ClientRole } from '../../systems/kvpaxos/hosts/live/roles.ts';
-import { KEY_LISTS } from '../../systems/kvpaxos/hosts/live/roles.ts';
-import { writeText } from '../files.ts';
-import type { Io } from '../io.ts';
+import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
+import type { KeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
+import { newKeyPair, formatKeyedEndpoint } from '../../systems/kvpaxos/runtime/keys.ts';
+import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
+import { KEY_LISTS } from '../../systems/kvpaxos/runtime/roles.ts';
+import { writeText } from '../io/files.ts';
+import type { Io } from '../io/io.ts';
 
 /** The file mode for secrets, which other users of this machine must not read. */
 export const OWNER_ONLY = 0o600;

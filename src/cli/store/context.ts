@@ -2,15 +2,15 @@
 // running cluster.
 
 import { Option } from 'commander';
-import type { ClusterConnection } from '../../systems/kvpaxos/hosts/live/client/cluster.ts';
-import { KvError } from '../../systems/kvpaxos/hosts/live/client/kv-error.ts';
-import type { ExitCode } from '../exit-codes.ts';
-import { EXIT } from '../exit-codes.ts';
-import { CliError } from '../errors.ts';
-import { readText } from '../files.ts';
-import { parseSeconds } from '../flags.ts';
-import type { Io } from '../io.ts';
-import { warnNoEffect } from '../io.ts';
+import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
+import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { CliError } from '../io/errors.ts';
+import { readText } from '../io/files.ts';
+import { parseSeconds } from '../arguments/flags.ts';
+import type { Io } from '../io/io.ts';
+import { warnNoEffect } from '../io/io.ts';
 
 export interface StoreContext {
   readonly io: Io;
@@ -115,7 +115,7 @@ export async function withCluster<T>(
     warnNoEffect(io, flags.key === undefined ? 'KVPAXOS_KEY' : '--key', reason);
   }
   // Imported on demand, because help and usage errors do not need the socket library.
-  const { findCluster } = await import('../../systems/kvpaxos/hosts/live/client/cluster.ts');
+  const { findCluster } = await import('../../systems/kvpaxos/runtime/client/cluster.ts');
   const connection = await findCluster(endpoints, timeoutMs, key?.secret).catch(
     (error: unknown) => {
       if (!(error instanceof KvError)) throw error;

@@ -5,16 +5,16 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
-import type { ReplicaAddress, ReplicaConfig } from '../../systems/kvpaxos/hosts/live/config.ts';
-import type { Level } from '../../systems/kvpaxos/hosts/live/logger.ts';
-import { claimPorts } from '../../systems/process/ports.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { readText, displayPath } from '../files.ts';
-import { describeDefault, jsonFlag, portFlag, replicasFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
-import { print, printJson, printStderr } from '../io.ts';
+import type { ReplicaAddress, ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
+import type { Level } from '../../systems/kvpaxos/runtime/logger.ts';
+import { claimPorts } from '../../platform/ports.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { readText, displayPath } from '../io/files.ts';
+import { describeDefault, jsonFlag, portFlag, replicasFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson, printStderr } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import { DEV_PORT, devEndpoint, PEER_PORT_OFFSET } from './context.ts';
 import { logLevelFlag } from './log.ts';
@@ -46,8 +46,8 @@ async function newAddresses(count: number, port: number): Promise<ReplicaAddress
 
 /** Creates the configuration files and data directories of a new cluster. */
 async function createCluster(dir: string, count: number, port: number): Promise<void> {
-  const { formatConfig } = await import('../../schemas/kvpaxos-config.ts');
-  const { formatReplica } = await import('../../systems/kvpaxos/hosts/live/bootstrap.ts');
+  const { formatConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
+  const { formatReplica } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
   const replicas = await newAddresses(count, port);
   const cluster = randomBytes(8).toString('hex');
   const voters = replicas.map(({ id }) => id);
@@ -62,7 +62,7 @@ async function createCluster(dir: string, count: number, port: number): Promise<
 }
 
 async function loadCluster(io: Io, dir: string): Promise<ReplicaConfig[]> {
-  const { parseConfig } = await import('../../schemas/kvpaxos-config.ts');
+  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
   const first = parseConfig(await readText(io, configFile(dir, 0)), configFile(dir, 0));
   const configs: ReplicaConfig[] = [];
   for (const { id } of first.replicas) {
@@ -98,8 +98,8 @@ async function waitForLeader(
   configs: readonly ReplicaConfig[],
   signal: AbortSignal,
 ): Promise<number | null> {
-  const { findCluster } = await import('../../systems/kvpaxos/hosts/live/client/cluster.ts');
-  const { formatKeyedEndpoint } = await import('../../systems/kvpaxos/hosts/live/keys.ts');
+  const { findCluster } = await import('../../systems/kvpaxos/runtime/client/cluster.ts');
+  const { formatKeyedEndpoint } = await import('../../systems/kvpaxos/runtime/keys.ts');
   const [first] = configs;
   const endpoints =
     first?.replicas.map(({ client, key }) => formatKeyedEndpoint(client, key)) ?? [];

@@ -2,14 +2,14 @@
 // the first write.
 
 import type { Command } from 'commander';
-import type { KvClient } from '../../systems/kvpaxos/hosts/live/client/connect.ts';
-import { KvError } from '../../systems/kvpaxos/hosts/live/client/kv-error.ts';
-import { CliError } from '../errors.ts';
-import { readText } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import { print, printJson } from '../io.ts';
-import { pluralize, formatPercent } from '../numbers.ts';
+import type { KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
+import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
+import { CliError } from '../io/errors.ts';
+import { readText } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { print, printJson } from '../io/io.ts';
+import { pluralize, formatPercent } from '../output/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import { createProgressLine } from './progress.ts';
@@ -99,7 +99,7 @@ async function importAll(
 ): Promise<void> {
   const { io } = context;
   const puts = parsePuts(await readText(io, file), file);
-  const { clientOver } = await import('../../systems/kvpaxos/hosts/live/client/connect.ts');
+  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
   const progress = await createProgressLine(io);
   await withCluster(context, flags, async (connection, timeoutMs) => {
     const client = clientOver(connection, timeoutMs);

@@ -7,11 +7,11 @@ import { formatBallot } from '../../systems/kvpaxos/protocol/ballot.ts';
 import type { RecoveredRecord } from '../../systems/kvpaxos/protocol/record.ts';
 import type { Recovery } from '../../systems/kvpaxos/storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../../systems/kvpaxos/storage/finding.ts';
-import { EXIT } from '../exit-codes.ts';
-import { displayPath } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import { print, printJson } from '../io.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { displayPath } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { print, printJson } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 
 interface InspectFlags {
@@ -58,7 +58,8 @@ function summarizeRecovery({ contents, findings }: Recovery) {
 
 async function inspect({ io, setExitCode }: StoreContext, dirArg: string, flags: InspectFlags) {
   const dir = resolve(io.cwd, dirArg);
-  const { inspectFiles, recoverFiles } = await import('../../systems/kvpaxos/hosts/files/files.ts');
+  const { inspectFiles, recoverFiles } =
+    await import('../../systems/kvpaxos/runtime/files/files.ts');
   const inspection = summarizeRecovery(await recoverFiles(dir));
   const displayDir = displayPath(io, dir);
   if (flags.json === true)

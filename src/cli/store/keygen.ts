@@ -4,15 +4,15 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import { newKeyPair } from '../../systems/kvpaxos/hosts/live/keys.ts';
-import type { ClientRole } from '../../systems/kvpaxos/hosts/live/roles.ts';
-import { CLIENT_ROLES } from '../../systems/kvpaxos/hosts/live/roles.ts';
-import { CliError } from '../errors.ts';
-import { readText, writeText } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
-import { print, printJson } from '../io.ts';
+import { newKeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
+import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
+import { CLIENT_ROLES } from '../../systems/kvpaxos/runtime/roles.ts';
+import { CliError } from '../io/errors.ts';
+import { readText, writeText } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import type { Member } from './config-keys.ts';
 
@@ -23,7 +23,7 @@ interface KeygenFlags {
 }
 
 async function loadMembers(io: Io, files: readonly string[]): Promise<Member[]> {
-  const { parseConfig } = await import('../../schemas/kvpaxos-config.ts');
+  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
   const members: Member[] = [];
   for (const file of files) {
     const text = await readText(io, file);

@@ -4,13 +4,13 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { StateView } from '../../systems/kvpaxos/hosts/live/client/view.ts';
+import type { StateView } from '../../systems/kvpaxos/runtime/client/view.ts';
 import type { KeyRange, PageRequest, ViewMode } from '../../systems/kvpaxos/protocol/queries.ts';
-import { jsonFlag, wholeNumber } from '../flags.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
-import { sanitizeOutput, printJson, printStderr } from '../io.ts';
-import { pluralize, formatPercent } from '../numbers.ts';
+import { jsonFlag, wholeNumber } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { sanitizeOutput, printJson, printStderr } from '../io/io.ts';
+import { pluralize, formatPercent } from '../output/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import { createProgressLine } from './progress.ts';
@@ -43,7 +43,7 @@ export async function withView<T>(
   request: PageRequest,
   work: (view: StateView) => Promise<T>,
 ): Promise<T> {
-  const { openView } = await import('../../systems/kvpaxos/hosts/live/client/view.ts');
+  const { openView } = await import('../../systems/kvpaxos/runtime/client/view.ts');
   return withCluster(context, flags, async (connection, timeoutMs) =>
     work(await openView(connection, flags.read, request, timeoutMs)),
   );

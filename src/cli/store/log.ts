@@ -2,10 +2,10 @@
 // and a level.
 
 import { InvalidArgumentError, Option } from 'commander';
-import type { Level, Logger } from '../../systems/kvpaxos/hosts/live/logger.ts';
-import { LOG_LEVELS } from '../../systems/kvpaxos/hosts/live/logger.ts';
-import type { Io } from '../io.ts';
-import { printStderr } from '../io.ts';
+import type { Level, Logger } from '../../systems/kvpaxos/runtime/logger.ts';
+import { LOG_LEVELS } from '../../systems/kvpaxos/runtime/logger.ts';
+import type { Io } from '../io/io.ts';
+import { printStderr } from '../io/io.ts';
 
 export interface LogFlags {
   readonly logLevel: Level;

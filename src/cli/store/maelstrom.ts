@@ -4,9 +4,9 @@
 import { createInterface } from 'node:readline';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { examples } from '../help.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { examples } from '../arguments/help.ts';
 import type { StoreContext } from './context.ts';
 
 interface MaelstromFlags {
@@ -14,7 +14,7 @@ interface MaelstromFlags {
 }
 
 async function runMaelstromNode({ io }: StoreContext, { dir }: MaelstromFlags): Promise<void> {
-  const { MaelstromNode } = await import('../../systems/kvpaxos/hosts/maelstrom/node.ts');
+  const { MaelstromNode } = await import('../../systems/kvpaxos/runtime/maelstrom/node.ts');
   const lines = createInterface({ input: process.stdin });
   let problem: string | null = null;
   const node = new MaelstromNode({

@@ -2,9 +2,9 @@
 // check.
 
 import { InvalidArgumentError } from 'commander';
-import { formatMetrics } from '../../systems/kvpaxos/hosts/live/metrics.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/hosts/live/status.ts';
-import { CliError } from '../errors.ts';
+import { formatMetrics } from '../../systems/kvpaxos/runtime/metrics.ts';
+import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
+import { CliError } from '../io/errors.ts';
 
 export interface HttpAddress {
   readonly host: string;

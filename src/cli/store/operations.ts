@@ -8,13 +8,13 @@ import type {
   KvClient,
   PutOptions,
   ReadMode,
-} from '../../systems/kvpaxos/hosts/live/client/connect.ts';
-import { CliError } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
-import { EXIT } from '../exit-codes.ts';
-import { jsonFlag, parseSeconds } from '../flags.ts';
-import { examples } from '../help.ts';
-import { printData, printJson, printStderr } from '../io.ts';
+} from '../../systems/kvpaxos/runtime/client/connect.ts';
+import { CliError } from '../io/errors.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { jsonFlag, parseSeconds } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { printData, printJson, printStderr } from '../io/io.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 
@@ -41,7 +41,7 @@ export async function runOperation(
   flags: ConnectionFlags,
   work: (client: KvClient) => Promise<OperationResult>,
 ): Promise<void> {
-  const { clientOver } = await import('../../systems/kvpaxos/hosts/live/client/connect.ts');
+  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
   const { value, values, text, remark, exitCode } = await withCluster(
     context,
     flags,

@@ -2,14 +2,14 @@
 // repeatedly in one process.
 
 import { Command, CommanderError } from 'commander';
-import { KvError } from '../../systems/kvpaxos/hosts/live/client/kv-error.ts';
+import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
 import { PROTOCOL_VERSION } from '../../systems/kvpaxos/protocol/version.ts';
-import { failureOf } from '../errors.ts';
-import type { ExitCode } from '../exit-codes.ts';
-import { EXIT } from '../exit-codes.ts';
-import { exitCodes } from '../help.ts';
-import type { Io } from '../io.ts';
-import { colorsFor, sanitizeOutput, printJson, printStderr } from '../io.ts';
+import { CliError, failureOf } from '../io/errors.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { exitCodes } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, sanitizeOutput, printJson, printStderr } from '../io/io.ts';
 import { VERSION } from '../version.ts';
 import type { StoreContext } from './context.ts';
 import { addBackup } from './backup.ts';
@@ -26,6 +26,7 @@ import { addServe } from './serve.ts';
 import { addStatus } from './status.ts';
 import { addVerify } from './verify.ts';
 import { addWatch } from './watch.ts';
+import { FilesError } from '../../systems/kvpaxos/runtime/files/error.ts';
 
 const EXIT_CODES = exitCodes({
   [EXIT.linearizable]: 'success',
@@ -88,7 +89,9 @@ function reportOperationError(io: Io, { code, message }: KvError, json: boolean)
 
 function reportFailure(io: Io, error: unknown, json: boolean): ExitCode {
   if (error instanceof KvError) return reportOperationError(io, error, json);
-  const { output, exitCode, stack } = failureOf(error);
+  const { output, exitCode, stack } = failureOf(
+    error instanceof FilesError ? directoryError(error) : error,
+  );
   if (json) printJson(io, output);
   else printStderr(io, `${colorsFor(io, io.stderr).red('kvpaxos:')} ${stack ?? output.message}`);
   return exitCode;
@@ -109,4 +112,10 @@ export async function runStoreProgram(argv: readonly string[], io: Io): Promise<
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.linearizable;
     return reportFailure(io, error, argv.includes('--json'));
   }
+}
+
+/** A wrong data directory is a usage error, and a disk failure is an internal error. */
+function directoryError({ code, path, message }: FilesError): CliError {
+  const isDiskFailure = code === 'no-space' || code === 'io';
+  return new CliError(code, message, path, isDiskFailure ? EXIT.internal : EXIT.refused);
 }

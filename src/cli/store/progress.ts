@@ -2,8 +2,8 @@
 // Otherwise, a line is printed every few seconds. A task that finishes before the first update
 // prints nothing.
 
-import type { Io } from '../io.ts';
-import { sanitizeOutput, printStderr } from '../io.ts';
+import type { Io } from '../io/io.ts';
+import { sanitizeOutput, printStderr } from '../io/io.ts';
 
 const REDRAW_MS = 100;
 const PLAIN_LINE_MS = 5000;

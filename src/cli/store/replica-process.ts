@@ -3,8 +3,8 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
 import { heapEnvironment, heapFlags } from './heap-flags.ts';
 
 /** The delay before a replica that exited is restarted. */

@@ -4,12 +4,12 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { replicaId, slotAt } from '../../systems/kvpaxos/protocol/ids.ts';
-import { CliError } from '../errors.ts';
-import { displayPath } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import { print, printJson, printStderr } from '../io.ts';
-import { pluralize } from '../numbers.ts';
+import { CliError } from '../io/errors.ts';
+import { displayPath } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { print, printJson, printStderr } from '../io/io.ts';
+import { pluralize } from '../output/numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
 import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';
@@ -25,7 +25,8 @@ const SLOTS_PER_MS = 1000;
 async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags): Promise<void> {
   const sourceDir = resolve(io.cwd, dirArg);
   const config = await loadConfig(io, flags.config);
-  const { formatFiles, recoverFiles } = await import('../../systems/kvpaxos/hosts/files/files.ts');
+  const { formatFiles, recoverFiles } =
+    await import('../../systems/kvpaxos/runtime/files/files.ts');
   const { salvage } = await import('../../systems/kvpaxos/replica/salvage.ts');
   const { contents, owner } = await recoverFiles(sourceDir);
   const displayDir = displayPath(io, sourceDir);

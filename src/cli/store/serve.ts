@@ -4,17 +4,17 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { ReplicaConfig } from '../../systems/kvpaxos/hosts/live/config.ts';
-import { isEmptyDirectory } from '../../systems/kvpaxos/hosts/live/empty-directory.ts';
-import type { BoundEndpoints } from '../../systems/kvpaxos/hosts/live/replica-server.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/hosts/live/status.ts';
-import { CliError } from '../errors.ts';
-import { EXIT } from '../exit-codes.ts';
-import { readText, displayPath } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
-import { print, printJson } from '../io.ts';
+import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
+import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
+import type { BoundEndpoints } from '../../systems/kvpaxos/runtime/replica-server.ts';
+import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
+import { CliError } from '../io/errors.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { readText, displayPath } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import type { LogFlags } from './log.ts';
 import { logFormatFlag, logLevelFlag, createLogger } from './log.ts';
@@ -37,9 +37,9 @@ interface ServeFlags extends ConfigFlags, LogFlags {
  * file.
  */
 export async function loadConfig(io: Io, file: string): Promise<ReplicaConfig> {
-  const { parseConfig } = await import('../../schemas/kvpaxos-config.ts');
+  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
   const config = parseConfig(await readText(io, file), file);
-  const { checkKeyPair } = await import('../../systems/kvpaxos/hosts/live/keys.ts');
+  const { checkKeyPair } = await import('../../systems/kvpaxos/runtime/keys.ts');
   const problem = checkKeyPair(config);
   if (problem !== null) throw new CliError('input', `${file}: ${problem}`, file);
   const dir = resolve(io.cwd, dirname(file), config.dir);
@@ -64,7 +64,7 @@ async function initReplica(io: Io, config: ReplicaConfig): Promise<void> {
     throw new CliError('arguments', text, '--config');
   }
   requireEmptyDirectory(io, config.dir, 'run kvpaxos serve without --bootstrap');
-  const { formatReplica } = await import('../../systems/kvpaxos/hosts/live/bootstrap.ts');
+  const { formatReplica } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
   await formatReplica(config);
 }
 
@@ -83,7 +83,7 @@ function printListening(
 
 async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Promise<void> {
   const config = await loadConfig(io, flags.config);
-  const live = await import('../../systems/kvpaxos/hosts/live/serve.ts');
+  const live = await import('../../systems/kvpaxos/runtime/serve.ts');
   const { CORRECT_RULES } = await import('../../systems/kvpaxos/paxos/rules.ts');
   const log = createLogger(io, flags, config.replica);
   for (const name of ['leaseMs', 'clockDriftPerMille'] as const) {
@@ -92,7 +92,7 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
   }
   if (flags.bootstrap === true) await initReplica(io, config);
   else if (isEmptyDirectory(config.dir)) {
-    const { formatLearner } = await import('../../systems/kvpaxos/hosts/live/bootstrap.ts');
+    const { formatLearner } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
     await formatLearner(config);
     const id = String(config.replica);
     const displayDir = displayPath(io, config.dir);

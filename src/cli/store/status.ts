@@ -2,15 +2,15 @@
 // `kvpaxos transfer` changes its leader.
 
 import type { Command } from 'commander';
-import type { ClusterConnection } from '../../systems/kvpaxos/hosts/live/client/cluster.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/hosts/live/status.ts';
+import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
+import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
 import type { Change } from '../../systems/kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
-import { EXIT } from '../exit-codes.ts';
-import { jsonFlag, parseReplicaId } from '../flags.ts';
-import { examples } from '../help.ts';
-import type { Io } from '../io.ts';
-import { print, printJson } from '../io.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { jsonFlag, parseReplicaId } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import type { Io } from '../io/io.ts';
+import { print, printJson } from '../io/io.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 
@@ -90,7 +90,7 @@ async function applyChange(
   request: Change,
   successMessage: string,
 ): Promise<void> {
-  const { changeCluster } = await import('../../systems/kvpaxos/hosts/live/client/admin.ts');
+  const { changeCluster } = await import('../../systems/kvpaxos/runtime/client/admin.ts');
   await withCluster(context, flags, (connection, timeoutMs) =>
     changeCluster(connection, request, timeoutMs),
   );

@@ -10,13 +10,13 @@ import {
   isPossibleDataLoss,
   describeRecoveryFinding,
 } from '../../systems/kvpaxos/storage/finding.ts';
-import type { ExitCode } from '../exit-codes.ts';
-import { EXIT } from '../exit-codes.ts';
-import { displayPath } from '../files.ts';
-import { jsonFlag } from '../flags.ts';
-import { examples } from '../help.ts';
-import { print, printJson } from '../io.ts';
-import { pluralize } from '../numbers.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { displayPath } from '../io/files.ts';
+import { jsonFlag } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { print, printJson } from '../io/io.ts';
+import { pluralize } from '../output/numbers.ts';
 import type { StoreContext } from './context.ts';
 
 interface VerifyFlags {
@@ -63,9 +63,9 @@ function recoveryAdvice(
  * FilesError if the directory cannot be read.
  */
 export async function verifyDirectory(dir: string): Promise<Verification> {
-  const { recoverFiles } = await import('../../systems/kvpaxos/hosts/files/files.ts');
-  const { describeLockHolder } = await import('../../systems/kvpaxos/hosts/files/lock.ts');
-  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/hosts/files/owner.ts');
+  const { recoverFiles } = await import('../../systems/kvpaxos/runtime/files/files.ts');
+  const { describeLockHolder } = await import('../../systems/kvpaxos/runtime/files/lock.ts');
+  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/runtime/files/owner.ts');
   const { salvage } = await import('../../systems/kvpaxos/replica/salvage.ts');
   const lockHolder = await describeLockHolder(dir);
   if (lockHolder !== null) {

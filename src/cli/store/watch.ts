@@ -2,12 +2,12 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import { KvError } from '../../systems/kvpaxos/hosts/live/client/kv-error.ts';
+import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
 import type { WatchEvent } from '../../systems/kvpaxos/client/watch.ts';
-import { EXIT } from '../exit-codes.ts';
-import { wholeNumber } from '../flags.ts';
-import { examples } from '../help.ts';
-import { printData } from '../io.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import { wholeNumber } from '../arguments/flags.ts';
+import { examples } from '../arguments/help.ts';
+import { printData } from '../io/io.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 
@@ -29,7 +29,7 @@ async function streamChanges(
   { limit = Infinity, after, ...connectionFlags }: WatchFlags,
 ): Promise<void> {
   const signal = io.listenForInterrupt('');
-  const { clientOver } = await import('../../systems/kvpaxos/hosts/live/client/connect.ts');
+  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
   await withCluster({ io, setExitCode }, connectionFlags, async (connection) => {
     const options = { signal, ...(after === undefined ? {} : { after }) };
     let count = 0;

@@ -2,13 +2,12 @@
 
 import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
 import { executeBatch } from '../../lab/campaign/batch.ts';
-import type { Plan, SearchLimits } from '../../lab/generate/generate.ts';
+import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
 import { newGenerator } from '../../lab/generate/generate.ts';
-import type { Generator } from '../../lab/generate/generate.ts';
 import type { HostName, RunningSystem } from '../../lab/run/system.ts';
 import { generatorSettingsFor } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
-import { loadSystem } from '../load-system.ts';
+import { loadSystem } from '../load/load-system.ts';
 
 /** A batch of cases, with all the settings that a newly started worker needs to run them. */
 export interface CaseTask {

@@ -3,7 +3,7 @@
 import { printable } from 'linlab/porcupine/text';
 import type { WorkerResponse, CaseTask } from './case-worker.ts';
 import { executeTask } from './case-worker.ts';
-import { recordUncaughtError } from '../uncaught.ts';
+import { recordUncaughtError } from '../load/uncaught.ts';
 
 let queue: Promise<unknown> = Promise.resolve();
 

@@ -7,7 +7,7 @@ import { fork } from 'node:child_process';
 import type { Backend } from '../../lab/campaign/backend.ts';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
 import { HostError } from '../../lab/run/system.ts';
-import { ownProgram } from '../own-program.ts';
+import { ownProgram } from './own-program.ts';
 import type { WorkerResponse, CaseTask } from './case-worker.ts';
 
 /**

@@ -19,6 +19,7 @@ import type { GuaranteeResult, SessionMapping } from './guarantees.ts';
 import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
 import { describeModelError } from './model-error.ts';
 import type { AnyModel, Operation as OperationInput } from './operations.ts';
+import { NO_REPLICA } from './observations.ts';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -78,6 +79,7 @@ type Violation = Extract<CheckResult, { readonly verdict: 'violation' }>;
 
 function describeFailure(failure: RunFailure): string {
   const at = `at ${String(failure.atMs)} ms`;
+  if ('replica' in failure && failure.replica === NO_REPLICA) return `${at} ${failure.detail}`;
   switch (failure.kind) {
     case 'invariant':
       return `${at} replica r${String(failure.replica)} ${failure.detail}`;

@@ -6,6 +6,7 @@ import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
 import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
+import type { Observations } from './observations.ts';
 
 /**
  * The names of the coverage points that runs report. A system declares its own names here and in
@@ -95,7 +96,7 @@ export interface IneffectiveFault {
  * The history and other observations from one execution of a scenario. Pass it to `checkRun` to get
  * a verdict.
  */
-export interface RunOutcome extends RunLog {
+export interface RunOutcome extends RunLog, Observations {
   /**
    * The clients' calls and responses. The type names key-value operations for backward
    * compatibility, but a system with custom operations records those instead.

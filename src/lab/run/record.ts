@@ -8,12 +8,14 @@ import type { RunCheckResult } from './check-run.ts';
 import type { RunLog } from './log.ts';
 import { truncateRunLog } from './log.ts';
 import type { HostName } from './system.ts';
+import type { Observations } from './observations.ts';
+import { observationsOf } from './observations.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
 
 /** The serializable record of a run: its scenario, outcome and check result. */
-export interface RunRecord extends RunLog {
+export interface RunRecord extends RunLog, Observations {
   readonly format: 'linlab/run@1';
   readonly system: string;
   readonly host: HostName;
@@ -93,6 +95,7 @@ export function runRecord(
     trace,
     ...(messages === undefined ? {} : { messages }),
     ...(includesFaultPeriods ? { faultPeriods } : {}),
+    ...observationsOf(outcome),
     ...truncateRunLog(outcome, judgement.core),
   };
 }

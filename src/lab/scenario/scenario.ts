@@ -103,6 +103,15 @@ export interface Overrides {
   readonly duplicate: { readonly ms: number } & MessageAddress;
   /** The replica's disk sync with the zero-based index `sync` takes `ms` milliseconds longer. */
   readonly 'slow-sync': { readonly replica: number; readonly sync: number; readonly ms: number };
+  /**
+   * Sets the jitter of one election timeout, in milliseconds. `timeout` is a zero-based index
+   * into the replica's election timeouts.
+   */
+  readonly 'election-jitter': {
+    readonly replica: number;
+    readonly timeout: number;
+    readonly ms: number;
+  };
 }
 
 /**
@@ -173,6 +182,11 @@ export interface Scenario {
    * recovery time if that is longer.
    */
   readonly progressWithinMs: number | null;
+  /**
+   * Heals only one quorum for the final liveness check. The other replicas keep their faults and
+   * are partitioned from that quorum. By default, all replicas are healed.
+   */
+  readonly progressBy?: 'quorum';
   /** The result that `linlab replay --expected` compares with. Default: none. */
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */

@@ -24,46 +24,6 @@ export const anyOperationSchema = z
   .looseObject({ kind: z.string().describe('Name of the operation.') })
   .meta({ description: 'A client operation: its kind and its named arguments.' });
 
-const endpointSchema = (description: string): z.ZodString =>
-  z
-    .string()
-    .regex(/^([rc]\d+|(lin|seq|lww)-kv|lin-tso)$/, {
-      error: 'a replica or client, such as r0 or c0',
-    })
-    .describe(description);
-const address = {
-  from: endpointSchema('Sender: a replica (r0, r1, …) or a client process (c0, c1, …).'),
-  to: endpointSchema('Receiver.'),
-  message: z.string().describe('Message kind, as the system names it.'),
-  about: z
-    .string()
-    .describe('Subject of the message as shown in the trace, such as "1.0 #3" or "c0/1".'),
-  occurrence: count('Zero-based index among the matching messages on the link.'),
-};
-
-/** Schemas for the override kinds that are not specific to one system. */
-export const COMMON_OVERRIDES = [
-  z.strictObject({ kind: z.literal('drop'), ...address }).describe('A message is lost.'),
-  z
-    .strictObject({ kind: z.literal('delay'), ms: ms('Extra delay in milliseconds.'), ...address })
-    .describe('A message arrives later than on a fault-free network.'),
-  z
-    .strictObject({
-      kind: z.literal('duplicate'),
-      ms: ms('Milliseconds between the two deliveries.'),
-      ...address,
-    })
-    .describe('A message arrives a second time.'),
-  z
-    .strictObject({
-      kind: z.literal('slow-sync'),
-      replica: replica('Zero-based replica index.'),
-      sync: count('Zero-based index of the disk sync on this replica.'),
-      ms: ms('Extra duration in milliseconds.'),
-    })
-    .describe('A disk sync takes longer.'),
-] as const;
-
 const noiseSchema = z.strictObject({
   delayMsMax: ms(
     'Maximum extra message delay in milliseconds. Delays are uniformly distributed from 0.',

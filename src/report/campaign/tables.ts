@@ -1,14 +1,14 @@
 // Builds the tables of a campaign: verdicts, findings, generated cases, latency and coverage. The
 // report renders them and `linlab tables` exports them.
 
-import { FAULT_KINDS } from '../../systems/kvpaxos/faults.ts';
-import { OPERATION_KINDS } from '../../systems/kvpaxos/kv/operations.ts';
 import type { Counts } from '../../lab/campaign/counts.ts';
 import { discoveryCurveOf } from '../../lab/campaign/discovery.ts';
 import type { CampaignSummary } from '../campaign-summary.ts';
 import { timeTable } from './over-time.ts';
 import { describeStatus, overallResult } from '../corpus-section.ts';
 import type { Cell, DataTable } from '../data-table.ts';
+import { COMMON_FAULTS } from '../../lab/faults/common.ts';
+import { KV_KINDS } from '../../lab/narrative/key-value.ts';
 
 type Row = readonly Cell[];
 
@@ -22,7 +22,7 @@ function sortByOrder(names: readonly string[], order: readonly string[]): string
   return [...names].sort((left, right) => rank(left) - rank(right) || byName(left, right));
 }
 
-const FAULT_ORDER: readonly string[] = ['quiet', ...FAULT_KINDS];
+const FAULT_ORDER: readonly string[] = ['quiet', ...Object.keys(COMMON_FAULTS)];
 
 const percentOf = (part: number, whole: number): number | null =>
   whole === 0 ? null : Math.round((part * 10_000) / whole) / 100;
@@ -78,7 +78,7 @@ function mixTables({ mix, discovery, cases }: CampaignSummary): DataTable[] {
       id: 'operations',
       title: 'Operations',
       columns: ['Operation', 'Planned', 'Share (%)'],
-      rows: countRows(mix.operations, sumOf(mix.operations), OPERATION_KINDS),
+      rows: countRows(mix.operations, sumOf(mix.operations), KV_KINDS),
     },
     {
       id: 'faults',
@@ -121,15 +121,13 @@ function throughputTable(during: NonNullable<CampaignSummary['service']>['during
 
 function serviceTables({ service }: CampaignSummary): DataTable[] {
   if (service === undefined) return [];
-  const operations = sortByOrder(Object.keys(service.operations), OPERATION_KINDS).map(
-    (kind): Row => {
-      const stats = service.operations[kind];
-      if (stats === undefined) return [kind];
-      const { ok, fail, info, latencyMs } = stats;
-      const { p50, p90, p99, max } = latencyMs;
-      return [kind, ok, fail, info, percentOf(ok, ok + fail + info), p50, p90, p99, max];
-    },
-  );
+  const operations = sortByOrder(Object.keys(service.operations), KV_KINDS).map((kind): Row => {
+    const stats = service.operations[kind];
+    if (stats === undefined) return [kind];
+    const { ok, fail, info, latencyMs } = stats;
+    const { p50, p90, p99, max } = latencyMs;
+    return [kind, ok, fail, info, percentOf(ok, ok + fail + info), p50, p90, p99, max];
+  });
   const during = sortByOrder(Object.keys(service.during), FAULT_ORDER).map((kind): Row => {
     const stats = service.during[kind];
     if (stats === undefined) return [kind];

@@ -1,6 +1,6 @@
 // Formats findings as GitHub Actions workflow commands, which GitHub displays as annotations.
 
-import type { CampaignSummary, FindingReport } from '../campaign-summary.ts';
+import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { failedCorpusResults } from '../campaign-section.ts';
 import { escapeInvisible } from '../view/format.ts';
 import {
@@ -25,7 +25,7 @@ function escapeProperty(text: string): string {
  */
 export function formatGitHubAnnotations(
   campaign: CampaignSummary,
-  reports: readonly (FindingReport | null)[],
+  reports: readonly (ReportedFinding | null)[],
 ): string[] {
   const errors = pairFindingsWithReports(campaign, reports).map((entry) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${entry.finding.anomaly}`));

@@ -1,7 +1,7 @@
 // Text that the Markdown, JUnit and GitHub annotation outputs of a campaign share.
 
-import { summarizeVerdict } from '../../systems/kvpaxos/narrative/summary.ts';
-import type { CampaignFinding, CampaignSummary, FindingReport } from '../campaign-summary.ts';
+import { summarizeVerdict } from '../../lab/narrative/summary.ts';
+import type { CampaignFinding, CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
 import { describeCorpusResults } from '../campaign-section.ts';
 import { formatSummarySentence } from '../verdict.ts';
@@ -13,7 +13,7 @@ export interface FindingWithReport {
   /** The finding's index in the campaign, which determines its file names. */
   readonly index: number;
   /** The run that demonstrates the finding, or null if it was not saved. */
-  readonly report: FindingReport | null;
+  readonly report: ReportedFinding | null;
 }
 
 export function formatCampaignHeadline(campaign: CampaignSummary): string {
@@ -39,7 +39,7 @@ export function explainFinding({ finding, report }: FindingWithReport): string {
 
 export function pairFindingsWithReports(
   campaign: CampaignSummary,
-  reports: readonly (FindingReport | null)[],
+  reports: readonly (ReportedFinding | null)[],
 ): FindingWithReport[] {
   return sortFindings(campaign.findings).map(({ finding, index }) => {
     return { finding, index, report: reports[index] ?? null };

@@ -2,8 +2,8 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
-import { narrateRun } from '../../systems/kvpaxos/narrative/narrative.ts';
-import type { CampaignSummary, FindingReport } from '../campaign-summary.ts';
+import { narrateRun } from '../../lab/narrative/narrative.ts';
+import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
 import { overallResult } from '../corpus-section.ts';
@@ -78,7 +78,7 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
  */
 export function formatJUnit(
   campaign: CampaignSummary,
-  reports: readonly (FindingReport | null)[],
+  reports: readonly (ReportedFinding | null)[],
 ): string {
   const suite = escapeXml(`linlab: ${campaign.system} over ${campaign.host}`);
   const seconds = campaign.casesPerSecond === 0 ? 0 : campaign.cases / campaign.casesPerSecond;

@@ -2,8 +2,8 @@
 
 import { printable } from 'linlab/porcupine';
 import { describeRate } from '../../lab/run/rate.ts';
-import { narrateRun } from '../../systems/kvpaxos/narrative/narrative.ts';
-import type { CampaignSummary, FindingReport } from '../campaign-summary.ts';
+import { narrateRun } from '../../lab/narrative/narrative.ts';
+import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { failedCorpusResults, unknownCorpusResults } from '../campaign-section.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
@@ -100,7 +100,7 @@ function unknownLines({ unknowns = [] }: CampaignSummary): string[] {
  */
 export function formatCampaignMarkdown(
   campaign: CampaignSummary,
-  reports: readonly (FindingReport | null)[],
+  reports: readonly (ReportedFinding | null)[],
 ): string {
   const findings = pairFindingsWithReports(campaign, reports);
   const { evidence, verdicts, others = [] } = campaign;

@@ -1,8 +1,7 @@
 // Renders a shrunk run as a standalone SVG file for use in documents. The diagram shows the lanes,
 // the faults, the failure and the most relevant messages, using the same shapes as the report page.
 
-import type { RunRecord } from '../../lab/run/record.ts';
-import { summarizeVerdict } from '../../systems/kvpaxos/narrative/summary.ts';
+import { summarizeVerdict } from '../../lab/narrative/summary.ts';
 import type { Layout } from '../draw/layout.ts';
 import { SHOW_EVERYTHING, computeLayout } from '../draw/layout.ts';
 import { drawDiagram } from '../draw/diagram.ts';
@@ -13,6 +12,7 @@ import { failureTimeRange } from '../view/items.ts';
 import type { MessageView, RunView } from '../view/run-view.ts';
 import { serializeShape, xmlText } from './serialize-shape.ts';
 import { SVG_STYLE } from './svg-style.ts';
+import type { ReportedRun } from '../plugin.ts';
 
 const WIDTH = 800;
 const NAMES_WIDTH = 50;
@@ -102,7 +102,7 @@ function wrapText(sentence: string): string[] {
   return [...lines.slice(0, LINES_MAX - 1), `${lines[LINES_MAX - 1] ?? ''} …`];
 }
 
-function renderHeader(record: RunRecord): { readonly text: string; readonly heightPx: number } {
+function renderHeader(record: ReportedRun): { readonly text: string; readonly heightPx: number } {
   const summaryLines = wrapText(formatSummarySentence(summarizeVerdict(record)));
   const title = `<text class="told" x="14" y="26">${xmlText(verdictSentence(record))}</text>`;
   const lines = summaryLines.map((line, index) => {
@@ -134,7 +134,7 @@ function renderDiagram(
  * Renders a run as an SVG document, 800 pixels wide. Throws `HistoryError` if the history is
  * malformed.
  */
-export function renderRunSvg(record: RunRecord, narrative: readonly string[]): string {
+export function renderRunSvg(record: ReportedRun, narrative: readonly string[]): string {
   const view = simplifyView(buildRunView(record));
   const { plot, names, heightPx } = renderDiagram(view, computeLayout(view, SHOW_EVERYTHING));
   const header = renderHeader(record);

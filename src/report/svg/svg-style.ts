@@ -2,7 +2,7 @@
 // states. It uses literal colors so that any SVG renderer can draw it, and an opaque background
 // that works in light and dark documents.
 
-import { FAULT_COLOR_GROUPS } from '../../systems/kvpaxos/faults.ts';
+import { FAULT_COLOR_GROUPS } from '../fault-colors.ts';
 
 /** Message colors, grouped by role in the protocol. */
 const MESSAGE_COLORS: readonly (readonly [colour: string, ...kinds: string[]])[] = [

@@ -1,29 +1,13 @@
 // Converts a `RunRecord` into a `RunView` by combining its history, its scenario and its trace, if
 // one was recorded.
 
-import type { RunRecord } from '../../lab/run/record.ts';
-import { operationsByRequest } from '../../systems/kvpaxos/narrative/operations-by-request.ts';
-import { describeConfiguration } from '../../systems/kvpaxos/narrative/cluster-descriptions.ts';
-import { describeOverride } from '../../systems/kvpaxos/narrative/descriptions.ts';
+import { describeOverride } from '../../lab/narrative/descriptions.ts';
 import { clusterSize } from '../../lab/scenario/size.ts';
-import { opaqueMessageViews, missingEndpointLanes } from './opaque-messages.ts';
-import { faultEntries, buildUntracedTimelines } from './untraced-nodes.ts';
-import type { LanesByRequest } from '../../systems/kvpaxos/panels/messages.ts';
-import { messageViews } from '../../systems/kvpaxos/panels/messages.ts';
+import { missingEndpointLanes } from './opaque-messages.ts';
+import { faultEntries, untracedDetails } from './untraced-nodes.ts';
 import { clientLanes, operationViews } from './operations.ts';
-import { probesOf } from './probes.ts';
-import { buildReplicaTimelines } from '../../systems/kvpaxos/panels/replicas.ts';
-import type { IncorrectResponse } from '../../systems/kvpaxos/narrative/narrative.ts';
-import {
-  explainViolation,
-  findIncorrectResponse,
-} from '../../systems/kvpaxos/narrative/narrative.ts';
-import { buildSafetyFailure } from './failure.ts';
-import { findSlowOperation, buildSlowOperationFailure } from './slow-operation.ts';
-import { buildStallFailure, withStallMarker } from './stall.ts';
 import { buildLongestPrefix } from './longest-prefix.ts';
 import type {
-  ConfigurationView,
   EventView,
   FaultView,
   LaneView,
@@ -34,6 +18,9 @@ import type {
   LongestPrefixView,
 } from './run-view.ts';
 import { showFault, escapeInvisible } from './format.ts';
+import type { ReportedRun } from '../plugin.ts';
+import { nodeName, withNodeNames } from '../../lab/narrative/names.ts';
+import { buildStateLog } from './state-log.ts';
 
 /**
  * Limits on the messages and events embedded for one run. The report displays a note if any were
@@ -49,7 +36,7 @@ const DISK_EVENTS_THRESHOLD = 20_000;
 const LOG_TRUNCATED_NOTE =
   'Node log lines far from the conflict, or far from the end of the run if there is no conflict.';
 
-function faultViews(record: RunRecord, healMs: number | null, endMs: number): FaultView[] {
+function faultViews(record: ReportedRun, healMs: number | null, endMs: number): FaultView[] {
   const starts = new Map<number, { atMs: number; replica: number | null }>();
   const endTimes = new Map<number, number>();
   const entries = faultEntries(record);
@@ -66,23 +53,25 @@ function faultViews(record: RunRecord, healMs: number | null, endMs: number): Fa
     const fromMs = starts.get(id)?.atMs ?? fault.atMs;
     const plannedEndMs = fromMs + fault.forMs;
     const actualEndMs = entries === null ? plannedEndMs : (endTimes.get(id) ?? healMs ?? endMs);
+    const { label, sentence } = showFault(record.plugin, fault, affectedReplica);
     return {
       id,
       kind: fault.kind,
-      ...showFault(fault, affectedReplica),
+      label: withNodeNames(record, label),
+      sentence: withNodeNames(record, sentence),
       fromMs,
       // Injecting and healing a fault takes time on real processes, so use the measured end time.
       toMs: isRealTime ? actualEndMs : Math.min(plannedEndMs, Math.max(actualEndMs, fromMs)),
-      lane: affectedReplica === null ? null : `r${String(affectedReplica)}`,
+      lane: affectedReplica === null ? null : nodeName(record, affectedReplica),
       begun: hasStarted,
     };
   });
 }
 
-function overrideViews(record: RunRecord, messages: readonly MessageView[]): OverrideView[] {
+function overrideViews(record: ReportedRun, messages: readonly MessageView[]): OverrideView[] {
   return record.scenario.overrides.map((override, id) => ({
     id,
-    sentence: escapeInvisible(describeOverride(override)),
+    sentence: escapeInvisible(describeOverride(override, (name) => withNodeNames(record, name))),
     messages: messages.filter((message) => message.override === id).map((message) => message.id),
   }));
 }
@@ -137,48 +126,26 @@ function limitEvents(events: readonly EventView[]): {
   return { kept, leftOut: [`The last ${omittedCount} slot decisions and coverage point events.`] };
 }
 
-/**
- * Returns the time at which all faults were healed. The first request of the final liveness check
- * is sent at that time.
- */
-function healedAt(probes: readonly OperationView[]): number | null {
-  return probes[0]?.callMs ?? null;
-}
-
-function endOf(record: RunRecord): number {
+function endOf(record: ReportedRun): number {
   const lastEvent = record.history.at(-1)?.time ?? 0;
-  return Math.max(1, lastEvent, record.virtualMs, record.trace?.at(-1)?.atMs ?? 0);
+  return Math.max(
+    1,
+    lastEvent,
+    record.virtualMs,
+    record.trace?.at(-1)?.atMs ?? 0,
+    ...record.failures.map(({ atMs }) => atMs),
+  );
 }
 
-function replicaLanes(record: RunRecord): LaneView[] {
+function replicaLanes(record: ReportedRun): LaneView[] {
   const { scenario } = record;
   return Array.from({ length: clusterSize(scenario) }, (_, id) => {
-    return { id: `r${String(id)}`, kind: 'replica', note: id < scenario.replicas ? '' : 'spare' };
+    return {
+      id: nodeName(record, id),
+      kind: 'replica',
+      note: id < scenario.replicas ? '' : 'spare',
+    };
   });
-}
-
-function configurationViews(record: RunRecord): ConfigurationView[] {
-  const viewsByNumber = new Map<number, ConfigurationView>();
-  for (const entry of record.trace ?? []) {
-    if (entry.kind !== 'replica') continue;
-    for (const effect of entry.effects) {
-      if (effect.kind !== 'configure') continue;
-      const { number } = effect.configuration;
-      const sentence = describeConfiguration(effect.configuration);
-      const view = { number, sentence, atMs: entry.atMs, lane: `r${String(entry.replica)}` };
-      if (!viewsByNumber.has(number)) viewsByNumber.set(number, view);
-    }
-  }
-  return [...viewsByNumber.values()];
-}
-
-/** Maps each request name to the lane of the client that sent the request. */
-function mapRequestsToLanes(
-  { trace }: RunRecord,
-  operations: readonly OperationView[],
-): LanesByRequest {
-  const byRequest = operationsByRequest(trace ?? [], operations);
-  return new Map([...byRequest].map(([name, { lane }]) => [name, lane]));
 }
 
 /**
@@ -198,86 +165,38 @@ function withPrefixNotes(
   return operations.map((operation) => ({ ...operation, begins: notes.get(operation.id) ?? '' }));
 }
 
-/** Adds a violation marker where a replica sent an incorrect response, if the cause is known. */
-function withWrongResponse(
-  events: readonly EventView[],
-  messages: readonly MessageView[],
-  operations: readonly OperationView[],
-  wrongResponse: IncorrectResponse | null,
-): readonly EventView[] {
-  const operation = operations[wrongResponse?.operation ?? -1];
-  const reason = wrongResponse?.why ?? null;
-  if (operation === undefined || reason === null) return events;
-  const response = messages.findLast(({ kind, regards, sentMs }) => {
-    const isInTime = sentMs <= (operation.returnMs ?? Infinity);
-    return kind === 'reply' && regards.includes(operation.request) && isInTime;
-  });
-  if (response === undefined) return events;
-  const id = Math.max(-1, ...events.map((event) => event.id)) + 1;
-  const { from: lane, sentMs: atMs } = response;
-  return [...events, { id, lane, kind: 'broken', atMs, label: reason, sentence: reason }];
-}
-
 /**
  * Builds all display data of a run except for the replica states. Throws `HistoryError` if the
  * history is malformed.
  */
-export function buildRunView(record: RunRecord): RunView {
+export function buildRunView(record: ReportedRun): RunView {
   const prefix = buildLongestPrefix(record);
-  const operations = withPrefixNotes(operationViews(record), prefix);
-  const probes = probesOf(record);
-  const healMs = healedAt(probes.operations);
+  const clientOperations = withPrefixNotes(operationViews(record), prefix);
   const endMs = endOf(record);
-  const { trace, scenario, failures } = record;
-  const laneByRequest = new Map([
-    ...probes.laneByRequest,
-    ...mapRequestsToLanes(record, operations),
-  ]);
-  const messages =
-    trace === null
-      ? opaqueMessageViews(record.messages ?? [])
-      : messageViews(trace, scenario.overrides, laneByRequest);
-  const { kept, leftOut } = limitMessages(messages, operations);
-  const { periods, events } =
-    trace === null && failures.length === 0
-      ? buildUntracedTimelines(record, endMs)
-      : buildReplicaTimelines(trace ?? [], scenario.faults, failures, healMs);
-  const lanes = [...clientLanes(record, operations), ...probes.lanes, ...replicaLanes(record)];
-  const wrongResponse =
-    record.judgement.verdict === 'violation' ? findIncorrectResponse(record) : null;
-  const allOperations = [...operations, ...probes.operations];
-  const isStalled = record.judgement.anomaly === 'liveness' && trace !== null;
-  const slowOperation = findSlowOperation(allOperations, failures);
-  const annotatedEvents = isStalled
-    ? withStallMarker(
-        events,
-        { operations: allOperations, periods, lanes },
-        explainViolation(record),
-        slowOperation,
-      )
-    : withWrongResponse(events, messages, operations, wrongResponse);
-  const limitedEvents = limitEvents(annotatedEvents);
-  const partialView = { endMs, operations, messages, events: limitedEvents.kept };
+  const { trace } = record;
+  const base = {
+    operations: clientOperations,
+    lanes: [...clientLanes(record, clientOperations), ...replicaLanes(record)],
+    endMs,
+  };
+  const { healMs, ...details } =
+    (trace && record.plugin.traceDetails?.(record, trace, base)) ?? untracedDetails(record, base);
+  const { lanes, messages } = details;
+  const { kept, leftOut } = limitMessages(messages, details.operations);
+  const faults = faultViews(record, healMs, endMs);
+  const limitedEvents = limitEvents(details.events);
   return {
+    ...details,
     format: 'linlab/run-view@1',
     endMs,
     traced: trace !== null || record.messages !== undefined,
     lanes: [...lanes, ...missingEndpointLanes(messages, lanes)],
-    operations: allOperations,
-    faults: faultViews(record, healMs, endMs),
+    faults,
     messages: kept,
-    periods,
     events: limitedEvents.kept,
     overrides: overrideViews(record, messages),
-    configurations: configurationViews(record),
     stuck: prefix,
-    failure: isStalled
-      ? (buildStallFailure({ ...partialView, operations: allOperations }, trace) ??
-        (slowOperation === undefined
-          ? null
-          : buildSlowOperationFailure(slowOperation, partialView, trace)))
-      : buildSafetyFailure(partialView, trace, wrongResponse),
-    travel: { kind: 'none', why: '' },
+    travel: buildStateLog(record, details.operations, faults),
     leftOut: [
       ...leftOut,
       ...limitedEvents.leftOut,

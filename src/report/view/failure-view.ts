@@ -75,7 +75,8 @@ function reduceToFailure(view: RunView, failure: FailureView): RunView {
     core.length > 0
       ? core
       : view.operations.filter(
-          ({ request, callMs }) => relatedRequests.has(request) && callMs <= endMs,
+          ({ request, callMs }) =>
+            (request === '' || relatedRequests.has(request)) && callMs <= endMs,
         );
   const hasWrongResponse = core.some(({ id }) => id === wrong);
   // Inherit from each operation instead of copying it. Long runs decode fields lazily, and a copy
@@ -97,7 +98,8 @@ function reduceToFailure(view: RunView, failure: FailureView): RunView {
   ];
   const involved = new Set([...endpoints, ...operations.map(({ lane }) => lane)]);
   const isShown = ({ id, kind }: LaneView): boolean => {
-    if (!isLivenessFailure) return involved.has(id) && kind !== 'probe';
+    if (!isLivenessFailure && failure.showsAllNodes !== true)
+      return involved.has(id) && kind !== 'probe';
     return involved.has(id) || kind === 'replica';
   };
   const clipToEnd = <T extends { readonly fromMs: number; readonly toMs: number }>(
@@ -118,4 +120,17 @@ function reduceToFailure(view: RunView, failure: FailureView): RunView {
     periods: clipToEnd(view.periods),
     stuck: null,
   };
+}
+
+/** Returns the time of the last event that is part of the failure. */
+export function failureEndMs({
+  operations,
+  events,
+  endMs,
+}: Pick<RunView, 'operations' | 'events' | 'endMs'>): number {
+  const ends = operations
+    .filter(({ inConflict }) => inConflict)
+    .map(({ returnMs, endedMs }) => returnMs ?? endedMs ?? endMs);
+  const violations = events.filter(({ kind }) => kind === 'broken').map(({ atMs }) => atMs);
+  return Math.max(0, ...ends, ...violations);
 }

@@ -1,31 +1,19 @@
-// Formats operations, results, commands and faults for display. Histories can contain arbitrary
+// Formats operations, results and faults for display. Histories can contain arbitrary
 // strings, so invisible characters are escaped and long strings are truncated.
 
-import { unreachable } from '../../base/assert.ts';
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import type { Fault, Target } from '../../lab/faults/fault.ts';
 import { targetOf } from '../../lab/faults/fault.ts';
 import { describeTarget } from '../../lab/faults/describe.ts';
-import { faultDescriptorOf } from '../../systems/kvpaxos/fault-descriptors.ts';
-import { asCommit, conflictValuesOf } from '../../systems/kvpaxos/kv/commit.ts';
-import { describeCommit, describeCommitResult } from '../../systems/kvpaxos/kv/describe-commit.ts';
-import type { KvOperation, KvResult } from '../../systems/kvpaxos/kv/operation.ts';
-import type { KvFormatter } from '../../systems/kvpaxos/kv/operation-descriptor.ts';
-import { argumentsOf } from '../../systems/kvpaxos/kv/operation-arguments.ts';
-import { operationDescriptor } from '../../systems/kvpaxos/kv/operations.ts';
-import {
-  asStream,
-  describeStream,
-  describeStreamResult,
-} from '../../systems/kvpaxos/kv/stream-operations.ts';
-import type { Command } from '../../systems/kvpaxos/protocol/command.ts';
-import { describeConfiguration } from '../../systems/kvpaxos/narrative/cluster-descriptions.ts';
-import { processName, requestName } from '../../systems/kvpaxos/narrative/names.ts';
 import {
   describeFaultInFull,
-  isKvOperation,
   showAnyValue,
-} from '../../systems/kvpaxos/narrative/descriptions.ts';
+  faultDescriptorOf,
+} from '../../lab/narrative/descriptions.ts';
+import { isKvOperation, kvWordingOf } from '../../lab/narrative/key-value.ts';
+import type { KvInput, KvOutput } from 'linlab/porcupine';
+import type { KvFormatter } from '../../lab/narrative/key-value.ts';
+import type { Wording } from '../../lab/narrative/narrator.ts';
 
 export { escapeInvisible };
 
@@ -52,62 +40,53 @@ export function showValue(value: string | null, max: number): string {
     : `"${truncate(value, max)}"`;
 }
 
-/** Formats a result when the operation that produced it is unknown. */
-export function showBareResult(result: KvResult, max: number): string {
-  if (conflictValuesOf(result) !== null) return describeCommitResult(result, createFormatters(max));
-  return typeof result === 'boolean' ? String(result) : showValue(result, max);
-}
-
 /** Formats a key, adding quotes unless it is a short, plain name. */
 export function showKey(key: string, max: number): string {
   return /^[\w.:/-]{1,24}$/.test(key) ? key : showValue(key, max);
 }
 
 /** Formats an operation of a system that is not a key-value store, such as `enq("a")`. */
-function showGenericOperation({ kind, ...args }: KvOperation, max: number): string {
+function showGenericOperation({ kind, ...args }: KvInput, max: number): string {
   const values = Object.values(args).map((value) => truncate(showAnyValue(value), max));
   return `${kind}(${values.join(', ')})`;
 }
 
-const createFormatters = (max: number): KvFormatter => ({
+export const createFormatters = (max: number): KvFormatter => ({
   key: (key) => showKey(key, max),
   value: (value) => showValue(value, max),
 });
 
-export function showOperation(operation: KvOperation, max: number): string {
+export function showOperation(wording: Wording, operation: KvInput, max: number): string {
   const formatters = createFormatters(max);
-  const stream = asStream(operation);
-  if (stream !== null) return describeStream(stream, formatters);
-  const commit = asCommit(operation);
-  if (commit !== null) return describeCommit(commit, formatters);
+  const special = wording.describeOperation?.(operation, formatters) ?? null;
+  if (special !== null) return special;
   if (!isKvOperation(operation)) return showGenericOperation(operation, max);
-  const label = operationDescriptor(operation).label?.(operation, formatters);
-  if (label !== undefined) return label;
+  const values = kvWordingOf(operation).fields.map((name) =>
+    formatters.value(Reflect.get(operation, name) as string | null),
+  );
   const args = [
     formatters.key(operation.key),
-    ...argumentsOf(operation).map((text) => formatters.value(text)),
+    ...(values.length === 0 ? [] : [values.join(' → ')]),
   ];
   return `${operation.kind}(${args.join(', ')})`;
-}
-
-/** Formats the result of a commit, listing or watch. Returns null for any other operation. */
-function showMultiKeyResult(operation: KvOperation, output: KvResult, max: number): string | null {
-  const stream = asStream(operation);
-  if (stream !== null) return describeStreamResult(stream, output, createFormatters(max));
-  return asCommit(operation) === null ? null : describeCommitResult(output, createFormatters(max));
 }
 
 /**
  * Formats the bar label of a completed operation: the call, followed by its result if it returns
  * one.
  */
-export function showCompletedOperation(operation: KvOperation, output: KvResult): string {
-  const call = showOperation(operation, LABEL_TEXT_MAX);
-  const multiKeyResult = showMultiKeyResult(operation, output, LABEL_TEXT_MAX);
-  if (multiKeyResult !== null) return `${call}: ${multiKeyResult}`;
+export function showCompletedOperation(
+  wording: Wording,
+  operation: KvInput,
+  output: KvOutput,
+): string {
+  const call = showOperation(wording, operation, LABEL_TEXT_MAX);
+  const special =
+    wording.describeResult?.(operation, output, createFormatters(LABEL_TEXT_MAX)) ?? null;
+  if (special !== null) return `${call}: ${special}`;
   if (!isKvOperation(operation))
     return output === null ? call : `${call} = ${truncate(showAnyValue(output), LABEL_TEXT_MAX)}`;
-  switch (operationDescriptor(operation).resultType) {
+  switch (kvWordingOf(operation).resultType) {
     case 'value':
       return `${call} = ${showValue(typeof output === 'string' ? output : null, LABEL_TEXT_MAX)}`;
     case 'whether':
@@ -118,12 +97,13 @@ export function showCompletedOperation(operation: KvOperation, output: KvResult)
 }
 
 /** Describes the response to a completed operation. Callers match on the `returned: ` prefix. */
-export function showResult(operation: KvOperation, output: KvResult): string {
-  const multiKeyResult = showMultiKeyResult(operation, output, FULL_TEXT_MAX);
-  if (multiKeyResult !== null) return `returned: ${multiKeyResult}`;
+export function showResult(wording: Wording, operation: KvInput, output: KvOutput): string {
+  const special =
+    wording.describeResult?.(operation, output, createFormatters(FULL_TEXT_MAX)) ?? null;
+  if (special !== null) return `returned: ${special}`;
   if (!isKvOperation(operation))
     return `returned: ${truncate(showAnyValue(output), FULL_TEXT_MAX)}`;
-  switch (operationDescriptor(operation).resultType) {
+  switch (kvWordingOf(operation).resultType) {
     case 'value':
       if (typeof output !== 'string') return 'returned: the key is absent';
       return `returned: ${showValue(output, FULL_TEXT_MAX)}`;
@@ -134,24 +114,6 @@ export function showResult(operation: KvOperation, output: KvResult): string {
     case 'nothing':
       return 'returned: done';
   }
-}
-
-export function showCommand(command: Command): string {
-  switch (command.kind) {
-    case 'noop':
-      return 'no-op';
-    case 'register':
-      return `a session for ${processName(command.client)}`;
-    case 'configure': {
-      const { number } = command.configuration;
-      return `configuration ${String(number)}: ${describeConfiguration(command.configuration)}`;
-    }
-    case 'request': {
-      const request = requestName(command.client, command.request);
-      return `${showOperation(command.operation, LABEL_TEXT_MAX)} of ${request}`;
-    }
-  }
-  return unreachable(command);
 }
 
 function formatTarget(target: Target, affectedReplica: number | null): string {
@@ -165,12 +127,13 @@ function formatTarget(target: Target, affectedReplica: number | null): string {
  * the fault's target resolved to, if known.
  */
 export function showFault(
+  wording: Wording,
   fault: Fault,
   affectedReplica: number | null,
 ): { label: string; sentence: string } {
   const target = targetOf(fault);
   const targetName = target === null ? '' : formatTarget(target, affectedReplica);
   const label =
-    faultDescriptorOf(fault).label?.(fault, targetName) ?? `${fault.kind}: ${targetName}`;
-  return { label, sentence: describeFaultInFull(fault, targetName) };
+    faultDescriptorOf(wording, fault).label?.(fault, targetName) ?? `${fault.kind}: ${targetName}`;
+  return { label, sentence: describeFaultInFull(wording, fault, targetName) };
 }

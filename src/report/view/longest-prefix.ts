@@ -3,11 +3,9 @@
 
 import type { KvInput, KvOutput, Operation, PairedOperation } from 'linlab/porcupine';
 import { ILLEGAL, kvModel, pairEvents, partialLinearizations, UNKNOWN } from 'linlab/porcupine';
-import { modelOverrideFor } from '../../systems/kvpaxos/model-override.ts';
-import type { RunRecord } from '../../lab/run/record.ts';
-import { SYSTEM_RUN_FORMAT } from '../../lab/run/record.ts';
 import type { LongestPrefixView } from './run-view.ts';
 import { LABEL_TEXT_MAX, showKey, showResult, showValue } from './format.ts';
+import type { ReportedRun } from '../plugin.ts';
 
 type RecordedOperation = Operation<KvInput, KvOutput>;
 
@@ -22,7 +20,7 @@ interface IndexedOperation {
  * Returns the operations on the key with the conflict. Returns none unless the run violated
  * linearizability.
  */
-function operationsOnConflictKey({ history, judgement }: RunRecord): IndexedOperation[] {
+function operationsOnConflictKey({ history, judgement }: ReportedRun): IndexedOperation[] {
   const { verdict, anomaly, core } = judgement;
   if (verdict !== 'violation' || anomaly?.startsWith('guarantee:') === true) return [];
   const paired = pairEvents(history) as readonly PairedOperation<KvInput, KvOutput>[];
@@ -54,12 +52,16 @@ function nextCandidates(remaining: readonly IndexedOperation[]): IndexedOperatio
   return remaining.filter(({ operation }) => operation.call < firstReturn);
 }
 
-function explainMismatch(value: Value, operation: RecordedOperation): string {
+function explainMismatch(
+  { plugin }: ReportedRun,
+  value: Value,
+  operation: RecordedOperation,
+): string {
   const valueText = showValue(value, LABEL_TEXT_MAX);
   const resultText =
     operation.return === null
       ? 'received no response'
-      : showResult(operation.input, operation.output);
+      : showResult(plugin, operation.input, operation.output);
   return `the value at this point is ${valueText}, but the operation ${resultText}`;
 }
 
@@ -67,11 +69,11 @@ function explainMismatch(value: Value, operation: RecordedOperation): string {
  * Computes the longest linearizable prefix. Returns null unless the run is a linearizability
  * violation under the key-value model.
  */
-export function buildLongestPrefix(record: RunRecord): LongestPrefixView | null {
+export function buildLongestPrefix(record: ReportedRun): LongestPrefixView | null {
   // The explanation uses the values of a single key, so it requires the key-value model of
   // porcupine-ts.
-  if ((record.format as string) === SYSTEM_RUN_FORMAT) return null;
-  if (modelOverrideFor(record.history).model !== undefined) return null;
+  const { plugin, history } = record;
+  if (plugin.modelOf === undefined || plugin.modelOf(history) !== undefined) return null;
   const operations = operationsOnConflictKey(record);
   const [result] = partialLinearizations(
     kvModel,
@@ -94,7 +96,7 @@ export function buildLongestPrefix(record: RunRecord): LongestPrefixView | null 
   const remaining = operations.filter((_, index) => !prefixIndexes.has(index));
   const next = nextCandidates(remaining)
     .filter(({ operation }) => applyOperation(value, operation) === ILLEGAL)
-    .map(({ id, operation }) => ({ id, why: explainMismatch(value, operation) }));
+    .map(({ id, operation }) => ({ id, why: explainMismatch(record, value, operation) }));
   const key = showKey(operations[0]?.operation.input.key ?? '', LABEL_TEXT_MAX);
   return { key, count: operations.length, beginning: prefix, next, isComplete: result.isComplete };
 }

@@ -2,15 +2,19 @@
 // are shown verbatim.
 
 import { escapeInvisible } from '../../base/escape-invisible.ts';
-import type { Arrival, RecordedMessage } from '../../lab/run/recorded-message.ts';
-import type { LaneView, DeliveryView, MessageView } from './run-view.ts';
+import type { Arrival } from '../../lab/run/recorded-message.ts';
+import type { LaneView, DeliveryView, MessageView, OperationView } from './run-view.ts';
+import { withNodeNames } from '../../lab/narrative/names.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
+import { isLost } from './message-filter.ts';
 
 function toDelivery({ atMs, lost }: Arrival): DeliveryView {
   if (lost === undefined) return { atMs, fate: 'delivered' };
   return { atMs, fate: lost === 'late' ? 'under-way' : lost };
 }
 
-export function opaqueMessageViews(messages: readonly RecordedMessage[]): MessageView[] {
+export function opaqueMessageViews(record: RunRecord): MessageView[] {
+  const { messages = [] } = record;
   const seen = new Set<string>();
   return messages.map(({ from, to, type, content, sentMs, arrivals }, id) => {
     const about = escapeInvisible(content);
@@ -20,8 +24,8 @@ export function opaqueMessageViews(messages: readonly RecordedMessage[]): Messag
     const legs = arrivals.map(toDelivery);
     return {
       id,
-      from,
-      to,
+      from: withNodeNames(record, from),
+      to: withNodeNames(record, to),
       kind: escapeInvisible(type),
       about,
       content: about,
@@ -29,12 +33,41 @@ export function opaqueMessageViews(messages: readonly RecordedMessage[]): Messag
       repeats,
       legs,
       because: arrivals.length === 0 ? 'noise' : 'sent',
-      delayMs: 0,
+      delayMs: Math.max(0, (arrivals[0]?.atMs ?? 0) - sentMs - 1),
       override: null,
       regards: [],
       slots: [],
     };
   });
+}
+
+/** The maximum number of message arrows in the failure-only view. More leave no space for labels. */
+const DISTURBED_MAX = 6;
+
+/**
+ * Selects the lost, duplicated and delayed messages that are most likely to explain a failure. A
+ * message ranks higher if it mentions an argument of a conflicting operation.
+ */
+export function selectDisturbedMessages(
+  messages: readonly MessageView[],
+  operations: readonly OperationView[],
+  untilMs: number,
+): MessageView[] {
+  const wordsOf = (text: string): string[] => text.match(/\w+/g) ?? [];
+  const conflict = operations.filter(({ inConflict }) => inConflict);
+  const subjects = new Set(conflict.flatMap(({ text }) => wordsOf(text).slice(1)));
+  const candidates = messages.flatMap((message) => {
+    const { legs, delayMs, repeats, sentMs, content } = message;
+    const severity = isLost(message) ? 3 : legs.length > 1 ? 2 : Number(delayMs > 0);
+    if (severity === 0 || (repeats && legs.length > 0) || sentMs > untilMs) return [];
+    const mentions = new Set(wordsOf(content).filter((word) => subjects.has(word))).size;
+    return [{ message, rank: 10 * severity + mentions }];
+  });
+  return candidates
+    .sort((left, right) => right.rank - left.rank)
+    .slice(0, DISTURBED_MAX)
+    .map(({ message }) => ({ ...message, says: `${message.kind} ${message.about}`.slice(0, 40) }))
+    .sort((left, right) => left.id - right.id);
 }
 
 /**

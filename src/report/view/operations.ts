@@ -1,23 +1,24 @@
 // Converts the operations of a history into timeline bars, with their outcomes, conflicts and
 // linearization points.
 
-import type { PairedOperation } from 'linlab/porcupine';
+import type { PairedOperation, KvInput, KvOutput } from 'linlab/porcupine';
 import { pairEvents } from 'linlab/porcupine';
-import type { KvOperation, KvResult } from '../../systems/kvpaxos/kv/operation.ts';
-import type { RunRecord } from '../../lab/run/record.ts';
 import { locateProcess, processStride } from '../../lab/scenario/size.ts';
-import { operationsByRequest } from '../../systems/kvpaxos/narrative/operations-by-request.ts';
 import type { LaneView, OperationView } from './run-view.ts';
-import { FULL_TEXT_MAX, LABEL_TEXT_MAX } from './format.ts';
 import {
+  FULL_TEXT_MAX,
+  LABEL_TEXT_MAX,
   showCompletedOperation,
   showKey,
   showOperation,
   showResult,
   escapeInvisible,
 } from './format.ts';
+import type { Wording } from '../../lab/narrative/narrator.ts';
+import type { ReportedRun } from '../plugin.ts';
+import { nodeName } from '../../lab/narrative/names.ts';
 
-type KvPairedOperation = PairedOperation<KvOperation, KvResult>;
+type KvPairedOperation = PairedOperation<KvInput, KvOutput>;
 
 interface LinearizationPoint {
   readonly order: number;
@@ -29,7 +30,7 @@ interface LinearizationPoint {
  * than the operation's invocation or the previous point.
  */
 function assignLinearizationPoints(
-  record: RunRecord,
+  record: ReportedRun,
   checked: readonly KvPairedOperation[],
 ): Map<KvPairedOperation, LinearizationPoint> {
   const points = new Map<KvPairedOperation, LinearizationPoint>();
@@ -43,13 +44,17 @@ function assignLinearizationPoints(
   return points;
 }
 
-function describeOutcome(paired: KvPairedOperation, note: string | undefined): string {
+function describeOutcome(
+  wording: Wording,
+  paired: KvPairedOperation,
+  note: string | undefined,
+): string {
   const reasonSuffix = note === undefined ? '' : `: ${escapeInvisible(note)}`;
   switch (paired.outcome) {
     case 'ok': {
       const { operation } = paired;
       return operation !== null && operation.return !== null
-        ? showResult(paired.input, operation.output)
+        ? showResult(wording, paired.input, operation.output)
         : 'succeeded';
     }
     case 'fail':
@@ -61,11 +66,11 @@ function describeOutcome(paired: KvPairedOperation, note: string | undefined): s
   }
 }
 
-function labelOf({ input, operation, outcome }: KvPairedOperation): string {
+function labelOf(wording: Wording, { input, operation, outcome }: KvPairedOperation): string {
   if (outcome === 'ok' && operation !== null && operation.return !== null) {
-    return showCompletedOperation(input, operation.output);
+    return showCompletedOperation(wording, input, operation.output);
   }
-  const call = showOperation(input, LABEL_TEXT_MAX);
+  const call = showOperation(wording, input, LABEL_TEXT_MAX);
   return outcome === 'fail' ? `${call} failed` : `${call} ?`;
 }
 
@@ -73,27 +78,26 @@ function labelOf({ input, operation, outcome }: KvPairedOperation): string {
  * Returns all operations in invocation order, including failed ones. Throws `HistoryError` if the
  * history is malformed.
  */
-export function operationViews(record: RunRecord): OperationView[] {
+export function operationViews(record: ReportedRun): OperationView[] {
   const paired = pairEvents(record.history);
   const checked = paired.filter(({ operation }) => operation !== null);
   const conflicting = new Set(record.judgement.core.map((id) => checked[id]));
   const points = assignLinearizationPoints(record, checked);
-  const names = new Map(
-    [...operationsByRequest(record.trace ?? [], paired)].map(([name, pair]) => [pair, name]),
-  );
   return paired.map((pair, id) => {
     const { process, input, outcome, invokeIndex, completeIndex } = pair;
     const end = completeIndex === null ? undefined : record.history[completeIndex];
     const hasResponse = outcome === 'ok' || outcome === 'fail';
+    const responder = record.responders?.[id] ?? null;
+    const node = responder === null ? '' : ` (at ${nodeName(record, responder)})`;
     return {
       id,
       lane: `c${String(process)}`,
       key: 'key' in input ? showKey(String(input.key), LABEL_TEXT_MAX) : '',
       kind: input.kind,
-      label: labelOf(pair),
-      text: showOperation(input, FULL_TEXT_MAX),
+      label: labelOf(record.plugin, pair) + node,
+      text: showOperation(record.plugin, input, FULL_TEXT_MAX),
       outcome,
-      result: describeOutcome(pair, end?.note),
+      result: describeOutcome(record.plugin, pair, end?.note) + node,
       callMs: record.history[invokeIndex]?.time ?? 0,
       returnMs: hasResponse ? (end?.time ?? null) : null,
       endedMs: end?.time ?? null,
@@ -102,19 +106,19 @@ export function operationViews(record: RunRecord): OperationView[] {
       order: points.get(pair)?.order ?? null,
       pointMs: points.get(pair)?.pointMs ?? null,
       begins: '',
-      request: names.get(pair) ?? '',
+      request: '',
     };
   });
 }
 
-function processNote({ scenario }: RunRecord, process: number, stride: number): string {
+function processNote({ scenario }: ReportedRun, process: number, stride: number): string {
   const lane = locateProcess(scenario.clients, process)?.lane ?? 0;
   if (process >= stride) return `was c${String(process % stride)}`;
   return lane === 0 ? '' : `with c${String(process - lane)}`;
 }
 
 /** Returns one lane per client process, keeping the processes of each client adjacent. */
-export function clientLanes(record: RunRecord, operations: readonly OperationView[]): LaneView[] {
+export function clientLanes(record: ReportedRun, operations: readonly OperationView[]): LaneView[] {
   const { clients } = record.scenario;
   const stride = Math.max(1, processStride(clients));
   const processes = [...new Set(operations.map(({ lane }) => Number(lane.slice(1))))];

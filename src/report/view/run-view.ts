@@ -213,6 +213,8 @@ export interface FailureView {
    * got a response.
    */
   readonly stood?: { readonly last: number | null; readonly waiting: readonly number[] };
+  /** Whether to keep the lanes of nodes that have no message or event in this view. */
+  readonly showsAllNodes?: true;
   /** For a run that made progress too slowly, the ID of the operation that took too long. */
   readonly slow?: number;
 }

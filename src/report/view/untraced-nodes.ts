@@ -1,19 +1,22 @@
-// Builds node timelines for runs without a trace, using only the recorded fault periods and the
-// nodes' log output.
+// Builds node timelines for runs without a trace, using only what the host observed: faults,
+// leaders, log output and messages.
 
 import type { TraceEntry } from '../../lab/run/outcome.ts';
-import type { RunRecord } from '../../lab/run/record.ts';
-import { faultDescriptorOf } from '../../systems/kvpaxos/fault-descriptors.ts';
-import { describeFaultInFull } from '../../systems/kvpaxos/narrative/descriptions.ts';
-import type { EventView, PeriodView } from './run-view.ts';
+import { describeFaultInFull, faultDescriptorOf } from '../../lab/narrative/descriptions.ts';
+import type { EventView, PeriodView, RunView } from './run-view.ts';
 import { escapeInvisible } from './format.ts';
+import type { ReportedRun, RunDetails } from '../plugin.ts';
+import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
+import { nodeName } from '../../lab/narrative/names.ts';
+import { failureEndMs } from './failure-view.ts';
+import { opaqueMessageViews, selectDisturbedMessages } from './opaque-messages.ts';
 
 type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
 
 /**
  * Returns the recorded start and end of each fault, or null if only the planned schedule is known.
  */
-export function faultEntries({ trace, faultPeriods }: RunRecord): readonly FaultEntry[] | null {
+export function faultEntries({ trace, faultPeriods }: ReportedRun): readonly FaultEntry[] | null {
   if (trace !== null) return trace.filter((entry) => entry.kind === 'fault');
   if (faultPeriods === undefined) return null;
   return faultPeriods.flatMap(({ fault, fromMs, toMs, replica = null }): FaultEntry[] => {
@@ -22,28 +25,81 @@ export function faultEntries({ trace, faultPeriods }: RunRecord): readonly Fault
   });
 }
 
-interface NodeTimelines {
-  readonly periods: readonly PeriodView[];
-  readonly events: readonly EventView[];
-}
-
-export function buildUntracedTimelines(record: RunRecord, endMs: number): NodeTimelines {
-  const { scenario, faultPeriods = [], log = [] } = record;
-  const periods: PeriodView[] = [];
+/** Returns the periods in which nodes were down, paused or leading, and the events on their lanes. */
+function nodeTimelines(record: ReportedRun, endMs: number): Pick<RunView, 'periods' | 'events'> {
+  const { scenario, plugin, faultPeriods = [], log = [], leaders = [], failures } = record;
+  const periods: Omit<PeriodView, 'id'>[] = [];
   const events: Omit<EventView, 'id'>[] = [];
+  for (const [nth, { atMs: fromMs, replica }] of leaders.entries()) {
+    if (replica === null) continue;
+    const toMs = leaders[nth + 1]?.atMs ?? endMs;
+    periods.push({ lane: nodeName(record, replica), kind: 'leads', label: 'leader', fromMs, toMs });
+  }
   for (const { fault: faultIndex, fromMs, toMs, replica = null } of faultPeriods) {
     const fault = scenario.faults[faultIndex];
-    const kind = fault === undefined ? undefined : faultDescriptorOf(fault).state;
+    const kind = fault === undefined ? undefined : faultDescriptorOf(plugin, fault).state;
     if (fault === undefined || kind === undefined || replica === null) continue;
-    const lane = `r${String(replica)}`;
-    periods.push({ id: periods.length, lane, kind, label: kind, fromMs, toMs: toMs ?? endMs });
+    const lane = nodeName(record, replica);
+    periods.push({ lane, kind, label: kind, fromMs, toMs: toMs ?? endMs });
     if (kind !== 'down') continue;
-    const sentence = describeFaultInFull(fault, lane);
+    const sentence = describeFaultInFull(plugin, fault, lane);
     events.push({ lane, kind: 'crash', atMs: fromMs, label: fault.kind, sentence });
   }
   for (const { replica, atMs, text } of log) {
     const sentence = escapeInvisible(text);
-    events.push({ lane: `r${String(replica)}`, kind: 'log', atMs, label: 'log line', sentence });
+    events.push({
+      lane: nodeName(record, replica),
+      kind: 'log',
+      atMs,
+      label: 'log line',
+      sentence,
+    });
   }
-  return { periods, events: events.map((event, id) => ({ id, ...event })) };
+  for (const failure of failures) {
+    const lane = nodeName(record, Math.max(0, 'replica' in failure ? failure.replica : 0));
+    const label = escapeInvisible(
+      failure.kind === 'invariant'
+        ? `invariant ${failure.id} is violated`
+        : `${failure.kind} failure`,
+    );
+    events.push({
+      lane,
+      kind: 'broken',
+      atMs: failure.atMs,
+      label,
+      sentence: escapeInvisible(failure.detail),
+    });
+  }
+  const withIds = <T>(items: readonly T[]): (T & { id: number })[] =>
+    items.map((item, id) => ({ id, ...item }));
+  return { periods: withIds(periods), events: withIds(events) };
+}
+
+/** Builds the details of a run whose protocol linlab does not interpret. */
+export function untracedDetails(
+  record: ReportedRun,
+  base: Pick<RunView, 'operations' | 'lanes' | 'endMs'>,
+): RunDetails {
+  const { operations, lanes } = base;
+  const messages = opaqueMessageViews(record);
+  const { periods, events } = nodeTimelines(record, base.endMs);
+  const hasFailure = record.failures.length > 0 || operations.some(({ inConflict }) => inConflict);
+  const endMs = failureEndMs({ ...base, events });
+  const wrong = findIncorrectResponse(record)?.operation ?? null;
+  const failure = {
+    endMs,
+    wrong,
+    messages: selectDisturbedMessages(messages, operations, endMs),
+    showsAllNodes: true,
+  } as const;
+  return {
+    operations,
+    lanes,
+    messages,
+    periods,
+    events,
+    configurations: [],
+    healMs: null,
+    failure: hasFailure ? failure : null,
+  };
 }

@@ -5,7 +5,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../process/watchdog.ts';
+import { Watchdog } from '../../platform/watchdog.ts';
 import type { Command } from './program.ts';
 import { Program, yieldToEventLoop } from './program.ts';
 

@@ -18,9 +18,9 @@ import { delimiter } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { HostError } from '../../lab/run/system.ts';
-import { lastLinesOf, signalGroup } from '../process/group.ts';
-import { childrenOf } from '../process/proc.ts';
-import { ProcessTree } from '../process/process-tree.ts';
+import { lastLinesOf, signalGroup } from '../../platform/group.ts';
+import { childrenOf } from '../../platform/proc.ts';
+import { ProcessTree } from '../../platform/process-tree.ts';
 import { IdleDetector, canDetectIdle } from './idle-detector.ts';
 import { clockScript } from './clock-script.ts';
 

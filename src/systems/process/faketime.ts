@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'no
 import { basename, join } from 'node:path';
 import { captureOutput } from '../../doctor/programs.ts';
 import { hasForeignListener } from './socket-owners.ts';
-import { readProc } from './proc.ts';
+import { readProc } from '../../platform/proc.ts';
 
 export interface Faketime {
   readonly environment: NodeJS.ProcessEnv;

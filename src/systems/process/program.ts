@@ -3,9 +3,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { shellQuote } from '../../base/shell.ts';
-import { lastLinesOf, signalGroup } from './group.ts';
+import { lastLinesOf, signalGroup } from '../../platform/group.ts';
 import { OutputLog } from './output-log.ts';
-import { createTag, ProcessTree, tagPrefix } from './process-tree.ts';
+import { createTag, ProcessTree, tagPrefix } from '../../platform/process-tree.ts';
 import type { Segment } from './shared-memory.ts';
 import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 

@@ -11,7 +11,7 @@ import { connectionKey, findConnectionOwners } from './socket-owners.ts';
 import type { NodeAddress } from './definition.ts';
 import type { NetworkPartition, DropOrDelayFault, ClusterLayout, Network } from './network.ts';
 import { addressesOf, affectsLink } from './network.ts';
-import { acceptsConnections, HOST } from './ports.ts';
+import { acceptsConnections, HOST } from '../../platform/ports.ts';
 
 /** Maps the proxy port that peers connect to onto the port that the node listens on. */
 interface ProxyRoute {

@@ -1,7 +1,7 @@
 // Removes the System V shared memory that killed programs, such as PostgreSQL, leave behind.
 
 import { captureOutput } from '../../doctor/programs.ts';
-import { readProc } from './proc.ts';
+import { readProc } from '../../platform/proc.ts';
 
 export interface Segment {
   readonly id: number;

@@ -3,7 +3,7 @@
 // identity from its address.
 
 import { readFile } from 'node:fs/promises';
-import { childrenOf, socketsOf } from './proc.ts';
+import { childrenOf, socketsOf } from '../../platform/proc.ts';
 
 /** A node and the ID of its process group leader. */
 export interface NodeProcesses {

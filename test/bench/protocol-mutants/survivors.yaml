@@ -59,7 +59,5 @@ diagnostics:
   'replica/election.ts: if (accepted.some(({ command }) => command !== null))': 'Only a coverage point changes.'
   "replica/catch-up.ts: if (firstUndecided >= before) recordCoverage(step, 'caught-up');": 'A coverage point changes, and redundant decisions may trigger one extra catch-up request.'
   "replica/step.ts: if (replica.acceptor.accepted.size >= 0) recordCoverage(step, 'restarted-with-acceptances');": 'Only a coverage point changes.'
-  'kv/operations.ts: if (output !== true) return `changed ${change}`;': 'Only the description of an operation changes.'
-  'kv/operations.ts: if (!(output === true)) return `changed ${change}`;': 'Only the description of an operation changes.'
   "replica/reads.ts: if (role.kind !== 'leader' || settings.reads !== 'lease' && role.isLeaseGivenUp) return null;": 'Only the lease information in reports changes.'
   'replica/salvage.ts: return [...accepted.keys()].filter((later) => later >= slot).length;': 'Only the reported number of discarded commands changes, if the first of them is corrupt.'

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { LIVE_SETTINGS } from '../../../src/systems/kvpaxos/hosts/live/config.ts';
+import { LIVE_SETTINGS } from '../../../src/systems/kvpaxos/runtime/config.ts';
 import type { LoadStatistics } from './loads.ts';
 import { CONNECTIONS, KEYS, VALUE, WARM_UP_MS } from './loads.ts';
 import type { BenchmarkTarget } from './target.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { claimPorts } from '../../../src/systems/process/ports.ts';
+import { claimPorts } from '../../../src/platform/ports.ts';
 import { spawnProgram, until } from '../child-processes.ts';
 
 export interface TestRedis {

@@ -4,7 +4,7 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Io } from '../../../src/cli/io.ts';
+import type { Io } from '../../../src/cli/io/io.ts';
 import { allowedHostHeaders } from '../../../src/cli/serve/guard.ts';
 import { listen } from '../../../src/cli/serve/listen.ts';
 import { Replays } from '../../../src/cli/serve/replays.ts';

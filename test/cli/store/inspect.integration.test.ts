@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { formatFiles, openFiles } from '../../../src/systems/kvpaxos/hosts/files/files.ts';
+import { formatFiles, openFiles } from '../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { acceptance } from '../../systems/kvpaxos/storage/arbitrary.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
 import { createStoreCli } from './cli-harness.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runCampaign } from 'linlab';
 import { expect, it } from 'vitest';
-import { describeConfirmed } from '../../../src/cli/format.ts';
+import { describeConfirmed } from '../../../src/cli/output/format.ts';
 import { intercept, mapSystem, requestFor } from './map-system.ts';
 
 it('checks the time limit after every case', async () => {

@@ -10,7 +10,7 @@ import {
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
-import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
+import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { PROCESS_FAULTS } from '../../../src/systems/process/definition.ts';
 
 it.each([1, 2, 3])(

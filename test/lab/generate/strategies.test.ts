@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import {
   DEFAULT_LIMITS,
   generateCase,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
-import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
+import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 
 const settings = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nearbyOutput } from '../../../src/cli/nearby.ts';
+import { nearbyOutput } from '../../../src/cli/output/nearby.ts';
 import type { RunningSystem, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import {
   formatScenario,
@@ -13,7 +13,7 @@ import {
 } from '../../../src/index.ts';
 import type { Baseline } from '../../../src/lab/replay/variation.ts';
 import { variationOf } from '../../../src/lab/replay/variation.ts';
-import { loadKnownScenarios } from '../../../src/systems/kvpaxos/known-scenarios.ts';
+import { loadKnownScenarios } from '../../../src/systems/kvpaxos/testing/known-scenarios.ts';
 
 const file = new URL('../../../scenarios/mutants/local-reads.json', import.meta.url);
 const scenario = parseScenario(readFileSync(file, 'utf8'), 'local-reads.json');

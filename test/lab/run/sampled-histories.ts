@@ -3,11 +3,11 @@
 
 import type { Operation } from 'porcupine-ts';
 import { operationsOf } from 'porcupine-ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import type { KvOperation, KvResult } from '../../../src/systems/kvpaxos/kv/operation.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/registry.ts';
+import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 
 export type KvHistory = readonly Operation<KvOperation, KvResult>[];
 

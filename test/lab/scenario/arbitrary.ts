@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import type { Fault, PartitionShape, Target, Trigger } from '../../../src/lab/faults/fault.ts';
-import type { Membership } from '../../../src/systems/kvpaxos/faults.ts';
+import type { Membership } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import type { KvOperation } from '../../../src/systems/kvpaxos/kv/operation.ts';
 import type { ClusterPlan, Override, Scenario } from '../../../src/lab/scenario/scenario.ts';
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../src/base/input-error.ts';
 import { findClosestName } from '../../../src/base/nearest.ts';
-import { parseScenario } from '../../../src/schemas/scenario.ts';
+import { parseScenario } from '../../../src/builtin/formats.ts';
 
 function parseError(text: string, fileName: string): InputError {
   try {

@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
-import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
+import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { readJson } from '../../../src/lab/scenario/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';
 

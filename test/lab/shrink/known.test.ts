@@ -2,21 +2,21 @@
 // with a smaller known scenario that has the same failure signature.
 
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { selectSupportedScenarios } from '../../../src/lab/shrink/known.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkResult } from '../../../src/lab/shrink/shrink.ts';
-import { shrink } from '../../../src/systems/kvpaxos/shrink/shrinking.ts';
-import { loadKnownScenarios } from '../../../src/systems/kvpaxos/known-scenarios.ts';
-import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/system.ts';
-import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/registry.ts';
+import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
+import { loadKnownScenarios } from '../../../src/systems/kvpaxos/testing/known-scenarios.ts';
+import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
+import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 
 function mutant(name: string): KvpaxosSystem {
   const system = findSystem(`kvpaxos:${name}`);

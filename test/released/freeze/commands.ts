@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { buildCommandTree } from '../command-tree.ts';
-import type { Context } from '../../../src/cli/context.ts';
+import type { Context } from '../../../src/cli/io/context.ts';
 import type { newProgram } from '../../../src/cli/main.ts';
 import type { newStoreProgram } from '../../../src/cli/store/program.ts';
 

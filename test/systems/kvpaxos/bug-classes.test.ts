@@ -2,11 +2,11 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { parseScenario } from '../../../src/schemas/scenario.ts';
-import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/registry.ts';
+import { parseScenario } from '../../../src/builtin/formats.ts';
+import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 import { BUG_CLASSES } from './bug-classes.ts';
 
 const names = MUTANTS.map(({ name }) => name);

@@ -1,7 +1,7 @@
 // Checks that each scripted corner case detects a one-line mutation that random cases miss.
 
 import { beforeAll, expect, it } from 'vitest';
-import { selectSpecialCase } from '../../../src/systems/kvpaxos/generate/special-cases.ts';
+import { selectSpecialCase } from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
 import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
 import { listMutants } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';

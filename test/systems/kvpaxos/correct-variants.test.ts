@@ -5,19 +5,19 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
-import type { ProtocolRules } from '../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { CORRECT_CODE } from '../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { withRuleComparison } from '../../../src/systems/kvpaxos/hosts/sim/compare-rules.ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import type { ProtocolRules } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { CORRECT_CODE } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { withRuleComparison } from '../../../src/systems/kvpaxos/testing/sim/compare-rules.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { parseScenario } from '../../../src/schemas/scenario.ts';
+import { parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { CORRECT_VARIANTS } from '../../../src/systems/kvpaxos/mutants/correct-variants.ts';
-import type { CorrectVariant } from '../../../src/systems/kvpaxos/mutants/variants/correct-variant.ts';
-import { SYSTEMS, findSystem } from '../../../src/systems/kvpaxos/registry.ts';
+import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { CORRECT_VARIANTS } from '../../../src/systems/kvpaxos/testing/mutants/correct-variants.ts';
+import type { CorrectVariant } from '../../../src/systems/kvpaxos/testing/mutants/variants/correct-variant.ts';
+import { SYSTEMS, findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 
 /** Variants whose rules return the same results as the original rules for every reachable input. */
 const EQUIVALENT_VARIANTS = new Set([

@@ -5,10 +5,10 @@ import { generateCase, scenarioFrom } from '../../../src/lab/generate/generate.t
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkRequest } from '../../../src/lab/shrink/shrink.ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { MUTANTS } from '../../../src/systems/kvpaxos/mutants/mutants.ts';
-import { CORRECT_STORE, findSystem } from '../../../src/systems/kvpaxos/registry.ts';
-import { shrink } from '../../../src/systems/kvpaxos/shrink/shrinking.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { CORRECT_STORE, findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
 import { generatorFor, PORTFOLIO_SET } from '../../bench/searches.ts';
 
 const MAX_CASES = 20_000;

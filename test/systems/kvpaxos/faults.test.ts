@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { FAULT_BITS } from '../../../src/lab/faults/fault.ts';
-import { STORE_FAULTS } from '../../../src/systems/kvpaxos/fault-descriptors.ts';
-import { FAULT_KINDS, FIRST_FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
+import { STORE_FAULTS } from '../../../src/systems/kvpaxos/testing/fault-descriptors.ts';
+import { FAULT_KINDS, FIRST_FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 
 it('STORE_FAULTS describes every fault kind, in the order of FAULT_KINDS', () => {
   expect(Object.keys(STORE_FAULTS)).toEqual([...FAULT_KINDS]);

@@ -10,15 +10,15 @@ import {
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
-import type { SpecialCase } from '../../../src/systems/kvpaxos/generate/special-cases.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import type { SpecialCase } from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
 import {
   isCornerCase,
   selectSpecialCase,
-} from '../../../src/systems/kvpaxos/generate/special-cases.ts';
-import { CORRECT_CODE } from '../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+} from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
+import { CORRECT_CODE } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 
 const SEED = 77;
 const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };

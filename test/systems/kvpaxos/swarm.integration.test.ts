@@ -9,8 +9,8 @@ import {
   generateScenario,
   newGenerator,
 } from '../../../src/lab/generate/generate.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
 import { KVPAXOS_DIRECTORY, listMutants } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';

@@ -12,10 +12,10 @@ import {
   newGenerator,
 } from '../../../src/lab/generate/generate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { formatScenario, parseScenario } from '../../../src/schemas/scenario.ts';
-import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/generate/generator.ts';
-import { simulate } from '../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/registry.ts';
+import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
 
 const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: CORRECT_STORE.faults };
 const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
@@ -72,7 +72,7 @@ test.each([
 });
 
 test('a run with ten indeterminate writes, TTLs and watches gets a verdict', () => {
-  const file = join(import.meta.dirname, 'history/fixtures/unobserved-writes.json');
+  const file = join(import.meta.dirname, 'testing/history/fixtures/unobserved-writes.json');
   const scenario = parseScenario(readFileSync(file, 'utf8'), file);
   expect(checkRun(simulate(scenario, CORRECT_STORE.code)).verdict).toBe('linearizable');
 });

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { kvpaxos } from '../../../src/systems/kvpaxos/system.ts';
+import { kvpaxos } from '../../../src/systems/kvpaxos/testing/system.ts';
 
 it('warns about a misspelled rule, which would leave the store unchanged', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);

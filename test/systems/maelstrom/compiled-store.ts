@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import {
   createCodeCache,
   writeCompiled,
-} from '../../../src/systems/kvpaxos/hosts/zeromq/code-cache.ts';
+} from '../../../src/systems/kvpaxos/testing/zeromq/code-cache.ts';
 import { PROGRAMS_ENV } from '../../setup/own-program.ts';
 import { sourceUrlsPlugin, ROOT } from '../../setup/sources.ts';
 

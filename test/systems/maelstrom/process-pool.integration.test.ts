@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Sandbox } from '../../../src/systems/maelstrom/process-pool.ts';
 import { ProcessPool } from '../../../src/systems/maelstrom/process-pool.ts';
-import { Watchdog } from '../../../src/systems/process/watchdog.ts';
+import { Watchdog } from '../../../src/platform/watchdog.ts';
 
 async function poolWithCrashedNode(): Promise<{ pool: ProcessPool; sandbox: Sandbox }> {
   const pool = new ProcessPool({ file: 'cat', args: [] });

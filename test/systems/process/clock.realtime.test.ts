@@ -10,7 +10,7 @@ import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { Clock } from '../../../src/systems/process/clock.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { fallbackFolder, prepareFaketime } from '../../../src/systems/process/faketime.ts';
-import { Watchdog } from '../../../src/systems/process/watchdog.ts';
+import { Watchdog } from '../../../src/platform/watchdog.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { during, get, scenario, STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';

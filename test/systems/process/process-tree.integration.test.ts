@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Program as MaelstromProgram } from '../../../src/systems/maelstrom/program.ts';
-import { Watchdog } from '../../../src/systems/process/watchdog.ts';
-import { readProc } from '../../../src/systems/process/proc.ts';
+import { Watchdog } from '../../../src/platform/watchdog.ts';
+import { readProc } from '../../../src/platform/proc.ts';
 import { Program } from '../../../src/systems/process/program.ts';
 import { missing } from '../../setup/prerequisites.ts';
 

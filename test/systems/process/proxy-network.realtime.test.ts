@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { LinkPredicate } from '../../../src/systems/process/network.ts';
 import { Cluster } from '../../../src/systems/process/cluster.ts';
 import { ProxyNetwork } from '../../../src/systems/process/proxy-network.ts';
-import { claimPorts, HOST } from '../../../src/systems/process/ports.ts';
+import { claimPorts, HOST } from '../../../src/platform/ports.ts';
 import type { Program } from '../../../src/systems/process/program.ts';
 import { STORE } from './store.ts';
 import { missing } from '../../setup/prerequisites.ts';

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { HELP, MODEL_DESCRIPTIONS } from '../../../checker/src/cli/help.ts';
-import type { Context } from '../../../src/cli/context.ts';
+import type { Context } from '../../../src/cli/io/context.ts';
 import { newProgram } from '../../../src/cli/main.ts';
 import { newStoreProgram } from '../../../src/cli/store/program.ts';
 import { code, codeBlock, paragraphs, section, table } from './markdown.ts';

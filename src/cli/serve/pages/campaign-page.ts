@@ -21,7 +21,7 @@ import type {
   FindingOutput,
   UndecidedCaseOutput,
 } from '../../../schemas/output.ts';
-import { pluralize, formatDecimal } from '../../format.ts';
+import { pluralize, formatDecimal } from '../../output/format.ts';
 import type { Campaign, CampaignFile } from '../campaigns.ts';
 import { runFileOf } from '../campaigns.ts';
 import type { Page } from './layout.ts';

@@ -3,7 +3,7 @@
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import type { LiveOutput } from '../../../schemas/live.ts';
-import { progressLine } from '../../progress.ts';
+import { progressLine } from '../../output/progress.ts';
 import type { Summary } from './summary.ts';
 
 export const HOME: readonly [string, string] = ['Campaigns', '/'];

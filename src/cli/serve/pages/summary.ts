@@ -2,8 +2,8 @@
 
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
-import { failingCorpusResults, undecidedCorpusResults } from '../../campaign-status.ts';
-import { pluralize, formatDecimal } from '../../format.ts';
+import { failingCorpusResults, undecidedCorpusResults } from '../../campaign/status.ts';
+import { pluralize, formatDecimal } from '../../output/format.ts';
 import type { Campaign } from '../campaigns.ts';
 import { isInconclusive } from '../../../lab/campaign/inconclusive.ts';
 

@@ -1,5 +1,4 @@
-// The descriptor type that defines how one kind of operation is encoded, executed, generated and
-// displayed.
+// The descriptor type that defines how one kind of operation is encoded, executed and generated.
 
 import type { KvOperation, KvResult } from './operation.ts';
 
@@ -79,21 +78,6 @@ export interface OperationDescriptor<Kind extends KvKind> {
   make(parts: OperationParts): OperationOfKind<Kind>;
   /** Set if the operation replaces the key's whole value. */
   readonly overwrites?: true;
-  /** Describes the request, for example `put x = "1"`. */
-  describe(operation: OperationOfKind<Kind>, formatter: KvFormatter): string;
-  /** Returns a short label. Default: the kind, followed by the key and arguments in parentheses. */
-  label?(operation: OperationOfKind<Kind>, formatter: KvFormatter): string;
-  /**
-   * Describes a completed operation as a phrase that follows the client's name, for example
-   * `wrote x = "1"`.
-   */
-  describeCompleted(
-    operation: OperationOfKind<Kind>,
-    output: KvResult,
-    formatter: KvFormatter,
-  ): string;
-  /** Describes why the operation had no effect, for example `x is not "1"`. */
-  describeFailure?(operation: OperationOfKind<Kind>, formatter: KvFormatter): string;
 }
 
 export type OperationDescriptors = { readonly [Kind in KvKind]: OperationDescriptor<Kind> };

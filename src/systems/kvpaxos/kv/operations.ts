@@ -25,11 +25,6 @@ export const OPERATIONS: OperationDescriptors = {
     resultType: 'value',
     apply: (store, { key }) => store.get(key),
     make: ({ key }) => ({ kind: 'get', key }),
-    describe: ({ key }, formatter) => `get ${formatter.key(key)}`,
-    describeCompleted: ({ key }, output, formatter) => {
-      const result = output === null ? 'no value' : formatter.value(String(output));
-      return `read ${formatter.key(key)} and got ${result}`;
-    },
   },
   put: {
     code: 1,
@@ -41,10 +36,6 @@ export const OPERATIONS: OperationDescriptors = {
     },
     make: ({ key, value }) => ({ kind: 'put', key, value }),
     overwrites: true,
-    describe: ({ key, value }, formatter) =>
-      `put ${formatter.key(key)} = ${formatter.value(value)}`,
-    describeCompleted: ({ key, value }, _output, formatter) =>
-      `wrote ${formatter.key(key)} = ${formatter.value(value)}`,
   },
   append: {
     code: 2,
@@ -58,10 +49,6 @@ export const OPERATIONS: OperationDescriptors = {
       return null;
     },
     make: ({ key, value }) => ({ kind: 'append', key, value }),
-    describe: ({ key, value }, formatter) =>
-      `append ${formatter.value(value)} to ${formatter.key(key)}`,
-    describeCompleted: ({ key, value }, _output, formatter) =>
-      `appended ${formatter.value(value)} to ${formatter.key(key)}`,
   },
   cas: {
     code: 4,
@@ -80,17 +67,6 @@ export const OPERATIONS: OperationDescriptors = {
     },
     make: ({ key, value, expected }) => ({ kind: 'cas', key, from: expected, to: value }),
     overwrites: true,
-    describe: ({ key, from, to }, formatter) =>
-      `cas ${formatter.key(key)} from ${formatter.value(from)} to ${formatter.value(to)}`,
-    label: ({ key, from, to }, formatter) =>
-      `cas(${formatter.key(key)}, ${formatter.value(from)} → ${formatter.value(to)})`,
-    describeCompleted: ({ key, from, to }, output, formatter) => {
-      const change = `${formatter.key(key)} from ${formatter.value(from)} to ${formatter.value(to)}`;
-      if (output === true) return `changed ${change}`;
-      return `failed to change ${change} because the store reported that the value was not ${formatter.value(from)}`;
-    },
-    describeFailure: ({ key, from }, formatter) =>
-      `${formatter.key(key)} is not ${formatter.value(from)}`,
   },
   delete: {
     code: 3,
@@ -101,8 +77,6 @@ export const OPERATIONS: OperationDescriptors = {
       return null;
     },
     make: ({ key }) => ({ kind: 'delete', key }),
-    describe: ({ key }, formatter) => `delete ${formatter.key(key)}`,
-    describeCompleted: ({ key }, _output, formatter) => `deleted ${formatter.key(key)}`,
   },
 };
 

@@ -6,7 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { readProc } from '../proc.ts';
+import { readProc } from '../../../platform/proc.ts';
 
 const PROGRAM = new URL('../../../../src/systems/process/namespaces/router.cjs', import.meta.url);
 

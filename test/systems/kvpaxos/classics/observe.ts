@@ -5,18 +5,18 @@ import { digestOf } from '../../../../src/systems/kvpaxos/kv/apply.ts';
 import { digestOfSessions } from '../../../../src/systems/kvpaxos/kv/sessions.ts';
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import type { RunOutcome, TraceEntry } from '../../../../src/lab/run/outcome.ts';
 import {
   actorPlan,
   newActors,
   performAction,
-} from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
-import { nextAction } from '../../../../src/systems/kvpaxos/hosts/world/scheduler.ts';
-import { applyResult } from '../../../../src/systems/kvpaxos/hosts/world/apply-result.ts';
-import { newWorld, outcomeOf } from '../../../../src/systems/kvpaxos/hosts/world/world.ts';
+} from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { nextAction } from '../../../../src/systems/kvpaxos/testing/world/scheduler.ts';
+import { applyResult } from '../../../../src/systems/kvpaxos/testing/world/apply-result.ts';
+import { newWorld, outcomeOf } from '../../../../src/systems/kvpaxos/testing/world/world.ts';
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
-import { parseScenario } from '../../../../src/schemas/scenario.ts';
+import { parseScenario } from '../../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../../src/lab/scenario/scenario.ts';
 import type { Command } from '../../../../src/systems/kvpaxos/protocol/command.ts';
 import type { PeerMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';

@@ -5,7 +5,7 @@ import type { HostName, RunningSystem } from '../../../../src/lab/run/system.ts'
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../../src/lab/run/outcome.ts';
 import type { Fault } from '../../../../src/lab/faults/fault.ts';
-import { CORRECT_STORE, findSystem } from '../../../../src/systems/kvpaxos/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../../../src/systems/kvpaxos/testing/registry.ts';
 import { client, mixedClients, get, put, scenario, SCENARIOS } from './scenarios.ts';
 
 const HOSTS: readonly HostName[] = ['sim', 'zeromq'];

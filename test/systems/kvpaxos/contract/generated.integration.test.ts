@@ -2,11 +2,11 @@
 // over ZeroMQ. `npm run bench -- equal` runs the same comparison on more cases.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { RunningSystem } from '../../../../src/lab/run/system.ts';
-import { CORRECT_STORE, findSystem } from '../../../../src/systems/kvpaxos/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../../../src/systems/kvpaxos/testing/registry.ts';
 import { runs } from '../../../../checker/test/trust/runs.ts';
 
 const CASES_UNMODIFIED = runs(160);

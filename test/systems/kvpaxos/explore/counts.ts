@@ -2,20 +2,11 @@
 // only after an intentional change to the protocol or to the configuration's bounds.
 
 import { expect } from 'vitest';
-import {
-  findConfiguration,
-  CORRECT_IMPLEMENTATION,
-} from '../../../../src/systems/kvpaxos/explore/configurations.ts';
-import type {
-  ExploreResult,
-  ExploreOptions,
-} from '../../../../src/systems/kvpaxos/explore/explore.ts';
-import { explore } from '../../../../src/systems/kvpaxos/explore/explore.ts';
-import type {
-  Implementation,
-  Configuration,
-} from '../../../../src/systems/kvpaxos/explore/types.ts';
-import { MUTANTS } from '../../../../src/systems/kvpaxos/mutants/mutants.ts';
+import { findConfiguration, CORRECT_IMPLEMENTATION } from '../../../explorer/configurations.ts';
+import type { ExploreResult, ExploreOptions } from '../../../explorer/explore.ts';
+import { explore } from '../../../explorer/explore.ts';
+import type { Implementation, Configuration } from '../../../explorer/types.ts';
+import { MUTANTS } from '../../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 
 export interface Counts {
   readonly states: number;

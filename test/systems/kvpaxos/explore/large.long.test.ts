@@ -1,7 +1,7 @@
 // Explores the configurations that take several seconds each.
 
 import { expect, test } from 'vitest';
-import { CORRECT_IMPLEMENTATION } from '../../../../src/systems/kvpaxos/explore/configurations.ts';
+import { CORRECT_IMPLEMENTATION } from '../../../explorer/configurations.ts';
 import {
   expectCounts,
   exploreByName,

@@ -1,12 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import {
-  CONFIGURATIONS,
-  CORRECT_IMPLEMENTATION,
-} from '../../../../src/systems/kvpaxos/explore/configurations.ts';
-import { explore } from '../../../../src/systems/kvpaxos/explore/explore.ts';
-import { describePath } from '../../../../src/systems/kvpaxos/explore/describe-path.ts';
-import type { Configuration } from '../../../../src/systems/kvpaxos/explore/types.ts';
-import { MUTANTS } from '../../../../src/systems/kvpaxos/mutants/mutants.ts';
+import { CONFIGURATIONS, CORRECT_IMPLEMENTATION } from '../../../explorer/configurations.ts';
+import { explore } from '../../../explorer/explore.ts';
+import { describePath } from '../../../explorer/describe-path.ts';
+import type { Configuration } from '../../../explorer/types.ts';
+import { MUTANTS } from '../../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 import {
   configurationOf,
   expectCounts,

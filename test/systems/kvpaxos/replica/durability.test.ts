@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/faults.ts';
+import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/testing/faults.ts';
 import type { TraceEntry } from '../../../../src/lab/run/outcome.ts';
-import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { generateScenario } from '../../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { Rules } from '../../../../src/systems/kvpaxos/paxos/rules.ts';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import type { Ballot } from '../../../../src/systems/kvpaxos/protocol/ballot.ts';
 import { formatBallot } from '../../../../src/systems/kvpaxos/protocol/ballot.ts';
 import type { PeerMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';

@@ -5,10 +5,10 @@
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../../../checker/test/trust/runs.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../../src/lab/generate/generate.ts';
-import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/faults.ts';
-import { newGenerator } from '../../../../src/systems/kvpaxos/generate/generator.ts';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/testing/faults.ts';
+import { newGenerator } from '../../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { newKvStore, restoreEntry } from '../../../../src/systems/kvpaxos/kv/apply.ts';
 import { setExpiry } from '../../../../src/systems/kvpaxos/kv/expiry.ts';
 import { newSessionTable } from '../../../../src/systems/kvpaxos/kv/sessions.ts';

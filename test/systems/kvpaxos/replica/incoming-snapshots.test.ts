@@ -1,7 +1,7 @@
 // A replica receives one snapshot at a time. It switches to another only if the transfer stalls.
 
 import { expect, test } from 'vitest';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/faults.ts';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { FAULT_KINDS } from '../../../../src/systems/kvpaxos/testing/faults.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../../src/systems/kvpaxos/generate/generator.ts';
+import { newGenerator } from '../../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { Rules } from '../../../../src/systems/kvpaxos/paxos/rules.ts';
 import type { Configuration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
-import { parseScenario } from '../../../../src/schemas/scenario.ts';
-import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/hosts/protocol-rules.ts';
-import { simulate } from '../../../../src/systems/kvpaxos/hosts/sim/simulate.ts';
+import { parseScenario } from '../../../../src/builtin/formats.ts';
+import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { clientId, replicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { SmallCluster } from './small-cluster.ts';
 import {

@@ -2,7 +2,7 @@
 // cluster restart would have to send the whole log in promise messages.
 
 import { expect, test } from 'vitest';
-import { ChosenRangeTracker } from '../../../../src/systems/kvpaxos/hosts/live/decisions.ts';
+import { ChosenRangeTracker } from '../../../../src/systems/kvpaxos/runtime/decisions.ts';
 import { decide } from '../../../../src/systems/kvpaxos/paxos/log.ts';
 import { liveRecords } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
 import { NO_OP } from '../../../../src/systems/kvpaxos/protocol/command.ts';

@@ -2,7 +2,7 @@
 // the simulator for tests that need very large values, or that drop, alter or construct individual
 // messages.
 
-import { encodePart } from '../../../../src/systems/kvpaxos/hosts/live/frame-parts.ts';
+import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
 import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import type { ReplicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { clientId, replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';

@@ -1,7 +1,7 @@
 // The index stores consecutive acceptances as one entry if they have the same ballot and segment.
 
 import { expect, test } from 'vitest';
-import { AcceptanceIndex } from '../../../../src/systems/kvpaxos/hosts/files/acceptance-index.ts';
+import { AcceptanceIndex } from '../../../../src/systems/kvpaxos/runtime/files/acceptance-index.ts';
 import { NO_OP } from '../../../../src/systems/kvpaxos/protocol/command.ts';
 import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { DurableRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';

@@ -7,10 +7,10 @@ import {
   formatFiles,
   openFiles,
   recoverFiles,
-} from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import type { FileLayer } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
-import type { ReadAt } from '../../../../src/systems/kvpaxos/hosts/files/read-whole.ts';
-import { readWholeFile } from '../../../../src/systems/kvpaxos/hosts/files/read-whole.ts';
+} from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import type { FileLayer } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
+import type { ReadAt } from '../../../../src/systems/kvpaxos/runtime/files/read-whole.ts';
+import { readWholeFile } from '../../../../src/systems/kvpaxos/runtime/files/read-whole.ts';
 import type { DurableRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
 import type { Recovery } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { isDamage } from '../../../../src/systems/kvpaxos/storage/finding.ts';

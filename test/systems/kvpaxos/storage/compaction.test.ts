@@ -2,8 +2,8 @@
 // copying the retained records.
 
 import { expect, test } from 'vitest';
-import type { FilesOptions } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import type { FilesOptions } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { recoverAcceptor } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
 import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { Recovery } from '../../../../src/systems/kvpaxos/storage/disk.ts';

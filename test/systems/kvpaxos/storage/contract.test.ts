@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import type { OpenFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import { NODE_LAYER } from '../../../../src/systems/kvpaxos/hosts/files/node-layer.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import type { OpenFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import { NODE_LAYER } from '../../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
 import type { DurableRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
 import type {
   DiskEvent,

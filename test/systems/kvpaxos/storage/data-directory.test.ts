@@ -8,8 +8,8 @@ import {
   formatFiles,
   inspectFiles,
   openFiles,
-} from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import { NODE_LAYER } from '../../../../src/systems/kvpaxos/hosts/files/node-layer.ts';
+} from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import { NODE_LAYER } from '../../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
 import type { InitialDiskContents } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { acceptance, IDENTITY, promise, snapshotOf } from './arbitrary.ts';
 

@@ -1,8 +1,8 @@
 // Wraps a file layer to inject a fault at the nth operation. An `error` fails only that operation.
 // A `kill` also fails all later ones, as if the process had died.
 
-import type { FileLayer, OpenFile } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
-import { withSyncedWrites } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
+import type { FileLayer, OpenFile } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
+import { withSyncedWrites } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
 
 /** The fault to inject. `at` counts only modifying operations, starting from 1. */
 export type Fault =

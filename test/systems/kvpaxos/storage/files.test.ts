@@ -4,8 +4,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { mixInt, hashToUnitInterval } from '../../../../src/base/hash.ts';
-import type { FilesOptions } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import type { FilesOptions } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import type { RecoveredRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
 import type {
   DiskEvent,

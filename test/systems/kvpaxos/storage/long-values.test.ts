@@ -1,8 +1,8 @@
 // Tests the file-backed disk with values as large as a segment.
 
 import { expect, test } from 'vitest';
-import type { FilesOptions } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import type { FilesOptions } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import type { DurableRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
 import type { InitialDiskContents } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { acceptance, IDENTITY, promise, snapshotOf } from './arbitrary.ts';

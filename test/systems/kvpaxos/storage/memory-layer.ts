@@ -2,8 +2,8 @@
 // directory changes.
 
 import { basename } from 'node:path';
-import type { FileLayer, OpenFile } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
-import { withSyncedWrites } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
+import type { FileLayer, OpenFile } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
+import { withSyncedWrites } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
 import { SECTOR } from '../../../../src/systems/kvpaxos/storage/sectors.ts';
 
 interface MemoryFile {

@@ -7,7 +7,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { InitialDiskContents } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { IDENTITY } from './arbitrary.ts';

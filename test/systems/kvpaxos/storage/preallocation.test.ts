@@ -1,8 +1,8 @@
 // Tests I/O errors during the preallocation of the next segment file.
 
 import { expect, test } from 'vitest';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
-import type { FileLayer } from '../../../../src/systems/kvpaxos/hosts/files/layer.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
+import type { FileLayer } from '../../../../src/systems/kvpaxos/runtime/files/layer.ts';
 import type { DiskEvent } from '../../../../src/systems/kvpaxos/storage/disk.ts';
 import { acceptance, IDENTITY, snapshotOf } from './arbitrary.ts';
 import { memoryLayer } from './memory-layer.ts';

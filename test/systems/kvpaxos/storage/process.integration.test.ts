@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { IDENTITY, promise } from './arbitrary.ts';
 
 const WRITER = fileURLToPath(new URL('fixtures/disk-writer.ts', import.meta.url));

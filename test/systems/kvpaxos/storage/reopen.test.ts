@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/hosts/files/files.ts';
+import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { acceptance, IDENTITY, snapshotOf } from './arbitrary.ts';
 import { memoryLayer } from './memory-layer.ts';
 

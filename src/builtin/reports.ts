@@ -1,0 +1,100 @@
+// Connects run records to the report plugin of the system that produced them.
+
+import * as narrative from '../lab/narrative/narrative.ts';
+import * as summary from '../lab/narrative/summary.ts';
+import * as report from '../report/report.ts';
+import type { RunRecord } from '../lab/run/record.ts';
+import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
+import type { SystemUnderTest } from '../lab/run/system.ts';
+import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
+import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
+import { STORE_REPORT_PLUGIN } from '../systems/kvpaxos/report/plugin.ts';
+import { replayForReport } from '../systems/kvpaxos/report/replay.ts';
+
+export {
+  explainBrokenRule,
+  formatBrokenRule,
+} from '../systems/kvpaxos/report/explanation/broken-rule.ts';
+
+const NO_PLUGIN: ReportPlugin = { faults: {} };
+
+const isStoreRun = ({ format }: RunRecord): boolean => (format as string) !== SYSTEM_RUN_FORMAT;
+
+/** Attaches the plugin. The result is for display only and must not be saved. */
+export function withPlugin(record: RunRecord): ReportedRun {
+  return { ...record, plugin: isStoreRun(record) ? STORE_REPORT_PLUGIN : NO_PLUGIN };
+}
+
+/** Returns the parts of a report that require executing the run again. */
+export function replayDetails(
+  record: RunRecord,
+  system?: SystemUnderTest,
+): Partial<RunReportOptions> {
+  if (isStoreRun(record)) return replayForReport(record, system);
+  const why =
+    'To step through the state of an object or a server, set the `state` option of its definition.';
+  return record.stateChanges === undefined ? { states: { kind: 'none', why } } : {};
+}
+
+/**
+ * Describes a run as lines of text: the setup, a timeline of events, the verdict and any
+ * conflicting operations. The timeline is more detailed if the record includes a trace.
+ *
+ * @param record - The run to describe, as returned by `runRecord`.
+ * @param linesMax - The number of timeline lines to keep. Omitted lines are replaced with a count.
+ * Default: `60`.
+ * @param hasVerdict - Whether to include the verdict line. Default: `true`.
+ * @example
+ * ```ts
+ * console.log(narrateRun(run).join('\n'));
+ * ```
+ */
+export function narrateRun(record: RunRecord, linesMax?: number, hasVerdict = true): string[] {
+  return narrative.narrateRun(withPlugin(record), linesMax, hasVerdict);
+}
+
+/** Summarizes the failure of a run in a few sentences, or explains any other verdict. */
+export const summarizeVerdict = (record: RunRecord): string =>
+  summary.summarizeVerdict(withPlugin(record));
+
+/**
+ * Renders the report of one run as a self-contained HTML document. Rejects with `HistoryError` if
+ * the run's history is malformed.
+ *
+ * @example
+ * ```ts
+ * const page = await renderRunReport(run, {
+ *   command: 'npx linlab replay scenario.json',
+ *   version: '1.0.0',
+ * });
+ * await writeFile('report.html', page);
+ * ```
+ */
+export async function renderRunReport(record: RunRecord, extra: RunReportOptions): Promise<string> {
+  return report.renderRunReport(withPlugin(record), extra);
+}
+
+/**
+ * Renders the report of a campaign as a self-contained HTML document. `findings[i]` holds the run
+ * of `campaign.findings[i]`, or null to list that finding without a timeline.
+ *
+ * @example
+ * ```ts
+ * const runs = campaign.findings.map(() => null);
+ * const page = await renderCampaignReport(campaign, runs, {
+ *   command: 'npx linlab run --seed 1',
+ *   version: '1.0.0',
+ * });
+ * await writeFile('report.html', page);
+ * ```
+ */
+export async function renderCampaignReport(
+  campaign: CampaignSummary,
+  findings: readonly (FindingReport | null)[],
+  extra: Pick<RunReportOptions, 'command' | 'version'>,
+): Promise<string> {
+  const reported = findings.map(
+    (finding) => finding && { ...finding, record: withPlugin(finding.record) },
+  );
+  return report.renderCampaignReport(campaign, reported, extra);
+}

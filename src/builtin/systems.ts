@@ -1,0 +1,52 @@
+// The systems that ship with linlab. The generic commands reach kvpaxos only through this directory.
+
+import type { CheckableOutcome } from '../lab/run/check-run.ts';
+import type { RunRecord } from '../lab/run/record.ts';
+import type { SystemUnderTest } from '../lab/run/system.ts';
+import { CLIENT_ANOMALIES } from '../systems/kvpaxos/testing/history/check.ts';
+import { clientChecksFor, modelOverrideFor } from '../systems/kvpaxos/testing/model-override.ts';
+import { isKvpaxosSystem, kvpaxos } from '../systems/kvpaxos/testing/system.ts';
+import { CORRECT_STORE, SYSTEMS } from '../systems/kvpaxos/testing/registry.ts';
+
+export { FAULT_KINDS as BUILT_IN_FAULTS } from '../systems/kvpaxos/testing/faults.ts';
+export { withDefaultWorkload } from '../systems/kvpaxos/testing/default-workload.ts';
+
+/** The system for a scenario that names none. */
+export const DEFAULT_SYSTEM = CORRECT_STORE.name;
+
+/** The systems that `--system` accepts by name. */
+export const BUILT_IN_SYSTEMS: readonly SystemUnderTest[] = SYSTEMS;
+
+export const findSystem = (name: string): SystemUnderTest | undefined =>
+  BUILT_IN_SYSTEMS.find((system) => system.name === name);
+
+/**
+ * Rebuilds a user's variant of a built-in system, so that it records its module URL and uses the
+ * hosts of this copy of linlab. Returns null for any other system.
+ */
+export function adoptVariant(system: SystemUnderTest, module: string): SystemUnderTest | null {
+  if (!isKvpaxosSystem(system)) return null;
+  const { name, description, expected, code } = system;
+  return kvpaxos({ name, description, expected, ...code, module });
+}
+
+/**
+ * Returns the model and the additional checks for a key-value history. If `recorded` reports an
+ * anomaly that depends on facts which a run record does not hold, the result keeps that anomaly.
+ */
+export function keyValueChecks(
+  history: RunRecord['history'],
+  recorded: RunRecord['judgement'] | null = null,
+): Pick<CheckableOutcome, 'model' | 'witness' | 'complaint' | 'undecided'> {
+  const checks = clientChecksFor(history);
+  if (typeof recorded?.anomaly !== 'string' || !Object.hasOwn(CLIENT_ANOMALIES, recorded.anomaly))
+    return checks;
+  const { anomaly, explanation: sentence, core } = recorded;
+  return { complaint: { anomaly, sentence, core }, ...checks };
+}
+
+/** Returns the model for a history that needs more than single-key operations. */
+export const extendedModelOf = (history: RunRecord['history']): CheckableOutcome['model'] =>
+  modelOverrideFor(history).model;
+
+export { ZEROMQ_PROBE } from '../systems/kvpaxos/testing/zeromq/probe.ts';

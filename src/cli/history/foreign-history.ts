@@ -1,0 +1,38 @@
+// Reads histories written by other tools and converts them to linlab's format.
+
+import { detectFormat, FormatError, readHistory, writeLinlab } from 'linlab/porcupine/formats';
+import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
+import { InputError } from '../../base/input-error.ts';
+import { CliError } from '../io/errors.ts';
+
+/** Returns the history in linlab's format. Throws CliError if that format cannot hold it. */
+export function toLinlabHistory(history: HistoryFile, name: string): string {
+  try {
+    return writeLinlab(history);
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+    const message = `${name} has keys or an initial state that linlab's history format cannot represent. Use "porcupine-ts check" to check this file.`;
+    throw new CliError('input', message, name);
+  }
+}
+
+export function isForeignHistory(text: string, name: string): boolean {
+  try {
+    return text.trim() !== '' && detectFormat(text, name) !== 'linlab';
+  } catch (error) {
+    if (error instanceof FormatError) return false;
+    throw error;
+  }
+}
+
+/** Parses a history in another tool's format. Throws InputError if the text is malformed. */
+export function readForeignHistory(text: string, name: string, options: ReadOptions): HistoryFile {
+  try {
+    return readHistory(text, name, options);
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+    const { line, column, expected, message } = error;
+    const detail = message.slice(`${name}:${String(line)}:${String(column)}: `.length);
+    throw new InputError(name, [{ line, column, field: '', expected, text: detail }]);
+  }
+}

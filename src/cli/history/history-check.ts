@@ -1,0 +1,374 @@
+// Checks a recorded history and prints the result as text or JSON.
+
+import type { CheckResult, Evidence, History, HistoryEvidence, KvInput } from 'linlab/porcupine';
+import {
+  checkOperations,
+  describeEvidence,
+  evidenceOfEvents,
+  evidenceOfOperations,
+  minimalCore,
+  models,
+  operationsOf,
+  pairEvents,
+} from 'linlab/porcupine';
+import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
+import { nilWarnings } from 'linlab/porcupine/formats';
+import { stringifyExactly } from 'linlab/porcupine/text';
+import type { RunOutcome } from '../../lab/run/outcome.ts';
+import type { GuaranteeResult, SessionMapping } from '../../lab/run/guarantees.ts';
+import type { CheckableOutcome, Verdict } from '../../lab/run/check-run.ts';
+import { checkRun } from '../../lab/run/check-run.ts';
+import type { Guarantee } from '../../lab/scenario/guarantee.ts';
+import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
+import type { SpecName } from '../../schemas/specs.ts';
+import { parseHistory } from '../../builtin/formats.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { exitCodeOfVerdict } from '../io/exit-codes.ts';
+import { toLinlabHistory, isForeignHistory, readForeignHistory } from './foreign-history.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson } from '../io/io.ts';
+import { pluralize, formatGuaranteeResults, colorVerdict } from '../output/format.ts';
+import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
+
+/** The output of `check --json` and `recheck --json`. */
+export interface CheckOutput {
+  readonly format: 'linlab/check@1';
+  readonly spec: SpecName;
+  readonly verdict: Verdict;
+  readonly anomaly: string | null;
+  /** Number of operations checked. Failed operations have no effect and are excluded. */
+  readonly operations: number;
+  /** Event indexes of the invocations of the conflicting operations. */
+  readonly conflict: readonly number[];
+  readonly explanation: string;
+  /**
+   * The result for each guarantee. Present if a guarantee other than linearizability was requested.
+   */
+  readonly guarantees?: readonly GuaranteeOutput[];
+  /** Statistics on how much the history exercised the system. Present if the check passed. */
+  readonly evidence?: Evidence;
+  /**
+   * True if the check passed, but the history exercised too little for the pass to be meaningful.
+   */
+  readonly inconclusive?: boolean;
+  readonly warnings?: readonly string[];
+}
+
+/** The result of checking a history against one guarantee. */
+interface GuaranteeOutput {
+  readonly guarantee: Guarantee;
+  readonly verdict: GuaranteeResult['verdict'];
+  readonly explanation: string;
+  readonly conflict: readonly number[];
+}
+
+/** The guarantees, session mapping and budget for checking a history. */
+export interface HistoryCheckOptions {
+  readonly guarantees: readonly Guarantee[];
+  readonly sessionOf: SessionMapping;
+  /** Maximum number of states that each check may explore, or null for the default. */
+  readonly statesMax: number | null;
+}
+
+const DEFAULT_CHECK_OPTIONS: HistoryCheckOptions = {
+  guarantees: LINEARIZABLE,
+  sessionOf: (process) => process,
+  statesMax: null,
+};
+
+/** The flags that `check` and `recheck` share. */
+export interface HistoryFlags {
+  readonly guarantee?: readonly Guarantee[];
+  readonly clients?: number;
+  readonly checkBudget?: number;
+  readonly strict?: true;
+  readonly json?: true;
+}
+
+export function checkOptionsFromFlags(
+  flags: HistoryFlags,
+  defaults: HistoryCheckOptions = DEFAULT_CHECK_OPTIONS,
+): HistoryCheckOptions {
+  const { guarantee: guarantees = defaults.guarantees, clients, checkBudget = null } = flags;
+  const sessionOf: SessionMapping =
+    clients === undefined ? defaults.sessionOf : (process) => process % clients;
+  return { guarantees, sessionOf, statesMax: checkBudget };
+}
+
+export interface CheckedHistory {
+  readonly output: CheckOutput;
+  readonly history: History<unknown, unknown>;
+  /**
+   * The original history, if another tool wrote the file. Unlike `history`, the original includes
+   * failed operations.
+   */
+  readonly foreign?: HistoryFile;
+  readonly warnings?: readonly string[];
+}
+
+/**
+ * The default limit on explored states per check. Reaching the limit takes a few minutes, and each
+ * state uses memory.
+ */
+const STATES_MAX = 20_000_000;
+
+/**
+ * Converts indexes into `operationsOf(history)` to the event indexes of those operations'
+ * invocations.
+ */
+export function invocationsOf(
+  history: History<unknown, unknown>,
+  core: readonly number[],
+): readonly number[] {
+  const effective = pairEvents(history).filter(({ outcome }) => outcome !== 'fail');
+  return core.flatMap((index) => effective[index]?.invokeIndex ?? []);
+}
+
+function explain(result: CheckResult): string {
+  switch (result.verdict) {
+    case 'linearizable':
+      return 'every operation appears to take effect atomically between its call and its return';
+    case 'unknown':
+      return `the checker stopped after ${result.states.toLocaleString('en')} states (${result.cause})`;
+    case 'violation': {
+      const partition = result.partition === '' ? '' : ` on ${JSON.stringify(result.partition)}`;
+      return `no valid order of the operations${partition} produces the observed results`;
+    }
+  }
+}
+
+/**
+ * Checks a history for linearizability against the built-in model for `spec`. The history's inputs
+ * and outputs must have that model's types.
+ */
+function checkAgainstModel(
+  spec: SpecName,
+  history: History<unknown, unknown>,
+  statesMax: number | null,
+): CheckedHistory {
+  // The `kv` model of porcupine-ts supports only single-key operations, so use linlab's model if
+  // the history needs more.
+  const kvModel = spec === 'kv' ? extendedModelOf(history as KvHistory) : undefined;
+  const model = (kvModel ?? models[spec]) as Parameters<
+    typeof checkOperations<unknown, unknown, unknown>
+  >[0];
+  const operations = operationsOf(history);
+  const options = { maxStates: statesMax ?? STATES_MAX };
+  const result = checkOperations(model, operations, options);
+  const { verdict } = result;
+  const core =
+    verdict === 'violation' ? minimalCore(model, operations, { ...options, result }).core : [];
+  const output: CheckOutput = {
+    format: 'linlab/check@1',
+    spec,
+    verdict,
+    anomaly: verdict === 'violation' ? 'non-linearizable' : null,
+    operations: operations.length,
+    conflict: invocationsOf(history, core),
+    explanation: explain(result),
+  };
+  return { output, history };
+}
+
+/** Parses and checks the text of a history file in any supported format. Throws InputError. */
+export function checkHistoryText(
+  text: string,
+  fileName: string,
+  spec: SpecName,
+  checkOptions: HistoryCheckOptions,
+  nil?: ReadOptions['nil'],
+): CheckedHistory {
+  if (!isForeignHistory(text, fileName)) {
+    const warnings = nil ? ['--nil has no effect: the linlab format does not use it'] : [];
+    return { ...checkLinlabText(text, fileName, spec, checkOptions), warnings };
+  }
+  const read = (options: ReadOptions): HistoryFile =>
+    readForeignHistory(text, fileName, { model: spec, ...options });
+  const foreign = read(nil ? { nil } : {});
+  const checked = checkLinlabText(toLinlabHistory(foreign, fileName), fileName, spec, checkOptions);
+  const { verdict } = checked.output;
+  const nilReadWarnings: string[] = [];
+  if (isLinearizabilityOnly(checkOptions.guarantees) && verdict !== 'holds') {
+    nilReadWarnings.push(
+      ...nilWarnings(foreign, verdict, read, { maxStates: checkOptions.statesMax ?? STATES_MAX }),
+    );
+  } else if (foreign.nil) {
+    nilReadWarnings.push(
+      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
+    );
+  }
+  return { ...checked, foreign, warnings: [...(foreign.warnings ?? []), ...nilReadWarnings] };
+}
+
+function checkLinlabText(
+  text: string,
+  fileName: string,
+  spec: SpecName,
+  checkOptions: HistoryCheckOptions,
+): CheckedHistory {
+  const { guarantees, statesMax } = checkOptions;
+  if (isLinearizabilityOnly(guarantees)) {
+    const events: History<{ readonly kind: string }, unknown> = parseHistory(text, fileName, spec);
+    // The events of a watch need a check of their own.
+    const hasWatches = events.some(({ input }) => input?.kind === 'watch-keys');
+    if (!hasWatches) return checkAgainstModel(spec, events, statesMax);
+  }
+  const history =
+    spec === 'kv'
+      ? parseHistory(text, fileName, spec)
+      : asKvEvents(parseHistory(text, fileName, spec));
+  return checkKvHistory(history, spec, checkOptions, {
+    failures: [],
+    ...keyValueChecks(history),
+  });
+}
+
+type KvHistory = RunOutcome['history'];
+
+type RegisterEvent = ReturnType<typeof parseHistory<'cas-register'>>[number];
+
+const REGISTER = 'register';
+
+function asText(value: unknown): string | null {
+  return value === null ? null : JSON.stringify(value);
+}
+
+function toKvWrite(value: unknown): KvInput {
+  const text = asText(value);
+  if (text === null) return { kind: 'delete', key: REGISTER };
+  return { kind: 'put', key: REGISTER, value: text };
+}
+
+/**
+ * Maps a register operation to a key-value operation. A key-value `cas` cannot write null, so a
+ * compare-and-swap to null becomes an unconditional delete. Dropping the comparison may hide a
+ * violation, but never causes a false one.
+ */
+function asKvInput(input: NonNullable<RegisterEvent['input']>, hasFailed: boolean): KvInput {
+  switch (input.kind) {
+    case 'read':
+      return { kind: 'get', key: REGISTER };
+    case 'write':
+      return toKvWrite(input.value);
+    case 'cas': {
+      const to = asText(input.to);
+      if (to === null && !hasFailed) return { kind: 'delete', key: REGISTER };
+      return { kind: 'cas', key: REGISTER, from: asText(input.from), to: to ?? '' };
+    }
+  }
+}
+
+/**
+ * Converts a register history to a key-value history with a single key. The initial value, null,
+ * maps to an absent key.
+ */
+function asKvEvents(events: readonly RegisterEvent[]): KvHistory {
+  const isRead = new Map<number, boolean>();
+  const failed = new Set(
+    pairEvents(events).flatMap(({ operation, invokeIndex }) =>
+      operation?.return !== null && operation?.output === false ? [invokeIndex] : [],
+    ),
+  );
+  return events.map(({ input, output, ...event }, index) => {
+    if (input !== undefined) isRead.set(event.process, input.kind === 'read');
+    const result = isRead.get(event.process) === true ? asText(output) : output;
+    return {
+      ...event,
+      ...(input === undefined ? {} : { input: asKvInput(input, failed.has(index)) }),
+      ...(output === undefined
+        ? {}
+        : { output: typeof result === 'number' ? null : (result ?? null) }),
+    };
+  });
+}
+
+/** Checks a key-value history against the requested guarantees. */
+export function checkKvHistory(
+  history: KvHistory,
+  spec: SpecName,
+  { guarantees, sessionOf, statesMax }: HistoryCheckOptions,
+  runData: Omit<CheckableOutcome, 'history'> = { failures: [] },
+): CheckedHistory {
+  const judgement = checkRun({ history, ...runData }, guarantees, sessionOf, statesMax);
+  const { verdict, anomaly, explanation, core, guarantees: guaranteeResults } = judgement;
+  const guaranteeOutputs = guaranteeResults?.map(({ core: indexes, ...entry }) => {
+    return { ...entry, conflict: invocationsOf(history, indexes) };
+  });
+  const output: CheckOutput = {
+    format: 'linlab/check@1',
+    spec,
+    verdict,
+    anomaly,
+    operations: operationsOf(history).length,
+    conflict: invocationsOf(history, core),
+    explanation,
+    ...(guaranteeOutputs === undefined ? {} : { guarantees: guaranteeOutputs }),
+  };
+  return { output, history };
+}
+
+function conflictLine(history: History<unknown, unknown>, invokeIndex: number): string {
+  const paired = pairEvents(history).find((entry) => entry.invokeIndex === invokeIndex);
+  const invocation = history[invokeIndex];
+  const completion = history[paired?.completeIndex ?? -1];
+  const until = completion === undefined ? 'with no response' : `until ${String(completion.time)}`;
+  const response =
+    paired?.outcome === 'ok' ? stringifyExactly(completion?.output ?? null) : 'outcome unknown';
+  const timing = `event ${String(invokeIndex)}, from ${String(invocation?.time)} ${until}`;
+  const caller = `process ${String(invocation?.process)}`;
+  return `  ${caller}: ${stringifyExactly(invocation?.input)} → ${response} (${timing})`;
+}
+
+function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
+  if (foreign === undefined) return evidenceOfEvents(history);
+  return evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed);
+}
+
+/**
+ * Adds warnings and, if the check passed, statistics on how much the history exercised the system.
+ * With `--strict`, a history that exercised too little gets the verdict `unknown`.
+ */
+function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
+  const { output } = checked;
+  const warnings = [...(checked.warnings ?? [])];
+  if (clients !== undefined && output.guarantees === undefined) {
+    warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
+  }
+  const isPass = output.verdict === 'linearizable' || output.verdict === 'holds';
+  if (!isPass) return { ...output, inconclusive: false, warnings };
+  const { evidence, warnings: gaps } = evidenceOf(checked);
+  const inconclusive = gaps.length > 0;
+  const pass = { ...output, evidence, inconclusive, warnings: [...warnings, ...gaps] };
+  if (!inconclusive || !strict) return pass;
+  return {
+    ...pass,
+    verdict: 'unknown',
+    explanation:
+      'no violation was found, but the history has too little evidence for a conclusive pass',
+  };
+}
+
+/** Prints the check result and returns the exit code. */
+export function printCheckedHistory(
+  io: Io,
+  checked: CheckedHistory,
+  flags: HistoryFlags,
+): ExitCode {
+  const output = finalOutput(checked, flags);
+  const { verdict, anomaly, operations, explanation, conflict, guarantees = [] } = output;
+  if (flags.json) {
+    printJson(io, output);
+    return exitCodeOfVerdict(verdict);
+  }
+  const anomalySuffix = anomaly === null ? '' : `: ${anomaly}`;
+  print(io, colorVerdict(colorsFor(io, io.stdout), verdict, verdict + anomalySuffix));
+  print(io, `${pluralize(operations, 'operation')}; ${explanation}`);
+  if (conflict.length > 0) print(io, 'Conflicting operations:');
+  for (const index of conflict) print(io, conflictLine(checked.history, index));
+  for (const line of formatGuaranteeResults(colorsFor(io, io.stdout), guarantees)) print(io, line);
+  if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
+  for (const warning of output.warnings ?? []) print(io, `warning: ${warning}`);
+  if (output.inconclusive && !flags.strict)
+    print(io, 'With --strict, an inconclusive pass exits with code 2.');
+  return exitCodeOfVerdict(verdict);
+}

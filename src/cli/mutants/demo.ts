@@ -1,0 +1,211 @@
+// `linlab demo` runs two campaigns in about a minute. First, unmodified kvpaxos passes over real
+// sockets. Then linlab catches a mutant with one broken rule, shrinks the failure and explains it.
+
+import { PORTFOLIO } from '../../lab/generate/strategies.ts';
+import type { HostName } from '../../lab/run/system.ts';
+import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
+import { narrateRun } from '../../builtin/reports.ts';
+import type { KvpaxosSystem } from '../../systems/kvpaxos/testing/system.ts';
+import { CORRECT_STORE, SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { describeHostErrors } from '../campaign/host-errors.ts';
+import type { CampaignConfig, FinishedCampaign } from '../campaign/campaign.ts';
+import { newCampaignId, performCampaign, reportUnsavedFindings } from '../campaign/campaign.ts';
+import type { Context } from '../io/context.ts';
+import type { ExitCode } from '../io/exit-codes.ts';
+import { EXIT } from '../io/exit-codes.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
+import { formatReplayCommand } from '../output/replay-command.ts';
+import {
+  pluralize,
+  formatDecimal,
+  describeConfirmed,
+  describeSize,
+  colorVerdict,
+  verdictCounts,
+} from '../output/format.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+
+export interface DemoFlags {
+  readonly seed: number;
+  readonly time: number;
+  readonly host: HostName;
+  readonly out: string;
+  readonly json?: true;
+}
+
+/**
+ * This mutant applies an append twice, a failure that is easy to understand without knowing Paxos.
+ */
+const MUTANT_NAME = 'kvpaxos:no-dedup';
+
+const MUTANT_SECONDS = 45;
+const REPLICAS = 3;
+
+type PhaseOptions = Pick<CampaignConfig, 'system' | 'out' | 'secondsMax' | 'findingsMax'>;
+
+async function runPhase(
+  io: Io,
+  signal: AbortSignal,
+  flags: DemoFlags,
+  phase: PhaseOptions,
+): Promise<FinishedCampaign> {
+  const { seed, host } = flags;
+  const name = phase.system.name;
+  const rerunCommand = (cases: number): string =>
+    `${io.command} run --system ${name} --host ${host} --seed ${String(seed)} --cases ${String(Math.max(1, cases))}`;
+  const singleWorker = { id: newCampaignId(), workers: 1, redis: null };
+  const execution = { shard: { index: 1, of: 1 }, ...singleWorker, resumed: null, corpus: null };
+  const defaults = {
+    ...execution,
+    casesMax: null,
+    plateauCases: null,
+    plateauChance: null,
+    replicas: REPLICAS,
+    strategies: PORTFOLIO,
+    guarantees: LINEARIZABLE,
+    statesMax: null,
+    systemGiven: name,
+  };
+  const options = { ...phase, ...defaults, seed, host, signal, rerunCommand };
+  return performCampaign(io, { ...options, json: flags.json === true });
+}
+
+/**
+ * Returns whether every case was linearizable and the campaign exercised the system enough for that
+ * result to be meaningful.
+ */
+export function hasPassed({
+  result,
+  folder,
+  output,
+}: Pick<FinishedCampaign, 'result' | 'folder' | 'output'>): boolean {
+  const { cases, verdicts, broken } = result;
+  const allPassed = verdicts.linearizable === cases && broken.length === 0;
+  const hasEvidence = cases > 0 && output.vacuous === undefined;
+  return hasEvidence && allPassed && folder.findings.length === 0;
+}
+
+/**
+ * Returns whether the campaign found a failure whose shrunk scenario also reproduced over real
+ * sockets.
+ */
+export function isCaught({ folder }: Pick<FinishedCampaign, 'folder'>): boolean {
+  return folder.findings.some(({ confirmed }) => confirmed.zeromq === true);
+}
+
+function printPhase(io: Io, passed: boolean, { result, folder, broken }: FinishedCampaign): void {
+  const { system, cases, casesPerSecond } = result;
+  const findingCount = pluralize(folder.findings.length, 'finding');
+  const summary = `${pluralize(cases, 'case')} (${formatDecimal(casesPerSecond)}/s): ${verdictCounts(result)}, ${findingCount}`;
+  const verdict = passed ? 'linearizable' : 'violation';
+  print(io, colorVerdict(colorsFor(io, io.stdout), verdict, `${system}: ${summary}`));
+  for (const gap of describeGaps(result)) print(io, `  inconclusive: ${gap}`);
+  for (const line of describeHostErrors(broken)) print(io, `  ${line}`);
+}
+
+function printFinding(io: Io, { folder, output, closeResult }: FinishedCampaign): void {
+  const [finding] = folder.findings;
+  const path = output.findings[0]?.scenario;
+  if (finding === undefined || path === undefined) return;
+  const runs = pluralize(finding.shrinkRuns, 'run');
+  print(io, `  ${finding.anomaly}, ${describeConfirmed(finding)}`);
+  print(io, `  shrunk in ${runs} to ${describeSize(finding.scenario)}\n`);
+  for (const line of narrateRun(finding.record)) print(io, line);
+  print(
+    io,
+    `\nreport:  ${closeResult.report ?? 'could not be written'}\nreplay:  ${formatReplayCommand(io, path, finding.record, folder.systemGiven)}`,
+  );
+}
+
+function mutantSystem(): KvpaxosSystem {
+  return SYSTEMS.find(({ name }) => name === MUTANT_NAME) ?? CORRECT_STORE;
+}
+
+/** The output of `demo --json`. */
+export interface DemoOutput {
+  readonly format: 'linlab/demo@1';
+  readonly sound: CampaignOutput;
+  /**
+   * The campaign against the mutant, or null if the demo was interrupted before that campaign
+   * started.
+   */
+  readonly planted: CampaignOutput | null;
+  /** True if unmodified kvpaxos passed and the mutant was caught. */
+  readonly ok: boolean;
+}
+
+interface DemoResults {
+  readonly unmodified: FinishedCampaign;
+  readonly mutated: FinishedCampaign | null;
+  readonly interrupted: boolean;
+}
+
+async function runBothPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
+  const signal = io.listenForInterrupt();
+  const printsText = flags.json !== true;
+  const mutant = mutantSystem();
+  const length = `${String(flags.time)} s of generated cases`;
+  if (printsText) printStderr(io, `1 of 2: unmodified kvpaxos on ${flags.host}, ${length}`);
+  const unmodified = await runPhase(io, signal, flags, {
+    system: CORRECT_STORE,
+    out: `${flags.out}/sound`,
+    secondsMax: flags.time,
+    findingsMax: null,
+  });
+  if (printsText) printPhase(io, hasPassed(unmodified), unmodified);
+  if (signal.aborted) return { unmodified, mutated: null, interrupted: true };
+  if (printsText)
+    printStderr(
+      io,
+      `\n2 of 2: the same cases on a mutant with one broken rule: ${mutant.description}`,
+    );
+  const mutated = await runPhase(io, signal, flags, {
+    system: mutant,
+    out: flags.out,
+    secondsMax: MUTANT_SECONDS,
+    findingsMax: 1,
+  });
+  const caught = isCaught(mutated);
+  if (printsText) print(io, caught ? `✓ ${mutant.name}: caught` : `✗ ${mutant.name}: NOT caught`);
+  if (printsText) printFinding(io, mutated);
+  return { unmodified, mutated, interrupted: signal.aborted };
+}
+
+function printConclusion(io: Io, { unmodified, mutated, interrupted }: DemoResults): void {
+  const colors = colorsFor(io, io.stdout);
+  if (interrupted) {
+    const part = mutated === null ? '; part 2 of 2, the mutant, did not run' : ' in part 2 of 2';
+    return print(io, colorVerdict(colors, 'unknown', `interrupted${part}`));
+  }
+  if (hasPassed(unmodified) && mutated !== null && isCaught(mutated)) {
+    return print(
+      io,
+      colorVerdict(colors, 'linearizable', 'unmodified kvpaxos passed, and the mutant was caught'),
+    );
+  }
+  const reason = hasPassed(unmodified)
+    ? 'the mutant was not caught'
+    : 'unmodified kvpaxos did not pass';
+  print(io, colorVerdict(colors, 'violation', reason));
+}
+
+export async function demoCommand({ io }: Context, flags: DemoFlags): Promise<ExitCode> {
+  const results = await runBothPhases(io, flags);
+  const { unmodified, mutated, interrupted } = results;
+  const ok = hasPassed(unmodified) && mutated !== null && isCaught(mutated);
+  if (flags.json === true) {
+    const planted = mutated?.output ?? null;
+    const output: DemoOutput = { format: 'linlab/demo@1', sound: unmodified.output, planted, ok };
+    printJson(io, output);
+  } else printConclusion(io, results);
+  const log = (text: string): void =>
+    flags.json === true ? printStderr(io, text) : print(io, text);
+  const phases = mutated === null ? [unmodified] : [unmodified, mutated];
+  for (const phase of phases) reportUnsavedFindings(io, phase, log);
+  if (phases.some(({ closeResult }) => closeResult.problem !== null)) return EXIT.internal;
+  if (interrupted) return EXIT.interrupted;
+  if (ok) return EXIT.linearizable;
+  return unmodified.folder.findings.length > 0 ? EXIT.violation : EXIT.unknown;
+}

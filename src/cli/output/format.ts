@@ -1,0 +1,226 @@
+// Formats scenarios, findings and campaign statistics for command output.
+
+import { shellQuote as quotedWord } from '../../base/shell.ts';
+import { printable } from 'linlab/porcupine';
+import type { CampaignResult } from '../../lab/campaign/campaign.ts';
+import type { Coverage } from '../../lab/campaign/coverage.ts';
+import { newCoverageByStrategy } from '../../lab/campaign/coverage-attribution.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
+import type { Finding } from '../../lab/campaign/finding.ts';
+import { EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/batch.ts';
+import { NOVELTY } from '../../lab/generate/strategies.ts';
+import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
+import { describeRate } from '../../lab/run/rate.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
+import type { ExhaustedBudget, Verdict } from '../../lab/run/check-run.ts';
+import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { countPlannedOperations } from '../../lab/scenario/size.ts';
+import type { FindingOutput } from '../../schemas/output.ts';
+import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
+import type { Colors } from '../io/io.ts';
+import { pluralize, formatDecimal, formatPercent } from './numbers.ts';
+
+export { pluralize, formatDecimal, formatPercent };
+
+export function shrunkSize(scenario: Scenario): FindingOutput['shrunk'] {
+  return {
+    operations: countPlannedOperations(scenario),
+    faults: scenario.faults.length,
+    overrides: scenario.overrides.length,
+    replicas: scenario.replicas,
+    clients: scenario.clients.length,
+  };
+}
+
+export function describeSize(scenario: Scenario): string {
+  const { operations, faults, overrides, replicas, clients } = shrunkSize(scenario);
+  const parts = [
+    pluralize(operations, 'operation'),
+    pluralize(faults, 'fault'),
+    pluralize(overrides, 'override'),
+    pluralize(clients, 'client'),
+    pluralize(replicas, 'replica'),
+  ];
+  return parts.join(', ');
+}
+
+/** Summarizes the elements of a failing scenario, such as `2 operations, 1 lost reply`. */
+export function summarizeScenario(scenario: Scenario): string {
+  const { operations, faults } = shrunkSize(scenario);
+  const parts = [
+    pluralize(operations, 'operation'),
+    ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
+    ...summarizeOverrides(scenario.overrides),
+  ];
+  return parts.join(', ');
+}
+
+export function verdictCounts({
+  verdicts,
+  guarantees,
+}: Pick<CampaignResult, 'verdicts' | 'guarantees'>): string {
+  const { linearizable, holds, violation, unknown } = verdicts;
+  const passed = isLinearizabilityOnly(guarantees)
+    ? `${linearizable.toLocaleString('en')} linearizable`
+    : `${holds.toLocaleString('en')} satisfied ${guarantees.join(', ')}`;
+  return `${passed}, ${pluralize(violation, 'violation')}, ${unknown.toLocaleString('en')} unknown`;
+}
+
+const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
+  linearizable: '✓',
+  holds: '✓',
+  violation: '✗',
+  unknown: '?',
+};
+
+export function colorVerdict(colors: Colors, verdict: Verdict, text: string): string {
+  const line = `${VERDICT_SYMBOLS[verdict]} ${text}`;
+  switch (verdict) {
+    case 'linearizable':
+    case 'holds':
+      return colors.green(line);
+    case 'violation':
+      return colors.red(line);
+    case 'unknown':
+      return colors.yellow(line);
+  }
+}
+
+/** Formats one line with the result of each guarantee. */
+export function formatGuaranteeResults(
+  colors: Colors,
+  results: readonly Omit<GuaranteeResult, 'core'>[],
+): string[] {
+  return results.map(({ guarantee, verdict, explanation }) => {
+    const reason = verdict === 'holds' ? '' : `: ${explanation}`;
+    return colorVerdict(colors, verdict, `${guarantee} ${GUARANTEE_LABELS[verdict]}${reason}`);
+  });
+}
+
+const GUARANTEE_LABELS = {
+  holds: 'holds',
+  violation: 'is violated',
+  unknown: 'is undecided',
+} as const;
+
+/** Formats one line per guarantee with the number of cases for each verdict. */
+export function formatGuaranteeCounts({
+  kept,
+  guarantees,
+}: Pick<CampaignResult, 'kept' | 'guarantees'>) {
+  if (isLinearizabilityOnly(guarantees)) return [];
+  return guarantees.map((guarantee) => {
+    const { holds, violation, unknown } = kept[guarantee] ?? EMPTY_GUARANTEE_COUNTS;
+    const counts = [holds, violation, unknown].map((count) => count.toLocaleString('en'));
+    const [held = '', violated = '', undecided = ''] = counts;
+    return `${guarantee}: holds in ${held}, violated in ${violated}, unknown in ${undecided}`;
+  });
+}
+
+type Confirmation = Pick<Finding, 'confirmed' | 'rate'> & {
+  readonly scenario: { readonly format: string };
+};
+
+export function describeConfirmed({ confirmed, rate, scenario }: Confirmation): string {
+  if (rate?.runs === 0) return 'seen once, reproduction rate not measured';
+  if (rate !== null) return `reproduced in ${describeRate(rate)}`;
+  switch (confirmed.zeromq) {
+    case true:
+      return 'confirmed over ZeroMQ';
+    case false:
+      return 'result DIFFERS over ZeroMQ';
+    case null:
+      // Only kvpaxos failures are confirmed by a replay over ZeroMQ, so do not report a missing
+      // confirmation for another system.
+      if ((scenario.format as string) === SYSTEM_SCENARIO_FORMAT) return 'replays exactly';
+      return 'not confirmed: the ZeroMQ host failed or the system does not support it';
+  }
+}
+
+/** Escapes unprintable characters with the `$'…'` quoting of bash and zsh. */
+function quoteAnsiC(argument: string): string {
+  const escaped = argument
+    .replace(/[\\']/g, '\\$&')
+    .replaceAll('\n', '\\n')
+    .replaceAll('\t', '\\t');
+  return `$'${printable(escaped.replaceAll('\r', '\\r'))}'`;
+}
+
+/** Quotes a command-line argument if a shell would otherwise split or interpret it. */
+export function quoteArgument(argument: string): string {
+  if (/[\n\t]/.test(argument) || printable(argument) !== argument) return quoteAnsiC(argument);
+  return quotedWord(argument);
+}
+
+/**
+ * Summarizes a campaign's coverage in one line. `marks` lists all of the system's coverage points.
+ */
+export function coverageLine(
+  coverage: Coverage,
+  cases: number,
+  marks: readonly string[],
+  hasFaults: boolean,
+): string {
+  const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
+  const share = (part: number, whole: number): string =>
+    `${String(Math.floor((100 * part) / Math.max(1, whole)))} %`;
+  const parts = [`${share(ok, ok + fail + info)} of operations ok`];
+  if (hasFaults || faultyWrites > 0)
+    parts.push(`writes overlapped faults in ${share(faultyWrites, cases)} of cases`);
+  if (leaderChanges !== null)
+    parts.push(`leaders changed in ${share(leaderChanges, cases)} of cases`);
+  if (marks.length > 0) {
+    const reached = marks.filter((mark) => coverage.marks[mark] !== undefined).length;
+    parts.push(`${String(reached)} of ${String(marks.length)} coverage points`);
+  }
+  return parts.join(', ');
+}
+
+/**
+ * Formats each strategy's share of the cases and the new coverage that it found. Returns no lines
+ * unless the campaign used the coverage-guided `novelty` strategy.
+ */
+export function strategyLines(result: CampaignResult): string[] {
+  const { mix, cases } = result;
+  const newCoverage = newCoverageByStrategy(result);
+  const shares = Object.entries(mix.strategies).sort(([, left], [, right]) => right - left);
+  if (mix.strategies[NOVELTY] === undefined) return [];
+  const parts = shares.map(([name, count]) => {
+    return `${name} ${formatPercent(count / Math.max(1, cases))} (${formatDecimal(newCoverage[name] ?? 0)} new)`;
+  });
+  return [`share of cases and new coverage by strategy: ${parts.join(', ')}`];
+}
+
+/**
+ * Returns a higher limit on explored states, to suggest when the checker reached its limit without
+ * a verdict.
+ */
+export const suggestedStateBudget = ({ statesMax }: Pick<ExhaustedBudget, 'statesMax'>): number =>
+  statesMax * 10;
+
+/**
+ * Returns the flag that multiplies the exhausted limit by ten: either the run's step limit or the
+ * checker's limit on explored states.
+ */
+export function formatLargerBudgetFlag(budget: {
+  readonly statesMax: number;
+  readonly stepsMax?: number;
+}): string {
+  const { statesMax, stepsMax } = budget;
+  if (stepsMax !== undefined) return `--step-budget ${String(stepsMax * 10)}`;
+  return `--check-budget ${String(suggestedStateBudget({ statesMax }))}`;
+}
+
+/**
+ * Returns the exhausted budget that caused a run's `unknown` verdict, or null if no budget ran out.
+ */
+export function exhaustedBudgetOf({
+  judgement,
+  isCutShort,
+  steps,
+}: RunRecord): Parameters<typeof formatLargerBudgetFlag>[0] | null {
+  if (judgement.verdict !== 'unknown') return null;
+  if (judgement.gaveUp !== undefined) return judgement.gaveUp;
+  return isCutShort === true ? { statesMax: 0, stepsMax: steps } : null;
+}

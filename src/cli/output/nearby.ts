@@ -1,0 +1,32 @@
+// When a saved failure passes on replay, linlab searches similar ("nearby") schedules for the same
+// bug. This module formats the result of that search as JSON or text.
+
+import type { VariationResult } from '../../lab/replay/search.ts';
+import type { NearbyOutput } from '../../schemas/output.ts';
+import { pluralize } from './format.ts';
+
+export function nearbyOutput({ variations, passed, failure }: VariationResult): NearbyOutput {
+  const verdict = failure !== null ? 'violation' : passed > 0 ? 'holds' : 'unknown';
+  return { verdict, signature: failure?.judgement.signature ?? null, variations, passed };
+}
+
+/**
+ * Describes a search result in one line. `expectedSignature` is the signature of the saved failure,
+ * if the file has one.
+ */
+export function describeNearby(nearby: NearbyOutput, expectedSignature: string | null): string {
+  const { verdict, signature, variations, passed } = nearby;
+  const variationCount = pluralize(variations, 'variation');
+  if (verdict === 'unknown') {
+    return `inconclusive: the saved schedule passes, but none of ${variationCount} completed a call and reached a verdict; check the system's errors, raise --budget, or skip the search with --exact`;
+  }
+  if (signature === null) {
+    const rest = variations === passed ? '' : `; ${String(variations - passed)} had no verdict`;
+    return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${rest}`;
+  }
+  const mismatch =
+    expectedSignature === null || expectedSignature === signature
+      ? ''
+      : `, although the file expects ${expectedSignature}`;
+  return `still failing: the saved schedule passes, but a nearby one fails with ${signature}${mismatch} (${variationCount} tried)`;
+}

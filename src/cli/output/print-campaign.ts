@@ -1,0 +1,197 @@
+// Prints a campaign's result as text.
+
+import {
+  describeAnomaly,
+  describeStopReason,
+  describeStatus,
+  sortFindings,
+} from '../../report/report.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { findSystem } from '../../builtin/systems.ts';
+import { summarizeVerdict } from '../../builtin/reports.ts';
+import { describeHostErrors } from '../campaign/host-errors.ts';
+import type { FinishedCampaign } from '../campaign/campaign.ts';
+import { failingCorpusResults, undecidedCorpusResults } from '../campaign/status.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, printCiCommand, print } from '../io/io.ts';
+import { describeOtherFailures } from '../campaign/other-failures.ts';
+import { formatReplayCommand, formatSystemFlag } from './replay-command.ts';
+import { describeUnknowns } from '../campaign/unknown-cases.ts';
+import {
+  pluralize,
+  quoteArgument,
+  coverageLine,
+  formatDecimal,
+  describeConfirmed,
+  summarizeScenario,
+  formatGuaranteeCounts,
+  colorVerdict,
+  strategyLines,
+  verdictCounts,
+} from './format.ts';
+import { describeGaps, isInconclusive } from '../../lab/campaign/inconclusive.ts';
+import { describeEvidence } from '../../lab/campaign/evidence.ts';
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/**
+ * Prints one finding. `index` is its index in the campaign, which determines the file name, and
+ * `position` is its index in the printed list.
+ */
+function printFinding(io: Io, finished: FinishedCampaign, index: number, position: number): void {
+  const { folder, output } = finished;
+  const finding = folder.findings[index];
+  if (finding === undefined) return;
+  const colors = colorsFor(io, io.stdout);
+  const { anomaly, signature, scenario, record } = finding;
+  const name = signature === anomaly ? '' : ` (${signature})`;
+  print(
+    io,
+    `\n  ${String(position + 1)}. ${capitalize(describeAnomaly(anomaly))}${name}: ${summarizeVerdict(record)}`,
+  );
+  const isUnshrunk = finding.shrinkRuns === 0;
+  const shrinkNote = finding.shrunkToTheEnd ? '' : `, not ${isUnshrunk ? '' : 'fully '}shrunk`;
+  print(io, `     ${summarizeScenario(scenario)}${shrinkNote}; ${describeConfirmed(finding)}`);
+  if (finding.parting !== null) {
+    print(io, colors.yellow(`     the system is not deterministic: ${finding.parting}`));
+  }
+  const path = output.findings[index]?.scenario ?? '';
+  const { system, host } = record;
+  const target = { system, host, isFlaky: finding.rate !== null };
+  print(io, `     ${formatReplayCommand(io, path, target, folder.systemGiven)}`);
+  if (!isUnshrunk) return;
+  const flags =
+    formatSystemFlag(system, folder.systemGiven) + (host === 'sim' ? '' : ` --host ${host}`);
+  print(io, `     to shrink it: ${io.command} shrink ${quoteArgument(path)}${flags}`);
+}
+
+function printCorpus(io: Io, output: CampaignOutput): void {
+  const { corpus } = output;
+  if (corpus === undefined) return;
+  const failing = failingCorpusResults(output);
+  const failedText = failing.length === 0 ? 'none failed' : `${String(failing.length)} failed`;
+  const undecided = undecidedCorpusResults(output);
+  const unknownText = undecided.length === 0 ? '' : `, ${String(undecided.length)} unknown`;
+  const passed = corpus.reduce(
+    (sum, { nearby }) => sum + (nearby?.verdict === 'holds' ? nearby.passed : 0),
+    0,
+  );
+  const searchText =
+    passed === 0 ? '' : `; ${pluralize(passed, 'variation')} of saved failures passed`;
+  print(
+    io,
+    `  corpus: ${pluralize(corpus.length, 'scenario')}, ${failedText}${unknownText}${searchText}`,
+  );
+  const colors = colorsFor(io, io.stdout);
+  for (const { scenario, signature, status, nearby } of failing) {
+    const nearbyNote =
+      nearby === undefined ? '' : ' in a nearby schedule (replay --update saves it)';
+    const statusNote = status === undefined ? '' : `; ${describeStatus(status)}`;
+    print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${nearbyNote}${statusNote}`));
+  }
+  for (const { scenario, broken, nearby } of undecided) {
+    const reason =
+      nearby === undefined
+        ? 'the checker could not reach a verdict'
+        : 'no nearby schedule reached a verdict';
+    const [line = ''] = (broken?.message ?? reason).split('\n');
+    const detail = broken === undefined ? line : `${broken.code}: ${line}`;
+    print(io, colors.yellow(`    ? ${scenario}: ${detail}`));
+  }
+}
+
+/**
+ * Prints the cases that the checker could not decide. Cases in which the test environment failed
+ * are printed separately.
+ */
+function printUnknowns(io: Io, { result, output, broken, folder }: FinishedCampaign): void {
+  const { unknowns = [] } = output;
+  const hostErrorCount = broken.reduce((sum, { cases }) => sum + cases, 0);
+  const total = result.verdicts.unknown - hostErrorCount;
+  const lines = describeUnknowns(io, unknowns, total, result, folder.systemGiven);
+  const colors = colorsFor(io, io.stdout);
+  lines.forEach((line, position) => print(io, `  ${position === 0 ? colors.yellow(line) : line}`));
+}
+
+/** Describes the safety rule that a built-in mutant breaks. Returns null for other systems. */
+function describeMutantBug(system: string): string | null {
+  const builtIn = findSystem(system);
+  return builtIn?.expected === 'violation' ? builtIn.description : null;
+}
+
+/** Formats the headline with the number of failing cases and of distinct failures. */
+function failureLine({ result, folder }: FinishedCampaign): string {
+  const { system, cases, verdicts } = result;
+  const findingCount = folder.findings.length;
+  const failed = `${verdicts.violation.toLocaleString('en')} of ${pluralize(cases, 'case')}`;
+  const distinctText = findingCount > 1 ? `, with ${String(findingCount)} distinct failures` : '';
+  const rule =
+    describeMutantBug(system) === null
+      ? ''
+      : `${findingCount > 1 ? ', all' : ','} caused by one bug:`;
+  return `${system} failed in ${failed}${distinctText}${rule}`;
+}
+
+function printEvidence(io: Io, output: CampaignOutput): void {
+  const { evidence, verdicts, allowInconclusive = false } = output;
+  if (verdicts.violation > 0) return;
+  if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
+  const { yellow } = colorsFor(io, io.stdout);
+  const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
+  for (const gap of describeGaps(output)) print(io, yellow(`  ${label}: ${gap}`));
+  if (isInconclusive(output) && verdicts.unknown === 0) {
+    print(io, '  to accept this result, add --allow-inconclusive');
+  }
+}
+
+/**
+ * Prints a campaign's verdict, findings and statistics, followed by the report path and the rerun
+ * command.
+ */
+export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: string): void {
+  const { result, closeResult, folder } = finished;
+  const { system, host, cases, casesPerSecond, operations, virtualMs, verdicts } = result;
+  const findingCount = folder.findings.length;
+  const undecided = verdicts.unknown + undecidedCorpusResults(finished.output).length;
+  const isUnknown = undecided > 0 || isInconclusive(finished.output);
+  const hasFailed =
+    findingCount + verdicts.violation > 0 || failingCorpusResults(finished.output).length > 0;
+  const verdict = hasFailed ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
+  const colors = colorsFor(io, io.stdout);
+  const rate = `${formatDecimal(casesPerSecond)} cases/s`;
+  const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s of ${host === 'live' ? 'real' : 'virtual'} time`;
+  const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
+  const headline = findingCount === 0 ? counts : failureLine(finished);
+  print(io, colorVerdict(colors, verdict, headline));
+  const rule = findingCount === 0 ? null : describeMutantBug(system);
+  if (rule !== null) print(io, colors.red(`  ${rule}`));
+  sortFindings(finished.output.findings).forEach(({ index }, position) => {
+    printFinding(io, finished, index, position);
+  });
+  if (findingCount > 0) print(io, `\n  ${verdictCounts(result)}`);
+  print(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
+  if (result.ended !== null) print(io, `  ended: ${describeStopReason(result.ended, cases)}`);
+  const hasFaults = Object.values(finished.output.evidence?.faults ?? {}).some(
+    (count) => count > 0,
+  );
+  print(io, `  ${coverageLine(result.coverage, cases, finished.marks, hasFaults)}`);
+  for (const line of strategyLines(result)) print(io, `  ${line}`);
+  for (const line of formatGuaranteeCounts(result)) print(io, `  ${line}`);
+  printCorpus(io, finished.output);
+  const { shard } = result;
+  if (shard.of > 1) {
+    const shardLabel = `shard ${String(shard.index)} of ${String(shard.of)}`;
+    print(
+      io,
+      `  ${shardLabel}: run linlab merge on all shards to check whether the campaign is conclusive`,
+    );
+  }
+  printEvidence(io, finished.output);
+  for (const line of describeHostErrors(finished.broken)) print(io, `  ${colors.yellow(line)}`);
+  printUnknowns(io, finished);
+  const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);
+  others.forEach((line, position) => print(io, `${position === 0 ? '\n' : ''}  ${line}`));
+  print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerunCommand}`);
+  if (io.env['GITHUB_ACTIONS'] === 'true')
+    closeResult.annotations.forEach((line) => printCiCommand(io, line));
+}

@@ -1,0 +1,176 @@
+// Shows campaign progress on stderr. On a terminal, a single line updates in place. Otherwise, a
+// new line is printed every few seconds.
+
+import type { Progress } from '../../lab/campaign/campaign.ts';
+import type { Io } from '../io/io.ts';
+import { colorsFor, sanitizeOutput, printStderr } from '../io/io.ts';
+import { pluralize, formatDecimal, formatPercent } from './format.ts';
+
+const REDRAW_MS = 100;
+const PLAIN_LINE_MS = 5000;
+
+export interface ProgressView {
+  update(progress: Progress): void;
+  /** Prints a permanent line that progress updates do not overwrite. */
+  log(text: string): void;
+  /** Clears the progress line. Call this after the last update. */
+  end(): void;
+}
+
+/**
+ * Estimates the seconds until the time limit or the case limit is reached. Returns null if no
+ * estimate is available.
+ */
+export function secondsLeft(progress: Progress): number | null {
+  const { cases, casesMax, seconds, secondsMax, casesPerSecond } = progress;
+  const byTime = secondsMax === null ? null : Math.max(0, secondsMax - seconds);
+  const byCases =
+    casesMax === null || casesPerSecond === 0 ? null : (casesMax - cases) / casesPerSecond;
+  if (byTime === null || byCases === null) return byTime ?? byCases;
+  return Math.min(byTime, byCases);
+}
+
+const PHASES: Readonly<Record<Progress['phase'], string>> = {
+  starting: 'starting',
+  running: '',
+  shrinking: 'shrinking a failure',
+  confirming: 'confirming a failure over ZeroMQ',
+  repeating: 'rerunning a failure',
+  stopping: 'stopping',
+};
+
+const STRATEGIES_SHOWN = 2;
+
+/**
+ * Formats the strategies that currently receive the largest share of cases. Empty unless the
+ * campaign adapts the shares.
+ */
+function strategyParts({ strategies }: Progress): string[] {
+  const largest = Object.entries(strategies).sort(
+    ([, left], [, right]) => right.share - left.share,
+  );
+  const shown = largest.slice(0, STRATEGIES_SHOWN);
+  return shown.length === 0
+    ? []
+    : [shown.map(([name, { share }]) => `${formatPercent(share)} ${name}`).join(', ')];
+}
+
+/** A remaining time above this many seconds is shown in minutes. */
+const SHOW_MINUTES_ABOVE_SECONDS = 90;
+
+const timeLeft = (seconds: number): string =>
+  seconds > SHOW_MINUTES_ABOVE_SECONDS
+    ? `${String(Math.round(seconds / 60))} min left`
+    : `${String(Math.ceil(seconds))} s left`;
+
+/** Formats the default progress line: cases completed, bugs found and time remaining. */
+export function shortProgressLine(progress: Progress): string {
+  const { phase, cases, casesMax, seconds, secondsMax, verdicts, findings } = progress;
+  const byCases = casesMax === null ? 0 : cases / casesMax;
+  const byTime = secondsMax === null ? 0 : seconds / secondsMax;
+  const fractionDone = Math.min(1, Math.max(byCases, byTime));
+  const hasLimit = casesMax !== null || secondsMax !== null;
+  const limitText = casesMax === null ? '' : ` of ${casesMax.toLocaleString('en')}`;
+  const left = secondsLeft(progress);
+  const parts = [
+    `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
+    findings === 0 ? 'nothing found' : `${pluralize(findings, 'bug')} found`,
+    ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
+    ...(left === null || phase === 'stopping' ? [] : [timeLeft(left)]),
+    ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
+  ];
+  return `${hasLimit ? `${String(Math.floor(fractionDone * 100))} %  ` : ''}${parts.join(' · ')}`;
+}
+
+/** Formats the verbose progress line, which includes throughput and coverage. */
+export function progressLine(progress: Progress): string {
+  const { phase, cases, casesMax, casesPerSecond, virtualSeconds, verdicts, findings } = progress;
+  const { marks, states, chanceOfNew } = progress;
+  const left = secondsLeft(progress);
+  const limitText = casesMax === null ? '' : ` of ${casesMax.toLocaleString('en')}`;
+  const parts = [
+    `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
+    `${formatDecimal(casesPerSecond)}/s`,
+    `${formatDecimal(virtualSeconds)} s virtual`,
+    pluralize(findings, 'finding'),
+    ...(marks > 0 ? [pluralize(marks, 'coverage point')] : []),
+    ...(states > 0 ? [pluralize(states, 'state')] : []),
+    ...(chanceOfNew === null ? [] : [`${formatPercent(chanceOfNew)} new`]),
+    ...strategyParts(progress),
+    ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
+    ...(left === null || phase === 'stopping' ? [] : [`${String(Math.ceil(left))} s left`]),
+    ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
+  ];
+  return parts.join(' · ');
+}
+
+/** Formats a campaign's progress as one line. */
+type ProgressFormatter = (progress: Progress) => string;
+
+async function liveView(
+  io: Io,
+  interrupt: AbortSignal,
+  format: ProgressFormatter,
+): Promise<ProgressView> {
+  const { createLogUpdate } = await import('log-update');
+  const log = createLogUpdate(io.stderr);
+  const colors = colorsFor(io, io.stderr);
+  let drawnAt = -Infinity;
+  let phase: Progress['phase'] | null = null;
+  interrupt.addEventListener('abort', log.clear);
+  return {
+    update: (progress) => {
+      const now = performance.now();
+      if (progress.phase === phase && now - drawnAt < REDRAW_MS) return;
+      drawnAt = now;
+      phase = progress.phase;
+      const line = format(progress);
+      log(sanitizeOutput(progress.findings > 0 ? colors.red(line) : line));
+    },
+    log: (text) => {
+      log.clear();
+      printStderr(io, text);
+    },
+    end: () => {
+      interrupt.removeEventListener('abort', log.clear);
+      log.clear();
+      log.done();
+    },
+  };
+}
+
+function plainView(io: Io, format: ProgressFormatter): ProgressView {
+  let writtenAt = performance.now();
+  return {
+    update: (progress) => {
+      const now = performance.now();
+      if (now - writtenAt < PLAIN_LINE_MS) return;
+      writtenAt = now;
+      printStderr(io, format(progress));
+    },
+    log: (text) => printStderr(io, text),
+    end: () => undefined,
+  };
+}
+
+/** The view for `--json`, which prints warnings and other messages but no progress. */
+function quietView(io: Io): ProgressView {
+  return { update: () => undefined, log: (text) => printStderr(io, text), end: () => undefined };
+}
+
+/**
+ * Creates the progress view that suits stderr. When `interrupt` aborts, the view clears its line to
+ * make room for the interrupt message.
+ */
+export async function newProgressView(
+  io: Io,
+  json: boolean,
+  interrupt: AbortSignal,
+  isVerbose = false,
+): Promise<ProgressView> {
+  if (json) return quietView(io);
+  // Updating a line in place requires a terminal that reports its width.
+  const canRedraw = io.stderr.isTTY === true && io.stderr.columns !== 0;
+  const format = isVerbose ? progressLine : shortProgressLine;
+  return canRedraw ? liveView(io, interrupt, format) : plainView(io, format);
+}

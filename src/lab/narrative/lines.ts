@@ -1,0 +1,196 @@
+// Formats run events as narrative lines. An invocation that is directly followed by its completion
+// takes one line, as do all retries of an operation.
+
+import type { NarratedRun } from './narrator.ts';
+import { processStride } from '../scenario/size.ts';
+import type { RunEvent, RunOperation } from './events.ts';
+import { clientName, nodeName, formatCount } from './names.ts';
+import { describeOperationResult, describeOperation } from './descriptions.ts';
+import type { KvOutput } from 'linlab/porcupine';
+
+export interface Line {
+  readonly when: string;
+  readonly text: string;
+  /**
+   * Important lines are kept in preference to ordinary operations when the narrative is shortened.
+   */
+  readonly isImportant: boolean;
+  /**
+   * True if the line shows the failure: an invariant violation or the completion of a conflicting
+   * operation.
+   */
+  readonly isFailure: boolean;
+}
+
+/** The prefix of a line that explains the preceding line. */
+export const DETAIL_INDENT = '  ';
+
+type Invocation = RunEvent & { readonly kind: 'ask' };
+type Completion = RunEvent & { readonly kind: 'end' };
+type Retry = RunEvent & { readonly kind: 'again' };
+
+/** The note that a history records when a client receives no response. */
+const TIMED_OUT = 'timed out';
+
+/**
+ * Returns the reason why an operation's outcome is unknown: the note recorded in the history, or
+ * `no response` if the operation timed out or has no note.
+ */
+function indeterminateReason(note: string | undefined): string {
+  return note === undefined || note === TIMED_OUT ? 'no response' : note;
+}
+
+/** Describes the outcome of an operation without naming its client. */
+export function describeOperationOutcome(
+  record: NarratedRun,
+  { input, completeIndex, outcome }: RunOperation,
+): string {
+  const event = completeIndex === null ? undefined : record.history[completeIndex];
+  switch (outcome) {
+    case 'ok':
+      return describeOperationResult(record.plugin, input, (event?.output ?? null) as KvOutput);
+    case 'fail':
+      return `failed with no effect: ${event?.note ?? 'no reason given'}`;
+    case 'info':
+      return `${indeterminateReason(event?.note)}; it may have taken effect`;
+    case 'open':
+      return 'still pending at the end';
+  }
+}
+
+/**
+ * After an indeterminate operation, a client continues under a new process ID. Returns a clause
+ * that gives the new ID, if the history uses it.
+ */
+function describeNextProcess(record: NarratedRun, { process, outcome }: RunOperation): string {
+  const next = process + processStride(record.scenario.clients);
+  const continues = outcome === 'info' && record.history.some((event) => event.process === next);
+  return continues ? `; the client continues as ${clientName(next)}` : '';
+}
+
+function formatWholeOperation(
+  record: NarratedRun,
+  invocation: Invocation,
+  { atMs, operation, by }: Completion,
+): string[] {
+  const responder = by === null ? '' : `${nodeName(record, by)} returns: `;
+  const outcome =
+    describeOperationOutcome(record, operation) + describeNextProcess(record, operation);
+  const operationText =
+    describeOperation(record.plugin, operation.input) +
+    (invocation.isFollowerRead ? ' (follower read)' : '');
+  const text = `${clientName(operation.process)}: ${operationText} → ${responder}${outcome}`;
+  const from = String(invocation.atMs);
+  return [invocation.atMs === atMs ? `${from} ms` : `${from}–${String(atMs)} ms`, text];
+}
+
+function formatInvocation(
+  record: NarratedRun,
+  { operation, to, isFollowerRead }: Invocation,
+): string {
+  const replicaText = to === null ? '' : ` at ${nodeName(record, to)}`;
+  const open = operation.outcome === 'open' ? ' (no response)' : '';
+  const operationText =
+    describeOperation(record.plugin, operation.input) + (isFollowerRead ? ' (follower read)' : '');
+  return `${clientName(operation.process)} invokes ${operationText}${replicaText}${open}`;
+}
+
+function formatCompletion(
+  record: NarratedRun,
+  { operation, by, hasNoSession }: Completion,
+): string {
+  const client = clientName(operation.process);
+  const reason =
+    operation.outcome === 'fail' && hasNoSession === true ? ' (no session was registered)' : '';
+  const outcome = describeOperationOutcome(record, operation) + reason;
+  const replicaText = by === null ? '' : ` from ${nodeName(record, by)}`;
+  if (operation.outcome === 'ok') return `${client} receives${replicaText}: ${outcome}`;
+  return `${client} gives up on ${describeOperation(record.plugin, operation.input)}: ${outcome}${describeNextProcess(record, operation)}`;
+}
+
+function formatRetries(
+  record: NarratedRun,
+  { operation, to }: Retry,
+  attempts: readonly Retry[],
+): string {
+  const text = `${clientName(operation.process)} retries at ${nodeName(record, to)}`;
+  const last = attempts.at(-1);
+  if (attempts.length < 2 || last === undefined) return text;
+  return `${text} (${formatCount(attempts.length, 'attempt')} until ${String(last.atMs)} ms)`;
+}
+
+function groupRetries(events: readonly RunEvent[]): Map<RunOperation, Retry[]> {
+  const retries = new Map<RunOperation, Retry[]>();
+  for (const event of events) {
+    if (event.kind !== 'again') continue;
+    const before = retries.get(event.operation);
+    if (before === undefined) retries.set(event.operation, [event]);
+    else before.push(event);
+  }
+  return retries;
+}
+
+/**
+ * Selects the events that get a line, pairing each invocation with its completion if the two are
+ * adjacent.
+ */
+function pairAdjacentEvents(
+  events: readonly RunEvent[],
+  attempts: ReadonlyMap<RunOperation, Retry[]>,
+) {
+  const rest = events.filter((event) => {
+    return event.kind !== 'again' || attempts.get(event.operation)?.[0] === event;
+  });
+  return rest.flatMap((event, index) => {
+    const [before, next] = [rest[index - 1], rest[index + 1]];
+    const isEnd =
+      event.kind === 'end' && before?.kind === 'ask' && before.operation === event.operation;
+    if (isEnd) return [];
+    const isWhole =
+      event.kind === 'ask' && next?.kind === 'end' && next.operation === event.operation;
+    return [{ moment: event, end: isWhole ? next : null }];
+  });
+}
+
+function formatEvent(
+  record: NarratedRun,
+  event: RunEvent,
+  end: Completion | null,
+  attempts: ReadonlyMap<RunOperation, Retry[]>,
+): string[] {
+  const at = `${String(event.atMs)} ms`;
+  switch (event.kind) {
+    case 'other':
+      return event.isDetail === true
+        ? ['', DETAIL_INDENT + event.text]
+        : [event.timeLabel ?? at, event.text];
+    case 'ask':
+      return end === null
+        ? [at, formatInvocation(record, event)]
+        : formatWholeOperation(record, event, end);
+    case 'end':
+      return [at, formatCompletion(record, event)];
+    case 'again':
+      return [at, formatRetries(record, event, attempts.get(event.operation) ?? [])];
+  }
+}
+
+/**
+ * Formats the events as lines. `core` contains the operations that together violate
+ * linearizability.
+ */
+export function formatEventLines(
+  record: NarratedRun,
+  events: readonly RunEvent[],
+  core: ReadonlySet<RunOperation>,
+): Line[] {
+  const attempts = groupRetries(events);
+  return pairAdjacentEvents(events, attempts).map(({ moment: event, end }) => {
+    const [when = '', text = ''] = formatEvent(record, event, end, attempts);
+    if (event.kind === 'other')
+      return { when, text, isImportant: true, isFailure: event.isFailure };
+    const isCore = core.has(event.operation);
+    const isFailure = isCore && (event.kind === 'end' || end !== null);
+    return { when, text, isImportant: isCore, isFailure };
+  });
+}

@@ -1,0 +1,38 @@
+// Formats the names of clients and nodes in a run.
+
+import { replicaName } from '../faults/describe.ts';
+import type { RunRecord } from '../run/record.ts';
+
+export const clientName = (process: number): string => `c${String(process)}`;
+
+/** Names the node with the given index in the scenario. */
+export const nodeName = ({ nodeNames }: Pick<RunRecord, 'nodeNames'>, index: number): string =>
+  nodeNames?.[index] ?? replicaName(index);
+
+/**
+ * Replaces `r0`, `r1`, … with the nodes' own names, and calls them nodes. Apply it only to text
+ * that linlab wrote, because it cannot recognize a user's keys, values or log lines.
+ */
+export function withNodeNames(record: Pick<RunRecord, 'nodeNames'>, text: string): string {
+  if (record.nodeNames === undefined) return text;
+  return text.replace(/"[^"]*"|\br(\d+)\b|\breplica(?=s?\b)/g, (match, index?: string) => {
+    if (index !== undefined) return nodeName(record, Number(index));
+    return match === 'replica' ? 'node' : match;
+  });
+}
+
+/** Formats a count with a singular or plural noun: `1 fault`, `2 faults`. */
+export function formatCount(count: number, noun: string): string {
+  return `${String(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Names the node of a cluster that responded to the invocation at a history index, if it is known. */
+export function responderOf(record: RunRecord, invokeIndex: number): string | null {
+  if (record.responders === undefined) return null;
+  const before = record.history.slice(0, invokeIndex).filter(({ type }) => type === 'invoke');
+  const node = record.responders[before.length] ?? null;
+  return node === null ? null : nodeName(record, node);
+}
+
+/** Returns whether text starts with a name such as `c0` or `db1`, which must stay in lowercase. */
+export const startsWithName = (text: string): boolean => /^[a-z][\w-]*\d\b/.test(text);

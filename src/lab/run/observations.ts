@@ -1,0 +1,40 @@
+// Facts about a run's nodes that a host can observe without knowing their protocol.
+
+/** The fields of a node's state that changed, formatted for display. Null marks a removed field. */
+export interface StateChange {
+  readonly atMs: number;
+  /** The node's index in the scenario. */
+  readonly replica: number;
+  readonly fields: Readonly<Record<string, string | null>>;
+}
+
+/** The moment at which linlab first saw a new leader, or saw that there was none. */
+export interface LeaderChange {
+  readonly atMs: number;
+  readonly replica: number | null;
+}
+
+export interface Observations {
+  /** The name of each node, by its index in the scenario. Default: `r0`, `r1` and so on. */
+  readonly nodeNames?: readonly string[];
+  /** The node that responded to each operation, in invocation order. Null if none responded. */
+  readonly responders?: readonly (number | null)[];
+  /** The changes of leader, starting with the first leader. */
+  readonly leaders?: readonly LeaderChange[];
+  /** The changes in the state that the system's `state` option returns. */
+  readonly stateChanges?: readonly StateChange[];
+  /** The property that the run was checked for, if it is not linearizability. */
+  readonly property?: string;
+}
+
+const FIELDS = ['nodeNames', 'responders', 'leaders', 'stateChanges', 'property'] as const;
+
+/** Copies the observations that an outcome has. */
+export function observationsOf(outcome: Observations): Observations {
+  return Object.fromEntries(
+    FIELDS.flatMap((name) => (name in outcome ? [[name, outcome[name]]] : [])),
+  );
+}
+
+/** The value of `replica` in a failure that concerns the whole system. */
+export const NO_REPLICA = -1;

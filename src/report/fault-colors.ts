@@ -1,0 +1,8 @@
+// Fault kinds grouped by the name of their diagram color. Unlisted kinds use the color of link faults.
+
+export const FAULT_COLOR_GROUPS = {
+  partition: ['partition'],
+  crash: ['crash', 'tear', 'damage', 'wipe', 'disk-full', 'upgrade', 'wrong-folder'],
+  learn: ['reconfigure', 'transfer', 'second-start'],
+  pause: ['pause'],
+} as const;

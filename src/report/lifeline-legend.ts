@@ -1,0 +1,34 @@
+// Defines the legend for the symbols on replica lifelines in a diagram.
+
+import type { RunView } from './view/run-view.ts';
+
+type LegendEntry = readonly [used: boolean, kind: string, description: string];
+
+/**
+ * Returns an entry for each symbol: whether the diagram uses it, its CSS class and its description.
+ */
+export function lifelineLegend({ periods, events }: RunView): LegendEntry[] {
+  const hasPeriod = (kind: string): boolean => periods.some((item) => item.kind === kind);
+  const hasEvent = (kind: string): boolean => events.some((item) => item.kind === kind);
+  return [
+    [
+      hasPeriod('leads'),
+      'leads',
+      periods.some(({ label }) => label === 'leader') ? 'leader' : 'leader, with its ballot',
+    ],
+    [hasPeriod('down'), 'down', 'down'],
+    [hasPeriod('paused'), 'paused', 'paused'],
+    [hasPeriod('failing'), 'failing', 'dashed frame: every write to its disk fails'],
+    [hasEvent('promise'), 'promise', 'promises a ballot'],
+    [hasEvent('written'), 'written', 'writes an acceptance to its disk'],
+    [hasEvent('synced'), 'synced', 'the acceptance is synced: it survives a crash'],
+    [hasEvent('unsaved'), 'unsaved', 'sends an acceptance that is not on disk'],
+    [hasEvent('decide'), 'decide', 'a slot is decided'],
+    [hasEvent('configure'), 'configure', 'learns a new configuration'],
+    [hasEvent('life'), 'life', 'starts a new acceptor generation'],
+    [hasEvent('snapshot'), 'snapshot', 'a snapshot is written or installed'],
+    [hasEvent('operator'), 'operator', 'an operator requests a change'],
+    [hasEvent('mark'), 'mark', 'hits a coverage point'],
+    [hasEvent('log'), 'log', 'prints a line'],
+  ];
+}

@@ -1,0 +1,122 @@
+// Administrative operations on a cluster: reconfiguration and leadership transfer.
+
+import type { Change } from '../../protocol/configuration.ts';
+import type { ReplicaId } from '../../protocol/ids.ts';
+import { clientId, replicaId } from '../../protocol/ids.ts';
+import type { ClientReply } from '../../protocol/message.ts';
+import { isDenial } from '../roles.ts';
+import type { ClusterConnection } from './cluster.ts';
+import { isReconfigurationSettled } from './reconfiguration.ts';
+import { failureMessage } from './failure-message.ts';
+import { KvError } from './kv-error.ts';
+
+const RETRY_MS = 300;
+
+/** Returns the replica to contact after this reply, or null if the reply is final. */
+function nextTarget(
+  reply: ClientReply | null,
+  target: ReplicaId,
+  replicas: number,
+): ReplicaId | null {
+  const nextReplica = replicaId((target + 1) % replicas);
+  switch (reply?.kind) {
+    case 'changed':
+    case 'unchanged':
+    case 'refused':
+      return null;
+    case 'redirect':
+      return reply.leader ?? nextReplica;
+    case 'busy':
+      return target;
+    case 'registered':
+    case 'reply':
+    case 'expired':
+    case undefined:
+      return nextReplica;
+  }
+}
+
+/**
+ * Requests a change and retries until the leader applies or rejects it. Throws a `KvError` on
+ * rejection or timeout.
+ */
+export async function changeCluster(
+  connection: ClusterConnection,
+  change: Change,
+  timeoutMs: number,
+): Promise<void> {
+  const client = clientId(1 + Math.floor(Math.random() * 0xffff_fffe));
+  const { replica, replicas } = connection.hello;
+  const deadline = performance.now() + timeoutMs;
+  let target = replicaId(replica);
+  // All attempts share one request ID, so that a replica recognizes a retry of the change in
+  // progress.
+  const request = 1;
+  for (let attempt = 0; performance.now() < deadline; attempt++) {
+    const reply = await waitForReply(RETRY_MS, (onReply) => {
+      connection.setHandlers((_, message) => {
+        if (message.client === client && message.request === request) onReply(message);
+      });
+      connection.send(target, { kind: 'change', client, request, change });
+    });
+    const next = nextTarget(reply, target, replicas.length);
+    if (next === null) {
+      throwIfRejected(reply, attempt > 0);
+      return waitUntilSettled(connection, change, deadline);
+    }
+    // Back off briefly: there may be no leader yet, or the leader is busy with another change.
+    if (reply !== null && next !== target) await pause(RETRY_MS / 10);
+    else if (reply !== null) await pause(RETRY_MS / 3);
+    target = next;
+  }
+  throw new KvError('unknown', `no leader responded within ${String(timeoutMs)} ms`);
+}
+
+/**
+ * Waits until enough voters know the new configuration that the removed voters can be stopped
+ * safely.
+ */
+async function waitUntilSettled(
+  connection: ClusterConnection,
+  change: Change,
+  deadline: number,
+): Promise<void> {
+  if (change.kind === 'transfer') return;
+  do {
+    const statuses = await connection.statuses(RETRY_MS);
+    const configurations = new Map(
+      [...statuses].map(([id, status]) => [id, status?.configuration ?? null]),
+    );
+    if (isReconfigurationSettled(configurations, change)) return;
+    await pause(RETRY_MS / 10);
+  } while (performance.now() < deadline);
+  const reason = 'the change was applied, but too few voters have confirmed the new configuration';
+  throw new KvError('unknown', `${reason}; do not stop any of the previous voters yet`);
+}
+
+function throwIfRejected(reply: ClientReply | null, isRetry: boolean): void {
+  if (reply?.kind !== 'unchanged' && reply?.kind !== 'refused') return;
+  // A denial speaks for one replica only. Another replica may give the key a different role.
+  if (isRetry && isDenial(reply.reason)) {
+    const warning = 'an earlier attempt may have taken effect, so check kvpaxos status';
+    throw new KvError('unknown', `${reply.reason}; ${warning}`);
+  }
+  throw new KvError('fail', failureMessage(reply.reason));
+}
+
+function waitForReply(
+  ms: number,
+  send: (onReply: (reply: ClientReply) => void) => void,
+): Promise<ClientReply | null> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms, null);
+    send((reply) => {
+      clearTimeout(timer);
+      resolve(reply);
+    });
+  });
+}
+
+function pause(ms: number): Promise<void> {
+  return new Promise((resume) => setTimeout(resume, ms));
+}

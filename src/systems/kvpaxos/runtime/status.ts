@@ -1,0 +1,187 @@
+// Handles queries about a replica's own state, such as discovery and status. These queries are not
+// part of the Paxos protocol.
+
+import { formatBallot } from '../protocol/ballot.ts';
+import { clientFormat } from '../protocol/client-format.ts';
+import type { Configuration, Format } from '../protocol/configuration.ts';
+import { isVoter } from '../protocol/configuration.ts';
+import type { QueryText } from '../protocol/queries.ts';
+import type { Settings } from '../protocol/settings.ts';
+import type { CoveragePoint } from '../replica/coverage-points.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { StorageStatus } from './capacity.ts';
+import type { ReplicaConfig } from './config.ts';
+import type { Counters } from './counters.ts';
+import { formatKeyedEndpoint } from './keys.ts';
+
+type StatusQuery = 'hello' | 'status' | 'heard' | 'votes';
+
+/**
+ * Any query to a replica. `ReplicaService` handles `view` and `changes` queries.
+ */
+export type ReplicaQuery = StatusQuery | QueryText;
+
+/**
+ * The response to a `hello` query, which identifies the replica and lists the cluster's endpoints.
+ */
+export interface HelloResponse {
+  readonly cluster: string;
+  readonly replica: number;
+  /** The wire format version that the replica uses with clients. */
+  readonly format: Format;
+  /** The format version of the log. Omitted by versions that support only formats 1 and 2. */
+  readonly logFormat?: Format;
+  /** The settings that a client must respect. Omitted by versions up to 0.2.0. */
+  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
+  /**
+   * The client endpoint of each replica, followed by `#` and its public key if the cluster uses
+   * encryption.
+   */
+  readonly replicas: readonly { readonly id: number; readonly client: string }[];
+}
+
+/** A replica's role, log positions and counters at one point in time. */
+export interface ReplicaStatus {
+  /** The replica's ID. */
+  readonly replica: number;
+  /** ID of the process that runs the replica. */
+  readonly pid: number;
+  /** Seconds since the replica started. */
+  readonly upSeconds: number;
+  /** The acceptor generation. It increases when the replica rejoins after possible data loss. */
+  readonly life: number;
+  /** The replica's current role. A `learner` replicates the log but does not vote. */
+  readonly role: 'leader' | 'candidate' | 'follower' | 'learner';
+  /** ID of the current leader, or null if this replica does not know of one. */
+  readonly leader: number | null;
+  /** The highest ballot that the replica has promised, formatted as `round.replica`. */
+  readonly promised: string;
+  /** The current voters and quorum sizes, or null if the replica has not learned them yet. */
+  readonly configuration: Configuration | null;
+  /** The replica knows the decision for every log slot below this index. */
+  readonly decidedUpTo: number;
+  /** The replica has applied every log slot below this index. */
+  readonly appliedUpTo: number;
+  /** The first slot that has not been compacted out of the log. */
+  readonly logFrom: number;
+  /** Number of keys in the store. */
+  readonly keys: number;
+  /** Number of open client sessions. */
+  readonly sessions: number;
+  /** The size of the data and the room for it. Omitted by versions up to 0.2.0. */
+  readonly storage?: StorageStatus;
+  /** Network counters since the replica started. */
+  readonly counters: Readonly<Counters>;
+  /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
+  readonly droppedTo: Readonly<Record<string, number>>;
+  /** Hit counts of coverage points, which mark rarely taken branches of the protocol. */
+  readonly marks: Readonly<Partial<Record<CoveragePoint, number>>>;
+}
+
+/**
+ * The response to a `heard` query: the latest directory change counter received from each peer, by
+ * replica ID.
+ */
+export type PeerChangeCounts = Readonly<Record<string, number>>;
+
+/**
+ * The response to a `votes` query: whether the replica is a voter, or will be once it has started.
+ */
+export interface VoterResponse {
+  readonly votes: boolean;
+}
+
+export interface StatusContext {
+  readonly peerChangeCounts: ReadonlyMap<number, number>;
+  readonly config: ReplicaConfig;
+  readonly format: Format;
+  readonly replica: Replica;
+  /** Whether the replica is a voter in the configuration found on disk at startup. */
+  readonly isInitialVoter: boolean;
+  readonly counters: Counters;
+  readonly dropped: { readonly peers: ReadonlyMap<number, number>; readonly clients: number };
+  readonly marks: ReadonlyMap<CoveragePoint, number>;
+  readonly storage: StorageStatus;
+  readonly upMs: number;
+}
+
+function buildHello({ config, format, replica: { settings } }: StatusContext): HelloResponse {
+  const { cluster, replica, replicas } = config;
+  const endpoints = replicas.map(({ id, client, key }) => ({
+    id,
+    client: formatKeyedEndpoint(client, key),
+  }));
+  const formats = { format: clientFormat(format), logFormat: format };
+  const { sessionTtlMs, pipelineMax } = settings;
+  return {
+    cluster,
+    replica,
+    ...formats,
+    settings: { sessionTtlMs, pipelineMax },
+    replicas: endpoints,
+  };
+}
+
+function roleOf({ configuration, id, life, role }: Replica): ReplicaStatus['role'] {
+  if (configuration === null || !isVoter(configuration, id, life)) return 'learner';
+  switch (role.kind) {
+    case 'leader':
+    case 'candidate':
+    case 'follower':
+      return role.kind;
+    case 'canvasser':
+      return 'candidate';
+  }
+}
+
+export function statusOf({
+  replica,
+  counters,
+  dropped,
+  marks,
+  storage,
+  upMs,
+}: StatusContext): ReplicaStatus {
+  const { id, life, configuration, log, acceptor, store, sessions, role, leader } = replica;
+  const droppedByPeers = [...dropped.peers.values()].reduce((sum, count) => sum + count, 0);
+  return {
+    replica: id,
+    pid: process.pid,
+    upSeconds: Math.floor(upMs / 1000),
+    life,
+    role: roleOf(replica),
+    leader: role.kind === 'leader' ? id : leader,
+    promised: formatBallot(acceptor.promised),
+    configuration,
+    decidedUpTo: log.firstUndecided,
+    appliedUpTo: log.nextToApply,
+    logFrom: log.base,
+    keys: store.values.size,
+    sessions: sessions.sessions.size,
+    storage,
+    counters: { ...counters, dropped: droppedByPeers + dropped.clients },
+    droppedTo: Object.fromEntries(dropped.peers),
+    marks: Object.fromEntries(marks),
+  };
+}
+
+/** Returns the JSON response to a query. For an unknown query, the `answer` field is null. */
+export function handleStatusQuery(question: string, context: StatusContext): string {
+  switch (question as StatusQuery) {
+    case 'hello':
+      return JSON.stringify({ question, answer: buildHello(context) });
+    case 'status':
+      return JSON.stringify({ question, answer: statusOf(context) });
+    case 'heard':
+      return JSON.stringify({
+        question,
+        answer: Object.fromEntries(context.peerChangeCounts) satisfies PeerChangeCounts,
+      });
+    case 'votes': {
+      const { replica, isInitialVoter } = context;
+      const votes = replica.configuration === null ? isInitialVoter : roleOf(replica) !== 'learner';
+      return JSON.stringify({ question, answer: { votes } satisfies VoterResponse });
+    }
+  }
+  return JSON.stringify({ question, answer: null });
+}

@@ -1,0 +1,232 @@
+// The schema for kvpaxos scenario files: the common scenario fields plus the kvpaxos cluster
+// options.
+
+import * as z from 'zod';
+import { MEMBERS_MAX, SPARES_MAX } from '../../../lab/scenario/cluster-size.ts';
+import type { Scenario } from '../../../lab/scenario/scenario.ts';
+import {
+  checkScenario,
+  faultSchemaOf,
+  createIssueReporter,
+  assertSameType,
+  createScenarioSchema,
+} from '../../../lab/scenario/schema.ts';
+import type { RejectField } from '../../../lab/scenario/schema-parts.ts';
+import { count, ms, positiveMs, boundedInt } from '../../../lab/scenario/schema-parts.ts';
+import { clusterSize } from '../../../lab/scenario/size.ts';
+import { STORE_FAULTS } from '../testing/fault-descriptors.ts';
+import { kvOperationSchema } from './operation.ts';
+import { BATCH_UNITS, COMMAND_UNITS } from '../protocol/limits.ts';
+import { REPEATED_OPERATIONS_MAX, SHARED_FIELDS } from '../../../lab/scenario/shared-fields.ts';
+
+const positive = (description: string): z.ZodNumber =>
+  boundedInt(1, Number.MAX_SAFE_INTEGER, description);
+
+const quorumSize = (description: string): z.ZodNumber => boundedInt(1, MEMBERS_MAX, description);
+
+/**
+ * The largest clock drift that a scenario may set, in thousandths. Anything larger is a broken
+ * clock rather than drift.
+ */
+const CLOCK_PER_MILLE_MAX = 500;
+
+/** About eleven days. */
+const CLOCK_OFFSET_MS_MAX = 1_000_000_000;
+
+const settingsSchema = z.strictObject({
+  electionMs: z
+    .exactOptional(positiveMs('Election timeout, in milliseconds.'))
+    .describe(
+      'Election timeout, in milliseconds. A follower starts an election after this time, plus jitter, without a message from a leader.',
+    ),
+  electionJitterMs: z.exactOptional(
+    ms('Range of the jitter added to the election timeout, in milliseconds.'),
+  ),
+  heartbeatMs: z.exactOptional(positiveMs('Interval between heartbeats, in milliseconds.')),
+  reads: z
+    .exactOptional(z.enum(['log', 'index', 'lease']))
+    .describe(
+      'How linearizable reads are served: through the log, by read index, or under a leader lease.',
+    ),
+  leaseMs: z.exactOptional(
+    positiveMs(
+      'Lease duration, in milliseconds. During a lease, an acceptor supports no other leader.',
+    ),
+  ),
+  clockDriftPerMille: z
+    .exactOptional(boundedInt(0, 999, 'In thousandths.'))
+    .describe('Maximum clock drift that the replicas assume, in thousandths.'),
+  snapshotEverySlots: z.exactOptional(positive('Number of applied slots between snapshots.')),
+  keepSlots: z.exactOptional(
+    count('Number of decided slots that the log retains below a snapshot.'),
+  ),
+  chunkEntries: z.exactOptional(positive('Number of key-value entries per snapshot chunk.')),
+  sessionTtlMs: z.exactOptional(
+    positiveMs('Idle time after which a session expires, in milliseconds.'),
+  ),
+  sessionsMax: z.exactOptional(
+    positive(
+      'Maximum number of sessions. Above this limit, the least recently used session is evicted.',
+    ),
+  ),
+  pipelineMax: z.exactOptional(positive('Maximum number of unacknowledged requests per session.')),
+  pendingMax: z.exactOptional(
+    positive('Maximum number of requests that may wait for their slots to be decided.'),
+  ),
+  keyUnitsMax: z.exactOptional(positive('Maximum key length, in UTF-16 code units.')),
+  valueUnitsMax: z.exactOptional(positive('Maximum value length, in UTF-16 code units.')),
+  clockSkewMs: z.exactOptional(
+    positiveMs(
+      'Largest clock error at which a new leader still trusts its clock, in milliseconds.',
+    ),
+  ),
+  quotaBytes: z.exactOptional(
+    positive('Size of the store above which writes are refused, in bytes.'),
+  ),
+  messageEntries: z.exactOptional(
+    positive('Maximum number of entries in a page, a response to a watch or a catch-up message.'),
+  ),
+  retainedEntries: z.exactOptional(
+    positive('Maximum number of open listings, and of changes that are retained for watches.'),
+  ),
+  batchUnits: z
+    .exactOptional(
+      boundedInt(
+        COMMAND_UNITS,
+        BATCH_UNITS,
+        'Size at which a batch is full, in UTF-16 code units.',
+      ),
+    )
+    .describe(
+      'Size at which a batch is full, in UTF-16 code units. Related size limits scale with it, so a small setting lets short values reach those limits.',
+    ),
+  gathersReads: z
+    .exactOptional(z.boolean())
+    .describe(
+      'Confirm reads that arrive together with a single heartbeat round, as the live host always does.',
+    ),
+});
+
+const EXPECTED_CLOCKS = 'a list of clock drifts in thousandths';
+
+/** The key order here determines the key order in scenario files. */
+const clusterSchema = z.strictObject({
+  spares: z
+    .exactOptional(boundedInt(0, SPARES_MAX, 'Number of spare replicas.'))
+    .describe(
+      'Number of spare replicas, which start with empty disks and can be added as voters. They are numbered after the initial voters. Default: 0.',
+    ),
+  settings: z.exactOptional(settingsSchema).describe('Settings that apply to every replica.'),
+  quorums: z
+    .exactOptional(
+      z.strictObject({
+        phase1: quorumSize('Number of promises that a leader needs before it can propose.'),
+        phase2: quorumSize('Number of acceptances needed to choose a command.'),
+      }),
+    )
+    .describe('Quorum sizes. Default: majorities.'),
+  clocksPerMille: z
+    .exactOptional(
+      z.array(
+        boundedInt(
+          -CLOCK_PER_MILLE_MAX,
+          CLOCK_PER_MILLE_MAX,
+          'Clock drift of the replica at this index.',
+        ),
+        {
+          error: EXPECTED_CLOCKS,
+        },
+      ),
+    )
+    .describe("How much faster than real time each replica's clock runs, in thousandths."),
+  software: z
+    .exactOptional(z.literal([1, 2, 3]))
+    .describe('The newest wire and disk format that the replicas support at the start of the run.'),
+  clockOffsetsMs: z
+    .exactOptional(
+      z.array(boundedInt(0, CLOCK_OFFSET_MS_MAX, 'Offset of the replica at this index.')),
+    )
+    .describe("How far ahead each replica's clock is at the start of the run, in milliseconds."),
+  fullStack: z
+    .exactOptional(z.literal(true))
+    .describe(
+      'Run the server and the client library around the protocol, and encode every message. Listings, watches and disconnects imply it.',
+    ),
+  disconnects: z
+    .exactOptional(z.literal(true))
+    .describe('Make a lost message or a crash break the connection, which its ends notice.'),
+});
+
+type ClusterFields = Pick<Scenario, 'replicas' | 'cluster'>;
+
+function checkQuorums({ replicas, cluster }: ClusterFields, reject: RejectField): void {
+  const quorums = cluster?.quorums;
+  if (quorums === undefined) return;
+  const voters = String(replicas);
+  let fits = true;
+  for (const phase of ['phase1', 'phase2'] as const) {
+    if (quorums[phase] <= replicas) continue;
+    reject(['cluster', 'quorums', phase], `at most ${voters}, the number of voters`);
+    fits = false;
+  }
+  const minPhase2 = replicas - quorums.phase1 + 1;
+  if (!fits || quorums.phase2 >= minPhase2) return;
+  const expected = `at least ${String(minPhase2)}, so that phase 1 and phase 2 quorums intersect`;
+  reject(['cluster', 'quorums', 'phase2'], expected);
+}
+
+function checkCluster(scenario: ClusterFields, reject: RejectField): void {
+  const { cluster } = scenario;
+  const size = clusterSize(scenario);
+  const clocks = cluster?.clocksPerMille?.length ?? 0;
+  if (clocks > size) {
+    reject(
+      ['cluster', 'clocksPerMille'],
+      `a list of at most ${String(size)} entries, one per replica`,
+    );
+  }
+  checkQuorums(scenario, reject);
+}
+
+/** Rejects the `read` option on any operation other than `get`. */
+function checkReads({ clients }: Pick<Scenario, 'clients'>, reject: RejectField): void {
+  clients.forEach(({ operations }, client) => {
+    operations.forEach(({ operation, read }, index) => {
+      if (read === undefined || operation.kind === 'get') return;
+      const path = ['clients', client, 'operations', index, 'operation', 'kind'];
+      reject(path, 'get, the only operation that supports the read option');
+    });
+  });
+}
+
+function checkRounds({ clients }: Pick<Scenario, 'clients'>, reject: RejectField): void {
+  let operationCount = 0;
+  for (const [client, { rounds, operations }] of clients.entries()) {
+    operationCount += (rounds ?? 0) * operations.length;
+    if (operationCount <= REPEATED_OPERATIONS_MAX) continue;
+    const expected = `fewer rounds, so that all clients together repeat at most ${String(REPEATED_OPERATIONS_MAX)} operations`;
+    return reject(['clients', client, 'rounds'], expected);
+  }
+}
+
+const cluster = z
+  .exactOptional(clusterSchema)
+  .describe('Cluster options. Omitted options use the kvpaxos defaults.');
+
+export const storeScenarioSchema = createScenarioSchema('linlab/scenario@1', {
+  operation: kvOperationSchema,
+  fault: faultSchemaOf(STORE_FAULTS, 'fault'),
+  clusterFields: { cluster },
+  ...SHARED_FIELDS,
+})
+  .superRefine((scenario, context) => {
+    const reject = createIssueReporter(context);
+    checkCluster(scenario, reject);
+    checkReads(scenario, reject);
+    checkRounds(scenario, reject);
+    checkScenario(scenario, STORE_FAULTS, reject);
+  })
+  .transform(({ $schema: _forEditors, ...scenario }) => scenario)
+  .meta({ title: 'linlab scenario' });
+
+assertSameType<z.output<typeof storeScenarioSchema>, Scenario>(true);

@@ -1,0 +1,47 @@
+// Creates case generators for kvpaxos without requiring a system instance.
+
+import type { DraftLimits } from '../../../../lab/generate/draft.ts';
+import type { Generator, GeneratorSettings } from '../../../../lab/generate/generate.ts';
+import { newGenerator as newCaseGenerator } from '../../../../lab/generate/generate.ts';
+import { draftArbitrary as genericDraftArbitrary } from '../../../../lab/generate/draft-arbitrary.ts';
+import type { GenerationHooks } from '../../../../lab/generate/interpreter-types.ts';
+import { features } from './features.ts';
+import { interpret, interpretWithSpecialCases } from './interpret.ts';
+import { CLUSTER_KNOBS_MAX } from './knobs.ts';
+
+/**
+ * The case generator used to benchmark mutants. It omits swarm features and
+ * special cases, so that results stay comparable with earlier measurements.
+ */
+export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTER_KNOBS_MAX };
+
+/**
+ * The case generator used to search for unknown bugs. It includes swarm features and special cases.
+ */
+export const EXTENDED_STORE_CASES: GenerationHooks = {
+  ...STORE_CASES,
+  interpret: interpretWithSpecialCases,
+};
+
+/**
+ * Creates a case generator. It generates kvpaxos cases unless the settings describe another system.
+ *
+ * @example
+ * ```ts
+ * const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: ['partition'] });
+ * const scenario = generateScenario(generator, 42, 0);
+ * ```
+ */
+export function newGenerator(settings: GeneratorSettings): Generator {
+  return newCaseGenerator(
+    settings.asked === undefined ? { ...STORE_CASES, ...settings } : settings,
+  );
+}
+
+/**
+ * Returns a fast-check arbitrary for kvpaxos drafts. Use `interpret` to convert a draft into a
+ * scenario.
+ */
+export function draftArbitrary(limits: DraftLimits): Generator['arbitrary'] {
+  return genericDraftArbitrary({ knobs: CLUSTER_KNOBS_MAX, ...limits });
+}

@@ -1,0 +1,60 @@
+// Selects the cases that use special workloads or faults. Each group gets at most one case in
+// sixteen, so that it does not crowd out the ordinary cases. Selection uses a
+// hash of the index, because shards take every n-th case.
+
+import { hashNumber, mix, newHash } from '../../../../base/hash.ts';
+
+/**
+ * The kinds of special case.
+ *
+ * - `faults`: cluster-wide power loss, delayed heartbeat responses, and disks restored from old
+ *   copies.
+ * - `folders`: wrong data directories, two processes on one directory, and truncated disk reads.
+ * - `steady`: an open-loop client sends requests at a fixed rate until long after the faults. These
+ *   cases are slow.
+ * - `backlog`: a steady load of large values, one of which all followers miss. These cases are the
+ *   slowest.
+ * - A `CornerCase`: a fully scripted scenario.
+ */
+export type SpecialCase = 'faults' | 'folders' | 'steady' | 'backlog' | CornerCase;
+
+/** The fully scripted scenarios, which together make up one in 128 generated cases. */
+const CORNER_CASES = [
+  ...(['full-acceptors', 'second-life', 'empty-successor'] as const),
+  ...(['void-configuration', 'overtaken-by-one'] as const),
+];
+
+export type CornerCase = (typeof CORNER_CASES)[number];
+
+const CORNER_EVERY = 128;
+
+export const isCornerCase = (specialCase: SpecialCase | null): specialCase is CornerCase =>
+  CORNER_CASES.some((corner) => corner === specialCase);
+
+/**
+ * Cases with data-directory faults or heavy load, chosen for one in sixteen generated cases. A kind
+ * that is listed several times is chosen more often, and null stands for an ordinary case.
+ */
+const STRESS_CASES = [
+  ...(['folders', null, 'folders', null, 'folders', null, 'folders', 'steady'] as const),
+  ...(['folders', null, 'folders', null, 'folders', 'backlog', 'folders', 'steady'] as const),
+];
+
+const SPECIAL_CASE_EVERY = 16;
+
+/**
+ * Returns the kind of special case for a case index, or null for an ordinary case. The choice does
+ * not depend on the seed.
+ */
+export function selectSpecialCase(index: number | undefined): SpecialCase | null {
+  if (index === undefined) return null;
+  const hash = newHash();
+  mix(hash, index);
+  const hashValue = hashNumber(hash) >>> 0;
+  if (hashValue % CORNER_EVERY === 3) {
+    return CORNER_CASES[Math.floor(hashValue / CORNER_EVERY) % CORNER_CASES.length] ?? null;
+  }
+  if (hashValue % SPECIAL_CASE_EVERY === 1) return 'faults';
+  if (hashValue % SPECIAL_CASE_EVERY !== 2) return null;
+  return STRESS_CASES[Math.floor(hashValue / SPECIAL_CASE_EVERY) % STRESS_CASES.length] ?? null;
+}

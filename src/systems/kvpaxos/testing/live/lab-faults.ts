@@ -1,0 +1,268 @@
+// Injects a scenario's faults into a live cluster by signaling processes, controlling the proxies
+// and sending reconfiguration requests to the leader. Times are real milliseconds since the start
+// of the run.
+
+import { unreachable } from '../../../../base/assert.ts';
+import type { Fault, FaultKind, Target } from '../../../../lab/faults/fault.ts';
+import type { DirectoryOwner, Membership } from '../faults.ts';
+import { targetOf } from '../../../../lab/faults/fault.ts';
+import { LIVE_FAULTS } from '../faults.ts';
+import { createPartitionFilter } from '../../../../lab/faults/partition-filter.ts';
+import type { Change } from '../../protocol/configuration.ts';
+import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
+import { clientId, replicaId } from '../../protocol/ids.ts';
+import type { FaultPeriod } from '../../../../lab/run/outcome.ts';
+import { Connection } from '../../runtime/client/connection.ts';
+import type { LabCluster } from './lab-cluster.ts';
+import { startOnWrongDirectory, startSecondProcess } from './directory-faults.ts';
+
+type LiveFault = Extract<Fault, { readonly kind: (typeof LIVE_FAULTS)[number] }>;
+
+/** Retry interval for reconfiguration and leadership transfer requests. */
+const RETRY_MS = 60;
+
+function isLive(fault: Fault): fault is LiveFault {
+  return (LIVE_FAULTS as readonly FaultKind[]).includes(fault.kind);
+}
+
+/**
+ * Describes the faults that the live host cannot inject, because their kind or trigger requires the
+ * simulator.
+ */
+export function unsupportedLiveFaults(faults: readonly Fault[]): string[] {
+  const unsupported = faults.flatMap((fault) => {
+    if (!isLive(fault)) return [fault.kind];
+    if (fault.after !== undefined) return [`${fault.kind} after "${fault.after.event}"`];
+    return 'message' in fault && fault.message !== undefined ? [`${fault.kind} by message`] : [];
+  });
+  return [...new Set(unsupported)];
+}
+
+function changeOf(change: Membership): Change {
+  switch (change.kind) {
+    case 'add':
+    case 'remove':
+      return { kind: change.kind, replica: replicaId(change.replica) };
+    case 'replace':
+      return { kind: 'replace', remove: replicaId(change.remove), add: replicaId(change.add) };
+    case 'set':
+      return { kind: 'set', voters: change.voters.map(replicaId) };
+    case 'quorums':
+      return change;
+  }
+}
+
+export class LiveFaultInjector {
+  readonly #cluster: LabCluster;
+  readonly #faults: readonly LiveFault[];
+  readonly #timers = new Set<NodeJS.Timeout>();
+  /** The numbers of active crash faults and pause faults, by replica ID. */
+  readonly #crashes = new Map<number, number>();
+  readonly #pauses = new Map<number, number>();
+  /** A promise chain per replica that serializes killing and starting its process. */
+  readonly #processActions = new Map<number, Promise<void>>();
+  readonly #periods: FaultPeriod[] = [];
+  #directorySwaps = Promise.resolve();
+  #isDone = false;
+  #failure: unknown = null;
+
+  constructor(cluster: LabCluster, faults: readonly Fault[]) {
+    this.#cluster = cluster;
+    this.#faults = faults.filter(isLive);
+  }
+
+  /** Number of faults that have started. */
+  get startedCount(): number {
+    return this.#periods.length;
+  }
+
+  /** Returns the interval during which each fault was active, in milliseconds since `startedMs`. */
+  periods(startedMs: number): FaultPeriod[] {
+    return this.#periods.map(({ fault, fromMs, toMs }) => ({
+      fault,
+      fromMs: Math.max(0, fromMs - startedMs),
+      toMs: toMs === null ? null : Math.max(0, toMs - startedMs),
+    }));
+  }
+
+  /** Enables background network noise and schedules all faults relative to the current time. */
+  start(): void {
+    this.#cluster.links.startNoise();
+    for (const [index, fault] of this.#faults.entries()) {
+      this.#schedule(fault.atMs, () => this.#begin(index, fault));
+    }
+  }
+
+  #schedule(ms: number, action: () => void): void {
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer);
+      action();
+    }, ms);
+    this.#timers.add(timer);
+  }
+
+  #begin(index: number, fault: LiveFault): void {
+    const period: FaultPeriod = { fault: index, fromMs: performance.now(), toMs: null };
+    const periodIndex = this.#periods.push(period) - 1;
+    const target = this.#resolveTarget(targetOf(fault) ?? 0);
+    this.#inject(index, fault, target);
+    this.#schedule(fault.forMs, () => {
+      this.#periods[periodIndex] = { ...period, toMs: performance.now() };
+      this.#end(index, fault, target);
+    });
+  }
+
+  #resolveTarget(target: Target): number {
+    if (target === 'leader') return this.#cluster.leader() ?? 0;
+    return target === 'old-leader' ? (this.#cluster.oldLeader() ?? 0) : target % this.#cluster.size;
+  }
+
+  #inject(index: number, fault: LiveFault, target: number): void {
+    const { links, size } = this.#cluster;
+    switch (fault.kind) {
+      case 'partition':
+        links.partition(index, createPartitionFilter(fault.shape, target, size));
+        return;
+      case 'crash':
+        this.#crash(target);
+        return;
+      case 'wrong-folder':
+        this.#crash(target);
+        this.#enqueue(target, () => this.#injectWrongDirectory(target, fault.of));
+        return;
+      case 'second-start':
+        this.#enqueue(target, () => startSecondProcess(this.#cluster, target));
+        return;
+      case 'pause':
+        this.#pause(target);
+        return;
+      case 'reconfigure':
+        this.#requestChange(changeOf(fault.change), index, performance.now() + fault.forMs);
+        return;
+      case 'transfer':
+        this.#requestChange(
+          { kind: 'transfer', to: replicaId(fault.to % size) },
+          index,
+          performance.now() + fault.forMs,
+        );
+        return;
+      case 'drop':
+      case 'delay':
+      case 'duplicate':
+      case 'reorder':
+        links.inject(index, fault, target);
+        return;
+    }
+    unreachable(fault);
+  }
+
+  #end(index: number, fault: LiveFault, target: number): void {
+    if (fault.kind === 'crash' || fault.kind === 'wrong-folder') this.#restart(target);
+    else if (fault.kind === 'pause') this.#resume(target);
+    else this.#cluster.links.heal(index);
+  }
+
+  /** Runs `action` after all earlier actions on the same replica's process have finished. */
+  #enqueue(id: number, action: () => Promise<void>): void {
+    const previous = this.#processActions.get(id) ?? Promise.resolve();
+    const completion = previous.then(action).catch((error: unknown) => {
+      this.#failure ??= error;
+    });
+    this.#processActions.set(id, completion);
+  }
+
+  /**
+   * Runs wrong-directory faults one at a time, so that a fault never copies a directory that
+   * another fault has temporarily swapped in.
+   */
+  #injectWrongDirectory(id: number, owner: DirectoryOwner): Promise<void> {
+    this.#directorySwaps = this.#directorySwaps.then(() =>
+      startOnWrongDirectory(this.#cluster, id, owner),
+    );
+    return this.#directorySwaps;
+  }
+
+  #crash(id: number): void {
+    const crashes = (this.#crashes.get(id) ?? 0) + 1;
+    this.#crashes.set(id, crashes);
+    if (crashes === 1) this.#enqueue(id, async () => this.#cluster.replicas[id]?.kill());
+  }
+
+  #restart(id: number): void {
+    const crashes = (this.#crashes.get(id) ?? 1) - 1;
+    this.#crashes.set(id, crashes);
+    if (crashes > 0) return;
+    this.#enqueue(id, async () => {
+      await this.#cluster.replicas[id]?.start();
+      if ((this.#pauses.get(id) ?? 0) > 0) this.#cluster.replicas[id]?.pause();
+    });
+  }
+
+  #pause(id: number): void {
+    const pauses = (this.#pauses.get(id) ?? 0) + 1;
+    this.#pauses.set(id, pauses);
+    if (pauses === 1) this.#cluster.replicas[id]?.pause();
+  }
+
+  #resume(id: number): void {
+    const pauses = (this.#pauses.get(id) ?? 1) - 1;
+    this.#pauses.set(id, pauses);
+    if (pauses === 0) this.#cluster.replicas[id]?.resume();
+  }
+
+  /**
+   * Repeatedly sends a change request to the current leader until the change is applied, is
+   * permanently rejected or times out.
+   */
+  #requestChange(change: Change, request: number, untilMs: number): void {
+    const client = clientId(1 + Math.floor(Math.random() * 0xffff_fffe));
+    let isFinished = false;
+    const { links, cluster, size } = this.#cluster;
+    const connections = Array.from({ length: size }, (_, id) => {
+      return new Connection({
+        endpoint: links.endpoint(null, id),
+        cluster,
+        format: NEWEST_FORMAT,
+        onReply: ({ kind }) => {
+          if (kind === 'changed' || kind === 'refused') isFinished = true;
+        },
+      });
+    });
+    const sendRequest = (): void => {
+      if (isFinished || performance.now() > untilMs || this.#isDone) {
+        for (const connection of connections) connection.close();
+        return;
+      }
+      const leader = this.#cluster.leader();
+      if (leader !== null) connections[leader]?.send({ kind: 'change', client, request, change });
+      setTimeout(sendRequest, RETRY_MS);
+    };
+    sendRequest();
+  }
+
+  /**
+   * Ends all faults permanently. Resolves when every replica is running, and rejects if a replica
+   * fails to start.
+   */
+  async healAll(): Promise<void> {
+    this.#isDone = true;
+    for (const timer of this.#timers) clearTimeout(timer);
+    this.#timers.clear();
+    this.#cluster.links.healAll();
+    for (const { id } of this.#cluster.replicas) {
+      if ((this.#pauses.get(id) ?? 0) > 0) this.#cluster.replicas[id]?.resume();
+      this.#pauses.set(id, 0);
+      if ((this.#crashes.get(id) ?? 0) > 0) {
+        this.#crashes.set(id, 1);
+        this.#restart(id);
+      }
+    }
+    await this.settled();
+  }
+
+  /** Waits for all pending process actions. Rejects if any of them failed. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#processActions.values());
+    if (this.#failure !== null) throw this.#failure;
+  }
+}

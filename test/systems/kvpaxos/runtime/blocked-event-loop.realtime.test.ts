@@ -1,0 +1,101 @@
+// If a replica's event loop was blocked for longer than the election timeout, the replica must read
+// the queued heartbeats before it considers starting an election.
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, expect, it } from 'vitest';
+import { formatReplica } from '../../../../src/systems/kvpaxos/runtime/bootstrap.ts';
+import { Connection } from '../../../../src/systems/kvpaxos/runtime/client/connection.ts';
+import type { ReplicaConfig } from '../../../../src/systems/kvpaxos/runtime/config.ts';
+import { newCounters } from '../../../../src/systems/kvpaxos/runtime/counters.ts';
+import { PeerSockets } from '../../../../src/systems/kvpaxos/runtime/peer-sockets.ts';
+import { ReplicaServer } from '../../../../src/systems/kvpaxos/runtime/replica-server.ts';
+import type { ReplicaStatus } from '../../../../src/systems/kvpaxos/runtime/status.ts';
+import { Timers } from '../../../../src/systems/kvpaxos/runtime/timers.ts';
+import { CORRECT_RULES } from '../../../../src/systems/kvpaxos/paxos/rules.ts';
+import { NEWEST_FORMAT } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
+import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { waitUntil } from './cluster-harness.ts';
+
+const cleanups: (() => Promise<unknown> | void)[] = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
+
+const ANY_PORT = 'tcp://127.0.0.1:*';
+const CLUSTER = '00000000000000ab';
+const ELECTION_MS = 300;
+const ignore = (): void => undefined;
+
+function createConfig(replica: number, dir: string, peer: string): ReplicaConfig {
+  const replicas = [0, 1, 2].map((id) => ({ id, peer, client: 'tcp://127.0.0.1:1' }));
+  const settings = { electionMs: ELECTION_MS, electionJitterMs: 0 };
+  const listen = { peer: ANY_PORT, client: ANY_PORT };
+  return { cluster: CLUSTER, replica, dir, replicas, voters: [0, 1, 2], listen, settings };
+}
+
+/** Blocks the event loop for `ms` milliseconds. */
+function blockFor(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
+it('a follower starts no election if heartbeats arrived while its event loop was blocked', async () => {
+  const dir = await mkdtemp(join(tmpdir(), 'linlab-busy-'));
+  cleanups.push(() => rm(dir, { recursive: true }));
+  const config = createConfig(1, join(dir, 'r1'), 'tcp://127.0.0.1:1');
+  await formatReplica(config);
+  const { server, listening } = await ReplicaServer.start(config, {
+    rules: CORRECT_RULES,
+    tell: ignore,
+  });
+  cleanups.push(() => server.stop());
+  const leader = new PeerSockets({
+    config: createConfig(0, '', listening.peer),
+    counters: newCounters(),
+    tell: ignore,
+    change: () => 1,
+    onMessage: ignore,
+  });
+  cleanups.push(() => leader.close());
+  const client = { endpoint: listening.client, cluster: CLUSTER, format: NEWEST_FORMAT };
+  const connection = new Connection({ ...client, onReply: ignore });
+  cleanups.push(() => connection.close());
+  const status = async (): Promise<ReplicaStatus> =>
+    (await connection.query('status', 20_000)) as ReplicaStatus;
+
+  const sendHeartbeat = (): void => {
+    const ballot = { round: 1000, replica: replicaId(0) };
+    const heartbeat = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) } as const;
+    leader.send(replicaId(1), heartbeat);
+    leader.flush();
+  };
+  const heartbeatTimer = setInterval(sendHeartbeat, 10);
+  cleanups.push(() => clearInterval(heartbeatTimer));
+  await waitUntil('the replica follows the leader', async () => (await status()).leader === 0);
+  const { marks } = await status();
+  for (let stall = 0; stall < 5; stall++) {
+    sendHeartbeat();
+    blockFor(3 * ELECTION_MS);
+    expect((await status()).marks.canvassed).toBe(marks.canvassed);
+  }
+  // The election timer expires during the first stall. The second stall occurs after the sockets
+  // are polled but before that timer fires.
+  for (let stall = 0; stall < 2; stall++) {
+    await nextTurn();
+    sendHeartbeat();
+    blockFor(3 * ELECTION_MS);
+  }
+  expect((await status()).marks.canvassed).toBe(marks.canvassed);
+});
+
+it('a timer eventually fires even if every event loop iteration is slow', async () => {
+  const fired: string[] = [];
+  new Timers((name) => fired.push(name)).set('election', 2, 0, 3);
+  for (let iteration = 0; iteration < 6; iteration++) {
+    await nextTurn();
+    blockFor(5);
+  }
+  expect(fired).toEqual(['election']);
+});

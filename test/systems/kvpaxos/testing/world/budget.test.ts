@@ -1,0 +1,71 @@
+// Tests the simulator's step budget, which grows with virtual time and the number of operations.
+// Exceeding it gives an unknown verdict, or a livelock if virtual time has stopped advancing.
+
+import { describe, expect, it } from 'vitest';
+import { CORRECT_CODE } from '../../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import {
+  newBudget,
+  checkStepBudget,
+} from '../../../../../src/systems/kvpaxos/testing/world/budget.ts';
+import { nextAction } from '../../../../../src/systems/kvpaxos/testing/world/scheduler.ts';
+import { applyResult } from '../../../../../src/systems/kvpaxos/testing/world/apply-result.ts';
+import { newWorld, outcomeOf } from '../../../../../src/systems/kvpaxos/testing/world/world.ts';
+import { checkRun } from '../../../../../src/lab/run/check-run.ts';
+import type { Scenario } from '../../../../../src/lab/scenario/scenario.ts';
+
+const LONG_IDLE_SCENARIO: Scenario = {
+  format: 'linlab/scenario@1',
+  replicas: 9,
+  cluster: { spares: 3 },
+  clients: [
+    { operations: [{ afterMs: 1_100_000, operation: { kind: 'put', key: 'x', value: 'a' } }] },
+  ],
+  faults: [],
+  noise: null,
+  seed: 0,
+  overrides: [],
+  progressWithinMs: null,
+};
+
+describe('the step budget', () => {
+  it('the default budget is large enough for a correct cluster that idles for a long time', () => {
+    const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { hash: false, trace: true });
+    expect(outcome.trace).toBeNull();
+    expect(outcome.steps).toBeGreaterThan(500_000);
+    expect(checkRun(outcome).verdict).toBe('linearizable');
+    expect(outcome.isCutShort).toBeUndefined();
+  });
+
+  it('a run stopped by stepsMax has an unknown verdict unless its history already shows a violation', () => {
+    const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { stepsMax: 1000 });
+    expect(outcome).toMatchObject({ steps: 1000, isCutShort: true, failures: [] });
+    expect(checkRun(outcome)).toMatchObject({ verdict: 'unknown', signature: null });
+    const violatingOutcome = { ...outcome, history: [...NON_LINEARIZABLE_HISTORY] };
+    expect(checkRun(violatingOutcome).verdict).toBe('violation');
+  });
+
+  it('a run that keeps taking steps without advancing virtual time is a liveness violation', () => {
+    const world = newWorld({ ...LONG_IDLE_SCENARIO, replicas: 1, cluster: {} }, { hash: false });
+    for (let action = nextAction(world); action !== null; action = nextAction(world)) {
+      const timer = { kind: 'timer', timer: 'heartbeat', afterMs: 0, jitterMs: 0 } as const;
+      applyResult(world, action, { kind: 'replica', effects: [timer], digest: null });
+    }
+    const outcome = outcomeOf(world);
+    expect(outcome.isCutShort).toBeUndefined();
+    expect(checkRun(outcome)).toMatchObject({ verdict: 'violation', signature: 'liveness' });
+  });
+
+  it('exceeding the budget is not reported as a livelock while virtual time advances', () => {
+    const budget = newBudget(LONG_IDLE_SCENARIO, null);
+    const allowedSteps = budget.initial + 7 * budget.perMs;
+    expect(checkStepBudget(budget, allowedSteps - 1, 7)).toBe('goes-on');
+    expect(checkStepBudget(budget, allowedSteps, 7)).toBe('goes-on');
+    expect(checkStepBudget(budget, allowedSteps + budget.perMs, 8)).toBe('spent');
+  });
+});
+
+const NON_LINEARIZABLE_HISTORY = [
+  { process: 0, type: 'invoke', time: 0, input: { kind: 'get', key: 'x' } },
+  { process: 0, type: 'ok', time: 5, output: 'never written' },
+] as const;
