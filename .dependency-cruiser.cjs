@@ -181,7 +181,8 @@ module.exports = {
     {
       name: 'no-imports-from-cli',
       severity: 'error',
-      from: { pathNot: '^src/cli/' },
+      comment: 'testSystem is an entry point that writes the same files as the commands.',
+      from: { pathNot: '^src/(cli/|test-system[.]ts)' },
       to: { path: '^src/cli/' },
     },
     {

@@ -35,6 +35,10 @@ export const system = defineSystem({
     ...(id === 0 ? [] : ['--replicaof', String(primary?.host), String(primary?.port)]),
   ],
   ready: async (node) => /role:master|link_status:up/.test(String(await call(node, 'info'))),
+  async leader(nodes) {
+    const roles = await Promise.all(nodes.map((node) => call(node, 'role').catch(() => null)));
+    return nodes.find(({ id }) => String(roles[id]).startsWith('master'))?.id ?? null;
+  },
   failoverMs: 300,
   async failover({ lost, nodes, peers }) {
     const newPrimary = peers[(lost + 1) % peers.length];

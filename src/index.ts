@@ -2,6 +2,7 @@
 // building tools. The linearizability checker is a separate package, porcupine-ts.
 
 import type { GeneratorSettings } from './lab/generate/generate.ts';
+import type { CampaignOptions } from './lab/campaign/library.ts';
 import type { CampaignRequest, CampaignResult } from './lab/campaign/campaign.ts';
 import { runLibraryCampaign } from './lab/campaign/library.ts';
 import { strategiesOf } from './lab/generate/generate.ts';
@@ -70,18 +71,25 @@ export {
 } from './systems/maelstrom/load.ts';
 export { checkSystem } from './systems/check.ts';
 export { defineSystem } from './systems/define.ts';
-export type { ProgramDefinition } from './systems/define.ts';
+export type { ProgramDefinition, ServerDefinition } from './systems/define.ts';
+export { testSystem, ViolationError } from './test-system.ts';
+export type { TestOptions } from './test-system.ts';
 export { fresh } from './systems/operations.ts';
 /** linlab's copy of fast-check 4, for projects that do not install fast-check themselves. */
 export * as fc from 'fast-check';
 export { httpSystem } from './systems/http.ts';
-export type { HttpDefinition, HttpOperation } from './systems/http.ts';
+export type { HttpDefinition, HttpOperation, HttpServerDefinition } from './systems/http.ts';
 export { Refused } from './systems/process/definition.ts';
 export type {
   TargetNode,
   /** @deprecated Use `TargetNode`. */
   TargetNode as AskedNode,
+  ClusterNode,
+  ConnectedNode,
   Failover,
+  NodeState,
+  Role,
+  StartingNode,
   NodeAddress,
   ProcessNode,
 } from './systems/process/definition.ts';
@@ -241,13 +249,17 @@ export type {
 export { describeEvidence } from './lab/campaign/evidence.ts';
 export type { Evidence } from './lab/campaign/evidence.ts';
 export type { EvidenceGap } from './lab/campaign/inconclusive.ts';
+export type { CampaignOptions } from './lab/campaign/library.ts';
 export { InconclusiveError } from './lab/campaign/library.ts';
 /**
  * Runs a test campaign and resolves to its result, including any violations. Rejects if the system
  * cannot start. Rejects with an `InconclusiveError` if the campaign did not exercise the system
- * enough to count as a pass.
+ * enough to count as a pass. In a test, prefer `testSystem`, which also rejects on a violation.
  */
-export function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
+export function runCampaign(options: CampaignOptions): Promise<CampaignResult>;
+/** Runs a test campaign whose options are all given. */
+export function runCampaign(request: CampaignRequest): Promise<CampaignResult>;
+export function runCampaign(request: CampaignOptions): Promise<CampaignResult> {
   return runLibraryCampaign({ ...request, system: withDefaultWorkload(request.system) });
 }
 export type {

@@ -22,10 +22,17 @@ import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import type { Fact, RunReportOptions } from './run-section.ts';
 import { commandBox, factList, runSection } from './run-section.ts';
-import { formatSummarySentence, explainAnomaly, extractRuleDescription } from './verdict.ts';
+import {
+  formatSummarySentence,
+  explainAnomaly,
+  extractRuleDescription,
+  systemTitle,
+} from './verdict.ts';
 import { count, escapeInvisible } from './view/format.ts';
 import { describeGaps, isInconclusive } from '../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
+import { verdictLabel } from '../lab/run/check-run.ts';
+import { withNodeNames } from '../lab/narrative/names.ts';
 
 /** Returns the saved regression scenarios (the corpus) that failed. */
 export function failedCorpusResults({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
@@ -95,8 +102,8 @@ function renderHeadline(
   const causePrefix = findings.length > 1 ? 'Cause of all findings: ' : 'Cause: ';
   const sentence =
     verdicts.violation > 0
-      ? `${escapeInvisible(system)} failed in ${formatNumber(verdicts.violation)} of ${formatNumber(cases)} cases${distinctSuffix}.`
-      : `${escapeInvisible(system)} passed ${formatNumber(countPassedCases(campaign))} of ${formatNumber(cases)} cases.`;
+      ? `${systemTitle(system)} failed in ${formatNumber(verdicts.violation)} of ${count(cases, 'case')}${distinctSuffix}.`
+      : `${systemTitle(system)} passed ${formatNumber(countPassedCases(campaign))} of ${count(cases, 'case')}.`;
   return html`<header class="verdict ${kind}">
     <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
     <h1>${sentence}</h1>
@@ -105,7 +112,7 @@ function renderHeadline(
 }
 
 /** Renders the verdict counts as a stacked bar with a legend. */
-function verdictBar({ verdicts, cases, guarantees }: CampaignSummary): Markup {
+function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary): Markup {
   let x = 0;
   const passVerdict = guarantees === undefined ? 'linearizable' : 'holds';
   const kinds = [passVerdict, 'violation', 'unknown'] as const;
@@ -125,7 +132,7 @@ function verdictBar({ verdicts, cases, guarantees }: CampaignSummary): Markup {
     (kind) =>
       html`<li>
         <span class="key ${kind}" aria-hidden="true"></span>${formatNumber(verdicts[kind] ?? 0)}
-        ${kind}
+        ${verdictLabel(kind, property)}
       </li>`,
   );
   return html`<svg
@@ -216,12 +223,13 @@ function coverageSection(campaign: CampaignSummary): Markup {
 function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding | null): string {
   if (report !== null && isStandalone(report.record.scenario))
     return scenarioCounts(report.record.scenario, count).join(', ');
+  const nodeNoun = withNodeNames(report?.record ?? {}, 'replica');
   const { operations, faults, overrides, replicas, clients } = shrunk;
   const parts = [
     [operations, 'operation'],
     [faults, 'fault'],
     [overrides, 'override'],
-    [replicas, 'replica'],
+    [replicas, nodeNoun],
     [clients, 'client'],
   ] as const;
   const nonZero = parts.filter(([amount]) => amount > 0);
@@ -272,20 +280,25 @@ function renderFinding(
   report: ReportedFinding | null,
   caseCountText: string,
   run: number,
+  isOpen: boolean,
 ): RenderedFinding {
   const section = report === null ? null : runSection(report.record, report.extra, run, 'h3');
   const description =
     report === null
       ? explainAnomaly(finding.anomaly)
       : formatSummarySentence(summarizeVerdict(report.record));
-  const markup = html`<details class="finding" id="${findingId(index)}">
+  const markup = html`<details
+    class="finding"
+    id="${findingId(index)}"
+    ${isOpen ? html`open` : NOTHING}
+  >
     <summary>
       <span class="badge violation"
         ><span aria-hidden="true">✗</span> ${escapeInvisible(finding.anomaly)}</span
       >
       ${caseCountText === '' ? NOTHING : html`<strong class="explains">${caseCountText}</strong>`}
       <span class="size">${describeShrunkSize(finding, report)}</span
-      >${description === null ? NOTHING : html`<span class="gist">${description}</span>`}
+      >${description === null ? NOTHING : html`<span class="gist">${description}</span>`}${section === null ? NOTHING : html`<span class="faults">${section.faults}</span>`}
     </summary>
     ${section === null ? html`<p class="note">The run of this finding was not saved.</p>` : section.markup}
     <h3>How it was found</h3>
@@ -317,16 +330,19 @@ export function campaignSection(
   extra: Pick<RunReportOptions, 'command' | 'version'>,
 ): Markup {
   let run = 0;
-  const findingSections = sortFindings(campaign.findings).map((indexed) => {
+  const findingSections = sortFindings(campaign.findings).map((indexed, position) => {
     const caseCountText = describeFailingCases(indexed.finding, campaign.verdicts.violation);
     const report = findings[indexed.index] ?? null;
-    const { markup, nextRun } = renderFinding(indexed, report, caseCountText, run);
+    const { markup, nextRun } = renderFinding(indexed, report, caseCountText, run, position === 0);
     run = nextRun;
     return markup;
   });
   const facts = factList([
     ['System', escapeInvisible(campaign.system)],
     ['Host', escapeInvisible(campaign.host)],
+    ...(campaign.property === undefined
+      ? []
+      : [['Checked for', escapeInvisible(campaign.property)] as const]),
     ['Seed', String(campaign.seed)],
     ...commitFacts(campaign),
     [
@@ -341,12 +357,17 @@ export function campaignSection(
       : [['Corpus', describeCorpusResults(campaign)] as const]),
     ['Operations', formatNumber(campaign.operations)],
     [
-      campaign.host === 'live' ? 'Time in cases' : 'Virtual time',
+      campaign.host === 'live' ? 'Time in cases' : 'Simulated time',
       `${formatNumber(campaign.virtualSeconds)} s`,
     ],
-    ...(campaign.casesPerSecond > 0
-      ? [['Real time', `${formatNumber(campaign.cases / campaign.casesPerSecond)} s`] as const]
-      : []),
+    ...(campaign.realSeconds === undefined
+      ? []
+      : [
+          [
+            'Real time',
+            `${formatNumber(campaign.realSeconds)} s, including startup and shrinking`,
+          ] as const,
+        ]),
     ['linlab', extra.version],
   ]);
   // Findings come first because most readers open the report to see them.

@@ -24,6 +24,10 @@ export interface CampaignSummary extends Assessment {
   readonly casesPerSecond: number;
   readonly operations: number;
   readonly virtualSeconds: number;
+  /** The duration of the whole campaign, if it was recorded. */
+  readonly realSeconds?: number | undefined;
+  /** The property that was checked, if it is not linearizability. */
+  readonly property?: string | undefined;
   readonly verdicts: {
     readonly linearizable: number;
     /** The number of cases that passed when guarantees other than linearizability were checked. */

@@ -44,12 +44,9 @@ export const GUARANTEE_COLUMNS = ['Guarantee', 'This run', 'Why'] as const;
 type GuaranteeRow = readonly [guarantee: string, result: string, reason: string];
 
 /** Returns one row per guarantee, stating whether the run satisfied it. */
-export function guaranteeRows({
-  plugin,
-  history,
-  scenario,
-  judgement,
-}: ReportedRun): GuaranteeRow[] {
+export function guaranteeRows(record: ReportedRun): GuaranteeRow[] {
+  const { plugin, history, scenario, judgement, property } = record;
+  if (property !== undefined && judgement.guarantees === undefined) return [];
   const statesMax = judgement.gaveUp?.statesMax;
   const recorded = recordedResults(judgement);
   // Further guarantees can be checked only if the system's model is known.

@@ -14,7 +14,7 @@ export interface RunDetails extends Pick<
   RunView,
   'operations' | 'lanes' | 'messages' | 'periods' | 'events' | 'configurations' | 'failure'
 > {
-  /** The time at which all faults were healed for good, or null if they never were. */
+  /** The time at which all faults were finally healed, or null if they never were. */
   readonly healMs: number | null;
 }
 

@@ -13,6 +13,7 @@ import { escapeInvisible } from './view/format.ts';
 import type { MutationPage } from './mutation-section.ts';
 import { mutationSection } from './mutation-section.ts';
 import type { ReportedRun } from './plugin.ts';
+import { verdictLabel } from '../lab/run/check-run.ts';
 
 export { describeStatus, overallResult } from './corpus-section.ts';
 export type { ComparedCampaign } from './compare-section.ts';
@@ -44,7 +45,7 @@ export async function renderRunReport(
   extra: RunReportOptions,
 ): Promise<string> {
   const { markup } = runSection(record, extra, 0);
-  const title = `${record.judgement.verdict}: ${escapeInvisible(record.system)}`;
+  const title = `${verdictLabel(record.judgement.verdict, record.property)}: ${escapeInvisible(record.system)}`;
   return renderDocument(title, html`<main>${markup}</main>`);
 }
 

@@ -22,6 +22,9 @@ import { count, escapeInvisible } from './view/format.ts';
 import { renderStaticTimeline } from './static-timeline.ts';
 import type { ReportedRun } from './plugin.ts';
 import type { RunRecord } from '../lab/run/record.ts';
+import { verdictLabel } from '../lab/run/check-run.ts';
+import { withNodeNames } from '../lab/narrative/names.ts';
+import { describeNoise } from '../lab/narrative/descriptions.ts';
 
 /** Information that a run report displays in addition to the run record. */
 export interface RunReportOptions {
@@ -88,6 +91,10 @@ function formatStepCount({ steps }: ReportedRun, { travel }: RunView): string {
   return `${total.toLocaleString('en')}${breakdown}`;
 }
 
+/** Maelstrom nodes without a virtual clock run in real time even on the `sim` host. */
+const isRealTimeRun = ({ host, traceHash, messages }: RunRecord): boolean =>
+  host === 'live' || (traceHash === null && messages !== undefined);
+
 function runFacts(
   record: ReportedRun,
   extra: Pick<RunReportOptions, 'version'>,
@@ -103,14 +110,14 @@ function runFacts(
   return [
     ['System', escapeInvisible(record.system)],
     ['Host', record.host],
-    ['Scenario', scenarioCounts(scenario, count).join(', ')],
+    ['Scenario', withNodeNames(record, scenarioCounts(scenario, count).join(', '))],
     ...(clusterSettings === '' ? [] : [['Cluster', clusterSettings] as const]),
     ...origin,
     [
       'Last response at',
-      `${record.virtualMs.toLocaleString('en')} ms of ${record.host === 'live' ? 'real' : 'virtual'} time`,
+      `${record.virtualMs.toLocaleString('en')} ms of ${isRealTimeRun(record) ? 'real' : 'virtual'} time`,
     ],
-    ['Steps', formatStepCount(record, view)],
+    ...(record.steps === 0 ? [] : [['Steps', formatStepCount(record, view)] as const]),
     ['Trace hash', record.traceHash ?? 'none (the host runs in real time)'],
     ...(isStandalone(scenario)
       ? []
@@ -171,7 +178,27 @@ function renderCause(record: ReportedRun): Markup {
   </ul>`;
 }
 
-function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel): Markup {
+/** The summary of a failure names at most this many faults and disturbed messages. */
+const NAMED_FAULTS_MAX = 3;
+
+/** Names the faults of a failing run in one sentence. Returns an empty string for any other run. */
+function describeFaults({ judgement, scenario }: RunRecord, view: RunView): string {
+  if (judgement.verdict !== 'violation') return '';
+  const untilMs = view.failure?.endMs ?? Infinity;
+  const faults = view.faults.filter(({ begun, fromMs }) => begun && fromMs <= untilMs);
+  const causes = [...faults, ...view.overrides].map(({ sentence }) => sentence.replace(/;.*/, ''));
+  if (causes.length === 0)
+    return scenario.noise === null
+      ? 'No fault was injected.'
+      : `No fault was injected, but ${describeNoise(scenario.noise, false)}.`;
+  const more =
+    causes.length > NAMED_FAULTS_MAX
+      ? `; and ${String(causes.length - NAMED_FAULTS_MAX)} more`
+      : '';
+  return `${causes.length === 1 ? 'Fault' : 'Faults'}: ${causes.slice(0, NAMED_FAULTS_MAX).join('; ')}${more}.`;
+}
+
+function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: string): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
   const meaning =
     verdict === 'unknown' ? html`<p class="meaning">${explainUnknownVerdict(record)}</p>` : NOTHING;
@@ -185,11 +212,13 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel): Markup 
         html`<p class="explanation">Also, ${kind} at ${atMs} ms: ${asSentence(detail)}</p>`,
     );
   return html`<p class="badge ${verdict}">
-      <span aria-hidden="true">${VERDICT_SYMBOLS[verdict]}</span> ${verdict}${name}
+      <span aria-hidden="true">${VERDICT_SYMBOLS[verdict]}</span>
+      ${verdictLabel(verdict, record.property)}${name}
     </p>
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
     <p class="gist">${formatSummarySentence(summarizeVerdict(record))}</p>
-    ${renderCause(record)} ${otherFailures}`;
+    ${faults === '' ? NOTHING : html`<p class="faults">${faults}</p>`} ${renderCause(record)}
+    ${otherFailures}`;
 }
 
 /**
@@ -321,6 +350,8 @@ type HeadingLevel = 'h1' | 'h3';
 
 interface Section {
   readonly markup: Markup;
+  /** A sentence that names the faults of a failing run. */
+  readonly faults: string;
   /** The index of the next run on the page. */
   readonly nextRun: number;
 }
@@ -364,6 +395,7 @@ export function runSection(
 ): Section {
   const views = buildRunViews(record, extra, run, headingLevel === 'h1');
   const { view, baselineView } = views;
+  const faults = describeFaults(record, view);
   const narrative = html`<div class="top">
     <div class="told">
       ${renderNarrative(buildNarrative(record, narrativeLineLimit(record)))}
@@ -373,7 +405,7 @@ export function runSection(
     <div class="known">${ruleMarkup(record, extra, views, run)}</div>
   </div>`;
   const markup = html`<header class="verdict ${record.judgement.verdict}">
-      ${verdictMarkup(record, headingLevel)} ${renderBudgetAdvice(record, extra.command)}
+      ${verdictMarkup(record, headingLevel, faults)} ${renderBudgetAdvice(record, extra.command)}
     </header>
     <h2 class="unseen">Timeline</h2>
     ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel), { narrative, baselineFor: '' })}
@@ -383,5 +415,5 @@ export function runSection(
       <summary>Details <span class="gist">versions, seed, size, hash</span></summary>
       ${factList(runFacts(record, extra, view))}
     </details>`;
-  return { markup, nextRun: run + (extra.sound === undefined ? 1 : 2) };
+  return { markup, faults, nextRun: run + (extra.sound === undefined ? 1 : 2) };
 }

@@ -225,9 +225,10 @@ details.sound,details.finding,details.kept,details.about-run,details.travel{marg
 details.sound>section,details.finding>:not(summary){margin-left:16px;margin-right:16px}
 details.sound>section,details.finding>section{margin-bottom:16px}
 details.finding>table{width:calc(100% - 32px)}
-details.finding>header{margin-top:22px;margin-bottom:14px}.finding .size{color:var(--dim);font-weight:400;margin-left:10px}.explains{margin-left:10px}
+details.finding>header{margin-top:0;margin-bottom:8px}.finding .size{color:var(--dim);font-weight:400;margin-left:10px}.explains{margin-left:10px}
 .unknowns{list-style:none;margin:10px 0 0;padding:0;display:grid;gap:12px}.unknowns p{max-width:95ch}
-.kept .gist{color:var(--dim);font-weight:400;margin-left:5px}.finding>summary .gist{display:block;font-weight:400;margin-top:3px}
+.kept .gist{color:var(--dim);font-weight:400;margin-left:5px}.finding>summary :is(.gist,.faults){display:block;font-weight:400;margin-top:3px}
+.finding>header :is(.badge,.gist,.faults){display:none}p.faults{margin:4px 0 0}
 .scroll{overflow:auto;max-height:70vh;border-top:1px solid var(--rule)}
 table{border-collapse:collapse;width:100%;font-size:13.5px}
 th{position:sticky;top:0;background:var(--card);text-align:left;font-weight:600;color:var(--dim);font-size:12.5px}

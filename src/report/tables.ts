@@ -22,6 +22,8 @@ interface Table {
 }
 
 function tableMarkup({ name, columns, rows, count, open }: Table, labelSuffix: string): Markup {
+  // The count next to the title is that of the events, not of the nodes.
+  const title = name === 'Replicas' ? 'Node events' : displayLabel(name);
   if (count === 0) return NOTHING;
   const shownCount = rows.length.toLocaleString('en');
   const allCount = count.toLocaleString('en');
@@ -35,9 +37,9 @@ function tableMarkup({ name, columns, rows, count, open }: Table, labelSuffix: s
     data-table="${name.toLowerCase().replaceAll(' ', '-')}"
     ${open ? { html: 'open' } : NOTHING}
   >
-    <summary>${displayLabel(name)} <span class="count">${allCount}</span></summary>
+    <summary>${title} <span class="count">${allCount}</span></summary>
     ${truncationNote}
-    <div class="scroll" role="region" aria-label="${displayLabel(name)}${labelSuffix}" tabindex="0">
+    <div class="scroll" role="region" aria-label="${title}${labelSuffix}" tabindex="0">
       <table>
         <thead>
           <tr>

@@ -16,6 +16,7 @@ export const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
 const ANOMALY_EXPLANATIONS: Readonly<Record<string, string>> = {
   'stale-read':
     'A client read an old value although a newer one was written before the read began.',
+  'lost-write': 'A write was acknowledged, but no node had it after all faults had ended.',
   'value-never-written': 'A client read a value that was never written.',
   'duplicated-append': 'One append shows up twice in a value that was read.',
   'two-successful-cas':
@@ -31,8 +32,8 @@ const ANOMALY_EXPLANATIONS: Readonly<Record<string, string>> = {
     'A client’s writes took effect in a different order than the client issued them.',
   'guarantee:writes-follow-reads':
     'A write took effect before other writes that its client had already observed.',
-  crash: 'A replica threw an exception.',
-  liveness: 'The cluster made no progress after all faults were healed.',
+  crash: 'The system threw an exception.',
+  liveness: 'The system made no progress after all faults were healed.',
   'invariant:chosen-once': 'Two different commands were chosen for the same log slot.',
 };
 
@@ -44,11 +45,12 @@ export function explainAnomaly(anomaly: string | null): string | null {
 
 const ANOMALY_PHRASES: Readonly<Record<string, string>> = {
   'stale-read': 'returned a stale value',
+  'lost-write': 'lost an acknowledged write',
   'value-never-written': 'returned a value that was never written',
   'duplicated-append': 'executed an append twice',
   'two-successful-cas': 'let two conflicting compare-and-set operations succeed',
   'non-linearizable': 'returned inconsistent results',
-  crash: 'threw an error inside a replica',
+  crash: 'threw an unhandled error',
   liveness: 'stopped making progress',
   'lost-value': 'lost a value',
   'invented-value': 'returned a value that was never sent',
@@ -148,17 +150,23 @@ function guaranteeNames({ judgement }: RunRecord): string {
 }
 
 function describeCheckedProperty(record: RunRecord): string {
+  if (record.property !== undefined)
+    return `passed the check for ${escapeInvisible(record.property)}`;
   const names = guaranteeNames(record);
   return names === '' ? 'was linearizable' : `satisfied ${names}`;
 }
 
+/** Shortens the name of a system that is identified by its command line to the name of its program. */
+export const systemTitle = (system: string): string =>
+  escapeInvisible(/ --bin (?:[^\s'"]*\/)?([^\s'"/]+)(?: |$)/.exec(system)?.[1] ?? system);
+
 /** States the verdict of a run in one sentence. */
 export function verdictSentence(record: RunRecord): string {
-  const system = escapeInvisible(record.system);
+  const system = systemTitle(record.system);
   const { verdict, anomaly } = record.judgement;
   switch (verdict) {
     case 'linearizable':
-      return `${system} was linearizable in this run.`;
+      return `${system} ${describeCheckedProperty(record)} in this run.`;
     case 'holds':
       return `${system} satisfied ${guaranteeNames(record)} in this run.`;
     case 'unknown':

@@ -18,6 +18,11 @@ export const evidenceSchema = z
     concurrentCases: count('Cases with several clients and a call that took time.'),
     faults: counts.describe('Applied faults by kind.'),
     ineffectiveFaults: messages.describe('Why a kind of fault never had an effect.'),
+    requiredMarks: z
+      .array(z.string())
+      .readonly()
+      .optional()
+      .describe('Coverage points that the campaign must reach.'),
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })
   .optional()

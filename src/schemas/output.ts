@@ -114,6 +114,7 @@ export const campaignSchema = z
     ),
     operations: count('Total number of client operations.'),
     virtualSeconds: nonNegativeNumber('Total virtual time of all cases, in seconds.'),
+    property: z.string().optional().describe('The checked property, if it is not linearizability.'),
     verdicts: z.strictObject({
       linearizable: count('Cases.'),
       holds: count('Cases.')
@@ -171,6 +172,9 @@ export const campaignSchema = z
     out: z
       .string()
       .describe('Output directory of the campaign, relative to the working directory.'),
+    realSeconds: nonNegativeNumber(
+      'Duration of the campaign, including startup and shrinking.',
+    ).optional(),
   })
   .meta({ title: 'linlab campaign' });
 

@@ -19,7 +19,9 @@ const span = z
   .exactOptional(
     z.strictObject({
       fromMs: ms('Invocation time in milliseconds.'),
-      toMs: ms('Completion time in milliseconds.'),
+      toMs: z.exactOptional(
+        ms('Completion time in milliseconds. Without it, no other event waits for the operation.'),
+      ),
     }),
   )
   .describe(

@@ -9,10 +9,11 @@ import type { AnyObject, ObjectDefinition, ObjectFault } from './object/definiti
 import { OBJECT_FAULTS } from './object/definition.ts';
 import { createObjectSystem } from './object/system.ts';
 import { createOperations } from './operations.ts';
-import type { ProcessDefinition } from './process/definition.ts';
+import type { ProcessDefinition, ProcessNode, TargetNode } from './process/definition.ts';
 import { processSystem } from './process/system.ts';
 import { warnUnknownOptions } from '../lab/run/warnings.ts';
 import { misspellingHints, OBJECT_OPTIONS, PROCESS_OPTIONS } from './options.ts';
+import { declareChecks } from './shared/checks.ts';
 
 const NAME_PATTERN = /^[\w:-]+$/;
 
@@ -98,10 +99,14 @@ function createObjectAdapter<A extends OperationGenerators, T extends object>({
   perform,
   operations,
   faults = [],
+  state,
+  invariants,
+  sometimes,
 }: ObjectDefinition<A, T>): AnyObject {
-  if (perform !== undefined) return { open, faults, perform: perform as AnyObject['perform'] };
+  const common = { faults, invariants, sometimes, state: state as AnyObject['state'] };
+  if (perform !== undefined) return { ...common, open, perform: perform as AnyObject['perform'] };
   return {
-    faults,
+    ...common,
     async open(tools) {
       const object = await open(tools);
       for (const kind of Object.keys(operations)) methodOf(object, kind);
@@ -120,12 +125,30 @@ function createObjectAdapter<A extends OperationGenerators, T extends object>({
 }
 
 /** The definition of a server that listens on sockets. Each node runs as a separate process. */
-export type ProgramDefinition<A extends OperationGenerators> = Definition<A> &
-  Omit<ProcessDefinition<OperationOf<A>>, keyof Definition<A>>;
+export type ServerDefinition<
+  A extends OperationGenerators,
+  Client = unknown,
+  Context = unknown,
+  State = unknown,
+> = Definition<A> &
+  Omit<ProcessDefinition<OperationOf<A>, unknown, Client, Context, State>, keyof Definition<A>>;
+
+/** The signatures of `command` and `ready` for callbacks that need no roles or peers. */
+export interface BasicCallbacks {
+  readonly command: string | ((node: ProcessNode) => string | readonly string[]);
+  readonly ready?: string | RegExp | ((node: TargetNode) => unknown);
+}
+
+/** A `ServerDefinition` whose `command` and `ready` can be called without roles and peers. */
+export type ProgramDefinition<A extends OperationGenerators> = Omit<
+  ServerDefinition<A>,
+  keyof BasicCallbacks
+> &
+  BasicCallbacks;
 
 function isProgram(
   definition: Definition<OperationGenerators>,
-): definition is ProgramDefinition<OperationGenerators> {
+): definition is ServerDefinition<OperationGenerators> {
   return 'command' in definition && definition.command !== undefined;
 }
 
@@ -145,21 +168,24 @@ function isProgram(
  * });
  * ```
  */
-export function defineSystem<const A extends OperationGenerators, T extends object>(
-  definition: ObjectDefinition<A, T>,
-): SystemUnderTest;
+export function defineSystem<
+  const A extends OperationGenerators,
+  T extends object,
+  State = unknown,
+>(definition: ObjectDefinition<A, T, State>): SystemUnderTest;
 /**
  * Defines a system under test for a server or cluster. `command` starts each node as a process, and
  * `perform` sends an operation to a node. The nodes run in real time, so failures may not replay
  * exactly.
  */
-export function defineSystem<const A extends OperationGenerators>(
-  definition: ProgramDefinition<A>,
-): SystemUnderTest;
+export function defineSystem<
+  const A extends OperationGenerators,
+  Client = unknown,
+  Context = unknown,
+  State = unknown,
+>(definition: ServerDefinition<A, Client, Context, State>): SystemUnderTest;
 export function defineSystem(
-  definition:
-    | ObjectDefinition<OperationGenerators, object>
-    | ProgramDefinition<OperationGenerators>,
+  definition: ObjectDefinition<OperationGenerators, object> | ServerDefinition<OperationGenerators>,
 ): SystemUnderTest {
   validateDefinition(definition);
   const { name, description = name, expected = 'linearizable' } = definition;
@@ -172,5 +198,8 @@ export function defineSystem(
     return processSystem({ ...definition, ...common });
   }
   warnUnknownOptions(`${owner} for an object`, definition, OBJECT_OPTIONS);
-  return createObjectSystem(common, createObjectAdapter(definition));
+  return createObjectSystem(
+    { ...common, ...declareChecks(definition, operations, false) },
+    createObjectAdapter(definition),
+  );
 }

@@ -52,6 +52,11 @@ export interface Definition<A extends OperationGenerators> {
   readonly model: ModelOf<OperationOf<A>>;
   /** The operations that clients can invoke, with a fast-check arbitrary for each argument. */
   readonly operations: A;
+  /**
+   * After all faults have ended, a read and a write must succeed within this many milliseconds.
+   * Default: no liveness check.
+   */
+  readonly progressWithinMs?: number;
 }
 
 /**

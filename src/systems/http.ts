@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { kvModel } from 'linlab/porcupine';
-import type { AnyModel } from '../lab/run/operations.ts';
+import type { AnyModel, Operation } from '../lab/run/operations.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import { warnIgnoredOption, warnUnknownOptions } from '../lab/run/warnings.ts';
 import type { Arguments } from './definition.ts';
@@ -13,6 +13,7 @@ import { placeholdersOf, validateOperation } from './process/http/request.ts';
 import { performHttpOperation, validateAnswers } from './process/http/response.ts';
 import type { ProcessDefinition } from './process/definition.ts';
 import { processSystem } from './process/system.ts';
+import type { BasicCallbacks } from './define.ts';
 
 export type { HttpOperation };
 
@@ -20,15 +21,19 @@ export type { HttpOperation };
  * Options for `httpSystem`: how to start the server, and which HTTP request implements each
  * operation.
  */
-export interface HttpDefinition extends Omit<
-  ProcessDefinition,
-  'model' | 'operations' | 'perform'
+export interface HttpServerDefinition<Context = unknown, State = unknown> extends Omit<
+  ProcessDefinition<Operation, unknown, unknown, Context, State>,
+  'model' | 'operations' | 'perform' | 'connect' | 'close'
 > {
   /** The sequential model that results are checked against. Default: `kvModel`. */
   readonly model?: ProcessDefinition['model'];
   /** The HTTP request for each operation, keyed by the model's name for that operation. */
   readonly operations: Readonly<Record<string, HttpOperation>>;
 }
+
+/** An `HttpServerDefinition` whose `command` and `ready` can be called without roles and peers. */
+export interface HttpDefinition
+  extends Omit<HttpServerDefinition, keyof BasicCallbacks>, BasicCallbacks {}
 
 /**
  * Chooses a generator for each placeholder. `key` has only two values, so that clients contend.
@@ -41,7 +46,9 @@ function argumentsOf(operation: HttpOperation): Arguments {
   );
 }
 
-const HTTP_OPTIONS = PROCESS_OPTIONS.filter((option) => option !== 'perform');
+const HTTP_OPTIONS = PROCESS_OPTIONS.filter(
+  (option) => !['perform', 'connect', 'close'].includes(option),
+);
 const OPERATION_OPTIONS: readonly (keyof HttpOperation)[] = [
   'request',
   'body',
@@ -49,7 +56,7 @@ const OPERATION_OPTIONS: readonly (keyof HttpOperation)[] = [
   'answers',
 ];
 
-function validate(definition: HttpDefinition): void {
+function validate(definition: HttpServerDefinition): void {
   const owner = `httpSystem(${JSON.stringify(definition.name)})`;
   warnUnknownOptions(owner, definition, HTTP_OPTIONS);
   const operations = Object.entries(definition.operations ?? {});
@@ -84,7 +91,10 @@ function validate(definition: HttpDefinition): void {
  * });
  * ```
  */
-export function httpSystem(definition: HttpDefinition): SystemUnderTest {
+export function httpSystem<Context = unknown, State = unknown>(
+  definition: HttpServerDefinition<Context, State>,
+): SystemUnderTest;
+export function httpSystem(definition: HttpServerDefinition): SystemUnderTest {
   validate(definition);
   const { operations } = definition;
   const model = definition.model ?? (kvModel as unknown as AnyModel);

@@ -14,11 +14,15 @@ const COMMON: Names<Definition<OperationGenerators>> = {
   expected: true,
   model: true,
   operations: true,
+  progressWithinMs: true,
 };
 
 export const OBJECT_OPTIONS: readonly string[] = Object.keys({
   ...COMMON,
   open: true,
+  state: true,
+  invariants: true,
+  sometimes: true,
   perform: true,
   faults: true,
 } satisfies Names<ObjectDefinition<OperationGenerators, object>>);
@@ -39,6 +43,15 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   failoverMs: true,
   failover: true,
   reset: true,
+  role: true,
+  roles: true,
+  setup: true,
+  teardown: true,
+  connect: true,
+  close: true,
+  state: true,
+  invariants: true,
+  sometimes: true,
 } satisfies Names<ProcessDefinition>);
 
 /** Returns a sentence for each likely misspelled option, to append to an error message. */

@@ -88,7 +88,10 @@ const runLocally = (): Promise<CampaignResult> =>
   runOnBackend(workerPool(Number(workers), { ...task, cwd: tmpdir() }));
 
 function haveSameResults(left: CampaignResult, right: CampaignResult): boolean {
-  return isDeepStrictEqual({ ...left, casesPerSecond: 0 }, { ...right, casesPerSecond: 0 });
+  return isDeepStrictEqual(
+    { ...left, casesPerSecond: 0, realSeconds: 0 },
+    { ...right, casesPerSecond: 0, realSeconds: 0 },
+  );
 }
 
 let isEqual = true;

@@ -56,7 +56,14 @@ export function spawnProgram(command: string, ...argv: string[]): ProcessHandle 
 
 /** Removes timings and paths, so that the outputs of two campaigns can be compared. */
 export function normalizeCampaign(output: CampaignOutput): CampaignOutput {
-  const { casesPerSecond: _rate, out: _out, findings, unknowns, ...rest } = output;
+  const {
+    casesPerSecond: _rate,
+    realSeconds: _time,
+    out: _out,
+    findings,
+    unknowns,
+    ...rest
+  } = output;
   const stableFindings = findings.map(({ shrinkMs: _ms, scenario: _path, ...finding }) => finding);
   const stableUnknowns = unknowns?.map(({ scenario: _path, ...unknown }) => unknown);
   return {

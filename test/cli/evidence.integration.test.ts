@@ -51,13 +51,8 @@ function ignoredFlags({ stderr }: { readonly stderr: string }): unknown[] {
 }
 
 it('warns about flags that do not apply to the system or to the input', async () => {
-  const result = await run('--strategy pct --replicas 3 --verbose --json --out flags');
-  expect([result.code, ...ignoredFlags(result)]).toEqual([
-    0,
-    '--replicas',
-    '--strategy',
-    '--verbose',
-  ]);
+  const result = await run('--replicas 3 --verbose --json --out flags');
+  expect([result.code, ...ignoredFlags(result)]).toEqual([0, '--replicas', '--verbose']);
   const report = await cli.run('report', 'flags', '--system', SYSTEM, '--check-budget', '5');
   expect(ignoredFlags(report)).toEqual(['--system', '--check-budget']);
   const tables = await cli.run('tables', 'flags', '--system', SYSTEM, '--format', 'json');

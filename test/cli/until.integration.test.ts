@@ -21,7 +21,12 @@ async function runCampaign(out: string, ...argv: string[]): Promise<CampaignOutp
 }
 
 /** Removes timings and paths, so that the outputs of two campaigns can be compared. */
-function normalizeCampaign({ casesPerSecond: _rate, out: _out, ...rest }: CampaignOutput): unknown {
+function normalizeCampaign({
+  casesPerSecond: _rate,
+  realSeconds: _time,
+  out: _out,
+  ...rest
+}: CampaignOutput): unknown {
   return rest;
 }
 

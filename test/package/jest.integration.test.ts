@@ -10,13 +10,19 @@ const project = new Project('commonjs');
 const JEST = 'node_modules/jest/bin/jest.js --runInBand --testTimeout 100000';
 
 const LAB_TESTS = `
-  import { checkSystem } from 'linlab';
+  import { checkSystem, testSystem } from 'linlab';
   import { raceCounter, system } from './own-fast-check';
   ${[LINLAB, CHECKER]
     .flatMap(specifiersOf)
     .map((name, index) => `export * as module${index} from '${name}';`)
     .join('\n')}
-  it('runs a system', () => checkSystem(system));
+  it('runs a system', async () => {
+    await checkSystem(system);
+    await expect(testSystem(system, { seed: 1 })).rejects.toThrow(/Report: .*report.html/);
+    jest.useFakeTimers();
+    await expect(testSystem(system)).rejects.toThrow('fake timers are installed');
+    jest.useRealTimers();
+  });
   it('finds a race', () => expect(raceCounter()).rejects.toThrow('not linearizable: '));
 `;
 

@@ -279,7 +279,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
       ),
       '#run=1&op=3',
     );
-    await expect.poll(() => page.locator('details.finding[open]').count()).toBe(1);
+    await expect.poll(() => page.locator('details.finding[open]').count()).toBe(2);
     expect(await page.locator('#run-1 .plot .selected').getAttribute('data-item')).toBe('op=3');
     expect(pages.errors).toEqual([]);
     await page.context().close();

@@ -4,10 +4,7 @@ import { withPlugin } from '../../src/builtin/reports.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import type { ReportedRun } from '../../src/report/plugin.ts';
 import * as report from '../../src/report/report.ts';
-import * as views from '../../src/report/run-views.ts';
 import * as build from '../../src/report/view/build.ts';
-import * as prefix from '../../src/report/view/longest-prefix.ts';
-import * as narrative from '../../src/lab/narrative/narrative.ts';
 
 const adapt =
   <Rest extends unknown[], Result>(use: (record: ReportedRun, ...rest: Rest) => Result) =>
@@ -15,10 +12,5 @@ const adapt =
     use(withPlugin(record), ...rest);
 
 export const buildRunView = adapt(build.buildRunView);
-export const buildRunViews = adapt(views.buildRunViews);
-export const buildLongestPrefix = adapt(prefix.buildLongestPrefix);
 export const runTables = adapt(report.runTables);
 export const renderRunSvg = adapt(report.renderRunSvg);
-export const explainViolation = adapt(narrative.explainViolation);
-export const buildNarrative = adapt(narrative.buildNarrative);
-export const findIncorrectResponse = adapt(narrative.findIncorrectResponse);

@@ -42,6 +42,7 @@ const PREREQUISITES = {
   redis: ['redis-server', succeeds('redis-server', '--version')],
   systemd: ['systemd-analyze', succeeds('systemd-analyze', '--version')],
   'util-linux': ['util-linux (script, setsid, taskset)', succeeds('script', '--version')],
+  zookeeper: ["Debian's ZooKeeper", () => existsSync('/usr/share/java/zookeeper.jar')],
 } as const;
 
 export type Prerequisite = keyof typeof PREREQUISITES;

@@ -23,7 +23,6 @@ it.each([
 it.each<[object, string]>([
   [{ replicas: 3 }, '`replicas` has no effect'],
   [{ allowInconclusve: true }, 'did you mean `allowInconclusive`?'],
-  [{ limits: { ...DEFAULT_LIMITS, strategies: ['pct'] } }, '`limits.strategies` has no effect'],
   [{ limits: { ...DEFAULT_LIMITS, faults: ['clock'] } }, '`limits.faults: clock` has no effect'],
 ])('runCampaign warns about an option that has no effect when given %j', async (changes, text) => {
   const request = requestFor(mapSystem(), { casesMax: 3, ...changes });

@@ -21,7 +21,7 @@ const ENTRIES = [
   'cli/linlab',
   'cli/kvpaxos',
   'cli/workers/worker-main',
-  'systems/kvpaxos/registry',
+  'systems/kvpaxos/testing/registry',
   'systems/kvpaxos/testing/live/process-main',
   'systems/kvpaxos/testing/zeromq/find-rules',
   'systems/kvpaxos/testing/zeromq/process-main',

@@ -29,7 +29,7 @@ describe('npm run tool -- coverage', () => {
     expect(reached).toBeGreaterThan(branches / 4);
     expect(output.match(/^src\/.*:\d+ /gm)).toHaveLength(branches - reached);
     expect(output).toMatch(/^protocol\/codec +\d+/m);
-    expect(output).toMatch(/hosts\/live: [1-9]\d+ of \d+ lines/);
+    expect(output).toMatch(/runtime: [1-9]\d+ of \d+ lines/);
     expect(output).not.toMatch(/invariants|simulated\.ts/);
   });
 

@@ -32,7 +32,7 @@ const LOGIC = [
 ];
 const HOSTS = ['runtime'];
 const TEST_ONLY =
-  /^(replica\/(audit\/|invariants)|storage\/simulated|kv\/(model|stream-operations)\.ts|hosts\/live\/lab\/)|\/(describe[^/]*|message-descriptors)\.ts$/;
+  /^(replica\/(audit\/|invariants)|storage\/simulated|kv\/(model|stream-operations)\.ts|runtime\/maelstrom\/)|\/(describe[^/]*|message-descriptors)\.ts$/;
 
 type Counters = ReturnType<ReturnType<typeof createInstrumenter>['lastFileCoverage']>;
 
@@ -82,7 +82,7 @@ async function importStore(files: ReadonlyMap<string, InstrumentedFile>): Promis
   const outdir = mkdtempSync(join(ROOT, 'node_modules/.cache/coverage-'));
   process.once('exit', () => rmSync(outdir, { recursive: true }));
   await build({
-    entryPoints: [join(ROOT, STORE, 'registry.ts')],
+    entryPoints: [join(ROOT, STORE, 'testing/registry.ts')],
     outdir,
     outExtension: { '.js': '.mjs' },
     bundle: true,

@@ -43,9 +43,9 @@ function addDemo(program: Command, context: Context): void {
     .description(
       'run a one-minute demo: unmodified kvpaxos passes, and a copy with a deliberate bug fails',
     )
-    // With this seed, the demo finds its injected bug within the first few cases, and the
+    // With this seed, the demo finds its injected bug within a few dozen cases, and the
     // explanation of the failure is short.
-    .addOption(seedFlag().default(17))
+    .addOption(seedFlag().default(3))
     .addOption(timeFlag().default(40))
     .addOption(hostFlag().default('zeromq'))
     .option('--out <dir>', 'output directory', 'reports/demo')

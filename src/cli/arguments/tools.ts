@@ -46,6 +46,7 @@ function addInit(program: Command, context: Context): void {
         'redis-failover',
         'redis-lock',
         'redlock',
+        'zookeeper',
         'etcd',
         'postgres',
         'maelstrom',

@@ -1,7 +1,7 @@
 // Runs external programs, each in its own process group. Ctrl-C therefore does not reach them
 // directly, and killing the group also kills their child processes.
 
-import { spawn } from 'node:child_process';
+import { Child } from '../../platform/child.ts';
 
 export interface ProgramResult {
   /** The exit code, or null if a signal terminated the process. */
@@ -17,36 +17,28 @@ export interface Program {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-function killProcessGroup(pid: number | undefined): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The process group has already exited.
-  }
-}
-
 /**
  * Runs a program until it exits, and kills it if `signal` aborts. Rejects if the program cannot be
  * started.
  */
-export function runProgram(
+export async function runProgram(
   { file, argv, cwd, env }: Program,
   signal: AbortSignal,
 ): Promise<ProgramResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(file, argv, { cwd, env: { ...env }, detached: true });
-    let [stdout, stderr] = ['', ''];
-    child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-    child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-    child.stdin.end();
-    const onAbort = (): void => killProcessGroup(child.pid);
-    signal.addEventListener('abort', onAbort);
-    if (signal.aborted) onAbort();
-    child.on('error', reject);
-    child.on('close', (code) => {
-      signal.removeEventListener('abort', onAbort);
-      resolve({ code, stdout, stderr });
-    });
+  let [stdout, stderr] = ['', ''];
+  const child = new Child(file, argv, {
+    cwd,
+    env: { ...env },
+    detached: true,
+    onOutput: (text) => (stderr += text),
   });
+  child.process.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+  child.process.stdin?.end();
+  const onAbort = (): void => void child.kill().catch(() => undefined);
+  signal.addEventListener('abort', onAbort);
+  if (signal.aborted) onAbort();
+  await child.ended;
+  signal.removeEventListener('abort', onAbort);
+  if (child.startError !== null) throw child.startError;
+  return { code: child.process.exitCode, stdout, stderr };
 }

@@ -282,6 +282,7 @@ async function runCases(
 /** Runs a campaign and writes all results to its output directory. */
 export async function performCampaign(io: Io, config: CampaignConfig): Promise<FinishedCampaign> {
   const { system } = config;
+  const startedAt = performance.now() - (config.resumed?.spentMs ?? 0);
   const corpus = await runOrResumeCorpus(io, config);
   const view = await newProgressView(io, config.json, config.signal, config.isVerbose);
   const backend = await createBackend(io, config, view.log);
@@ -299,6 +300,7 @@ export async function performCampaign(io: Io, config: CampaignConfig): Promise<F
   const { faults, leftOut } = config;
   const output = {
     ...summary,
+    realSeconds: Math.round(performance.now() - startedAt) / 1000,
     ...(faults === undefined ? {} : { faults: [...faults] }),
     ...(leftOut === undefined ? {} : { leftOut: [...leftOut] }),
     ...(corpus === null ? {} : { corpus: corpus.results }),

@@ -183,7 +183,7 @@ export async function openFolder(io: Io, options: FolderOptions): Promise<Campai
 }
 
 function scenarioPath({ path, findings }: CampaignFolder, index: number): string {
-  const name = numberedName(findings[index]?.signature ?? '', index);
+  const name = numberedName(findings[index]?.anomaly ?? '', index);
   return join(path, 'findings', `${name}.json`);
 }
 
@@ -319,6 +319,7 @@ export function campaignOutput(
     casesPerSecond: Math.round(result.casesPerSecond * 100) / 100,
     operations,
     virtualSeconds: result.virtualMs / 1000,
+    ...(result.property === undefined ? {} : { property: result.property }),
     ...verdictOutput(result),
     coverage: { ...coverage, marks: sortByName(coverage.marks) },
     ...summarizeCounts(result),

@@ -75,6 +75,13 @@ export const TEMPLATES = {
     description: 'a three-member etcd cluster (etcd must be on the PATH)',
     flags: '--time 60',
   },
+  zookeeper: {
+    file: 'zookeeper.ts',
+    extraFiles: [],
+    description:
+      'three ZooKeeper servers, whose plain reads can be stale (needs Java and ZooKeeper)',
+    flags: '--cases 10 --findings 1',
+  },
   postgres: {
     file: 'postgres.ts',
     extraFiles: [],

@@ -248,7 +248,6 @@ export async function mergeCommand(
   const unknowns = await mergeUnknowns(io, parts);
   const others = await mergeOtherFailures(io, parts, findings);
   const { system, host, seed } = first.campaign;
-  const rates = parts.map(({ campaign }) => campaign.casesPerSecond);
   const marks = findSystem(system)?.marks ?? [];
   const result: CampaignResult = {
     ...sum,
@@ -259,11 +258,12 @@ export async function mergeCommand(
     findings,
     others,
     unknowns,
+    property: first.campaign.property,
     interrupted: false,
     ended: commonStopReason(parts),
     guarantees: checkedGuarantees(first.campaign),
     shard: { index: 1, of: 1 },
-    casesPerSecond: rates.reduce((total, rate) => total + rate, 0),
+    casesPerSecond: parts.reduce((total, { campaign }) => total + campaign.casesPerSecond, 0),
   };
   const folder = await openFolder(io, {
     path: flags.out,

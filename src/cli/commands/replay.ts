@@ -52,6 +52,7 @@ import {
   colorVerdict,
   exhaustedBudgetOf,
 } from '../output/format.ts';
+import { verdictLabel } from '../../lab/run/check-run.ts';
 
 export interface ReplayFlags {
   readonly system?: string;
@@ -140,7 +141,10 @@ function printReplay(
   const notes = [...trace, ...(isExpected ? ['matches the recorded result'] : [])];
   if (notes.length > 0) print(io, notes.join(', '));
   const anomalySuffix = anomaly === null ? '' : `: ${anomaly}`;
-  print(io, `\n${colorVerdict(colors, verdict, verdict + anomalySuffix)}`);
+  print(
+    io,
+    `\n${colorVerdict(colors, verdict, verdictLabel(verdict, record.property) + anomalySuffix)}`,
+  );
   print(io, `  ${formatSummarySentence(summarizeVerdict(record))}`);
   const reason = explainFailure(record, broken);
   if (reason !== null) print(io, `  ${formatSummarySentence(reason)}`);

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import type { Shard } from '../../lab/campaign/campaign.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
-import { hasTriggers, NOVELTY, PORTFOLIO } from '../../lab/generate/strategies.ts';
+import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
@@ -33,6 +33,8 @@ import type { RedisAddress } from '../queue/address.ts';
 import { parseRedisAddress } from '../queue/address.ts';
 import { pluralize, quoteArgument } from '../output/format.ts';
 import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
+import { supportedStrategies } from '../../lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../lab/run/system.ts';
 
 export interface RunFlags {
   readonly system: string;
@@ -164,24 +166,26 @@ function parseBackend({ backend }: Pick<RunFlags, 'backend'>, host: HostName): R
 }
 
 /**
- * Returns the requested strategies that the host supports. The `live` host cannot observe protocol
- * events, so it cannot run strategies that start faults on such events.
+ * Returns the requested strategies that the host supports. The `live` host cannot reorder individual
+ * messages, and it observes events only for a system that declares them.
  */
-function supportedStrategies(
+async function strategiesOnHost(
+  system: SystemUnderTest,
   host: HostName,
   requested: readonly CampaignStrategy[],
-): readonly CampaignStrategy[] {
+): Promise<readonly CampaignStrategy[]> {
   if (host !== 'live') return requested;
   if (requested.includes(NOVELTY)) {
     const text =
       '--strategy novelty needs internal states, which the live host cannot observe. Choose another strategy or host';
     throw new CliError('arguments', text, '--strategy');
   }
+  const available = supportedStrategies(await generatorSettingsFor(system, host, 1));
   const supported = requested.filter(
-    (strategy) => strategy !== NOVELTY && strategy !== 'pct' && !hasTriggers(strategy),
+    (strategy) => strategy !== NOVELTY && available.includes(strategy),
   );
   if (supported.length > 0) return supported;
-  const text = `--strategy ${requested.join(',')} waits for events that the live host cannot observe. Choose another strategy or host`;
+  const text = `--strategy ${requested.join(',')} needs a host that controls the schedule, but the host is live. Choose another strategy or host`;
   throw new CliError('arguments', text, '--strategy');
 }
 
@@ -249,7 +253,7 @@ async function newCampaignOptions(
     allowInconclusive: flags.allowInconclusive,
     shrink: flags.shrink,
     id: newCampaignId(),
-    strategies: supportedStrategies(host, flags.strategy),
+    strategies: await strategiesOnHost(system, host, flags.strategy),
     guarantees: flags.guarantee ?? LINEARIZABLE,
     statesMax: flags.checkBudget ?? null,
     workers: chooseWorkerCount(flags, system, host, limits),
@@ -342,19 +346,16 @@ async function runAndReport({ io, setExitCode }: Context, options: CampaignConfi
 
 async function warnAboutFlags(io: Io, flags: RunFlags, options: CampaignConfig): Promise<void> {
   const replicas = flags.hasReplicas === true ? flags.replicas : undefined;
-  for (const [option, reason] of await ignoredOptions(options.system, replicas, flags.strategy)) {
+  for (const [option, reason] of await ignoredOptions(
+    options.system,
+    replicas,
+    flags.strategy,
+    options.host,
+  )) {
     warnNoEffect(io, `--${option}`, reason);
   }
   if (flags.verbose === true && options.json) {
     warnNoEffect(io, '--verbose', '--json prints no progress');
-  }
-  const unsupported = flags.strategy.filter((strategy) => !options.strategies.includes(strategy));
-  if (unsupported.length > 0 && flags.strategy !== PORTFOLIO) {
-    warnNoEffect(
-      io,
-      `--strategy ${unsupported.join(',')}`,
-      'the live host cannot control the schedule',
-    );
   }
 }
 

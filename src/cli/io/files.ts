@@ -33,7 +33,8 @@ const REASONS: Partial<Record<string, string>> = {
 const DISK_ERROR_CODES = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'EMFILE']);
 
 function codeOf(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? error.code : null;
+  // Jest runs tests in another realm, where Node's errors are not instances of `Error`.
+  const { code } = Object(error) as { readonly code?: unknown };
   return typeof code === 'string' ? code : '';
 }
 

@@ -36,9 +36,10 @@ export interface DemoFlags {
 }
 
 /**
- * This mutant applies an append twice, a failure that is easy to understand without knowing Paxos.
+ * This mutant lets a partitioned leader serve stale reads, which is easy to understand without
+ * knowing Paxos.
  */
-const MUTANT_NAME = 'kvpaxos:no-dedup';
+const MUTANT_NAME = 'kvpaxos:local-reads';
 
 const MUTANT_SECONDS = 45;
 const REPLICAS = 3;

@@ -59,10 +59,11 @@ export function summarizeScenario(scenario: Scenario): string {
 export function verdictCounts({
   verdicts,
   guarantees,
-}: Pick<CampaignResult, 'verdicts' | 'guarantees'>): string {
+  property,
+}: Pick<CampaignResult, 'verdicts' | 'guarantees' | 'property'>): string {
   const { linearizable, holds, violation, unknown } = verdicts;
   const passed = isLinearizabilityOnly(guarantees)
-    ? `${linearizable.toLocaleString('en')} linearizable`
+    ? `${linearizable.toLocaleString('en')} ${property === undefined ? 'linearizable' : `passed (${property})`}`
     : `${holds.toLocaleString('en')} satisfied ${guarantees.join(', ')}`;
   return `${passed}, ${pluralize(violation, 'violation')}, ${unknown.toLocaleString('en')} unknown`;
 }

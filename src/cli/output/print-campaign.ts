@@ -31,6 +31,7 @@ import {
 } from './format.ts';
 import { describeGaps, isInconclusive } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -44,7 +45,7 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   if (finding === undefined) return;
   const colors = colorsFor(io, io.stdout);
   const { anomaly, signature, scenario, record } = finding;
-  const name = signature === anomaly ? '' : ` (${signature})`;
+  const name = signature === anomaly || anomaly === 'lost-write' ? '' : ` (${signature})`;
   print(
     io,
     `\n  ${String(position + 1)}. ${capitalize(describeAnomaly(anomaly))}${name}: ${summarizeVerdict(record)}`,
@@ -159,7 +160,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const verdict = hasFailed ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
   const colors = colorsFor(io, io.stdout);
   const rate = `${formatDecimal(casesPerSecond)} cases/s`;
-  const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s of ${host === 'live' ? 'real' : 'virtual'} time`;
+  const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
   const headline = findingCount === 0 ? counts : failureLine(finished);
   print(io, colorVerdict(colors, verdict, headline));

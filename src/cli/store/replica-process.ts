@@ -1,11 +1,10 @@
 // Supervises one replica of `kvpaxos dev`: runs `kvpaxos serve` in a child process and restarts the
 // process when it exits.
 
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
 import { CliError } from '../io/errors.ts';
 import { EXIT } from '../io/exit-codes.ts';
 import { heapEnvironment, heapFlags } from './heap-flags.ts';
+import { Child } from '../../platform/child.ts';
 
 /** The delay before a replica that exited is restarted. */
 const RESTART_MS = 300;
@@ -27,8 +26,7 @@ export class ReplicaProcess {
   readonly #config: string;
   readonly #logLevel: string;
   readonly #log: (line: string) => void;
-  #child: ChildProcess;
-  #exited: Promise<void> = Promise.resolve();
+  #child: Child;
   #startedMs = 0;
   #earlyExits = 0;
   #lastStderr = '';
@@ -46,13 +44,13 @@ export class ReplicaProcess {
   }
 
   get pid(): number {
-    return this.#child.pid ?? -1;
+    return this.#child.process.pid ?? -1;
   }
 
-  #start(): ChildProcess {
+  #start(): Child {
     this.#startedMs = performance.now();
     const program = [...heapFlags(process.env), ...process.execArgv, process.argv[1] ?? ''];
-    const child = spawn(
+    const child = new Child(
       process.execPath,
       [
         ...program,
@@ -65,19 +63,15 @@ export class ReplicaProcess {
       ],
       // Use a separate process group, so that Ctrl-C reaches only the parent, which then stops the
       // replicas gracefully.
-      { stdio: ['pipe', 'ignore', 'pipe'], detached: true, env: heapEnvironment(process.env) },
+      {
+        stdio: ['pipe', 'ignore', 'pipe'],
+        detached: true,
+        env: heapEnvironment(process.env),
+        onOutput: (text) => this.#onStderr(text),
+      },
     );
     this.#child = child;
-    child.stdin?.on('error', () => undefined);
-    child.stderr?.on('data', (chunk: Buffer) => this.#onStderr(chunk.toString()));
-    this.#exited = new Promise((resolve) => {
-      child.once('close', () => resolve());
-      child.once('error', (error) => {
-        this.#onStderr(error.message);
-        resolve();
-      });
-    });
-    void this.#exited.then(() => this.#onExit());
+    void child.ended.then(() => this.#onExit());
     return child;
   }
 
@@ -88,12 +82,11 @@ export class ReplicaProcess {
 
   #onExit(): void {
     if (this.#isStopping) return;
-    const { signalCode, exitCode } = this.#child;
-    const cause = signalCode === null ? `with code ${String(exitCode)}` : `on ${signalCode}`;
+    const cause = String(this.#child.exit);
     const isEarlyExit = performance.now() - this.#startedMs < EARLY_EXIT_MS;
     this.#earlyExits = isEarlyExit ? this.#earlyExits + 1 : 0;
     const name = `replica ${String(this.#id)}`;
-    if (exitCode === EXIT.refused || this.#earlyExits >= EARLY_EXITS_MAX) {
+    if (this.#child.process.exitCode === EXIT.refused || this.#earlyExits >= EARLY_EXITS_MAX) {
       const text = `${name} exited ${cause}: ${this.#lastStderr}`;
       this.#giveUp(new CliError('process-died', text, name, EXIT.internal));
       return;
@@ -106,11 +99,11 @@ export class ReplicaProcess {
   async stop(): Promise<void> {
     this.#isStopping = true;
     clearTimeout(this.#restartTimer);
-    this.#child.kill('SIGTERM');
+    this.#child.process.kill('SIGTERM');
     // A suspended process cannot handle SIGTERM until it is resumed.
-    this.#child.kill('SIGCONT');
-    const killTimer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_TIMEOUT_MS);
-    await this.#exited;
+    this.#child.resume();
+    const killTimer = setTimeout(() => void this.#child.kill(), STOP_TIMEOUT_MS);
+    await this.#child.ended;
     clearTimeout(killTimer);
   }
 }

@@ -2,13 +2,12 @@
 // dies. The pool forks processes directly, because tinypool 2.2 does not recover when a worker is
 // killed while starting or idle.
 
-import type { ChildProcess } from 'node:child_process';
-import { fork } from 'node:child_process';
 import type { Backend } from '../../lab/campaign/backend.ts';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { ownProgram } from './own-program.ts';
 import type { WorkerResponse, CaseTask } from './case-worker.ts';
+import { Child } from '../../platform/child.ts';
 
 /**
  * Sets V8's semi-space size, in MiB. Few objects outlive a case, so a larger young generation means
@@ -41,7 +40,7 @@ interface Job {
 }
 
 interface Worker {
-  readonly process: ChildProcess;
+  readonly child: Child;
   /** The jobs sent to this worker, oldest first. Responses arrive in the same order. */
   readonly jobs: Job[];
 }
@@ -61,16 +60,14 @@ export class ProcessPool {
 
   #spawnWorker(): void {
     const { file, flags } = ownProgram('workers/worker-main');
-    const process = fork(file, [], {
-      execArgv: [SEMI_SPACE_FLAG, ...flags],
+    const child = new Child(process.execPath, [SEMI_SPACE_FLAG, ...flags, file], {
+      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',
+      onExit: () => this.#onExit(worker, String(worker.child.exit)),
     });
-    const worker: Worker = { process, jobs: [] };
+    const worker: Worker = { child, jobs: [] };
     this.#workers.add(worker);
-    process.on('message', (response) => this.#onResponse(worker, response as WorkerResponse));
-    // Ignore errors from sending to a dead process. The `exit` handler requeues its jobs.
-    process.on('error', () => undefined);
-    process.on('exit', (code, signal) => this.#onExit(worker, signal ?? `code ${String(code)}`));
+    child.process.on('message', (response) => this.#onResponse(worker, response as WorkerResponse));
   }
 
   #onResponse(worker: Worker, response: WorkerResponse): void {
@@ -100,7 +97,7 @@ export class ProcessPool {
         const job = this.#waiting.shift();
         if (job === undefined) return;
         worker.jobs.push(job);
-        worker.process.send(job.task, () => undefined);
+        worker.child.process.send(job.task, () => undefined);
       }
     }
   }
@@ -114,11 +111,7 @@ export class ProcessPool {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    const exits = [...this.#workers].map(
-      ({ process }) => new Promise((resolve) => process.once('exit', resolve)),
-    );
-    for (const { process } of this.#workers) process.kill('SIGKILL');
-    await Promise.all(exits);
+    await Promise.all([...this.#workers].map(({ child }) => child.kill()));
   }
 
   get width(): number {
@@ -128,7 +121,7 @@ export class ProcessPool {
 
 function workerDiedError({ task }: Job, exitReason: string): HostError {
   const caseRange = `cases ${String(task.cases[0])} to ${String(task.cases.at(-1))}`;
-  const text = `${String(TRIES_MAX)} worker processes died while running ${caseRange}; the last exited with ${exitReason}`;
+  const text = `${String(TRIES_MAX)} worker processes died while running ${caseRange}; the last exited ${exitReason}`;
   return new HostError('worker-died', text);
 }
 

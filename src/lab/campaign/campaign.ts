@@ -147,6 +147,8 @@ export interface CampaignResult extends CaseStatistics, Assessment {
   readonly shard: Shard;
   readonly guarantees: readonly Guarantee[];
   readonly casesPerSecond: number;
+  /** The property that was checked, if it is not linearizability. */
+  readonly property?: string | undefined;
   readonly findings: readonly Finding[];
   /** Additional failures that were not shrunk or confirmed. */
   readonly others: readonly OtherFailure[];
@@ -478,6 +480,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     shard,
     guarantees: request.guarantees,
     casesPerSecond: ratePerSecond(tally),
+    ...(system.property === undefined ? {} : { property: system.property }),
     findings: [...tally.findings.values()],
     others: [...tally.others.values()].filter(({ signature }) => !tally.findings.has(signature)),
     unknowns: [...tally.unknowns.values()],

@@ -41,13 +41,21 @@ export interface Evidence {
   readonly ineffectiveFaults: Messages;
   /** One of the errors that the system's adapter left uncaught, or null. */
   readonly uncaughtError: string | null;
+  /** The coverage points that even a short campaign must reach. Default: none. */
+  readonly requiredMarks?: readonly string[] | undefined;
 }
 
 const zeros = (names: readonly string[]): Counts =>
   Object.fromEntries(names.map((name) => [name, 0]));
 
 /** Returns zero counts for every operation type and fault that a system declares. */
-export function emptyEvidence({ operations, faults, model }: SystemUnderTest): Evidence {
+export function emptyEvidence({
+  operations,
+  faults,
+  model,
+  marks,
+  triggers,
+}: SystemUnderTest): Evidence {
   const kinds = operations?.kinds ?? [];
   // `put` and `append` return nothing, so a system with only these operations would pass every
   // check.
@@ -65,6 +73,7 @@ export function emptyEvidence({ operations, faults, model }: SystemUnderTest): E
     faults: zeros(faults),
     ineffectiveFaults: {},
     uncaughtError: null,
+    ...(marks === undefined || triggers === undefined ? {} : { requiredMarks: marks }),
   };
 }
 
@@ -153,7 +162,9 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
   if (left === undefined || right === undefined) return left ?? right;
   const completed = addCounts(left.completed, right.completed);
   const faults = addCounts(left.faults, right.faults);
+  const { requiredMarks = right.requiredMarks } = left;
   return {
+    ...(requiredMarks === undefined ? {} : { requiredMarks }),
     cases: left.cases + right.cases,
     declaresOperations: left.declaresOperations || right.declaresOperations,
     completed,

@@ -7,7 +7,7 @@ import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import type { Rate } from '../run/rate.ts';
-import { isReproduced, measureRate } from '../run/rate.ts';
+import { measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
@@ -37,10 +37,8 @@ export async function measureFailureRate(
   const runOnce = async (): Promise<boolean | null> => {
     try {
       const outcome = await running.execute(scenario, { hash: false });
-      return isReproduced(
-        checkRun(outcome, guarantees, sessionMapping(scenario), statesMax),
-        signature,
-      );
+      const result = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+      return mayBeSameFailure(result.signature, signature);
     } catch (error) {
       if (error instanceof HostError) return null;
       throw error;

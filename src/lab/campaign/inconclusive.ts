@@ -123,11 +123,12 @@ function* coverageGaps(sum: CaseStatistics, marks: readonly string[]): Iterable<
     const remedy = `${MORE_CASES} with the system's faults enabled`;
     yield gap('no write was in flight during any fault', remedy, isShort);
   }
-  if (hasFaults && leaderChanges === 0) {
+  if (hasFaults && leaderChanges === 0 && evidence?.declaresOperations !== true) {
     yield gap('the leader never changed', `${MORE_CASES} with crashes or partitions`, true);
   }
-  const unreached = marks.filter((mark) => coverage.marks[mark] === undefined);
-  if (cases >= FULL_COVERAGE_CASES && unreached.length > 0) {
+  const required = evidence?.requiredMarks ?? (cases >= FULL_COVERAGE_CASES ? marks : []);
+  const unreached = required.filter((mark) => !Object.hasOwn(coverage.marks, mark));
+  if (unreached.length > 0) {
     const remedy = `${MORE_CASES} with all faults and strategies`;
     yield gap(`coverage points never reached: ${unreached.join(', ')}`, remedy, true);
   }

@@ -8,6 +8,9 @@ import type { CampaignRequest, CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
 import { ignoredOptions } from './ignored-options.ts';
 import { describeGaps, isInconclusive } from './inconclusive.ts';
+import { randomInt } from 'node:crypto';
+import { defaultHost } from '../run/system.ts';
+import { LINEARIZABLE } from '../scenario/guarantee.ts';
 
 /**
  * Thrown when a campaign finds no violation, but exercised the system too little to count as a
@@ -22,7 +25,9 @@ export class InconclusiveError extends Error {
       [
         `The campaign on ${result.system} (seed ${String(result.seed)}) is inconclusive:`,
         ...describeGaps(result).map((line) => `- ${line}`),
-        'Set `allowInconclusive: true` to accept this result.',
+        ...(result.verdicts.unknown > 0
+          ? []
+          : ['Set `allowInconclusive: true` to accept this result.']),
       ].join('\n'),
     );
     this.#result = result;
@@ -34,30 +39,57 @@ export class InconclusiveError extends Error {
   }
 }
 
-const OPTIONS: Readonly<Record<keyof CampaignRequest, true>> = {
-  system: true,
-  host: true,
-  seed: true,
-  casesMax: true,
-  secondsMax: true,
-  plateauCases: true,
-  plateauChance: true,
-  findingsMax: true,
-  replicas: true,
-  limits: true,
-  shard: true,
-  guarantees: true,
-  statesMax: true,
-  allowInconclusive: true,
-  shrink: true,
-  backend: true,
-  before: true,
-  signal: true,
-  onProgress: true,
-  onFinding: true,
-  onUnknown: true,
-  onState: true,
-};
+/**
+ * The options of `runCampaign`. Only `system` is required. By default, a campaign has a random seed,
+ * runs 200 cases in the simulator or 20 on real processes, and checks linearizability.
+ */
+export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
+  readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits'>]?:
+    | CampaignRequest[Name]
+    | undefined;
+} & { readonly limits?: Partial<SearchLimits> };
+
+const DEFAULT_CASES = { sim: 200, zeromq: 20, live: 20 } as const;
+const ignore = (): void => undefined;
+
+/** Fills in the defaults, and warns about unknown options. */
+export function campaignRequest(options: CampaignOptions): CampaignRequest {
+  const { system, host = defaultHost(system), secondsMax, plateauCases, plateauChance } = options;
+  const hasLimit = [secondsMax, plateauCases, plateauChance].some(
+    (limit) => typeof limit === 'number',
+  );
+  const defaults: Required<CampaignRequest> = {
+    system,
+    host,
+    seed: randomInt(2 ** 32),
+    casesMax: hasLimit ? null : DEFAULT_CASES[host],
+    secondsMax: null,
+    plateauCases: null,
+    plateauChance: null,
+    findingsMax: null,
+    replicas: system.nodes ?? 3,
+    limits: DEFAULT_LIMITS,
+    shard: { index: 1, of: 1 },
+    guarantees: LINEARIZABLE,
+    statesMax: null,
+    allowInconclusive: false,
+    shrink: true,
+    backend: null,
+    before: null,
+    signal: new AbortController().signal,
+    onProgress: ignore,
+    onFinding: ignore,
+    onUnknown: ignore,
+    onState: ignore,
+  };
+  warnUnknownOptions('runCampaign', options, Object.keys(defaults));
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  return {
+    ...defaults,
+    ...Object.fromEntries(given),
+    limits: { ...DEFAULT_LIMITS, ...options.limits },
+  };
+}
 
 const LIMITS = [...Object.keys(DEFAULT_LIMITS), 'strategies', 'faults', 'knobs'];
 
@@ -83,14 +115,14 @@ function applicableLimits({ system, limits }: CampaignRequest): SearchLimits {
   return { ...limits, faults: limits.faults.filter((kind) => supported.includes(kind)) };
 }
 
-export async function runLibraryCampaign(request: CampaignRequest): Promise<CampaignResult> {
+export async function runLibraryCampaign(options: CampaignOptions): Promise<CampaignResult> {
+  const request = campaignRequest(options);
   const { system, host, replicas, limits } = request;
-  warnUnknownOptions('runCampaign', request, Object.keys(OPTIONS));
   warnUnknownOptions('runCampaign limits', limits, LIMITS);
   if (!system.hosts.includes(host)) {
     warn(`host: ${host}`, `${system.name} runs only on ${system.hosts.join(', ')}`);
   }
-  for (const [option, reason] of await ignoredOptions(system, replicas, limits.strategies)) {
+  for (const [option, reason] of await ignoredOptions(system, replicas, limits.strategies, host)) {
     warn(option === 'strategy' ? 'limits.strategies' : option, reason);
   }
   const result = await runCampaign({ ...request, limits: applicableLimits(request) });

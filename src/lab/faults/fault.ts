@@ -29,6 +29,9 @@ export type PartitionShape =
   /** The target loses either its incoming (`in`) or its outgoing (`out`) messages. */
   | { readonly kind: 'one-way'; readonly target: Target; readonly direction: 'in' | 'out' };
 
+/** Whether a partition holds the data of TCP connections until it heals, or resets the connections. */
+export type ConnectionMode = 'hold' | 'reset';
+
 /**
  * An event that a fault or operation waits for. `nth` selects the occurrence, starting at 1. If
  * `replica` is set, only events on that replica count.
@@ -59,6 +62,11 @@ export type Trigger =
     }
   /** A client operation completes, with any outcome. */
   | { readonly event: 'answers'; readonly nth: number };
+
+/** A kind of event that a system reports. With `isPerNode`, the system also reports the node. */
+export type TriggerKind =
+  | { readonly event: 'answers' | 'leads' }
+  | { readonly event: 'marks'; readonly mark: string; readonly isPerNode: boolean };
 
 /** The start time and duration of a fault. */
 export interface FaultTiming {
@@ -99,7 +107,11 @@ interface LinkFaultFields extends FaultTiming {
 
 /** The fields of each fault kind. A system adds its own kinds through declaration merging. */
 export interface Faults {
-  readonly partition: { readonly shape: PartitionShape } & FaultTiming;
+  /** `connections` applies to hosts with real sockets. If it is absent, the seed decides. */
+  readonly partition: {
+    readonly shape: PartitionShape;
+    readonly connections?: ConnectionMode;
+  } & FaultTiming;
   /** Volatile state and unsynced writes are lost; the replica restarts from its disk. */
   readonly crash: ReplicaFaultFields;
   /** A crash in which each unsynced write may be kept, lost or torn. */

@@ -1,7 +1,8 @@
 // Determines which links each partition shape blocks.
 
 import { unreachable } from '../../base/assert.ts';
-import type { PartitionShape } from './fault.ts';
+import type { PartitionShape, ConnectionMode } from './fault.ts';
+import { hashToUnitInterval } from '../../base/hash.ts';
 
 /**
  * Returns a predicate that is true if the partition blocks messages from `from` to `to`. `target`
@@ -40,3 +41,7 @@ export function createPartitionFilter(
   }
   return unreachable(shape);
 }
+
+/** Chooses the mode of a partition that does not state one. `index` is its index in the scenario. */
+export const defaultConnectionMode = (seed: number, index: number): ConnectionMode =>
+  hashToUnitInterval(seed, index) < 0.5 ? 'reset' : 'hold';

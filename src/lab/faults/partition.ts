@@ -45,6 +45,14 @@ const shapeSchema = z
   ])
   .describe('Topology of the partition. Clients can still reach every replica.');
 
+const connectionsSchema = z
+  .exactOptional(z.enum(['hold', 'reset']))
+  .describe(
+    'On hosts with real sockets: whether data is held until the partition heals, or connections are reset. Default: chosen by the seed.',
+  );
+
+const CONNECTION_NOTES = { hold: ' (connections hang)', reset: ' (connections are reset)' };
+
 const remapIds = (ids: readonly number[], { has, name }: ReplicaMapping): number[] =>
   ids.filter(has).map(name);
 
@@ -151,12 +159,19 @@ function labelShape(shape: PartitionShape, targetName: string): string {
 
 export const partition: FaultDescriptor<'partition'> = {
   bit: 0,
-  schema: z.strictObject({ kind: z.literal('partition'), shape: shapeSchema, ...timingFields }),
+  schema: z.strictObject({
+    kind: z.literal('partition'),
+    shape: shapeSchema,
+    connections: connectionsSchema,
+    ...timingFields,
+  }),
   check: ({ shape }, validator) => checkShape(shape, validator),
   draw: (draft, limits) => ({ shape: generateShape(draft, limits) }),
   renamed: (fault, mapping) => ({ ...fault, shape: remapShape(fault.shape, mapping) }),
   elsewhere: (target) => ({ shape: { kind: 'isolate', target } }),
-  tell: ({ shape }, targetName, size) => describeShape(shape, targetName, size),
+  tell: ({ shape, connections }, targetName, size) =>
+    describeShape(shape, targetName, size) +
+    (connections === undefined ? '' : CONNECTION_NOTES[connections]),
   tellEnd: () => 'the partition heals',
   label: ({ shape }, targetName) => `partition: ${labelShape(shape, targetName)}`,
 };

@@ -12,7 +12,8 @@ import type { WorkloadSettings } from './interpret.ts';
 import { interpretWorkload } from './interpret.ts';
 import type { Interpret, GenerationHooks } from './interpreter-types.ts';
 import type { CampaignStrategy, Strategy } from './strategies.ts';
-import { NOVELTY, PORTFOLIO } from './strategies.ts';
+import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
+import { defaultConnectionMode } from '../faults/partition-filter.ts';
 
 /** Controls the size of generated cases and the strategies and faults that they use. */
 export interface SearchLimits extends DraftLimits {
@@ -36,6 +37,8 @@ export interface GeneratorSettings extends SearchLimits, Partial<GenerationHooks
    * is set. Default: the kvpaxos workload.
    */
   readonly asked?: WorkloadSettings;
+  /** Whether the cases run over real sockets in real time. Default: `false`. */
+  readonly hasSockets?: boolean;
 }
 
 /** The default size of a case: 20 to 40 operations and up to 8 faults. */
@@ -94,16 +97,31 @@ export interface Plan {
 
 /** Returns the generator's strategies. Repeated entries give a strategy more weight. */
 export function strategiesOf({ settings }: Generator): readonly Strategy[] {
-  const {
-    strategies: requestedStrategies = PORTFOLIO,
-    interpret,
-    ignoresStrategy = false,
-  } = settings;
-  // The other strategies depend on protocol events, so they work only if the system provides its
-  // own `interpret` hook.
-  if (interpret === undefined || ignoresStrategy) return ['random-walk'];
-  const strategies = requestedStrategies.filter((arm) => arm !== NOVELTY);
-  return strategies.length === 0 ? PORTFOLIO : strategies;
+  const supported = supportedStrategies(settings);
+  const isSupported = (arm: CampaignStrategy): arm is Strategy =>
+    arm !== NOVELTY && supported.includes(arm);
+  const requested = settings.strategies?.filter(isSupported) ?? [];
+  return requested.length > 0 ? requested : PORTFOLIO.filter(isSupported);
+}
+
+/** Returns the strategies that generate different cases for a system and host. */
+export function supportedStrategies({
+  interpret,
+  ignoresStrategy,
+  asked,
+  hasSockets,
+}: Pick<
+  GeneratorSettings,
+  'interpret' | 'ignoresStrategy' | 'asked' | 'hasSockets'
+>): readonly Strategy[] {
+  if (interpret === undefined ? asked?.triggers === undefined : ignoresStrategy === true)
+    return ['random-walk'];
+  if (hasSockets !== true) return STRATEGIES;
+  // A system's own generator uses protocol events, which only virtual-time hosts observe.
+  if (interpret !== undefined)
+    return STRATEGIES.filter((name) => name !== 'pct' && !hasTriggers(name));
+  // The other strategies reorder individual messages, which requires control of the schedule.
+  return ['random-walk', 'triggers', 'scenes', 'everything'];
 }
 
 /**
@@ -131,6 +149,15 @@ function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
   return (draft, context) => interpretWorkload(asked, draft, context);
 }
 
+function withConnectionModes(scenario: Scenario): Scenario {
+  const faults = scenario.faults.map((fault, index) =>
+    fault.kind === 'partition'
+      ? { connections: defaultConnectionMode(scenario.seed, index), ...fault }
+      : fault,
+  );
+  return { ...scenario, faults };
+}
+
 /**
  * Generates case `index` for a seed. If `plan` is null (the default), the seed and index determine
  * the strategy and draft.
@@ -141,7 +168,7 @@ export function generateCase(
   index: number,
   plan: Plan | null = null,
 ): GeneratedCase {
-  const { replicas, faults } = generator.settings;
+  const { replicas, faults, hasSockets = false } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const { arm, strategy, draft } = plan ?? defaultPlan(generator, seed, index);
   return {
@@ -149,7 +176,10 @@ export function generateCase(
     draft: draft ?? generateDraft(generator, seed, index),
     strategy,
     arm,
-    interpret: (candidate) => interpreter(candidate, { replicas, faults, strategy, index }),
+    interpret(candidate) {
+      const scenario = interpreter(candidate, { replicas, faults, strategy, index });
+      return hasSockets ? withConnectionModes(scenario) : scenario;
+    },
   };
 }
 

@@ -2,7 +2,7 @@
 // random generation. Each fault kind targets the leader and then a follower, while clients write
 // and read one key on every node.
 
-import type { Fault, FaultKind, Target } from '../faults/fault.ts';
+import type { Fault, FaultKind, Target, ConnectionMode } from '../faults/fault.ts';
 import { CRASH_KINDS } from '../faults/fault.ts';
 import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 import type { FaultDraft } from './draft.ts';
@@ -12,7 +12,7 @@ import type { InterpretContext } from './interpreter-types.ts';
  * The fault starts at `FAULT_START_MS`. Some clients write `WRITE_LEAD_MS` before that time, and
  * others send requests `SETTLE_MS` after it.
  */
-const [FAULT_START_MS, WRITE_LEAD_MS, SETTLE_MS] = [100, 20, 50];
+export const [FAULT_START_MS, WRITE_LEAD_MS, SETTLE_MS] = [100, 20, 50];
 /** The fault's duration, in addition to the time allowed for failovers. */
 const FAULT_DURATION_MS = 300;
 /**
@@ -37,21 +37,29 @@ export const INITIAL_FAULT_DRAFT: FaultDraft = {
   nth: 0,
 };
 
-/** Returns the fault kind and target of an initial case, or null for later cases. */
-export function selectInitialFault({
-  index,
-  faults,
-  replicas,
-}: InterpretContext): { readonly kind: FaultKind; readonly target: Target } | null {
+export interface InitialFault {
+  readonly kind: FaultKind;
+  readonly target: Target;
+  readonly connections: ConnectionMode;
+}
+
+/** Returns the fault of an initial case, or null for later cases. */
+export function selectInitialFault(
+  { index, faults, replicas }: InterpretContext,
+  roleNodes: readonly number[] = [],
+): InitialFault | null {
   // Scenarios number nodes starting from the leader, so node 1 is a follower.
-  const targets: readonly Target[] = replicas === 1 ? [0] : ['leader', 1];
-  const combinations = targets.flatMap((target) => faults.map((kind) => ({ kind, target })));
-  return combinations[index ?? -1] ?? null;
+  const targets: readonly Target[] =
+    replicas === 1 ? [0] : [...new Set(['leader' as const, 1, ...roleNodes])];
+  const combine = (kinds: readonly FaultKind[], connections: ConnectionMode): InitialFault[] =>
+    targets.flatMap((target) => kinds.map((kind) => ({ kind, target, connections })));
+  // A node notices a reset at once. It serves clients for longer if its connections only hang.
+  const partitions = faults.filter((kind) => kind === 'partition');
+  return [...combine(faults, 'hold'), ...combine(partitions, 'reset')][index ?? -1] ?? null;
 }
 
 /** Directs a generated fault at one node, at maximum severity. */
-export function buildInitialFault(baseFault: Fault, target: Target, failoverMs: number): Fault {
-  const fault = { ...baseFault, atMs: FAULT_START_MS, forMs: FAULT_DURATION_MS + 2 * failoverMs };
+export function aimFault(fault: Fault, target: Target): Fault {
   if (fault.kind === 'partition') return { ...fault, shape: { kind: 'isolate', target } };
   if ('target' in fault) return { ...fault, target };
   if (!('perMille' in fault)) return fault;
@@ -61,6 +69,19 @@ export function buildInitialFault(baseFault: Fault, target: Target, failoverMs: 
   return targetedFault.kind === 'delay'
     ? { ...targetedFault, maxMs: DELAY_MS, steady: true }
     : targetedFault;
+}
+
+export function buildInitialFault(
+  baseFault: Fault,
+  { target, connections }: InitialFault,
+  failoverMs: number,
+): Fault {
+  const fault = {
+    ...aimFault(baseFault, target),
+    atMs: FAULT_START_MS,
+    forMs: FAULT_DURATION_MS + 2 * failoverMs,
+  };
+  return fault.kind === 'partition' ? { ...fault, connections } : fault;
 }
 
 /** Generates the next operation, to be invoked after a pause of `afterMs`. */
@@ -92,38 +113,4 @@ export function singleNodeClients(
     during(duringFaultMs + SETTLE_MS, healedMs, read),
     during(healedMs, healedMs, read),
   ].map((operation) => ({ operations: [operation] }));
-}
-
-/**
- * Returns the clients of an initial case on a cluster. A write to the faulty node may block until
- * the fault heals, so each phase uses separate clients. The host reads every node after all faults
- * have healed.
- */
-export function clusterClients(
-  { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
-  replicas: number,
-  failoverMs: number,
-): ClientPlan[] {
-  const duringFaultMs = FAULT_START_MS + SETTLE_MS;
-  const phases = [
-    () => [write(0)],
-    // This write is in flight, or has just completed, when the fault starts.
-    () => [write(FAULT_START_MS - WRITE_LEAD_MS)],
-    // If the system has no failover, requests wait for the crashed node to restart. Read first,
-    // because a write would overwrite the key and hide any data loss.
-    () => (failoverMs > 0 ? [write(duringFaultMs)] : [read(duringFaultMs), write(0)]),
-    () => [read(duringFaultMs + SETTLE_MS)],
-  ];
-  if (failoverMs > 0) {
-    phases.push(
-      // Read before a new write can mask data lost in the failover.
-      () => [read(duringFaultMs + 1.25 * failoverMs)],
-      () => [write(duringFaultMs + 1.5 * failoverMs)],
-      () => [read(duringFaultMs + 2 * failoverMs)],
-    );
-  }
-  // Clients are assigned to nodes round-robin, so each phase reaches every node.
-  return phases.flatMap((phase) =>
-    Array.from({ length: replicas }, () => ({ operations: phase() })),
-  );
 }

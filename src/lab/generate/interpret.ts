@@ -1,10 +1,9 @@
 // Converts the raw random input of a case (its draft) into a scenario, for a system that declares
-// only its operations. To vary cluster settings or react to protocol events, a system must provide
-// its own `interpret` hook.
+// only its operations. To vary cluster settings, a system must provide its own `interpret` hook.
 
 import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
-import type { Fault } from '../faults/fault.ts';
+import type { Fault, TriggerKind } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import type {
   ClientOperation,
@@ -14,21 +13,24 @@ import type {
   Scenario,
 } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
-import type { Draft, Knobs, OperationDraft } from './draft.ts';
+import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
 import { withExpectedValues } from './expected-values.ts';
 import type { NextOperation } from './initial-cases.ts';
 import {
   INITIAL_FAULT_DRAFT,
-  clusterClients,
   buildInitialFault,
   selectInitialFault,
   singleNodeClients,
+  FAULT_START_MS,
 } from './initial-cases.ts';
 import { withFastPace, paceMs } from './pace.ts';
 import { pick } from './pick.ts';
 import type { InterpretContext } from './interpreter-types.ts';
+import { faultDuration, overlapping, readers, triggered, writers } from './schedules.ts';
+import type { Strategy } from './strategies.ts';
+import { KNOBS_MAX } from './draft.ts';
 
 /** The information needed to generate cases for a system other than kvpaxos. */
 export interface WorkloadSettings {
@@ -45,6 +47,12 @@ export interface WorkloadSettings {
    * `false`.
    */
   readonly isRealTime?: boolean;
+  /** The events that faults may wait for. Without them, the strategy is ignored. Default: none. */
+  readonly triggers?: readonly TriggerKind[] | undefined;
+  /** The liveness deadline of each scenario. Default: none. */
+  readonly progressWithinMs?: number | undefined;
+  /** Further nodes that the first cases target. Default: none. */
+  readonly roleNodes?: readonly number[] | undefined;
 }
 
 /**
@@ -90,12 +98,13 @@ function operationGenerators(
   operations: Operations,
   draft: Draft,
   hasOneKey = false,
+  firstPosition = 0,
 ): Record<'write' | 'read' | 'any', NextOperation> {
   const readKinds = operations.kinds.filter((kind) =>
     operations.isReadOnly(operations.draw(kind, 0, 0)),
   );
   const writeKinds = operations.kinds.filter((kind) => !readKinds.includes(kind));
-  let position = 0;
+  let position = firstPosition;
   let key: unknown;
   const generatorFor =
     (kinds: readonly string[]): NextOperation =>
@@ -134,11 +143,11 @@ const KEY_ATTEMPTS_MAX = 50;
  * run.
  */
 function initialScenario(
-  { operations, failoverMs = 0 }: WorkloadSettings,
+  { operations, failoverMs = 0, roleNodes }: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
 ): Scenario | null {
-  const selection = selectInitialFault(context);
+  const selection = selectInitialFault(context, roleNodes);
   if (selection === null) return null;
   const { replicas } = context;
   const faultContext = {
@@ -147,14 +156,17 @@ function initialScenario(
   };
   const fault = buildInitialFault(
     generateFault(INITIAL_FAULT_DRAFT, faultContext),
-    selection.target,
+    selection,
     failoverMs,
   );
   const generators = operationGenerators(operations, draft, true);
   const clients =
     replicas === 1
       ? singleNodeClients(generators, fault)
-      : clusterClients(generators, replicas, failoverMs);
+      : [
+          ...writers(generators, [fault], replicas, failoverMs),
+          ...readers(generators.read, [fault], replicas, failoverMs),
+        ];
   return { ...BASE_SCENARIO, replicas, clients, faults: [fault], seed: draft.seed };
 }
 
@@ -169,7 +181,7 @@ const SCRIPT_TIMING = { fromMs: 100, forMs: 300, healedMs: 600 } as const;
  * scenario shrinks quickly.
  */
 function scriptedScenario(
-  { operations, failoverMs = 0, isRealTime = false }: WorkloadSettings,
+  { operations, failoverMs = 0 }: WorkloadSettings,
   draft: Draft,
   replicas: number,
   [fault]: readonly Fault[],
@@ -179,10 +191,6 @@ function scriptedScenario(
   const { fromMs, healedMs } = SCRIPT_TIMING;
   const forMs = SCRIPT_TIMING.forMs + 2 * failoverMs;
   const faults = [{ ...fault, atMs: fromMs, forMs }];
-  if (isRealTime && failoverMs > 0) {
-    const clients = clusterClients({ write, read }, replicas, failoverMs);
-    return { ...BASE_SCENARIO, replicas, clients, faults, seed: draft.seed };
-  }
   // Use at least one client per node, so that the faulty node always receives requests.
   const count = Math.max(2 + (draft.knobs.clients % 2), replicas);
   const clients = Array.from({ length: count }, () => ({
@@ -207,12 +215,6 @@ const BASE_SCENARIO = {
   overrides: [],
   progressWithinMs: null,
 } as const;
-
-/**
- * Three out of four cases with faults follow the fixed pattern of `scriptedScenario` instead of a
- * random schedule.
- */
-const isScripted = ({ seed }: Draft): boolean => seed % 4 !== 3;
 
 /**
  * The longest message delay. It lets one-second locks and leases expire, which is the only way to
@@ -268,32 +270,124 @@ export function interpretWorkload(
       ? (initialScenario(pooledWorkload, draft, context) ??
         randomScenario(pooledWorkload, withFastPace(draft), context))
       : randomScenario(pooledWorkload, draft, context);
-  return withExpectedValues(scenario, workload.operations);
+  const { operations, progressWithinMs = null } = workload;
+  return withExpectedValues({ ...scenario, progressWithinMs }, operations);
+}
+
+/** Real processes that spend most of a case without a quorum test little, so they get fewer faults. */
+const REAL_TIME_FAULTS_MAX = 3;
+
+function generateFaults(
+  { failoverMs = 0, isRealTime = false }: WorkloadSettings,
+  draft: Draft,
+  context: InterpretContext,
+): Fault[] {
+  const { replicas } = context;
+  const faultContext = faultContextOf(draft, context, replicas, COMMON_FAULTS);
+  if (faultContext.kinds.length === 0) return [];
+  return draft.faults.slice(0, isRealTime ? REAL_TIME_FAULTS_MAX : Infinity).map((faultDraft) => {
+    const fault = {
+      ...generateFault(faultDraft, faultContext),
+      forMs: faultDuration(faultDraft, failoverMs),
+    };
+    // A single node has no leader role, so target it by index.
+    return replicas === 1 && 'target' in fault ? { ...fault, target: 0 } : fault;
+  });
+}
+
+/**
+ * Builds a case for real processes from one long fault. In half of the cases, a second fault overlaps
+ * it on another node. With `events`, that fault always exists and waits for one of them.
+ */
+function realTimeScene(
+  { operations, failoverMs = 0 }: WorkloadSettings,
+  draft: Draft,
+  replicas: number,
+  [main, other = main]: readonly Fault[],
+  events: readonly TriggerKind[],
+): Scenario | null {
+  const [mainDraft, otherDraft = mainDraft] = draft.faults;
+  if (!main || !other || !mainDraft || !otherDraft) return null;
+  const minMs = Math.max(100, events.length > 0 ? 2 * failoverMs : failoverMs / 4);
+  const first = {
+    ...main,
+    atMs: FAULT_START_MS,
+    forMs: faultDuration(mainDraft, failoverMs, minMs),
+  };
+  const faults: Fault[] = [first];
+  if (events.length > 0) faults.push(triggered(other, otherDraft, events, replicas));
+  else if (replicas > 1 && otherDraft.nth % 2 === 0)
+    faults.push(overlapping(first, other, otherDraft, replicas));
+  const generators = operationGenerators(operations, draft, draft.knobs.keys > 0);
+  const clients = [
+    ...writers(generators, faults, replicas, failoverMs),
+    ...readers(generators.read, faults, replicas, failoverMs),
+  ];
+  return { ...BASE_SCENARIO, replicas, clients, faults, seed: draft.seed };
+}
+
+/** Returns the noise of a strategy. Those that only reorder messages need delays, and no other noise. */
+function strategyNoise(
+  strategy: Strategy,
+  knobs: Knobs,
+  supported: WorkloadSettings['noise'],
+): Scenario['noise'] {
+  if (strategy !== 'pos' && strategy !== 'pct' && strategy !== 'delay-bounded')
+    return noiseFor(knobs, supported);
+  const delay = 1 + (knobs.delay % (DELAY_MS.length - 1));
+  const noise = noiseFor(
+    { ...knobs, delay },
+    supported.filter((knob) => knob === 'delayMsMax'),
+  );
+  return noise === null || strategy === 'pos' ? noise : { ...noise, pattern: strategy };
 }
 
 function randomScenario(
   workload: WorkloadSettings,
-  draft: Draft,
+  generated: Draft,
   context: InterpretContext,
 ): Scenario {
+  const { operations, triggers, isRealTime = false, failoverMs = 0 } = workload;
   const { replicas } = context;
-  const faultContext = faultContextOf(draft, context, replicas, COMMON_FAULTS);
-  const generatedFaults =
-    faultContext.kinds.length === 0
-      ? []
-      : draft.faults.map((faultDraft) => generateFault(faultDraft, faultContext));
-  // A single node has no leader role, so target it by index.
-  const faults = generatedFaults.map((fault) =>
-    replicas === 1 && 'target' in fault ? { ...fault, target: 0 } : fault,
-  );
-  const script = isScripted(draft) ? scriptedScenario(workload, draft, replicas, faults) : null;
-  if (script !== null) return script;
+  // A system that declares no triggers gets a fixed mix of scripted and random cases.
+  const fixedMix = generated.seed % 4 === 3 ? 'random-walk' : 'scenes';
+  const strategy = triggers === undefined ? fixedMix : context.strategy;
+  const allKinds = { ...generated.knobs, faultKinds: KNOBS_MAX.faultKinds, mix: [1] };
+  const draft = strategy === 'everything' ? { ...generated, knobs: allKinds } : generated;
+  const timed = generateFaults(workload, draft, context);
+  // Elections and many log lines occur only because of another fault.
+  const events =
+    strategy === 'triggers' && isRealTime && draft.seed % 2 === 0
+      ? (triggers ?? []).filter(({ event }) => event !== 'answers')
+      : [];
+  if (strategy === 'scenes' || events.length > 0) {
+    const scene = isRealTime
+      ? realTimeScene(workload, draft, replicas, timed, events)
+      : scriptedScenario(workload, draft, replicas, timed);
+    if (scene !== null) return scene;
+  }
+  const kinds = (triggers ?? []).filter(({ event }) => event !== 'leads');
+  const faults = timed
+    .map((fault, nth) =>
+      strategy === 'triggers'
+        ? triggered(fault, draft.faults[nth] as FaultDraft, kinds, replicas)
+        : fault,
+    )
+    .sort((left, right) => left.atMs - right.atMs);
+  const polling = isRealTime
+    ? readers(
+        operationGenerators(operations, draft, false, draft.operations.length).read,
+        faults,
+        replicas,
+        failoverMs,
+      )
+    : [];
   return {
     ...BASE_SCENARIO,
     replicas,
     seed: draft.seed,
-    clients: clientPlans(draft, workload.operations),
-    faults: faults.sort((left, right) => left.atMs - right.atMs),
-    noise: noiseFor(draft.knobs, workload.noise),
+    clients: [...clientPlans(draft, operations), ...polling],
+    faults,
+    noise: strategyNoise(strategy, draft.knobs, workload.noise),
   };
 }

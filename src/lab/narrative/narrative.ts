@@ -16,6 +16,7 @@ import { eventsFromHistory } from './untraced.ts';
 import { clientName, formatCount, responderOf, startsWithName, withNodeNames } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import { describeNoise, describeOperation } from './descriptions.ts';
+import { verdictLabel } from '../run/check-run.ts';
 
 /** The default limit on the number of event lines in a narrative. */
 const NARRATIVE_LINES_MAX = 60;
@@ -258,7 +259,7 @@ function verdictLine(record: NarratedRun): string {
   // The narrative already describes this violation in more detail than the checker's explanation.
   const isAlreadyExplained = typeof plugin.summarize?.(record) === 'string';
   const explanation = isAlreadyExplained ? '' : ` ${toSentence(summarizeVerdict(record))}`;
-  return `Verdict: ${judgement.verdict}${anomalyText}.${explanation}`;
+  return `Verdict: ${verdictLabel(judgement.verdict, record.property)}${anomalyText}.${explanation}`;
 }
 
 /** Describes a run as lines of text, with at most `linesMax` lines of timeline. */

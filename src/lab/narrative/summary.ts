@@ -13,6 +13,7 @@ import {
   showText,
 } from './descriptions.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
+import { LOST_WRITE_NOTE } from '../run/lost-write.ts';
 
 type CompletedOperation = Operation<KvInput, KvOutput> & { readonly return: number };
 
@@ -199,6 +200,7 @@ function summarizeNonLinearizable(violation: Violation): string[] | null {
 
 const SUMMARIZERS: Readonly<Record<string, (violation: Violation) => string[] | null>> = {
   'stale-read': summarizeStaleRead,
+  'lost-write': (violation) => summarizeStaleRead(violation)?.concat(LOST_WRITE_NOTE) ?? null,
   'non-monotonic-reads': summarizeStaleRead,
   'value-never-written': summarizeNeverWritten,
   'duplicated-append': summarizeDuplicateAppend,

@@ -20,6 +20,7 @@ import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
 import { describeModelError } from './model-error.ts';
 import type { AnyModel, Operation as OperationInput } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
+import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -108,6 +109,10 @@ export function mayBeSameFailure(signature: string | null, wanted: string): bool
   if (signature === null || signature === wanted) return signature === wanted;
   return !STABLE_SIGNATURE.test(signature) && !STABLE_SIGNATURE.test(wanted);
 }
+
+/** Returns the word for a verdict. `linearizable` means any pass, whatever property was checked. */
+export const verdictLabel = (verdict: Verdict, property: string | undefined): string =>
+  verdict === 'linearizable' && property !== undefined ? 'passed' : verdict;
 
 function violation(anomaly: string, explanation: string, core: readonly number[]): RunCheckResult {
   return {
@@ -226,6 +231,23 @@ function checkRunHistory(
   }
 }
 
+/**
+ * Renames a permanent stale read on real servers. The signature stays, because timing decides whether
+ * a later write hides the loss, and both outcomes belong to one finding.
+ */
+function nameLostWrite(
+  { history, traceHash }: CheckableOutcome,
+  result: RunCheckResult,
+): RunCheckResult {
+  if (traceHash !== null || result.anomaly !== 'stale-read' || !isWriteLost(history, result.core))
+    return result;
+  return {
+    ...result,
+    anomaly: 'lost-write',
+    explanation: `${result.explanation} ${LOST_WRITE_NOTE}`,
+  };
+}
+
 /** Returns the result of the weakest violated guarantee, if any. */
 function findWeakestViolation(results: readonly GuaranteeResult[]): GuaranteeResult | undefined {
   return results
@@ -289,7 +311,7 @@ export type CheckableOutcome = Pick<
   RunOutcome,
   'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'witness' | 'complaint'
 > &
-  Partial<Pick<RunOutcome, 'steps'>>;
+  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property'>>;
 
 /**
  * Returns the reason why a run without a violation still cannot count as a pass, or null if it can.
@@ -337,11 +359,18 @@ export function checkRun(
     return violation(anomaly, sentence, core);
   }
   const checkResult = isLinearizabilityOnly(guarantees)
-    ? checkRunHistory(outcome, statesMax ?? STATES_MAX)
+    ? nameLostWrite(outcome, checkRunHistory(outcome, statesMax ?? STATES_MAX))
     : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax);
   if (failure === undefined) {
     const reason = undecidedReason(outcome);
-    return reason === null ? checkResult : downgradeToUnknown(checkResult, reason);
+    if (reason !== null) return downgradeToUnknown(checkResult, reason);
+    if (outcome.property === undefined || checkResult.verdict !== 'linearizable')
+      return checkResult;
+    return {
+      ...checkResult,
+      explanation: `the run was checked for ${outcome.property}, and no violation was found`,
+      witness: null,
+    };
   }
   if (checkResult.verdict === 'violation') return checkResult;
   const { gaveUp: _, ...otherFields } = checkResult;

@@ -1,7 +1,7 @@
 // The interface that every system under test implements on every host: start, execute scenarios,
 // and stop.
 
-import type { FaultKind } from '../faults/fault.ts';
+import type { FaultKind, TriggerKind } from '../faults/fault.ts';
 import type { RunOptions, RunOutcome } from './outcome.ts';
 import type { GenerationHooks } from '../generate/interpreter-types.ts';
 import type { Noise, Scenario } from '../scenario/scenario.ts';
@@ -68,6 +68,8 @@ export interface SystemUnderTest {
    * and the common faults.
    */
   readonly cases?: () => Promise<GenerationHooks>;
+  /** The property that a pass shows, such as `unique IDs`. Default: linearizability. */
+  readonly property?: string;
   /** A fixed number of nodes. Default: the number of replicas that the campaign requests. */
   readonly nodes?: number;
   /** The time to replace a failed leader, in milliseconds. Default: `0`. */
@@ -77,6 +79,15 @@ export interface SystemUnderTest {
    * Default: none.
    */
   readonly noise?: readonly (keyof Noise)[];
+  /**
+   * The events that generated faults may wait for. Setting it also enables the search strategies
+   * other than `random-walk`. Applies only if `operations` is set. Default: none.
+   */
+  readonly triggers?: readonly TriggerKind[];
+  /** The liveness deadline of generated scenarios. Applies only if `operations` is set. Default: none. */
+  readonly progressWithinMs?: number;
+  /** One node of each role other than the main one. Scripted cases target these too. Default: none. */
+  readonly roleNodes?: readonly number[];
   /** The maximum number of runs for shrinking one failure. Set it only if runs are expensive. */
   readonly shrinkRunsMax?: number;
   /**
@@ -172,10 +183,24 @@ export async function generatorSettingsFor(
   faults: readonly FaultKind[] = faultsOn(system, host),
 ) {
   const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
-  const workloadOptions = { noise, failoverMs, isRealTime: isRealTime(system, host) };
+  const { triggers, progressWithinMs, roleNodes } = system;
+  const workloadOptions = {
+    noise,
+    failoverMs,
+    triggers,
+    progressWithinMs,
+    roleNodes,
+    isRealTime: isRealTime(system, host),
+  };
   const workloadSettings =
     operations === undefined ? {} : { asked: { operations, ...workloadOptions } };
-  return { replicas: nodes, faults, ...workloadSettings, ...(await system.cases?.()) };
+  return {
+    replicas: nodes,
+    faults,
+    hasSockets: host === 'live',
+    ...workloadSettings,
+    ...(await system.cases?.()),
+  };
 }
 
 /**

@@ -80,6 +80,15 @@ export interface Noise {
   readonly diskMsMax: number;
 }
 
+/** Replaces the uniform distribution of delays. It applies to objects and Maelstrom nodes. */
+export interface DelayPattern {
+  /**
+   * With `delay-bounded`, only a few messages are late. With `pct`, each link has a constant delay,
+   * and some links later fall behind all others. Default: uniformly distributed delays.
+   */
+  readonly pattern?: 'delay-bounded' | 'pct';
+}
+
 /**
  * Identifies one message by its link, kind, subject and occurrence. `about` is the subject as shown
  * in the trace, such as the client and request number.
@@ -168,7 +177,7 @@ export interface Scenario {
   /** The faults to inject. */
   readonly faults: readonly Fault[];
   /** Random disturbances. With null, messages arrive in order after a constant delay. */
-  readonly noise: Noise | null;
+  readonly noise: (Noise & DelayPattern) | null;
   /**
    * The seed for noise and link faults. Each random choice is a hash of the seed and the identity
    * of the affected event.

@@ -33,6 +33,11 @@ const noiseSchema = z.strictObject({
   diskMsMax: ms(
     'Maximum extra duration of a disk sync in milliseconds. Durations are uniformly distributed from 0.',
   ),
+  pattern: z
+    .exactOptional(z.enum(['delay-bounded', 'pct']))
+    .describe(
+      'For objects and Maelstrom nodes: delay only a few messages, or give each link its own delay. Default: uniform delays.',
+    ),
 });
 
 export const verdictSchema = z.enum(['linearizable', 'holds', 'violation', 'unknown']);

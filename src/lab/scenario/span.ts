@@ -14,7 +14,12 @@ export interface Span {
   readonly toMs: number;
 }
 
-export function spanOf(planned: PlannedOperation & { readonly span?: Span }): Span | null {
+/** Without `toMs`, the operation waits in the same way, but no other event waits for it. */
+export type PlannedSpan = Pick<Span, 'fromMs'> & Partial<Span>;
+
+export function spanOf(
+  planned: PlannedOperation & { readonly span?: PlannedSpan },
+): PlannedSpan | null {
   return planned.span ?? null;
 }
 
@@ -31,8 +36,9 @@ export function checkSpans({ clients }: Pick<Scenario, 'clients'>, reject: Rejec
       for (const field of ['fromMs', 'toMs'] as const) {
         const path = ['clients', client, 'operations', index, 'span', field];
         const expected = `at least ${String(lastMs)}, because a client runs its operations in sequence`;
-        if (span[field] < lastMs) reject(path, expected);
-        lastMs = span[field];
+        const ms = span[field] ?? lastMs;
+        if (ms < lastMs) reject(path, expected);
+        lastMs = ms;
       }
     });
   });

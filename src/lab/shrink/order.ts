@@ -58,7 +58,8 @@ export function withRecordedOrder(
   }));
   const faults = startedFaults.map((period) => {
     const { fromMs, toMs } = roundSpan(period);
-    return { ...period.fault, atMs: fromMs, forMs: toMs - fromMs };
+    const { after: _trigger, ...fault } = period.fault;
+    return { ...fault, atMs: fromMs, forMs: toMs - fromMs };
   });
   return { ...scenario, clients, faults };
 }

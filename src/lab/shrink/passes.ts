@@ -39,7 +39,9 @@ export async function removeNoise(state: ShrinkState): Promise<void> {
     if (noise === null) return;
     const reducedNoise = { ...noise, [setting]: 0 };
     if (JSON.stringify(reducedNoise) === JSON.stringify(noise)) continue;
-    const isNoiseFree = Object.values(reducedNoise).every((level) => level === 0);
+    const isNoiseFree = Object.values(reducedNoise).every(
+      (level) => typeof level !== 'number' || level === 0,
+    );
     await tryCandidate(state, { ...state.current, noise: isNoiseFree ? null : reducedNoise });
   }
 }

@@ -54,7 +54,9 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
   const { guarantees = [] } = campaign;
   const property =
     guarantees.length === 0
-      ? 'are linearizable'
+      ? campaign.property === undefined
+        ? 'are linearizable'
+        : `pass the check for ${campaign.property}`
       : `satisfy ${guarantees.map(({ guarantee }) => guarantee).join(', ')}`;
   const passedTestName = `${String(countPassedCases(campaign))} of ${String(cases)} cases ${property}`;
   const unknown = `${String(verdicts.unknown)} cases have no verdict`;

@@ -40,7 +40,6 @@ export function describeOmissions({ view, lazyLists }: RunData, counts: OmittedC
     );
   }
   if (view.leftOut.length > 0) notes.push(`Omitted from this page: ${view.leftOut.join(' ')}`);
-  if (!view.traced)
-    notes.push('This run has no trace, so messages and replica activity cannot be shown.');
+  if (!view.traced) notes.push('This run has no trace, so messages cannot be shown.');
   return notes.join(' ');
 }

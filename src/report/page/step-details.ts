@@ -145,5 +145,8 @@ export function renderStepDetails(
       ]
     : [renderStep(context, step, null)];
   const note = divergenceText === null ? [] : [element('p', 'relation', divergenceText)];
-  return [...note, element('div', 'scene', ...columns, renderInFlight(context))];
+  return [
+    ...note,
+    element('div', 'scene', ...columns, ...(context.view.traced ? [renderInFlight(context)] : [])),
+  ];
 }

@@ -3,7 +3,7 @@
 
 import type { PairedOperation, KvInput, KvOutput } from 'linlab/porcupine';
 import { pairEvents } from 'linlab/porcupine';
-import { locateProcess, processStride } from '../../lab/scenario/size.ts';
+import { locateProcess, processStride, FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { LaneView, OperationView } from './run-view.ts';
 import {
   FULL_TEXT_MAX,
@@ -112,6 +112,7 @@ export function operationViews(record: ReportedRun): OperationView[] {
 }
 
 function processNote({ scenario }: ReportedRun, process: number, stride: number): string {
+  if (process >= FIRST_PROBE_PROCESS) return 'linlab';
   const lane = locateProcess(scenario.clients, process)?.lane ?? 0;
   if (process >= stride) return `was c${String(process % stride)}`;
   return lane === 0 ? '' : `with c${String(process - lane)}`;
@@ -122,7 +123,9 @@ export function clientLanes(record: ReportedRun, operations: readonly OperationV
   const { clients } = record.scenario;
   const stride = Math.max(1, processStride(clients));
   const processes = [...new Set(operations.map(({ lane }) => Number(lane.slice(1))))];
-  processes.sort((left, right) => (left % stride) - (right % stride) || left - right);
+  const rank = (process: number): number =>
+    process >= FIRST_PROBE_PROCESS ? stride : process % stride;
+  processes.sort((left, right) => rank(left) - rank(right) || left - right);
   return processes.map((process) => ({
     id: `c${String(process)}`,
     kind: 'client',

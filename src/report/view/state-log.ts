@@ -63,7 +63,7 @@ export function buildStateLog(
   const conflict = new Set(
     operations.filter(({ inConflict }) => inConflict).map(({ id }) => `op=${String(id)}`),
   );
-  const broken = steps.findIndex((step) => step.broken !== null);
+  const broken = steps.findIndex(({ sentence }) => sentence === 'invariant failure');
   const index = broken >= 0 ? broken : steps.findLastIndex(({ item }) => conflict.has(item ?? ''));
   const turn =
     index < 0 ? null : ({ step: index + 1, kind: broken >= 0 ? 'broken' : 'conflict' } as const);

@@ -10,6 +10,7 @@ import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
 import { nodeName } from '../../lab/narrative/names.ts';
 import { failureEndMs } from './failure-view.ts';
 import { opaqueMessageViews, selectDisturbedMessages } from './opaque-messages.ts';
+import { NO_REPLICA } from '../../lab/run/observations.ts';
 
 type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
 
@@ -56,7 +57,12 @@ function nodeTimelines(record: ReportedRun, endMs: number): Pick<RunView, 'perio
     });
   }
   for (const failure of failures) {
-    const lane = nodeName(record, Math.max(0, 'replica' in failure ? failure.replica : 0));
+    // A failure of the whole system is drawn on the node whose state changed last.
+    const changed = record.stateChanges?.findLast(
+      ({ atMs, fields }) => atMs <= failure.atMs && fields['status'] !== 'no response',
+    );
+    const replica = 'replica' in failure ? failure.replica : NO_REPLICA;
+    const lane = nodeName(record, replica === NO_REPLICA ? (changed?.replica ?? 0) : replica);
     const label = escapeInvisible(
       failure.kind === 'invariant'
         ? `invariant ${failure.id} is violated`

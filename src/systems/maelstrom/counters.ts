@@ -48,6 +48,7 @@ function findWrongSum(run: RunHistory): CustomViolation | null {
 function counterWorkload(minDelta: number): Workload {
   return {
     model: acceptAllModel,
+    property: 'eventual consistency',
     operations: createWorkloadOperations(
       { add: (seed) => ({ delta: minDelta + (seed % 10) }), read: () => ({}) },
       ['read'],

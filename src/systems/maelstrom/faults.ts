@@ -7,6 +7,8 @@ import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Nemesis } from './definition.ts';
+import type { Triggers } from '../shared/triggers.ts';
+import { requireTriggers } from '../shared/triggers.ts';
 
 /**
  * Maps `--nemesis` values to fault kinds. `drop` and `duplicate` are absent, because the network
@@ -27,11 +29,8 @@ function requireSupported(fault: Fault): SupportedFault {
       `Maelstrom nodes do not support the fault ${fault.kind}. Use partition, crash or pause`,
     );
   }
-  if (fault.after === undefined) return fault;
-  throw new HostError(
-    'unsupported',
-    'Maelstrom nodes do not support event-triggered faults. Remove `after` from the fault',
-  );
+  requireTriggers([fault], ['answers']);
+  return fault;
 }
 
 /** The node operations needed to inject faults. */
@@ -41,7 +40,7 @@ export interface NodeControls {
   leader(): number;
   crash(node: number): Promise<void>;
   restart(node: number): Promise<void>;
-  pause(node: number): void;
+  pause(node: number): Promise<void>;
   resume(node: number): Promise<void>;
 }
 
@@ -50,6 +49,7 @@ export class FaultInjector {
   readonly #faults: readonly SupportedFault[];
   readonly #scheduler: Scheduler;
   readonly #nodes: NodeControls;
+  readonly #triggers: Triggers;
   readonly #pending: Set<number>;
   readonly #healActions = new Map<number, () => Promise<void> | void>();
   readonly #partitions = new Map<number, (from: number, to: number) => boolean>();
@@ -61,16 +61,25 @@ export class FaultInjector {
   readonly #pauses = new Map<number, number>();
   #leaders: readonly number[] = [];
 
-  constructor(faults: readonly Fault[], scheduler: Scheduler, nodes: NodeControls) {
+  constructor(
+    faults: readonly Fault[],
+    scheduler: Scheduler,
+    triggers: Triggers,
+    nodes: NodeControls,
+  ) {
     this.#faults = faults.map(requireSupported);
     this.#scheduler = scheduler;
     this.#nodes = nodes;
-    this.#pending = new Set(faults.keys());
-    for (const [index, { atMs, forMs }] of this.#faults.entries()) {
-      scheduler.add(atMs, async () => {
-        if (!this.#pending.delete(index)) return;
-        await this.#begin(index);
-        scheduler.add(forMs, () => this.#end(index));
+    this.#triggers = triggers;
+    this.#pending = new Set();
+    for (const [index, { after, atMs, forMs }] of this.#faults.entries()) {
+      triggers.when(after, () => {
+        this.#pending.add(index);
+        scheduler.add(atMs, async () => {
+          if (!this.#pending.delete(index)) return;
+          await this.#begin(index);
+          scheduler.add(forMs, () => this.#end(index));
+        });
       });
     }
   }
@@ -93,6 +102,7 @@ export class FaultInjector {
    * operations must survive those too.
    */
   async heal(): Promise<void> {
+    this.#triggers.close();
     for (const index of this.#pending)
       if (this.#faults[index]?.kind === 'crash') await this.#begin(index);
     this.#pending.clear();

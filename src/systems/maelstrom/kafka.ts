@@ -136,6 +136,7 @@ function findLostMessage(
 
 export const kafka: Workload = {
   model: acceptAllModel,
+  property: 'the guarantees of a Kafka log',
   operations: createWorkloadOperations(
     {
       send: (seed, nth) => ({ key: KEYS[seed % KEYS.length], msg: nth }),

@@ -8,6 +8,7 @@ import type { MessageAddress, Override, Scenario } from '../../lab/scenario/scen
 import type { Scheduler } from './scheduler.ts';
 import type { Message } from './message.ts';
 import { formatBody, isClient } from './message.ts';
+import { noiseDelayMs } from '../shared/delays.ts';
 
 /** The latency of a message on a fault-free network. */
 const BASE_LATENCY_MS = 1;
@@ -95,7 +96,7 @@ export class Network {
    */
   #planDeliveries(address: MessageAddress): readonly number[] {
     if (isClient(address.from) || isClient(address.to)) return [BASE_LATENCY_MS];
-    const { delayMsMax = 0, dropPerMille = 0, duplicatePerMille = 0 } = this.#scenario.noise ?? {};
+    const { dropPerMille = 0, duplicatePerMille = 0 } = this.#scenario.noise ?? {};
     const overrides = this.#overrides.get(keyOf(address)) ?? [];
     const random = this.#randomFor(address);
     // Messages to or from a built-in service, such as lin-kv, are never randomly dropped or
@@ -107,7 +108,9 @@ export class Network {
       this.deviations.push({ kind: 'drop', ...address });
       return [];
     }
-    let delayMs = delayMsMax === 0 ? 0 : Math.floor(random(SALTS.delay) * (delayMsMax + 1));
+    let delayMs = noiseDelayMs(this.#scenario, address, this.#scheduler.nowMs, () =>
+      random(SALTS.delay),
+    );
     for (const override of overrides) if (override.kind === 'delay') delayMs += override.ms;
     if (delayMs > 0) this.deviations.push({ kind: 'delay', ms: delayMs, ...address });
     const duplicate = overrides.find((override) => override.kind === 'duplicate');

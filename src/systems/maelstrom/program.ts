@@ -1,8 +1,6 @@
 // Controls the process of one Maelstrom node. The node prints one message per line to stdout, which
 // is redirected to a file. Once the process is idle, that file contains all its output.
 
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
 import {
   closeSync,
   fstatSync,
@@ -18,11 +16,10 @@ import { delimiter } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { HostError } from '../../lab/run/system.ts';
-import { lastLinesOf, signalGroup } from '../../platform/group.ts';
-import { childrenOf } from '../../platform/proc.ts';
-import { ProcessTree } from '../../platform/process-tree.ts';
+import { lastLinesOf } from '../../platform/group.ts';
 import { IdleDetector, canDetectIdle } from './idle-detector.ts';
 import { clockScript } from './clock-script.ts';
+import { Child } from '../../platform/child.ts';
 
 /** Resolves the path of a language-specific preload script that installs virtual time. */
 const pathOf = (name: string): string =>
@@ -68,22 +65,17 @@ const CONTROL_CODES = { wake: '.', seed: 's', reload: 'a' } as const;
 const CLOCK_FILE = { now: 0, seed: 8, wake: 16, pid: 24, size: 32 } as const;
 
 export class Program {
-  /** Describes an unexpected exit. Null if the process is running or linlab killed it. */
-  exitReason: string | null = null;
   /** Milliseconds until the process's next real-time timer, or Infinity if it has none. */
   wakesInMs = Infinity;
-  readonly #child: ChildProcess;
+  readonly #child: Child;
   readonly #idleDetector: IdleDetector | null;
-  readonly #closed: Promise<void>;
   readonly #path: string;
-  readonly #tree: ProcessTree;
   readonly #output: number;
   readonly #clock: number;
   readonly #number = new Float64Array(1);
   readonly #bytes = Buffer.from(this.#number.buffer);
   #readOffset = 0;
   #partialLine = '';
-  #isKilled = false;
   #areFilesClosed = false;
 
   /**
@@ -101,7 +93,8 @@ export class Program {
     this.#readOffset = fstatSync(this.#output).size;
     const errors = openSync(`${path}.err`, 'a');
     const options = process.env.NODE_OPTIONS ?? '';
-    this.#child = spawn(file, args, {
+    this.#child = new Child(file, args, {
+      onExit,
       cwd: path,
       stdio: ['pipe', this.#output, errors, 'pipe'],
       detached: true,
@@ -118,36 +111,19 @@ export class Program {
         NODE_EXTRA_CA_CERTS: '',
       },
     });
-    this.#tree = new ProcessTree(this.#child);
     closeSync(errors);
-    for (const stream of [this.#child.stdin, this.#child.stdio[3]]) {
-      stream?.on('error', () => undefined);
-    }
-    this.#closed = new Promise((closed) => {
-      const end = (reason: string): void => {
-        if (!this.#isKilled) this.exitReason ??= reason;
-        onExit();
-        closed();
-      };
-      this.#child.once('error', (error: NodeJS.ErrnoException) => {
-        end(
-          error.code === 'EACCES'
-            ? `at startup: the file is not executable. Run chmod +x ${file}`
-            : `at startup: ${error.message}`,
-        );
-      });
-      this.#child.once('exit', (code, signal) => {
-        end(signal === null ? `with exit code ${String(code)}` : `on signal ${signal}`);
-      });
-    });
     const { pid } = this.#child;
-    this.#idleDetector = pid === undefined || !canDetectIdle ? null : new IdleDetector(pid);
+    this.#idleDetector = pid === null || !canDetectIdle ? null : new IdleDetector(pid);
   }
 
   /** The process group ID, or null if the process has exited. */
   get group(): number | null {
-    const { pid, exitCode, signalCode } = this.#child;
-    return pid === undefined || exitCode !== null || signalCode !== null ? null : pid;
+    return this.#child.pid;
+  }
+
+  /** Describes an unexpected exit. Null if the process is running or linlab killed it. */
+  get exitReason(): string | null {
+    return this.#child.unexpectedExit;
   }
 
   /**
@@ -182,7 +158,7 @@ export class Program {
   }
 
   #sendControl(command: keyof typeof CONTROL_CODES): void {
-    (this.#child.stdio[3] as Writable).write(CONTROL_CODES[command]);
+    (this.#child.process.stdio[3] as Writable).write(CONTROL_CODES[command]);
   }
 
   /**
@@ -200,7 +176,7 @@ export class Program {
 
   writeLine(line: string, nowMs: number): void {
     this.#write(CLOCK_FILE.now, nowMs);
-    this.#child.stdin?.write(`${line}\n`);
+    this.#child.process.stdin?.write(`${line}\n`);
   }
 
   /** Returns the complete lines printed since the previous call. */
@@ -224,7 +200,7 @@ export class Program {
     let lastYieldMs = startMs;
     while (this.group !== null) {
       const ms = this.#pollIdle(this.#idleDetector);
-      if (ms !== null && this.#child.stdin?.writableLength === 0) {
+      if (ms !== null && this.#child.process.stdin?.writableLength === 0) {
         this.wakesInMs = ms;
         return;
       }
@@ -268,30 +244,17 @@ export class Program {
     this.wakesInMs = this.alarmMs === null ? 0 : Infinity;
   }
 
-  /**
-   * Whether the node has child processes. Most nodes have none, so they can be signaled without a
-   * slow scan for descendants.
-   */
-  get #hasChildren(): boolean {
-    return this.group !== null && childrenOf(this.group).length > 0;
-  }
-
-  pause(): void {
-    if (this.#hasChildren) this.#tree.stop();
-    else signalGroup(this.group, 'SIGSTOP');
+  pause(): Promise<void> {
+    return this.#child.pause();
   }
 
   resume(): void {
-    if (this.#hasChildren) this.#tree.resume();
-    else signalGroup(this.group, 'SIGCONT');
+    this.#child.resume();
   }
 
   /** Kills the process with SIGKILL and waits for it to exit. Safe to call more than once. */
   async kill(): Promise<void> {
-    this.#isKilled = true;
-    if (this.#hasChildren) await this.#tree.kill();
-    else signalGroup(this.group, 'SIGKILL');
-    await this.#closed;
+    await this.#child.kill();
     // A closed descriptor's number may already belong to another file.
     if (this.#areFilesClosed) return;
     this.#areFilesClosed = true;

@@ -22,6 +22,8 @@ import type { Service } from './services.ts';
 import { newServices } from './services.ts';
 import type { Sandbox } from './process-pool.ts';
 import type { RunHistory } from './workload.ts';
+import { Triggers } from '../shared/triggers.ts';
+import { propertyOf } from './workload.ts';
 
 /**
  * Final reads are retried at this interval until the nodes converge, for as long as Maelstrom would
@@ -76,10 +78,15 @@ export class Run {
       Math.floor(hashToUnitInterval(scenario.seed, ++this.#randomCount) * limit);
     this.#services = newServices(randomInt);
     const { workload, nodes } = definition;
-    this.#clients = new Clients(workload, this.#scheduler, nodes, (message) =>
-      this.#route(message.src, message),
+    const triggers = new Triggers();
+    this.#clients = new Clients(
+      workload,
+      this.#scheduler,
+      nodes,
+      (message) => this.#route(message.src, message),
+      () => triggers.record({ event: 'answers' }, this.#scheduler.nowMs),
     );
-    this.#faults = new FaultInjector(scenario.faults, this.#scheduler, {
+    this.#faults = new FaultInjector(scenario.faults, this.#scheduler, triggers, {
       size: nodes,
       leader: () => this.#sentCounts.indexOf(Math.max(...this.#sentCounts)),
       crash: (id) => this.#node(id).crash(),
@@ -89,7 +96,7 @@ export class Run {
       },
       pause: (id) => {
         this.#node(id).isPaused = true;
-        this.#node(id).program.pause();
+        return this.#node(id).program.pause();
       },
       resume: (id) => this.#resume(this.#node(id)),
     });
@@ -105,8 +112,8 @@ export class Run {
     try {
       await this.#initialize(this.#nodes);
       this.#sendSetupMessages();
-      this.#clients.start(this.#scenario);
-      await this.#runUntil(() => this.#clients.pendingCount === 0);
+      void this.#clients.driver.run({ ...this.#scenario, replicas: this.#nodes.length });
+      await this.#runUntil(() => this.#clients.driver.activeCount === 0);
       await this.#faults.heal();
       violation = await this.#checkFinalState();
       this.isComplete = true;
@@ -156,26 +163,26 @@ export class Run {
     const earlyViolation = workload.findViolation?.(this.#runHistory()) ?? null;
     if (earlyViolation !== null) return earlyViolation;
     const finalReads = workload.finalReads(plannedOperations);
-    const { history } = this.#clients;
-    const before = history.length;
+    const { history, responders } = this.#clients.driver;
+    const before = [history.length, responders.length] as const;
     const untilMs = this.#scheduler.nowMs + CONVERGED_WITHIN_MS;
     this.#healedMs = this.#scheduler.nowMs;
     for (;;) {
       this.#clients.startFinalReads(finalReads);
-      await this.#runUntil(() => this.#clients.pendingCount === 0);
+      await this.#runUntil(() => this.#clients.driver.activeCount === 0);
       const violation = workload.findViolation?.(this.#runHistory()) ?? null;
       if (violation === null || this.#scheduler.nowMs >= untilMs) return violation;
       const retryAtMs = this.#scheduler.nowMs + FINAL_READ_RETRY_MS;
       this.#scheduler.add(FINAL_READ_RETRY_MS, () => undefined);
       await this.#runUntil(() => this.#scheduler.nowMs >= retryAtMs);
       // Keep only the last round of final reads in the history.
-      history.length = before;
+      [history.length, responders.length] = before;
     }
   }
 
   #runHistory(): RunHistory {
     return {
-      history: this.#clients.history,
+      history: this.#clients.driver.history,
       nodeOf: (process) => `n${String(this.#clients.nodeOf(process))}`,
       isFinalReader: (process) => process >= FIRST_PROBE_PROCESS,
     };
@@ -291,7 +298,8 @@ export class Run {
   }
 
   #outcome({ trace, deviations }: RunOptions, violation: CustomViolation | null): RunOutcome {
-    const { history, protocolError } = this.#clients;
+    const { protocolError } = this.#clients;
+    const { history, responders } = this.#clients.driver;
     const hasNoSuccess = history.length > 0 && !history.some(({ type }) => type === 'ok');
     const note = history.find((event) => event.note !== undefined)?.note ?? '';
     const reportedViolation =
@@ -304,6 +312,9 @@ export class Run {
       history: history as unknown as RunOutcome['history'],
       model: this.#definition.workload.model,
       failures: [],
+      nodeNames: this.#names,
+      ...(this.#nodes.length > 1 ? { responders } : {}),
+      ...propertyOf(this.#definition.workload),
       ...(reportedViolation === null ? {} : { complaint: reportedViolation }),
       ...(hasNoSuccess ? { undecided: `no operation succeeded: ${note}` } : {}),
       traceHash: this.#usedRealTime ? null : hashHex(this.#hash),

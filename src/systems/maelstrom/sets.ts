@@ -70,6 +70,7 @@ function setWorkload(protocol: SetProtocol): Workload {
   const { addKind, element, elements } = protocol;
   return {
     model: acceptAllModel,
+    property: 'eventual consistency',
     operations: createWorkloadOperations(
       { [addKind]: (_, nth) => ({ [element]: nth }), read: () => ({}) },
       ['read'],

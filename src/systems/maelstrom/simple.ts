@@ -18,6 +18,7 @@ const echoModel: AnyModel = {
 
 export const echo: Workload = {
   model: echoModel,
+  property: 'correct echoes',
   operations: createWorkloadOperations({
     echo: (_, nth) => ({ echo: `Please echo ${String(nth)}` }),
   }),
@@ -55,6 +56,7 @@ function findDuplicateId(run: RunHistory): CustomViolation | null {
 
 export const uniqueIds: Workload = {
   model: acceptAllModel,
+  property: 'unique IDs',
   operations: createWorkloadOperations({ generate: () => ({}) }),
   request: () => ({ type: 'generate' }),
   parseReply: (_, reply) => reply.id,

@@ -13,6 +13,7 @@ import { FAULT_KIND_BY_NEMESIS } from './faults.ts';
 import { Run } from './run.ts';
 import type { Sandbox } from './process-pool.ts';
 import { ProcessPool } from './process-pool.ts';
+import { propertyOf } from './workload.ts';
 
 /**
  * The shrinking budget is small, because runs start processes and most bugs need only a few
@@ -124,6 +125,7 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     expected: 'linearizable',
     hosts: ['sim'],
     model,
+    ...propertyOf(workload),
     operations,
     noise,
     nodes,
@@ -131,8 +133,10 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     faults: nemeses.flatMap((nemesis) => FAULT_KIND_BY_NEMESIS[nemesis] ?? []),
     cases: () =>
       Promise.resolve({
-        interpret: createInterpreter({ operations, noise, failoverMs: 0 }, latencyMs),
-        ignoresStrategy: true,
+        interpret: createInterpreter(
+          { operations, noise, failoverMs: 0, triggers: [{ event: 'answers' }] },
+          latencyMs,
+        ),
         features: () => [],
       }),
     async start() {

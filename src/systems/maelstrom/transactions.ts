@@ -59,6 +59,7 @@ function transactionWorkload(writeAction: string): Workload {
   const write = (key: number, value: number): Step => [writeAction, key % KEYS.length, value];
   return {
     model: modelOf(writeAction),
+    property: 'strict serializability',
     operations: createWorkloadOperations(
       {
         read: () => ({ txn: READ_ALL.txn }),
@@ -165,11 +166,13 @@ export const RW_REGISTERS: Readonly<Record<string, Workload>> = {
   'read-committed': {
     ...txnRwRegister,
     model: acceptAllModel,
+    property: 'read committed',
     findViolation: createReadChecker(checkCommitted),
   },
   'read-uncommitted': {
     ...txnRwRegister,
     model: acceptAllModel,
+    property: 'read uncommitted',
     findViolation: createReadChecker(checkWritten),
   },
 };

@@ -1,13 +1,11 @@
 // The interface of a Maelstrom workload: how to build requests, parse responses and check the
 // results.
 
-import type { HistoryEvent } from 'linlab/porcupine';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import { ERROR } from './services.ts';
 import type { Body } from './message.ts';
-
-export type ClientEvent = HistoryEvent<Operation, unknown>;
+import type { ClientEvent } from '../shared/clients.ts';
 
 /** The history of a run, with the context that a workload's checker needs. */
 export interface RunHistory {
@@ -22,6 +20,8 @@ export interface Workload {
   readonly operations: Operations;
   /** The sequential model. Workloads without a sequential specification use `acceptAllModel`. */
   readonly model: AnyModel;
+  /** The property that a pass shows, if it is not linearizability, such as `unique IDs`. */
+  readonly property?: string;
   readonly request: (operation: Operation) => Body;
   /**
    * Extracts the operation's result from a successful reply. Returns undefined if the reply is
@@ -53,3 +53,6 @@ const DEFINITE_ERRORS: ReadonlySet<unknown> = new Set([
 ]);
 
 export const isDefiniteError = ({ code }: Body): boolean => DEFINITE_ERRORS.has(code);
+
+export const propertyOf = ({ property }: Workload): { readonly property?: string } =>
+  property === undefined ? {} : { property };

@@ -1,49 +1,44 @@
 // Runs the clients of a scenario against an in-process object and records the history.
 
-import type { HistoryEvent } from 'linlab/porcupine';
 import type { PendingEvent, World } from 'linlab/porcupine/race';
 import type { Operation } from '../../lab/run/operations.ts';
-import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
-import { processStride } from '../../lab/scenario/size.ts';
+import type { PlannedOperation } from '../../lab/scenario/scenario.ts';
 import { isRefusal } from '../definition.ts';
 import type { Caller } from './latency.ts';
-
-export type ClientEvent = HistoryEvent<Operation, unknown>;
+import type { Call, CallOutcome } from '../shared/clients.ts';
+import { ClientDriver, toJsonValue } from '../shared/clients.ts';
+import type { Triggers } from '../shared/triggers.ts';
 
 export type Perform = (operation: Operation) => unknown;
 
 /** The maximum time that an operation waits for the event named in its `after` field. */
 const TRIGGER_TIMEOUT_MS = 2_000;
 
-/** The operations that a client has not invoked yet. */
-interface OperationQueue {
-  readonly client: number;
-  readonly remaining: PlannedOperation[];
-  sequenceNumber: number;
-}
-
 export class Clients {
-  readonly history: ClientEvent[] = [];
+  readonly driver: ClientDriver;
   /** Maps the `owner` of a scheduled event to the client operation that caused it. */
   readonly callers = new Map<string, Caller>();
-  activeCount = 0;
   /** The first error thrown by an operation. */
   error: unknown = null;
   readonly #world: World;
   readonly #perform: Perform;
-  readonly #stride: number;
+  readonly #triggers: Triggers;
   readonly #operationsByLabel = new Map<string, PlannedOperation>();
-  readonly #completionTimesMs: number[] = [];
-  readonly #occurrences = new Map<string, number>();
+  /** Numbers the operations of each client, and the repetitions of identical operations. */
+  readonly #counts = new Map<string, number>();
 
-  constructor(world: World, perform: Perform, { clients }: Scenario) {
+  constructor(world: World, perform: Perform, triggers: Triggers) {
     this.#world = world;
     this.#perform = perform;
-    this.#stride = processStride(clients);
-    let process = 0;
-    clients.forEach(({ operations, pipeline = 1 }, client) => {
-      const queue = { client, remaining: [...operations], sequenceNumber: 0 };
-      for (let lane = 0; lane < pipeline; lane++) this.#scheduleNext(queue, process++);
+    this.#triggers = triggers;
+    this.driver = new ClientDriver({
+      nowMs: () => world.nowMs,
+      // Saved trace hashes depend on the one microtask between a response and the next call.
+      schedule: (call, start) =>
+        call.isFirst
+          ? this.#schedule(call, start)
+          : void Promise.resolve().then(() => this.#schedule(call, start)),
+      perform: ({ operation }, complete) => void this.#invoke(operation, complete),
     });
   }
 
@@ -51,76 +46,40 @@ export class Clients {
   readonly startOf = ({ name, sinceMs }: PendingEvent): number => {
     const { after, afterMs = 0 } = this.#operationsByLabel.get(name) ?? {};
     if (after === undefined) return sinceMs + afterMs;
-    const triggerMs =
-      after.event === 'answers' ? this.#completionTimesMs[after.nth - 1] : undefined;
+    const triggerMs = this.#triggers.timeOf(after);
     const latestMs = sinceMs + TRIGGER_TIMEOUT_MS;
     return Math.max(sinceMs, Math.min(triggerMs ?? latestMs, latestMs)) + afterMs;
   };
 
-  #scheduleNext(queue: OperationQueue, process: number): void {
-    const planned = queue.remaining.shift();
-    if (planned === undefined) return;
-    this.activeCount++;
-    const operation = planned.operation as Operation;
+  #count(name: string): string {
+    const count = (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, count);
+    return String(count);
+  }
+
+  #schedule({ lane, process, planned, operation }: Call, start: () => void): void {
     const party = `c${String(process)}`;
-    const label = `${party}/${String(++queue.sequenceNumber)}`;
-    this.callers.set(label, { party, about: label, identity: this.#identityOf(queue, operation) });
+    const label = `${party}/${this.#count(String(lane.client))}`;
+    // Identify the operation by its content, because its index changes when shrinking removes others.
+    const content = `${String(lane.client)} ${JSON.stringify(operation)}`;
+    const identity = `${content} ${this.#count(content)}`;
+    this.callers.set(label, { party, about: label, identity });
     this.#operationsByLabel.set(label, planned);
     this.#world.inside(label, () =>
-      this.#world.add({
-        kind: 'call',
-        label,
-        tell: () => JSON.stringify(operation),
-        fire: () => {
-          void this.#invoke(operation, process).then((nextProcess) => {
-            this.activeCount--;
-            this.#scheduleNext(queue, nextProcess);
-          });
-        },
-      }),
+      this.#world.add({ kind: 'call', label, tell: () => JSON.stringify(operation), fire: start }),
     );
   }
 
-  /**
-   * Identifies an operation by its content, because its index changes when shrinking removes other
-   * operations.
-   */
-  #identityOf({ client }: OperationQueue, operation: Operation): string {
-    const text = `${String(client)} ${JSON.stringify(operation)}`;
-    const occurrence = (this.#occurrences.get(text) ?? 0) + 1;
-    this.#occurrences.set(text, occurrence);
-    return `${text} ${String(occurrence)}`;
-  }
-
-  /**
-   * Invokes an operation and returns the process ID for the client's next operation. The client
-   * gets a new ID after an indeterminate outcome.
-   */
-  async #invoke(operation: Operation, process: number): Promise<number> {
-    this.#record({ process, type: 'invoke', time: this.#world.nowMs, input: operation });
+  async #invoke(operation: Operation, complete: (outcome: CallOutcome) => void): Promise<void> {
+    let outcome: CallOutcome;
     try {
-      const output = toJsonValue(
-        await this.#perform(JSON.parse(JSON.stringify(operation)) as Operation),
-      );
-      this.#record({ process, type: 'ok', time: this.#world.nowMs, output });
-      return process;
+      const output = toJsonValue(await this.#perform(toJsonValue(operation) as Operation));
+      outcome = { type: 'ok', output };
     } catch (error) {
       this.error ??= error;
-      const type = isRefusal(error) ? 'fail' : 'info';
-      this.#record({ process, type, time: this.#world.nowMs, note: String(error) });
-      return type === 'fail' ? process : process + this.#stride;
-    } finally {
-      this.#completionTimesMs.push(this.#world.nowMs);
+      outcome = { type: isRefusal(error) ? 'fail' : 'info', note: String(error) };
     }
+    this.#triggers.record({ event: 'answers' }, this.#world.nowMs);
+    complete(outcome);
   }
-
-  #record(event: ClientEvent): void {
-    this.history.push(event);
-  }
-}
-
-/** Converts a result to the form that it has in a JSON file. `undefined` becomes null. */
-function toJsonValue(result: unknown): unknown {
-  if (typeof result !== 'object' || result === null) return result ?? null;
-  return JSON.parse(JSON.stringify(result)) as unknown;
 }

@@ -4,6 +4,7 @@ import type { Slow } from 'linlab/porcupine/race';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { OperationGenerators, Definition, OperationOf } from '../definition.ts';
+import type { Condition, StateChecks } from '../shared/monitor.ts';
 
 /** The helpers passed to the `open` function of an object definition. */
 export interface Tools {
@@ -25,6 +26,7 @@ export type ObjectFault = (typeof OBJECT_FAULTS)[number];
 export interface ObjectDefinition<
   A extends OperationGenerators,
   T extends object,
+  State = unknown,
 > extends Definition<A> {
   /** Creates a fresh object for every run. */
   readonly open: (tools: Tools) => T | Promise<T>;
@@ -39,13 +41,33 @@ export interface ObjectDefinition<
    * restart. With `pause`, they temporarily stop responding. Default: `[]`.
    */
   readonly faults?: readonly ObjectFault[];
+  /**
+   * Returns the data that `invariants` and `sometimes` examine and that reports show. It is called
+   * after every event, and must not call a dependency through `slow()`. Default: none.
+   */
+  readonly state?: (object: T) => State;
+  /**
+   * Named conditions that must hold after every event. Each returns false or fails an assertion to
+   * report a violation. `previous` is undefined at the first check. Default: none.
+   */
+  readonly invariants?: Readonly<
+    Record<string, Condition<[state: State, previous: State | undefined]>>
+  >;
+  /**
+   * Named conditions (coverage points) that must hold at some time during a campaign, which is
+   * inconclusive otherwise. Generated faults can start when one becomes true. Default: none.
+   */
+  readonly sometimes?: Readonly<
+    Record<string, (state: State, previous: State | undefined) => boolean>
+  >;
 }
 
 /**
  * An object definition with its type parameters erased. The types are checked where the system is
  * defined.
  */
-export interface AnyObject {
+export interface AnyObject extends StateChecks<[state: unknown, previous: unknown]> {
+  readonly state?: ((object: unknown) => unknown) | undefined;
   open(tools: Tools): unknown;
   perform(object: unknown, operation: Operation): unknown;
   readonly faults: readonly ObjectFault[];

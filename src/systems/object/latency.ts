@@ -12,6 +12,8 @@ import type {
 } from 'linlab/porcupine/race';
 import { hashInt, mix, mixString, newHash, hashToUnitInterval } from '../../base/hash.ts';
 import type { MessageAddress, Override, Scenario } from '../../lab/scenario/scenario.ts';
+import { noiseDelayMs } from '../shared/delays.ts';
+import type { Triggers } from '../shared/triggers.ts';
 
 /** The latency of a request or response on a fault-free network. */
 const BASE_LATENCY_MS = 1;
@@ -29,20 +31,13 @@ export interface Caller {
 }
 
 /** An interval during which the object's dependencies are down or paused. */
-interface Outage {
+export interface Outage {
+  /** The index of the fault in the scenario. */
+  readonly fault: number;
   readonly fromMs: number;
   readonly toMs: number;
   readonly isDown: boolean;
 }
-
-const outagesOf = ({ faults }: Scenario): Outage[] =>
-  faults
-    .map(({ kind, atMs, forMs }) => ({
-      fromMs: atMs,
-      toMs: atMs + forMs,
-      isDown: kind === 'crash',
-    }))
-    .sort((a, b) => a.fromMs - b.fromMs);
 
 const isDuring = ({ fromMs, toMs }: Outage, atMs: number): boolean => atMs >= fromMs && atMs < toMs;
 
@@ -66,7 +61,10 @@ export class LatencySchedule implements Schedule {
   readonly #startOf: (call: PendingEvent) => number;
   readonly #overrides = new Map<string, MessageOverride[]>();
   readonly #arrivals = new WeakMap<PendingEvent, number>();
-  readonly #outages: readonly Outage[];
+  /** The scheduled outages, in order of their start. A trigger can add one during the run. */
+  readonly outages: Outage[] = [];
+  /** Random noise ends at this time. */
+  healedMs = Infinity;
   #nowMs = 0;
 
   /**
@@ -77,9 +75,16 @@ export class LatencySchedule implements Schedule {
     scenario: Scenario,
     callers: ReadonlyMap<string, Caller>,
     startOf: (call: PendingEvent) => number,
+    triggers: Triggers,
   ) {
     this.#scenario = scenario;
-    this.#outages = outagesOf(scenario);
+    for (const [fault, { kind, after, atMs, forMs }] of scenario.faults.entries()) {
+      triggers.when(after, () => {
+        const fromMs = atMs + (after === undefined ? 0 : (triggers.timeOf(after) ?? 0));
+        this.outages.push({ fault, fromMs, toMs: fromMs + forMs, isDown: kind === 'crash' });
+        this.outages.sort((left, right) => left.fromMs - right.fromMs);
+      });
+    }
     this.#callers = callers;
     this.#startOf = startOf;
     for (const override of scenario.overrides) {
@@ -117,10 +122,10 @@ export class LatencySchedule implements Schedule {
     if (turn.kind === 'call') return this.#startOf(turn);
     let atMs = this.#arrivals.get(turn);
     if (atMs === undefined) {
-      atMs = this.#deferPastOutages(turn, turn.sinceMs + BASE_LATENCY_MS + this.#delayOf(turn));
+      atMs = turn.sinceMs + BASE_LATENCY_MS + this.#delayOf(turn);
       this.#arrivals.set(turn, atMs);
     }
-    return atMs;
+    return this.#deferPastOutages(turn, atMs);
   }
 
   /**
@@ -131,7 +136,7 @@ export class LatencySchedule implements Schedule {
   #deferPastOutages({ kind, mishaps }: PendingEvent, atMs: number): number {
     const waits = ({ isDown }: Outage): boolean =>
       !isDown || (kind === 'question' && mishaps.length === 0);
-    return this.#outages.reduce(
+    return this.outages.reduce(
       (ms, outage) => (waits(outage) && isDuring(outage, ms) ? outage.toMs : ms),
       atMs,
     );
@@ -139,8 +144,11 @@ export class LatencySchedule implements Schedule {
 
   #delayOf(turn: PendingEvent): number {
     const address = this.#addressOf(turn);
-    const max = this.#scenario.noise?.delayMsMax ?? 0;
-    let ms = max === 0 ? 0 : Math.floor(this.#randomFor(turn, 'delay') * (max + 1));
+    const random = (): number => this.#randomFor(turn, 'delay');
+    let ms =
+      turn.sinceMs >= this.healedMs
+        ? 0
+        : noiseDelayMs(this.#scenario, address, turn.sinceMs, random);
     for (const override of this.#overrides.get(keyOf(address)) ?? []) {
       if (override.kind === 'delay') ms += override.ms;
     }
@@ -154,8 +162,8 @@ export class LatencySchedule implements Schedule {
    */
   #chooseFault(turn: PendingEvent): RequestFault | null {
     const [first] = turn.mishaps;
-    if (first === undefined) return null;
-    if (this.#outages.some((outage) => outage.isDown && isDuring(outage, this.#nowMs))) {
+    if (first === undefined || turn.sinceMs >= this.healedMs) return null;
+    if (this.outages.some((outage) => outage.isDown && isDuring(outage, this.#nowMs))) {
       return turn.mishaps.includes('refused') ? 'refused' : first;
     }
     const { dropPerMille = 0, duplicatePerMille = 0 } = this.#scenario.noise ?? {};

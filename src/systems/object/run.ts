@@ -6,16 +6,19 @@ import { operationsOf } from 'linlab/porcupine';
 import type { Slow, PendingEvent, World } from 'linlab/porcupine/race';
 import { inVirtualTime, mayWait, detectRealIo } from 'linlab/porcupine/race';
 import { hashHex, mix, mixString, newHash } from '../../base/hash.ts';
-import type { AnyModel, Operation } from '../../lab/run/operations.ts';
+import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { formatOperationCall } from '../definition.ts';
 import { Clients } from './clients.ts';
-import type { ClientEvent } from './clients.ts';
+import type { ClientEvent } from '../shared/clients.ts';
 import type { AnyObject } from './definition.ts';
 import { LatencySchedule } from './latency.ts';
 import { Endless, runWithWatchdog } from './watchdog.ts';
+import { ProgressCheck, StateObserver } from './observer.ts';
+import { Triggers } from '../shared/triggers.ts';
+import { countPlannedOperations } from '../../lab/scenario/size.ts';
 
 /** The default step limit of a run is a base amount plus an amount per operation. */
 const BASE_STEPS = 1_000;
@@ -30,6 +33,9 @@ interface Execution {
   readonly world: World;
   readonly clients: Clients;
   readonly latency: LatencySchedule;
+  readonly monitor: StateObserver['monitor'];
+  /** A violated invariant or a failed liveness check, which ends the run. */
+  readonly violation: RunFailure | null;
   readonly hasFinished: boolean;
   /**
    * The error with which the watchdog stopped an infinite loop, or null if there was no such loop.
@@ -40,7 +46,12 @@ interface Execution {
 const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message : inspect(error);
 
-async function run(subject: AnyObject, scenario: Scenario, stepsMax: number): Promise<Execution> {
+async function run(
+  subject: AnyObject,
+  operations: Operations,
+  scenario: Scenario,
+  { stepsMax, trace = false }: RunOptions & { readonly stepsMax: number },
+): Promise<Execution> {
   const { perform } = subject;
   const open = async (slow: Slow): Promise<unknown> => {
     try {
@@ -51,8 +62,16 @@ async function run(subject: AnyObject, scenario: Scenario, stepsMax: number): Pr
     }
   };
   return inVirtualTime({ open, seed: scenario.seed }, async (object, world) => {
-    const clients = new Clients(world, (operation) => perform(object, operation), scenario);
-    const latency = new LatencySchedule(scenario, clients.callers, clients.startOf);
+    const triggers = new Triggers();
+    const clients = new Clients(world, (operation) => perform(object, operation), triggers);
+    const { driver } = clients;
+    const latency = new LatencySchedule(scenario, clients.callers, clients.startOf, triggers);
+    const observer = new StateObserver(subject, object, triggers, trace);
+    const progress = new ProgressCheck(scenario);
+    void driver.run(scenario).then(() => {
+      triggers.close();
+      return progress.run(driver, operations, world, latency);
+    });
     // If the object under test is itself wrapped in `slow(object, { real: true })`, let its
     // requests overlap. Otherwise it would execute one call at a time.
     world.wrappedObject = world.dependencies.find(
@@ -61,7 +80,12 @@ async function run(subject: AnyObject, scenario: Scenario, stepsMax: number): Pr
     latency.overlapsRequests = world.wrappedObject !== undefined;
     const isCrashed = (): boolean => world.loose.length > 0;
     const isIdle = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
-    const isDone = (): boolean => isCrashed() || (clients.activeCount === 0 && isIdle());
+    let violation: RunFailure | null = null;
+    const isDone = (): boolean => {
+      observer.observe(world);
+      violation = observer.monitor.failure ?? progress.failureAt(world.nowMs, driver);
+      return violation !== null || isCrashed() || (driver.activeCount === 0 && isIdle());
+    };
     let loopError: Endless | null = null;
     const steps = world.trace.length + stepsMax;
     const hasFinished = await runWithWatchdog((isStopped) =>
@@ -71,7 +95,15 @@ async function run(subject: AnyObject, scenario: Scenario, stepsMax: number): Pr
       loopError = error;
       return true;
     });
-    return { world, clients, latency, hasFinished, loopError };
+    return {
+      world,
+      clients,
+      latency,
+      monitor: observer.monitor,
+      violation,
+      hasFinished,
+      loopError,
+    };
   });
 }
 
@@ -94,10 +126,33 @@ function findHungOperation(
   return operations[id];
 }
 
-function failuresOf(
-  { world, clients, hasFinished, loopError }: Execution,
-  model: AnyModel,
-): RunFailure[] {
+/**
+ * Returns whether the clients have been inactive for longer than the liveness deadline since the last
+ * fault. Background timers keep such a run going until its step limit.
+ */
+function isStalled(
+  { world, clients, latency }: Execution,
+  { progressWithinMs }: Scenario,
+): boolean {
+  const lastStep = world.trace.findLast(
+    ({ turn }) => turn.kind !== 'timer' && clients.callers.has(turn.owner),
+  );
+  const times = [
+    lastStep?.atMs ?? 0,
+    clients.driver.history.at(-1)?.time ?? 0,
+    ...latency.outages.map(({ toMs }) => toMs),
+  ];
+  return progressWithinMs !== null && world.nowMs - Math.max(...times) > progressWithinMs;
+}
+
+function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): RunFailure[] {
+  const {
+    world,
+    clients: { driver },
+    violation,
+    hasFinished,
+    loopError,
+  } = execution;
   const { nowMs: atMs, trace, loose } = world;
   if (loopError !== null)
     return [{ kind: 'liveness', atMs, detail: `the object ${loopError.message}` }];
@@ -105,11 +160,17 @@ function failuresOf(
     const detail = `${messageOf(loose[0])} (uncaught)`;
     return [{ kind: 'crash', replica: 0, atMs, step: trace.length, detail }];
   }
+  if (violation !== null) return [violation];
   const hungOperation =
-    hasFinished && clients.activeCount > 0 ? findHungOperation(clients.history, model) : undefined;
+    (hasFinished || isStalled(execution, scenario)) && driver.activeCount > 0
+      ? findHungOperation(driver.history, model)
+      : undefined;
   if (hungOperation === undefined) return [];
   const client = `client process c${String(hungOperation.process)}`;
-  const detail = `${client} is still waiting for ${formatOperationCall(hungOperation.input)} to return, but no pending event can unblock it`;
+  const reason = hasFinished
+    ? 'but no pending event can unblock it'
+    : 'long after all faults have ended';
+  const detail = `${client} is still waiting for ${formatOperationCall(hungOperation.input)} to return, ${reason}`;
   return [{ kind: 'liveness', atMs, detail }];
 }
 
@@ -125,36 +186,47 @@ function hashOf({ world, clients }: Execution): string {
     mix(hash, atMs);
     mixString(hash, `${name} ${mishap ?? ''} ${hashedDescription(turn)}`);
   }
-  for (const event of clients.history) mixString(hash, JSON.stringify(event));
+  for (const event of clients.driver.history) mixString(hash, JSON.stringify(event));
   return hashHex(hash);
 }
 
 /** Executes a scenario. Rejects with a HostError if the object cannot run in virtual time. */
 export async function execute(
   subject: AnyObject,
-  model: AnyModel,
+  { model, operations }: { readonly model: AnyModel; readonly operations: Operations },
   scenario: Scenario,
   options: RunOptions = {},
 ): Promise<RunOutcome> {
-  const operations = scenario.clients.reduce((sum, plan) => sum + plan.operations.length, 0);
-  const { stepsMax = BASE_STEPS + STEPS_PER_OPERATION * operations } = options;
-  const runOnce = (): Promise<Execution> => run(subject, scenario, stepsMax);
+  const count =
+    countPlannedOperations(scenario) + Math.ceil((scenario.progressWithinMs ?? 0) / 100);
+  const { stepsMax = BASE_STEPS + STEPS_PER_OPERATION * count } = options;
+  const runOnce = (): Promise<Execution> =>
+    run(subject, operations, scenario, { ...options, stepsMax });
   const execution = await runOnce();
   const { world, clients, latency, hasFinished } = execution;
-  const failures = failuresOf(execution, model);
+  const failures = failuresOf(execution, model, scenario);
   const isDeadlocked =
-    execution.loopError === null && failures.some(({ kind }) => kind === 'liveness');
+    execution.loopError === null &&
+    execution.violation === null &&
+    failures.some(({ kind }) => kind === 'liveness');
   if (isDeadlocked) await assertNoRealIo(runOnce);
-  const { history, error } = clients;
-  const faultPeriods = scenario.faults.flatMap(({ atMs, forMs }, fault) => {
-    const toMs = atMs + forMs;
-    if (atMs > world.nowMs) return [];
-    return [{ fault, fromMs: atMs, toMs: toMs > world.nowMs ? null : toMs }];
-  });
+  const {
+    driver: { history },
+    error,
+  } = clients;
+  const faultPeriods = latency.outages
+    .filter(({ fromMs }) => fromMs <= world.nowMs)
+    .sort((left, right) => left.fault - right.fault)
+    .map(({ fault, fromMs, toMs }) => ({ fault, fromMs, toMs: toMs > world.nowMs ? null : toMs }));
   const isSerialized = world.wrappedObject?.inOrder === true && scenario.clients.length > 1;
   const usesDependency = world.trace.some(({ turn }) => turn.of !== '');
   const ineffectiveFaults = faultPeriods.map(({ fault }) => ({ fault, reason: NO_DEPENDENCY }));
-  const hasOnlyErrors = error !== null && !history.some(({ type }) => type === 'ok');
+  // Injected faults can fail every call of one case. The campaign checks that some calls succeed.
+  const isDisturbed =
+    (usesDependency && faultPeriods.length > 0) ||
+    latency.deviations.some(({ kind }) => kind === 'drop');
+  const hasOnlyErrors =
+    error !== null && !isDisturbed && !history.some(({ type }) => type === 'ok');
   return {
     history: history as unknown as RunOutcome['history'],
     model,
@@ -165,14 +237,13 @@ export async function execute(
     ...(hasOnlyErrors
       ? { undecided: `no operation succeeded; the first error was: ${messageOf(error)}` }
       : {}),
+    ...execution.monitor.outcome(),
     traceHash: options.hash === false ? null : hashOf(execution),
     steps: world.trace.length,
     virtualMs: history.findLast(({ type }) => type !== 'invoke')?.time ?? 0,
-    marks: new Map(),
     reigns: null,
     faultsBegun: faultPeriods.length,
     faultPeriods,
-    states: null,
     trace: null,
     deviations: options.deviations === true ? latency.deviations : null,
   };

@@ -7,11 +7,12 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { AnyObject } from './definition.ts';
 import { execute } from './run.ts';
 import { startWatchdog } from './watchdog.ts';
+import { triggersFor } from '../shared/triggers.ts';
 
 /** The normalized fields that all kinds of system definition share. */
 export interface SystemDescription extends Pick<
   SystemUnderTest,
-  'name' | 'description' | 'expected'
+  'name' | 'description' | 'expected' | 'marks' | 'progressWithinMs' | 'vocabulary'
 > {
   readonly operations: Operations;
   readonly model: AnyModel;
@@ -34,7 +35,7 @@ export function createObjectSystem(
   definition: SystemDescription,
   object: AnyObject,
 ): SystemUnderTest {
-  const { name, model } = definition;
+  const { name } = definition;
   return {
     ...definition,
     hosts: ['sim'],
@@ -43,6 +44,7 @@ export function createObjectSystem(
     // `slow()`.
     noise: ['delayMsMax', 'dropPerMille', 'duplicatePerMille'],
     nodes: 1,
+    triggers: triggersFor(object.sometimes),
     start(host) {
       if (host !== 'sim') {
         throw new HostError(
@@ -54,7 +56,7 @@ export function createObjectSystem(
       return Promise.resolve({
         execute: async (scenario, options) => {
           checkOperations(definition, scenario);
-          return execute(object, model, scenario, options);
+          return execute(object, definition, scenario, options);
         },
         stop: () => Promise.resolve(),
       });

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import type { RunLog } from '../../lab/run/log.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type {
-  TargetNode,
   NodeAddress,
   PreparedFault,
   ProcessDefinition,
-  ProcessNode,
+  ClusterNode,
+  NodeWithContext,
 } from './definition.ts';
 import { FAILOVER_MS } from './definition.ts';
-import { withCallbackTimeout } from './timeouts.ts';
+import { withCallbackTimeout, PROBE_TIMEOUT_MS, sleep } from './timeouts.ts';
 import type { NodeProcesses } from './socket-owners.ts';
 import { hasForeignListener } from './socket-owners.ts';
 import { Clock } from './clock.ts';
@@ -28,22 +28,20 @@ import type { Network } from './network.ts';
 import type { ClaimedPorts } from '../../platform/ports.ts';
 import { claimPorts } from '../../platform/ports.ts';
 import type { Preparation } from './preparation.ts';
-import { prepareFaults, unsupportedFaultError } from './preparation.ts';
+import { prepareFaults } from './preparation.ts';
 import { Program } from './program.ts';
-import { encodeForShell, fillTemplate } from './template.ts';
+import type { NodeRole } from './roles.ts';
+import { commandFor, nodeRolesOf } from './roles.ts';
+import { verifyClockIsRead, whyNotReady } from './readiness.ts';
 
 const READY_WITHIN_MS = 20_000;
 const POLL_INTERVAL_MS = 10;
 
-/** The timeout for a single readiness or leader probe. Failed probes are retried. */
-const PROBE_TIMEOUT_MS = 1000;
-
 const LEADER_WITHIN_MS = 5000;
 
-/** A node that does not read the faked clock within this time is assumed never to read it. */
-const CLOCK_READ_TIMEOUT_MS = 2000;
+const TEARDOWN_WITHIN_MS = 10_000;
 
-export interface RunningNode {
+export interface RunningNode extends NodeRole {
   readonly address: NodeAddress;
   readonly dir: string;
   readonly program: Program;
@@ -56,9 +54,8 @@ export interface RunningNode {
   hasForeignServer: boolean;
 }
 
-export function sleep(ms: number): Promise<void> {
-  return new Promise((resume) => setTimeout(resume, ms));
-}
+const labelOf = ({ role, name, address }: RunningNode): string =>
+  role === null ? String(address.id) : name;
 
 export class Cluster {
   readonly nodes: readonly RunningNode[];
@@ -71,6 +68,12 @@ export class Cluster {
   readonly disks: Disks | null;
   /** Whether the `failover` callback has been called. */
   hasFailedOver = false;
+  /** The number of nodes that serve clients. They have the lowest IDs and scenario indexes. */
+  readonly mainCount: number;
+  /** Called with each line of output and the scenario index of its node. */
+  onLine: ((index: number, line: string) => void) | null = null;
+  /** The result of `setup`. Null until the cluster has started, and after `teardown`. */
+  #setup: { readonly context: unknown } | null = null;
   /** The ID of the node that has index 0 in the scenario. */
   #firstNodeId = 0;
 
@@ -85,9 +88,11 @@ export class Cluster {
     this.#claimedPorts = claimedPorts;
     this.#watchdog = watchdog;
     this.disks = disks;
-    const { nodes: size = 1, ports: names = ['port'] } = definition;
+    const { nodes = 1, ports: names = ['port'] } = definition;
+    const roles = nodeRolesOf(definition);
+    this.mainCount = nodes;
     const layout = {
-      size,
+      size: roles.length,
       names,
       ports: claimedPorts.ports,
       scenarioIndexOf: (id: number) => this.#scenarioIndexOf(id),
@@ -96,17 +101,21 @@ export class Cluster {
       definition.network === 'namespaces'
         ? new NamespaceNetwork(layout, disks?.pid ?? null)
         : new ProxyNetwork(layout, () => this.#runningNodes());
-    const { addresses, peerAddresses } = this.network;
-    this.nodes = addresses.map((address) => {
+    const { addresses } = this.network;
+    this.nodes = roles.map((role, id) => {
+      const address = addresses[id] as NodeAddress;
       const dir = disks ? linkFolder(disks, address.id) : join(directory, `n${String(address.id)}`);
       const clock = faketime && new Clock(join(faketime.folder, `clock${String(address.id)}`));
       const environment = { ...faketime?.environment, ...clock?.environment };
-      const program = this.#createProgram(
-        { ...address, dir, nodes: peerAddresses },
+      const program = new Program({
+        command: () => commandFor(role, this.#withPeers({ address, dir })),
+        cwd: definition.cwd,
         environment,
-        prefix,
-      );
-      return { address, dir, program, clock, hasForeignServer: false };
+        commandPrefix: [...this.network.commandPrefix(id), ...prefix],
+        onChange: () => this.#onChange(id),
+        onLine: (line) => this.onLine?.(this.#scenarioIndexOf(id), line),
+      });
+      return { ...role, address, dir, program, clock, hasForeignServer: false };
     });
   }
 
@@ -118,7 +127,8 @@ export class Cluster {
     definition: ProcessDefinition,
     prepared: ReadonlySet<PreparedFault> = new Set(),
   ): Promise<Cluster> {
-    const { nodes = 1, ports = ['port'], cwd, name } = definition;
+    const { ports = ['port'], cwd, name, roles = {} } = definition;
+    const nodes = nodeRolesOf(definition).length;
     if (cwd && !existsSync(cwd)) {
       throw new HostError(
         'process-died',
@@ -139,9 +149,15 @@ export class Cluster {
     const cluster = new Cluster(definition, claimedPorts, directory, watchdog, preparation);
     try {
       await cluster.network.open();
-      for (const node of cluster.nodes) cluster.launch(node);
-      await Promise.all(cluster.nodes.map((node) => cluster.untilReady(node)));
-      await Promise.all(cluster.nodes.map((node) => cluster.#verifyClockIsRead(node)));
+      for (const role of [...Object.keys(roles), null]) {
+        const group = cluster.nodes.filter((node) => node.role === role);
+        for (const node of group) cluster.launch(node);
+        await Promise.all(group.map((node) => cluster.untilReady(node)));
+      }
+      await cluster.#runSetup();
+      await Promise.all(
+        cluster.nodes.map((node) => verifyClockIsRead(definition, cluster.context, node)),
+      );
       for (const node of cluster.nodes) {
         node.hasForeignServer = await hasForeignListener(
           node.program.tree?.scan() ?? [],
@@ -155,23 +171,40 @@ export class Cluster {
     return cluster;
   }
 
-  #createProgram(
-    node: ProcessNode,
-    environment: NodeJS.ProcessEnv,
-    prefix: readonly string[],
-  ): Program {
-    const { command, cwd } = this.#definition;
-    const { ports, url, host, port, id, dir } = node;
-    return new Program({
-      command: () =>
-        typeof command === 'string'
-          ? fillTemplate(command, { ...ports, url, host, port, id, dir }, encodeForShell)
-          : command(node),
-      cwd,
-      environment,
-      commandPrefix: [...this.network.commandPrefix(id), ...prefix],
-      onChange: () => this.#onChange(id),
-    });
+  get context(): unknown {
+    return this.#setup?.context;
+  }
+
+  async #runSetup(): Promise<void> {
+    const { name, setup, readyWithinMs = READY_WITHIN_MS } = this.#definition;
+    try {
+      const result = setup?.(this.targets(readyWithinMs));
+      this.#setup = {
+        context: await withCallbackTimeout(readyWithinMs + PROBE_TIMEOUT_MS, '`setup`', result),
+      };
+    } catch (error) {
+      throw new HostError('setup', `${name}: \`setup\` failed: ${String(error)}`, error);
+    }
+  }
+
+  async #runTeardown(): Promise<void> {
+    const [setup, nodes] = [this.#setup, this.targets(TEARDOWN_WITHIN_MS)];
+    this.#setup = null;
+    if (setup === null) return;
+    await withCallbackTimeout(
+      TEARDOWN_WITHIN_MS,
+      '`teardown`',
+      this.#definition.teardown?.(setup.context, nodes),
+    );
+  }
+
+  #withPeers({ address, dir }: Pick<RunningNode, 'address' | 'dir'>): ClusterNode {
+    const peersOf = (role: string | null): NodeAddress[] =>
+      this.network.peerAddresses.filter(({ id }) => this.nodes[id]?.role === role);
+    const roles = Object.keys(this.#definition.roles ?? {}).map(
+      (role) => [role, peersOf(role)] as const,
+    );
+    return { ...address, dir, nodes: peersOf(null), roles: Object.fromEntries(roles) };
   }
 
   #runningNodes(): NodeProcesses[] {
@@ -200,9 +233,10 @@ export class Cluster {
    * wait times out.
    */
   async untilReady(
-    { address, program }: RunningNode,
+    node: RunningNode,
     readyWithinMs = this.#definition.readyWithinMs ?? READY_WITHIN_MS,
   ): Promise<void> {
+    const { program } = node;
     const { name } = this.#definition;
     const deadline = performance.now() + readyWithinMs;
     let notReadyReason: string | null = null;
@@ -212,14 +246,14 @@ export class Cluster {
       if (exitReason !== null) {
         throw this.#startupError(
           'process-died',
-          `${name}: node ${String(address.id)} exited ${exitReason}`,
+          `${name}: node ${labelOf(node)} exited ${exitReason}`,
           program,
         );
       }
       notReadyReason = await withCallbackTimeout(
         readyWithinMs + PROBE_TIMEOUT_MS,
         '`ready`',
-        this.#whyNotReady(address, program),
+        whyNotReady(this.network, node, this.#withPeers(node)),
       ).catch(({ message }: Error) => message);
       if (notReadyReason === null) {
         // If the server runs as a daemon, it has detached by now. Find its PID, which the proxies
@@ -228,40 +262,8 @@ export class Cluster {
         return;
       }
     } while (performance.now() < deadline);
-    const text = `${name}: node ${String(address.id)} was not ready within ${String(readyWithinMs)} ms: ${notReadyReason}`;
+    const text = `${name}: node ${labelOf(node)} was not ready within ${String(readyWithinMs)} ms: ${notReadyReason}`;
     throw this.#startupError('timeout', text, program);
-  }
-
-  /**
-   * Verifies that a node reads the faked clock. Clock faults have no effect on programs that bypass
-   * libc.
-   */
-  async #verifyClockIsRead(node: RunningNode): Promise<void> {
-    const { clock } = node;
-    clock?.shift(0);
-    const deadline = performance.now() + CLOCK_READ_TIMEOUT_MS;
-    while (clock?.wasRead === false) {
-      if (performance.now() > deadline) {
-        const reason = `${this.#definition.name} does not read the wall clock through libc while it runs (typical of Go programs and of servers that use only the monotonic clock)`;
-        throw unsupportedFaultError('clock', reason, 'leave this fault out');
-      }
-      await this.#sendProbeRead(node);
-      await sleep(POLL_INTERVAL_MS);
-    }
-  }
-
-  /** Sends a read-only operation to a node, to prompt the node to read its clock. */
-  async #sendProbeRead({ address }: RunningNode): Promise<void> {
-    const { operations, perform } = this.#definition;
-    const samples = operations.kinds.map((kind) => operations.draw(kind, 0, 0));
-    const read = samples.find((operation) => operations.isReadOnly(operation));
-    const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-    if (read === undefined) return;
-    await withCallbackTimeout(
-      PROBE_TIMEOUT_MS,
-      '`perform`',
-      perform({ ...address, signal }, read),
-    ).catch(() => undefined);
   }
 
   #startupError(code: string, summary: string, program: Program): HostError {
@@ -273,34 +275,13 @@ export class Cluster {
     );
   }
 
-  async #whyNotReady(address: NodeAddress, { output }: Program): Promise<string | null> {
-    const { host, port, url } = address;
-    if (!(await this.network.accepts(address.id)))
-      return `nothing accepts connections at ${host}:${String(port)}`;
-    const { ready } = this.#definition;
-    if (ready === undefined) return null;
-    if (ready instanceof RegExp) {
-      return output.search(ready) >= 0 ? null : `its output does not match ${String(ready)}`;
-    }
-    const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-    try {
-      if (typeof ready === 'function') {
-        return (await ready({ ...address, signal })) === false ? '`ready` returned false' : null;
-      }
-      const { ok, status } = await fetch(new URL(ready, url), { signal });
-      return ok ? null : `GET ${ready} returned status ${String(status)}`;
-    } catch (error) {
-      return error instanceof Error ? error.message : String(error);
-    }
-  }
-
   /**
-   * Returns the addresses of all nodes for an adapter callback, with a signal that aborts after
+   * Returns the nodes that serve clients for an adapter callback, with a signal that aborts after
    * `timeoutMs`.
    */
-  targets(timeoutMs: number): TargetNode[] {
-    const signal = AbortSignal.timeout(timeoutMs);
-    return this.nodes.map(({ address }) => ({ ...address, signal }));
+  targets(timeoutMs: number): NodeWithContext<unknown>[] {
+    const shared = { signal: AbortSignal.timeout(timeoutMs), context: this.context };
+    return this.nodes.slice(0, this.mainCount).map(({ address }) => ({ ...address, ...shared }));
   }
 
   /**
@@ -316,8 +297,10 @@ export class Cluster {
    * a node that is still recovering may trigger an election.
    */
   async prepareNextRun(withinMs: number): Promise<void> {
-    const shouldProbe = this.nodes.length > 1 && !(this.#definition.ready instanceof RegExp);
-    if (shouldProbe) await Promise.all(this.nodes.map((node) => this.untilReady(node, withinMs)));
+    const probed = this.nodes.filter(
+      ({ ready }) => this.nodes.length > 1 && !(ready instanceof RegExp),
+    );
+    await Promise.all(probed.map((node) => this.untilReady(node, withinMs)));
     await this.renumberFromLeader(withinMs);
   }
 
@@ -326,17 +309,38 @@ export class Cluster {
    * initial leader.
    */
   nodeAt(index: number): RunningNode {
-    return this.nodes[(this.#firstNodeId + index) % this.nodes.length] as RunningNode;
+    const wrapped = index % this.nodes.length;
+    const id = wrapped < this.mainCount ? (this.#firstNodeId + wrapped) % this.mainCount : wrapped;
+    return this.nodes[id] as RunningNode;
   }
 
   /** Converts a node ID to its index in the scenario, where the initial leader is 0. */
   #scenarioIndexOf(id: number): number {
-    return (id - this.#firstNodeId + this.nodes.length) % this.nodes.length;
+    return id < this.mainCount ? (id - this.#firstNodeId + this.mainCount) % this.mainCount : id;
   }
 
   /** Returns the scenario index of the current leader. */
-  async leader(): Promise<number> {
-    return this.#scenarioIndexOf(await this.#leaderId());
+  async leader(withinMs?: number): Promise<number> {
+    return this.#scenarioIndexOf(await this.#leaderId(withinMs));
+  }
+
+  /** Calls `leader` once. Resolves to the leader's scenario index, or to null if there is none. */
+  async probeLeader(): Promise<number | null> {
+    const id = await this.#callLeader(2 * PROBE_TIMEOUT_MS);
+    return id === null ? null : this.#scenarioIndexOf(id);
+  }
+
+  async #callLeader(withinMs: number): Promise<number | null> {
+    const { leader = () => 0 } = this.#definition;
+    const id = await withCallbackTimeout(
+      withinMs,
+      '`leader`',
+      leader(this.targets(PROBE_TIMEOUT_MS)),
+    );
+    if (id === null || this.nodes[id]?.role === null) return id;
+    throw new RangeError(
+      `\`leader\` must return null or a node id below ${String(this.mainCount)}, but returned ${String(id)}`,
+    );
   }
 
   /**
@@ -345,21 +349,13 @@ export class Cluster {
   async #leaderId(
     withinMs = Math.max(LEADER_WITHIN_MS, 2 * (this.#definition.failoverMs ?? 0)),
   ): Promise<number> {
-    const { leader, name } = this.#definition;
-    if (leader === undefined) return 0;
+    const { name } = this.#definition;
     const deadline = performance.now() + withinMs;
     let reason: unknown = '`leader` kept returning null';
     while (performance.now() < deadline) {
       try {
-        const leaderId = await withCallbackTimeout(
-          withinMs + PROBE_TIMEOUT_MS,
-          '`leader`',
-          leader(this.targets(PROBE_TIMEOUT_MS)),
-        );
-        if (leaderId !== null) {
-          if (this.nodes[leaderId] !== undefined) return leaderId;
-          reason = `\`leader\` must return null or a node id below ${String(this.nodes.length)}, but returned ${String(leaderId)}`;
-        }
+        const leaderId = await this.#callLeader(withinMs + PROBE_TIMEOUT_MS);
+        if (leaderId !== null) return leaderId;
       } catch (error) {
         reason = error;
       }
@@ -382,7 +378,7 @@ export class Cluster {
       await failover({
         lost: this.#firstNodeId,
         nodes: this.targets(LEADER_WITHIN_MS),
-        peers: this.network.peerAddresses,
+        peers: this.network.peerAddresses.slice(0, this.mainCount),
       });
     };
     let failoverResult: Promise<string | void> = Promise.resolve();
@@ -419,14 +415,19 @@ export class Cluster {
 
   /** Describes the first node that exited unexpectedly, or returns null if none did. */
   describeUnexpectedExit(): string | null {
-    const dead = this.nodes.find(({ program }) => program.exitReason !== null);
+    const dead = this.nodes.find(
+      ({ program }) => program.exitReason !== null && !program.isStarting,
+    );
     if (dead === undefined) return null;
-    const { address, program } = dead;
-    return `node ${String(address.id)} exited unexpectedly ${String(program.exitReason)}; ${program.lastLines()}`;
+    const { program } = dead;
+    return `node ${labelOf(dead)} exited unexpectedly ${String(program.exitReason)}; ${program.lastLines()}`;
   }
 
   /** Kills all processes and deletes the cluster's directory. Safe to call twice. */
   async stop(): Promise<void> {
+    await this.#runTeardown().catch((error: unknown) =>
+      process.emitWarning(`${this.#definition.name}: \`teardown\` failed: ${String(error)}`),
+    );
     for (const { clock } of this.nodes) clock?.close();
     await Promise.all(this.nodes.map(({ program }) => program.dispose()));
     this.#watchdog.track([]);

@@ -2,6 +2,7 @@
 
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
+import type { Condition } from '../shared/monitor.ts';
 
 /** The network address of a node. */
 export interface NodeAddress {
@@ -27,10 +28,45 @@ export interface ProcessNode extends NodeAddress {
   readonly nodes: readonly NodeAddress[];
 }
 
+/** A node together with the addresses of the supporting nodes. */
+export interface ClusterNode extends ProcessNode {
+  /** The peer addresses of the nodes of each role in the definition's `roles` option. */
+  readonly roles: Readonly<Record<string, readonly NodeAddress[]>>;
+}
+
 /** The node that an adapter callback sends its request to. */
 export interface TargetNode extends NodeAddress {
   /** Aborts when the request times out. Pass this signal to your client library. */
   readonly signal: AbortSignal;
+}
+
+/** The argument of a `ready` function: the node's own address, its directory and its peers. */
+export interface StartingNode extends TargetNode, ClusterNode {}
+
+/** Declares a field whose value comes from an optional callback. */
+type ResultOf<Name extends string, Value> = unknown extends Value
+  ? { readonly [Field in Name]?: Value }
+  : { readonly [Field in Name]: Value };
+
+/** A node with the result of `setup` as `context`. */
+export type NodeWithContext<Context> = TargetNode & ResultOf<'context', Context>;
+
+/** A node with the result of `setup` as `context`, and the result of `connect` as `client`. */
+export type ConnectedNode<Client, Context = unknown> = NodeWithContext<Context> &
+  ResultOf<'client', Client>;
+
+/** The state of one node, as passed to `invariants` and `sometimes`. */
+export interface NodeState<State> {
+  readonly id: number;
+  readonly state: State;
+  /** The state that the node last reported. Undefined at the start of a run and after a `wipe`. */
+  readonly previous: State | undefined;
+}
+
+/** Supporting nodes, such as the database of a service. Clients do not contact them. */
+export interface Role extends Pick<ProcessDefinition, 'command' | 'ready'> {
+  /** The number of nodes with this role. Default: `1`. */
+  readonly nodes?: number;
 }
 
 /** The argument of the `failover` callback. */
@@ -87,7 +123,13 @@ export type PreparedFault = (typeof PREPARED_FAULTS)[number];
 export const FAILOVER_MS = 1000;
 
 /** Options for a system that runs as server processes. */
-export interface ProcessDefinition<I extends Operation = Operation, O = unknown> {
+export interface ProcessDefinition<
+  I extends Operation = Operation,
+  O = unknown,
+  Client = unknown,
+  Context = unknown,
+  State = unknown,
+> {
   /** The name to pass to `--system`. */
   readonly name: string;
   /** A one-sentence description of the system. Default: the value of `name`. */
@@ -96,8 +138,15 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
   readonly expected?: 'linearizable' | 'violation';
   readonly model: AnyModel;
   readonly operations: Operations;
-  /** The number of nodes. Default: `1`. */
+  /** The number of nodes that serve clients. Default: `1`. */
   readonly nodes?: number;
+  /** The name of those nodes in reports, which append each node's ID. Default: `n`. */
+  readonly role?: string;
+  /**
+   * Supporting nodes by role name. Each role starts after the previous one is ready, and before the
+   * nodes that serve clients. Faults affect them too. Default: none.
+   */
+  readonly roles?: Readonly<Record<string, Role>>;
   /**
    * The names of the ports that each node listens on, such as `['client', 'peer']`. Default:
    * `['port']`.
@@ -108,10 +157,10 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
    * existing data directory.
    *
    * A string is a shell command in which `{port}`, `{host}`, `{dir}`, `{id}`, `{url}` and named
-   * ports are substituted. A function returns a shell command or an argument array. It is called at
+   * ports are substituted, as are `{db.port}` and so on for the first node of a role `db`. A function returns a shell command or an argument array. It is called at
    * every start, and may write configuration files to the node's directory.
    */
-  readonly command: string | ((node: ProcessNode) => string | readonly string[]);
+  readonly command: string | ((node: ClusterNode) => string | readonly string[]);
   /**
    * How network faults are injected. `proxies` interrupts and delays TCP connections. `namespaces`
    * gives each node its own IP address and drops packets of any protocol, which requires nftables
@@ -125,14 +174,29 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
    * `/health` must respond successfully to GET. A regular expression must match the node's output.
    * A function must return anything other than `false`. Default: only the port is checked.
    */
-  readonly ready?: string | RegExp | ((node: TargetNode) => unknown);
+  readonly ready?: string | RegExp | ((node: StartingNode) => unknown);
   /** The time limit for a node to become ready, in milliseconds. Default: `20000`. */
   readonly readyWithinMs?: number;
+  /**
+   * Prepares a new cluster once all nodes are ready, for example by creating tables. `connect`,
+   * `perform`, `state` and `reset` receive the result as `node.context`. Default: none.
+   */
+  readonly setup?: (nodes: readonly TargetNode[]) => Context | Promise<Context>;
+  /** Releases the result of `setup` before the cluster is stopped. Default: none. */
+  readonly teardown?: (context: Context, nodes: readonly TargetNode[]) => unknown;
+  /**
+   * Opens one client's connection to a node. `perform` receives the result as `node.client`. After
+   * an error other than `Refused`, a timeout or a restart of the node, the client connects again.
+   * `node.signal` aborts if connecting takes too long, and after `close`. Default: none.
+   */
+  readonly connect?: (node: NodeWithContext<Context>) => Client | Promise<Client>;
+  /** Closes a result of `connect`. Default: none. */
+  readonly close?: (client: Client) => unknown;
   /**
    * Sends an operation to a node and returns the result. Throw `Refused` if the operation
    * definitely had no effect.
    */
-  readonly perform: (node: TargetNode, operation: I) => O | Promise<O>;
+  readonly perform: (node: ConnectedNode<Client, Context>, operation: I) => O | Promise<O>;
   /** The timeout for one operation, in milliseconds. Default: `1000`. */
   readonly timeoutMs?: number;
   /**
@@ -155,7 +219,29 @@ export interface ProcessDefinition<I extends Operation = Operation, O = unknown>
    * Clears the system's data between runs. Without `reset`, each run uses a unique key prefix if
    * all operations have a string `key`, and starts new processes otherwise.
    */
-  readonly reset?: (nodes: readonly TargetNode[]) => unknown;
+  readonly reset?: (nodes: readonly NodeWithContext<Context>[]) => unknown;
+  /**
+   * Fetches the data of a node that `invariants` and `sometimes` examine and that reports show. It
+   * is called about every 50 ms during a run. Default: none.
+   */
+  readonly state?: (node: ConnectedNode<Client, Context>) => State | Promise<State>;
+  /**
+   * Named conditions on the nodes that responded to `state`. Each returns false or fails an assertion
+   * to report a violation. The nodes are not sampled at the same instant. Default: none.
+   */
+  readonly invariants?: Readonly<Record<string, Condition<[nodes: readonly NodeState<State>[]]>>>;
+  /**
+   * Named conditions or patterns of log lines (coverage points) that must occur during a campaign,
+   * which is inconclusive otherwise. Generated faults can start when one occurs. Default: none.
+   */
+  readonly sometimes?: Readonly<
+    Record<string, RegExp | ((nodes: readonly NodeState<State>[]) => boolean)>
+  >;
+  /**
+   * After all faults have ended, a read and a write must succeed within this many milliseconds.
+   * Default: no liveness check.
+   */
+  readonly progressWithinMs?: number;
   /**
    * The faults that the system should tolerate. Default: `crash` and `pause`. On Linux, clusters of
    * two or more nodes also get `partition`, `drop` and, with proxies, `delay`.

@@ -2,10 +2,9 @@
 // of the run.
 
 import { setMaxListeners } from 'node:events';
-import { hashToUnitInterval } from '../../base/hash.ts';
-import type { Fault, FaultKind, Target } from '../../lab/faults/fault.ts';
+import type { Fault, FaultKind, Target, Trigger } from '../../lab/faults/fault.ts';
 import { CRASH_KINDS, targetOf } from '../../lab/faults/fault.ts';
-import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
+import { createPartitionFilter, defaultConnectionMode } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Cluster, RunningNode } from './cluster.ts';
@@ -14,6 +13,9 @@ import { PROCESS_FAULTS } from './definition.ts';
 import { bypassesFaketime } from './faketime.ts';
 import { hasFiles, wipe } from './data-directory.ts';
 import type { Sequencer } from './sequencer.ts';
+import type { Triggers } from '../shared/triggers.ts';
+import { requireTriggers } from '../shared/triggers.ts';
+import { NO_EFFECT, NodeFaultState } from './node-faults.ts';
 
 type SupportedFault = Extract<Fault, { readonly kind: ProcessFault }>;
 
@@ -29,10 +31,7 @@ export function requireSupportedFaults(faults: readonly Fault[]): readonly Suppo
     if (!isSupported(fault)) {
       throw new HostError('unsupported', `process systems do not support the fault ${fault.kind}`);
     }
-    if (fault.after !== undefined) {
-      const text = `process systems do not support event-triggered faults. Remove \`after\` from the ${fault.kind} fault`;
-      throw new HostError('unsupported', text);
-    }
+    requireTriggers([fault], ['answers', 'leads', 'marks']);
     if (fault.kind === 'disk-full' && fault.io === true) {
       throw new HostError(
         'unsupported',
@@ -46,131 +45,21 @@ export function requireSupportedFaults(faults: readonly Fault[]): readonly Suppo
 const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full'];
 
 /** Returns whether a fault makes the initial leader unreachable for a majority of the cluster. */
-function isolatesLeader(fault: SupportedFault, targetIndex: number, size: number): boolean {
+function isolatesLeader(
+  fault: SupportedFault,
+  targetIndex: number,
+  { nodes, mainCount: size }: Cluster,
+): boolean {
   if (fault.kind !== 'partition')
     return targetIndex === 0 && [...CRASH_KINDS, 'pause'].includes(fault.kind);
-  const isCut = createPartitionFilter(fault.shape, targetIndex, size);
+  const isCut = createPartitionFilter(fault.shape, targetIndex, nodes.length);
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
 }
 
 /** The longest that a fault continues after the clients have finished. */
 const FAULT_GRACE_MS = 3000;
-
-/** The reasons why a fault can have no effect, each with its remedy. */
-const NO_EFFECT = {
-  signal:
-    "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
-  disk: "the node's data directory is empty; store its data in {dir}, or leave this fault out",
-  full: 'the node needed no new space in {dir} while its disk was full; run more cases, write larger values, or leave this fault out',
-  clock:
-    'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
-  network:
-    'no traffic between nodes passed through linlab; give each node the peer addresses from `nodes` in `command`, or leave this fault out',
-} as const;
-
-/**
- * Tracks overlapping faults on one node, so that the node recovers only when the last fault ends.
- */
-class NodeFaultState {
-  readonly #cluster: Cluster;
-  readonly #node: RunningNode;
-  #crashes = 0;
-  #pauses = 0;
-  #diskFullFaults = 0;
-  /**
-   * Serializes pauses and resumes. They have their own queue, so that they do not wait for a
-   * restart.
-   */
-  #signals: Promise<void> = Promise.resolve();
-  /** Serializes kills and starts. */
-  #lifecycle: Promise<void> = Promise.resolve();
-
-  constructor(cluster: Cluster, node: RunningNode) {
-    this.#cluster = cluster;
-    this.#node = node;
-  }
-
-  #enqueue(action: () => Promise<void> | void): Promise<void> {
-    const result = this.#lifecycle.then(action);
-    this.#lifecycle = result.catch(() => undefined);
-    return result;
-  }
-
-  /** Kills the node, then calls `damageDisk` while the node is down. */
-  crash(damageDisk: () => Promise<void> | void): Promise<void> {
-    this.#crashes++;
-    return this.#enqueue(async () => {
-      await this.#node.program.kill();
-      const { address } = this.#node;
-      if (await this.#cluster.network.accepts(address.id)) {
-        throw new Error(
-          `node ${String(address.id)} still accepts connections after it was killed: ${NO_EFFECT.signal}`,
-        );
-      }
-      await damageDisk();
-    });
-  }
-
-  restart(): Promise<void> {
-    this.#crashes--;
-    return this.#start();
-  }
-
-  /**
-   * Starts the program, unless it is already running or a crash or disk-full fault is still active.
-   */
-  #start(): Promise<void> {
-    return this.#enqueue(async () => {
-      const { program } = this.#node;
-      if (this.#crashes > 0 || this.#diskFullFaults > 0 || program.group !== null) return;
-      // A program that exited on its own may have left processes that are still terminating.
-      await program.kill();
-      this.#cluster.launch(this.#node);
-      await this.#cluster.untilReady(this.#node);
-      if (this.#pauses > 0) await this.#applyPauses();
-    });
-  }
-
-  /** Fills the node's disk. The program is allowed to exit while it cannot write. */
-  async fillDisk(): Promise<void> {
-    this.#diskFullFaults++;
-    this.#node.program.mayExit = true;
-    await this.#cluster.disks?.fill(this.#node.address.id);
-  }
-
-  async freeDisk(): Promise<void> {
-    if (--this.#diskFullFaults > 0) return;
-    const { address, program } = this.#node;
-    await this.#cluster.disks?.free(address.id);
-    // A program that is exiting because of the full disk closes its port before linlab sees the
-    // exit.
-    await this.#enqueue(async () => {
-      if (this.#pauses === 0 && !(await this.#cluster.network.accepts(address.id)))
-        await program.kill();
-    });
-    program.mayExit = this.#diskFullFaults > 0;
-    await this.#start();
-  }
-
-  pause(): Promise<void> {
-    this.#pauses++;
-    return this.#applyPauses();
-  }
-
-  resume(): Promise<void> {
-    this.#pauses--;
-    return this.#applyPauses();
-  }
-
-  #applyPauses(): Promise<void> {
-    const { program } = this.#node;
-    this.#signals = this.#signals.then(() =>
-      this.#pauses > 0 ? program.pause() : program.resume(),
-    );
-    return this.#signals;
-  }
-}
+const LEADER_DURING_FAULT_MS = 200;
 
 export class FaultInjector {
   readonly periods: FaultPeriod[] = [];
@@ -182,19 +71,31 @@ export class FaultInjector {
   readonly #seed: number;
   readonly #nowMs: () => number;
   readonly #sequencer: Sequencer;
+  readonly #triggers: Triggers;
+  /** The number of faults that have started and not yet begun to heal. */
+  #activeCount = 0;
+  /** Called with the scenario index of a node whose data was erased. */
+  onWipe: (index: number) => void = () => undefined;
   readonly #ineffective: IneffectiveFault[] = [];
   /** The disk faults that found the node's data directory empty, keyed by fault index. */
   readonly #emptyFolders = new Map<number, RunningNode>();
   #leader: number | null = null;
   #oldLeader: number | null = null;
 
-  constructor(cluster: Cluster, seed: number, nowMs: () => number, sequencer: Sequencer) {
+  constructor(
+    cluster: Cluster,
+    seed: number,
+    nowMs: () => number,
+    sequencer: Sequencer,
+    triggers: Triggers,
+  ) {
+    this.#triggers = triggers;
     this.#sequencer = sequencer;
     this.#seed = seed;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
     this.#nodeStates = cluster.nodes.map(
-      (_, index) => new NodeFaultState(cluster, cluster.nodeAt(index)),
+      (_, index) => new NodeFaultState(cluster, cluster.nodeAt(index), () => this.#activeCount > 0),
     );
     // Each fault adds a listener, so disable the listener limit.
     setMaxListeners(0, this.#clientsDone.signal);
@@ -223,33 +124,47 @@ export class FaultInjector {
    * crashes are injected immediately, because acknowledged operations must survive those too.
    */
   windDown(): void {
+    this.#triggers.close();
     this.#clientsDone.abort();
   }
 
   async #inject(fault: SupportedFault, index: number): Promise<void> {
-    const { kind, atMs, forMs } = fault;
+    const { kind, after, atMs, forMs } = fault;
+    if (after !== undefined && !(await this.#untilTriggered(after))) return;
+    // The times of a triggered fault are relative, so it takes no part in the recorded order.
+    const sequencer = after === undefined ? this.#sequencer : null;
     await this.#wait(atMs);
-    const end = await this.#runInOrder(atMs, async () => {
-      const isTooLate = this.#clientsDone.signal.aborted && !CRASH_KINDS.includes(kind);
-      return isTooLate ? null : this.#beginPeriod(fault, index);
-    });
-    if (end !== null) await this.#wait(forMs, FAULT_GRACE_MS);
-    await this.#runInOrder(atMs + forMs, async () => end?.());
+    await sequencer?.waitForEarlier(atMs);
+    const isTooLate = this.#clientsDone.signal.aborted && !CRASH_KINDS.includes(kind);
+    const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index));
+    sequencer?.markDone(atMs);
+    if (end !== null) {
+      this.#activeCount++;
+      await this.#wait(forMs, FAULT_GRACE_MS);
+    }
+    await sequencer?.waitForEarlier(atMs + forMs);
+    if (end !== null) this.#activeCount--;
+    const ended = end === null ? null : this.#recordError(end());
+    // A restarting node may not become ready until another fault ends, so that must not wait for it.
+    if (this.#activeCount === 0) await ended;
+    sequencer?.markDone(atMs + forMs);
+    await ended;
   }
 
-  /**
-   * Runs `action` after all earlier events. If it throws, records the error and returns null. Later
-   * events proceed either way.
-   */
-  async #runInOrder<T>(ms: number, action: () => Promise<T>): Promise<T | null> {
-    await this.#sequencer.waitForEarlier(ms);
+  /** Resolves to false if the clients finish before the trigger fires. */
+  #untilTriggered(trigger: Trigger): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#triggers.when(trigger, () => resolve(true));
+      this.#clientsDone.signal.addEventListener('abort', () => resolve(false));
+    });
+  }
+
+  async #recordError<T>(action: Promise<T>): Promise<T | null> {
     try {
-      return await action();
+      return await action;
     } catch (error) {
       this.firstError ??= error instanceof Error ? error.message : String(error);
       return null;
-    } finally {
-      this.#sequencer.markDone(ms);
     }
   }
 
@@ -264,7 +179,7 @@ export class FaultInjector {
       replica: target === null ? null : targetIndex,
     };
     const nth = this.periods.push({ ...period, toMs: null }) - 1;
-    const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster.nodes.length);
+    const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {
       const recoveries = [cancelFailover?.(), end()];
@@ -296,7 +211,10 @@ export class FaultInjector {
   async #resolveTarget(target: Target): Promise<number> {
     const size = this.#cluster.nodes.length;
     if (typeof target === 'number') return target % size;
-    const leader = await this.#cluster.leader();
+    // Another fault may prevent an election, so do not wait long for one.
+    const leader = await (this.#activeCount === 0
+      ? this.#cluster.leader()
+      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => this.#leader ?? 0));
     if (leader !== this.#leader) {
       this.#oldLeader = this.#leader;
       this.#leader = leader;
@@ -327,6 +245,7 @@ export class FaultInjector {
         return () => state.restart();
       case 'wipe':
         await state.crash(() => wipe(node.dir));
+        this.onWipe(targetIndex);
         return () => state.restart();
       case 'tear': {
         const { id } = node.address;
@@ -358,11 +277,10 @@ export class FaultInjector {
         };
       }
       case 'partition':
-        // Real partitions either drop packets silently or reset connections, so choose between the
-        // two at random.
         await network.partition(index, {
           isCut: createPartitionFilter(fault.shape, targetIndex, nodes.length),
-          resetsConnections: hashToUnitInterval(this.#seed, index) < 0.5,
+          resetsConnections:
+            (fault.connections ?? defaultConnectionMode(this.#seed, index)) === 'reset',
         });
         return heal;
       case 'drop':

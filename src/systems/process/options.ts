@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import type { ProcessDefinition } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
+import { warnUnknownOptions } from '../../lab/run/warnings.ts';
 
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
@@ -13,6 +14,10 @@ const isOneOf =
   (choices: readonly unknown[]) =>
   (value: unknown): boolean =>
     choices.includes(value);
+
+/** Reports append a number to a role's name, and `c0` names a client. */
+const isRoleName = (value: unknown): boolean =>
+  typeof value === 'string' && /^[a-z][A-Za-z_]*$/.test(value) && value !== 'c';
 
 const FUNCTION: Rule = ['a function', isFunction];
 const DURATION: Rule = [
@@ -43,20 +48,48 @@ const RULES: Partial<Record<keyof ProcessDefinition, Rule>> = {
   failoverMs: DURATION,
   failover: FUNCTION,
   reset: FUNCTION,
+  setup: FUNCTION,
+  teardown: FUNCTION,
+  connect: FUNCTION,
+  close: FUNCTION,
+  role: [`a name such as 'app'`, isRoleName],
+  roles: [
+    "an object such as { db: { command: '…' } }, whose keys are names without digits",
+    (value) => typeof value === 'object' && value !== null && Object.keys(value).every(isRoleName),
+  ],
   faults: [
     `a list of faults from ${PROCESS_FAULTS.join(', ')}`,
     (value) => Array.isArray(value) && value.every(isOneOf(PROCESS_FAULTS)),
   ],
 };
 
+function validate(owner: string, values: object, required: readonly string[]): void {
+  for (const [option, [expected, isValid]] of Object.entries(RULES)) {
+    const value: unknown = Reflect.get(Object(values), option);
+    if ((value === undefined && !required.includes(option)) || isValid(value)) continue;
+    throw new TypeError(`${owner}: \`${option}\` must be ${expected}, but is ${inspect(value)}`);
+  }
+}
+
 /** Throws a TypeError for the first option that has an invalid value. */
 export function validateOptions(definition: ProcessDefinition): void {
-  for (const [option, [expected, isValid]] of Object.entries(RULES)) {
-    const value: unknown = Reflect.get(definition, option);
-    const isOptional = option !== 'command' && option !== 'perform';
-    if ((value === undefined && isOptional) || isValid(value)) continue;
-    throw new TypeError(
-      `${definition.name}: \`${option}\` must be ${expected}, but is ${inspect(value)}`,
-    );
+  const { name, role: mainRole = 'n', roles = {} } = definition;
+  validate(name, definition, ['command', 'perform']);
+  for (const { command } of [definition, ...Object.values(roles)]) {
+    const placeholders =
+      typeof command === 'string' ? command.matchAll(/\{(\w+)\.(?:port|host|url)\}/g) : [];
+    for (const [text, role = ''] of placeholders) {
+      if (definition.roles !== undefined && !Object.hasOwn(roles, role))
+        throw new TypeError(
+          `${name}: \`command\` contains ${text}, but \`roles\` has only: ${Object.keys(roles).join(', ')}`,
+        );
+    }
+  }
+  for (const [role, options] of Object.entries(roles)) {
+    const owner = `${name}: roles.${role}`;
+    validate(owner, options, ['command']);
+    warnUnknownOptions(owner, options, ['command', 'ready', 'nodes']);
+    if (role === mainRole)
+      throw new TypeError(`${owner} has the same name as \`role\`. Rename one of them`);
   }
 }

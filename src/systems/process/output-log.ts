@@ -19,6 +19,12 @@ export class OutputLog {
   /** The incomplete last line of each stream. */
   readonly #partialLines = new WeakMap<object, string>();
 
+  readonly #onLine: ((line: string) => void) | undefined;
+
+  constructor(onLine?: (line: string) => void) {
+    this.#onLine = onLine;
+  }
+
   append(stream: object, text: string): void {
     const [last = '', ...completeLines] = ((this.#partialLines.get(stream) ?? '') + text)
       .split(/\r?\n/)
@@ -27,6 +33,7 @@ export class OutputLog {
     const atMs = performance.now();
     for (const line of completeLines.reverse()) {
       const plain = stripVTControlCharacters(line).trimEnd();
+      this.#onLine?.(plain);
       const excerpt = plain.length > LINE_MAX ? `${plain.slice(0, LINE_MAX)}…` : plain;
       if (excerpt !== '') this.lines.push({ atMs, text: excerpt });
     }

@@ -9,6 +9,7 @@ import { prepareFaketime } from './faketime.ts';
 import { mountPrefix } from './mount-namespace.ts';
 import { FuseDisks } from './power/disks.ts';
 import { TmpfsDisks } from './tmpfs-disks.ts';
+import { nodeRolesOf } from './roles.ts';
 
 export interface Preparation {
   /** The libfaketime setup, or null if no clock faults are needed. */
@@ -48,7 +49,7 @@ export async function prepareFaults(
   if (!faults.has(fault)) return { faketime, disks: null, prefix: [] };
   let disks: Disks | undefined;
   try {
-    const { nodes = 1 } = definition;
+    const nodes = nodeRolesOf(definition).length;
     // Without FUSE, fall back to tmpfs. A full tmpfs still accepts short appends and does not
     // report rejected writes to linlab.
     disks = await FuseDisks.mount(directory, nodes).catch((error: Error) =>

@@ -12,6 +12,8 @@ import type { NodeAddress } from './definition.ts';
 import type { NetworkPartition, DropOrDelayFault, ClusterLayout, Network } from './network.ts';
 import { addressesOf, affectsLink } from './network.ts';
 import { acceptsConnections, HOST } from '../../platform/ports.ts';
+import type { FlowPolicy } from '../shared/relay.ts';
+import { Relay } from '../shared/relay.ts';
 
 /** Maps the proxy port that peers connect to onto the port that the node listens on. */
 interface ProxyRoute {
@@ -48,12 +50,6 @@ const RETRANSMITS_MAX = 3;
 const RECONNECT_BACKOFF_MS = 50;
 
 /**
- * The buffer limit for one direction of a connection. Above this limit, the proxy stops reading
- * from the sender.
- */
-const BUFFERED_BYTES_MAX = 8 << 20;
-
-/**
  * Creates an independent random stream for each link, so that traffic on one link does not change
  * the faults on another.
  */
@@ -67,68 +63,13 @@ function createLinkRandom(seed: number): ActiveLinkFault['draw'] {
   };
 }
 
-/** One direction of one connection. */
-class Stream {
-  readonly #source: Socket;
-  readonly #sink: Socket;
-  readonly #isCut: () => boolean;
-  readonly #buffered: { readonly bytes: Buffer; readonly dueMs: number }[] = [];
-  #bufferedBytes = 0;
-  #timer: NodeJS.Timeout | undefined;
-
-  constructor(source: Socket, sink: Socket, isCut: () => boolean, delayMs: () => number) {
-    this.#source = source;
-    this.#sink = sink;
-    this.#isCut = isCut;
-    source.on('data', (bytes: Buffer) => {
-      this.#buffered.push({ bytes, dueMs: performance.now() + delayMs() });
-      this.#bufferedBytes += bytes.length;
-      this.flush();
-    });
-    sink.on('drain', () => this.flush());
-    source.once('end', () => this.flush());
-  }
-
-  /** Forwards the buffered chunks that are due, in order. */
-  flush(): void {
-    clearTimeout(this.#timer);
-    const isCut = this.#isCut();
-    while (!isCut && !this.#sink.writableNeedDrain) {
-      const [next] = this.#buffered;
-      if (next === undefined) break;
-      const remainingMs = next.dueMs - performance.now();
-      if (remainingMs > 0) {
-        this.#timer = setTimeout(() => this.flush(), remainingMs);
-        break;
-      }
-      this.#buffered.shift();
-      this.#bufferedBytes -= next.bytes.length;
-      if (this.#sink.writable) this.#sink.write(next.bytes);
-    }
-    // Forward the end of the stream only after all its data, and never across a partition.
-    if (this.#buffered.length === 0 && !isCut) {
-      if (this.#source.destroyed) this.#sink.destroySoon();
-      else if (this.#source.readableEnded) this.#sink.end();
-    }
-    if (this.#bufferedBytes > BUFFERED_BYTES_MAX) this.#source.pause();
-    else this.#source.resume();
-  }
-
-  end(): void {
-    clearTimeout(this.#timer);
-    this.#buffered.length = 0;
-  }
-}
-
 /** A proxied connection, consisting of the accepted socket and the socket to the node. */
 interface ProxyConnection {
   readonly route: ProxyRoute;
-  readonly inbound: Socket;
-  readonly outbound: Socket;
+  readonly relay: Relay;
   /** The node that opened the connection. Null before the lookup, or if the owner is not a node. */
   caller: number | null;
   isLookedUp: boolean;
-  streams: readonly Stream[];
 }
 
 export class ProxyNetwork implements Network {
@@ -209,54 +150,29 @@ export class ProxyNetwork implements Network {
     });
     const connection: ProxyConnection = {
       route,
-      inbound,
-      outbound,
+      relay: new Relay(inbound, outbound, () => this.#connections.delete(connection)),
       caller: null,
       isLookedUp: false,
-      streams: [],
     };
     this.#connections.add(connection);
-    for (const socket of [inbound, outbound]) {
-      socket.on('error', () => undefined).on('close', () => this.#onSocketClose(connection));
-    }
     outbound.once('connect', () => void this.#startForwarding(connection));
-  }
-
-  /** Data that a closed socket has already sent is still delivered. */
-  #onSocketClose(connection: ProxyConnection): void {
-    const { inbound, outbound, streams } = connection;
-    if (inbound.destroyed && outbound.destroyed) this.#close(connection);
-    else if (streams.length === 0) this.#reset(connection);
-    else for (const stream of streams) stream.flush();
-  }
-
-  /**
-   * Resets a connection. Unlike a normal close, a reset leaves no TIME_WAIT entry that would slow
-   * down reading the kernel's connection table.
-   */
-  #reset(connection: ProxyConnection): void {
-    for (const socket of [connection.inbound, connection.outbound]) {
-      if (socket.readyState === 'open') socket.resetAndDestroy();
-    }
-    this.#close(connection);
   }
 
   async #startForwarding(connection: ProxyConnection): Promise<void> {
     if (this.#backoff !== null) await this.#backoff;
     if (this.#partitions.size + this.#linkFaults.size > 0) await this.#identify();
     if (!this.#connections.has(connection)) return;
-    const { inbound, outbound, route } = connection;
-    const streamOf = (source: Socket, sink: Socket, endpoints: () => Endpoints): Stream =>
-      new Stream(
-        source,
-        sink,
-        () => this.#partitionsOn(endpoints()).length > 0,
-        () => this.#delayOn(endpoints()),
-      );
-    connection.streams = [
-      streamOf(inbound, outbound, () => [connection.caller, route.node]),
-      streamOf(outbound, inbound, () => [route.node, connection.caller]),
-    ];
+    const { relay, route } = connection;
+    const policyOf = (endpoints: () => Endpoints): FlowPolicy => ({
+      isHeld: () => this.#partitionsOn(endpoints()).length > 0,
+      plan: (bytes) => [
+        { bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false },
+      ],
+    });
+    relay.start(
+      policyOf(() => [connection.caller, route.node]),
+      policyOf(() => [route.node, connection.caller]),
+    );
     this.#refresh();
     if (this.#connections.has(connection)) return;
     this.#backoff ??= wait(RECONNECT_BACKOFF_MS).then(() => void (this.#backoff = null));
@@ -283,20 +199,13 @@ export class ProxyNetwork implements Network {
   async #lookUpCallers(): Promise<void> {
     const unknown = [...this.#connections].filter(({ isLookedUp }) => !isLookedUp);
     if (unknown.length === 0) return;
-    const keyOf = ({ inbound, route }: ProxyConnection): string =>
+    const keyOf = ({ relay: { inbound }, route }: ProxyConnection): string =>
       connectionKey(inbound.remotePort ?? 0, route.port);
     const owners = await findConnectionOwners(this.#runningNodes(), unknown.map(keyOf));
     for (const connection of unknown) {
       connection.caller = owners.get(keyOf(connection)) ?? null;
       connection.isLookedUp = true;
     }
-  }
-
-  #close(connection: ProxyConnection): void {
-    this.#connections.delete(connection);
-    for (const stream of connection.streams) stream.end();
-    connection.inbound.destroy();
-    connection.outbound.destroy();
   }
 
   /** Returns the partitions that block a link. Partitions affect only connections between nodes. */
@@ -385,13 +294,13 @@ export class ProxyNetwork implements Network {
         ...this.#partitionsOn([route.node, caller]),
       ];
       this.#recordEffects(connection);
-      if (partitions.some(({ resetsConnections }) => resetsConnections)) this.#reset(connection);
-      else for (const stream of connection.streams) stream.flush();
+      if (partitions.some(({ resetsConnections }) => resetsConnections)) connection.relay.reset();
+      else connection.relay.flush();
     }
   }
 
   async close(): Promise<void> {
-    for (const connection of this.#connections) this.#close(connection);
+    for (const { relay } of this.#connections) relay.close();
     await Promise.all(
       [...this.#servers.values()].map((server) => new Promise((closed) => server.close(closed))),
     );

@@ -17,8 +17,10 @@ export class Sequencer {
       operations.flatMap((operation) => spanOf(operation) ?? []),
     );
     const times = [
-      ...spans.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
-      ...faults.flatMap(({ atMs, forMs }) => [atMs, atMs + forMs]),
+      ...spans.flatMap(({ fromMs, toMs }) => (toMs === undefined ? [] : [fromMs, toMs])),
+      ...faults.flatMap(({ after, atMs, forMs }) =>
+        after === undefined ? [atMs, atMs + forMs] : [],
+      ),
     ];
     this.#pendingTimes = spans.length === 0 ? [] : times.sort((a, b) => b - a);
   }

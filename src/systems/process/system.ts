@@ -1,21 +1,22 @@
 // Wraps server processes as a system under test that runs in real time. Scenarios run one at a
 // time. Consecutive runs share the same processes and use separate keys.
 
-import type { Operation, Operations } from '../../lab/run/operations.ts';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { UnavailableFault, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { checkSpans } from '../../lab/scenario/span.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
-import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
-import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
-import { Sequencer } from './sequencer.ts';
+import { declareChecks } from '../shared/checks.ts';
+import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
+import { triggersFor } from '../shared/triggers.ts';
+import { nodeRolesOf } from './roles.ts';
+import { runScenario } from './run.ts';
 
 /**
  * The processes are replaced after this many runs, so that a verdict does not depend on
@@ -28,29 +29,6 @@ const REELECTION_TIMEOUT_MS = 1000;
 
 /** The timeout for the `reset` callback. */
 const RESET_WITHIN_MS = 10_000;
-
-const operationsIn = ({ clients }: Scenario): Operation[] =>
-  clients.flatMap(({ operations }) => operations.map(({ operation }) => operation as Operation));
-
-const hasKey = ({ key }: Operation): boolean => typeof key === 'string';
-
-/**
- * Returns the reads that reveal a run's final state: one per key used, or a single read if reads
- * take no key.
- */
-function finalReadsFor(
-  plannedOperations: readonly Operation[],
-  operations: Operations,
-): Operation[] {
-  const kinds = operations.kinds.map((kind) => operations.draw(kind, 0, 0));
-  const read = kinds.find((operation) => operations.isReadOnly(operation));
-  if (read === undefined || plannedOperations.length === 0) return [];
-  if (!hasKey(read)) return [read];
-  return [...new Set(plannedOperations.filter(hasKey).map(({ key }) => key))].map((key) => ({
-    ...read,
-    key,
-  }));
-}
 
 class RunningProcesses implements RunningSystem {
   readonly #definition: ProcessDefinition;
@@ -98,19 +76,22 @@ class RunningProcesses implements RunningSystem {
   }
 
   async #runOnCluster(scenario: Scenario): Promise<RunOutcome> {
-    const plannedOperations = operationsIn(scenario);
+    const { operations, reset } = this.#definition;
+    const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
+    const hasKeys = [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
     const needed = faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind));
     try {
       if (needed.some((kind) => !this.#prepared.has(kind))) {
         await this.#discard();
         this.#prepared = new Set([...this.#prepared, ...needed]);
       }
-      const cluster = await this.#clusterFor(plannedOperations);
-      const outcome = await this.#run(cluster, scenario, plannedOperations);
+      const cluster = await this.#clusterFor(hasKeys);
+      const prefix = reset === undefined && hasKeys ? `run${String(this.#runs)}-` : '';
+      const outcome = await runScenario(this.#definition, cluster, scenario, prefix);
       // An indeterminate operation could still take effect after a reset.
       const hasIndeterminate = outcome.history.some(({ type }) => type === 'info');
-      const { reset } = this.#definition;
-      const isUnusable = outcome.undecided !== undefined || cluster.hasFailedOver;
+      const isUnusable =
+        outcome.undecided !== undefined || outcome.failures.length > 0 || cluster.hasFailedOver;
       if (isUnusable || (reset !== undefined && hasIndeterminate)) await this.#discard();
       return { ...outcome, model: this.#definition.model };
     } catch (error) {
@@ -119,14 +100,11 @@ class RunningProcesses implements RunningSystem {
     }
   }
 
-  /** Returns a cluster that holds no earlier state that the given operations could observe. */
-  async #clusterFor(plannedOperations: readonly Operation[]): Promise<Cluster> {
+  /** Returns a cluster that holds no earlier state that the next run could observe. */
+  async #clusterFor(hasKeys: boolean): Promise<Cluster> {
     const { reset } = this.#definition;
     const isUsed = this.#runs > 0;
-    if (
-      this.#runs >= RUNS_MAX ||
-      (isUsed && reset === undefined && !plannedOperations.every(hasKey))
-    ) {
+    if (this.#runs >= RUNS_MAX || (isUsed && reset === undefined && !hasKeys)) {
       await this.#discard();
     }
     // Starting new processes is faster than waiting for a slow leader election.
@@ -144,52 +122,6 @@ class RunningProcesses implements RunningSystem {
     await this.#cluster?.stop();
     this.#cluster = null;
     this.#runs = 0;
-  }
-
-  async #run(
-    cluster: Cluster,
-    scenario: Scenario,
-    plannedOperations: readonly Operation[],
-  ): Promise<RunOutcome> {
-    const { operations, reset } = this.#definition;
-    const prefix =
-      reset === undefined && plannedOperations.every(hasKey) ? `run${String(this.#runs)}-` : '';
-    if (scenario.faults.length > 0) await cluster.network.prepareForFaults?.();
-    cluster.clearLog();
-    const sequencer = new Sequencer(scenario);
-    const clients = new Clients(this.#definition, cluster, prefix, sequencer);
-    const faults = new FaultInjector(cluster, scenario.seed, () => clients.nowMs(), sequencer);
-    const injection = faults.injectAll(requireSupportedFaults(scenario.faults));
-    await clients.perform(scenario);
-    const lastResponseMs = clients.nowMs();
-    faults.windDown();
-    await injection;
-    const finalReadError =
-      faults.firstError === null
-        ? await clients.runFinalReads(finalReadsFor(plannedOperations, operations))
-        : null;
-    // A process's exit is reported slightly after its connections close, so wait before checking
-    // for exits.
-    if (finalReadError !== null)
-      await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
-    const undecided = cluster.describeUnexpectedExit() ?? faults.firstError ?? finalReadError;
-    return {
-      history: clients.history as unknown as RunOutcome['history'],
-      failures: [],
-      ...(undecided === null ? {} : { undecided }),
-      traceHash: null,
-      reigns: null,
-      steps: 0,
-      virtualMs: lastResponseMs,
-      marks: new Map(),
-      faultsBegun: faults.periods.length,
-      faultPeriods: faults.periods,
-      ineffectiveFaults: faults.ineffective(),
-      ...cluster.log((ms) => clients.msAt(ms)),
-      states: null,
-      trace: null,
-      deviations: null,
-    };
   }
 
   /**
@@ -243,11 +175,11 @@ function assertSupported({ clients, overrides }: Scenario): void {
  * Returns the faults that can be injected into a system. Network faults need several nodes, and
  * need Linux to identify the owner of a connection.
  */
-function supportedFaultsOf({ nodes = 1, network }: ProcessDefinition): readonly ProcessFault[] {
-  const canPartition = nodes > 1 && process.platform === 'linux';
+function supportedFaultsOf(definition: ProcessDefinition): readonly ProcessFault[] {
+  const canPartition = nodeRolesOf(definition).length > 1 && process.platform === 'linux';
   if (!canPartition) return ['crash', 'wipe', 'pause', ...PREPARED_FAULTS];
   // Delaying packets between namespaces would require netem, which many kernels lack.
-  return PROCESS_FAULTS.filter((kind) => kind !== 'delay' || network !== 'namespaces');
+  return PROCESS_FAULTS.filter((kind) => kind !== 'delay' || definition.network !== 'namespaces');
 }
 
 /**
@@ -302,6 +234,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
   validateOptions(definition);
   const supportedFaults = supportedFaultsOf(definition);
   const hasLeader = definition.leader !== undefined || definition.failover !== undefined;
+  const roles = nodeRolesOf(definition);
   let prepared: ReadonlySet<PreparedFault> = new Set();
   return {
     name,
@@ -310,7 +243,12 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     operations,
     model,
     hosts: ['live'],
-    nodes: definition.nodes ?? 1,
+    ...declareChecks(definition, operations, true),
+    nodes: roles.length,
+    roleNodes: Object.keys(definition.roles ?? {}).map((name) =>
+      roles.findIndex(({ role }) => role === name),
+    ),
+    triggers: triggersFor(definition.sometimes, definition.leader !== undefined),
     failoverMs: definition.failoverMs ?? (hasLeader ? FAILOVER_MS : 0),
     faults: definition.faults ?? supportedFaults.filter(isDefaultFault),
     otherFaults: supportedFaults,

@@ -14,7 +14,7 @@ export const PLACEHOLDER = /\{(\w+)\}/g;
  * JSON also use braces.
  */
 export function fillTemplate(template: string, values: Values, encode: Encoder): string {
-  return template.replace(PLACEHOLDER, (text, name: string, offset: number) =>
+  return template.replace(/\{(\w+(?:\.\w+)?)\}/g, (text, name: string, offset: number) =>
     Object.hasOwn(values, name) ? encode(values[name], template.slice(0, offset)) : text,
   );
 }

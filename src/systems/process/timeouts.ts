@@ -6,6 +6,7 @@
  */
 export function rejectOnAbort(signal: AbortSignal): Promise<never> {
   const abort = new Promise<never>((_, reject) => {
+    if (signal.aborted) reject(signal.reason as Error);
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
   // Prevent an unhandled rejection if the signal aborts after the operation has ended.
@@ -29,3 +30,11 @@ export function withCallbackTimeout<T>(
   });
   return Promise.race([result, timeout]).finally(() => clearTimeout(timer));
 }
+
+/** The timeout for a single readiness or leader probe. Failed probes are retried. */
+export const PROBE_TIMEOUT_MS = 1000;
+
+/** The default timeout for one operation. */
+export const OPERATION_TIMEOUT_MS = 1000;
+
+export const sleep = (ms: number): Promise<void> => new Promise((resume) => setTimeout(resume, ms));

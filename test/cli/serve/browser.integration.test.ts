@@ -175,7 +175,6 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     await page.goBack();
     await page.getByRole('link', { name: 'Open the report' }).click();
     const finding = page.locator('details.finding').first();
-    await finding.locator('summary').first().click();
     await finding.locator('.stage').first().focus();
     await page.keyboard.press('ArrowRight');
     await eventually(() => Promise.resolve(page.url())).toMatch(/#op=0$/);

@@ -358,7 +358,7 @@ describe('replica supervision', () => {
       return pid !== undefined && pid !== victim;
     });
     expect(dev.stderr()).toContain(
-      `replica 0 (process ${String(victim)}) exited on SIGKILL; restarting`,
+      `replica 0 (process ${String(victim)}) exited on signal SIGKILL; restarting`,
     );
   });
 });

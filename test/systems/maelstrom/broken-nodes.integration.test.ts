@@ -69,7 +69,7 @@ it.for(BUGGY_NODES)(
   },
 );
 
-it.each([1, 2, 3].slice(0, runs(3)))(
+it.each([3, 1, 2].slice(0, runs(3)))(
   'shrinks the Raft local-reads bug to at most three operations and faults within 60 runs (seed %i)',
   async (seed) => {
     const system = fixtureSystem('raft.cjs', {
@@ -88,12 +88,12 @@ it.each([1, 2, 3].slice(0, runs(3)))(
     ]);
     // Shrinking changes the signature for this seed, so the original failure is reported
     // separately.
-    if (seed === 1) expect(others.map((other) => other.signature)).toEqual(['non-monotonic-reads']);
+    if (seed === 3) expect(others.map((other) => other.signature)).toEqual(['non-monotonic-reads']);
   },
 );
 
 it('reports both the original and the new signature when shrinking changes it, if findingsMax allows', async () => {
-  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 2, 3);
+  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 3, 3);
   const names = findings.map(({ signature }) => signature);
   expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
   expect(new Set(names).size).toBe(names.length);

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { systemNamed } from '../../../src/systems/maelstrom/command-line.ts';
-import type { ClientEvent } from '../../../src/systems/maelstrom/workload.ts';
+import type { ClientEvent } from '../../../src/systems/shared/clients.ts';
 import { CONSISTENCY_VARIANTS, WORKLOADS } from '../../../src/systems/maelstrom/workloads.ts';
 import { NODES_DIRECTORY, fixtureSystem } from './nodes.ts';
 

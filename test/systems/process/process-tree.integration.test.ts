@@ -65,7 +65,7 @@ describe.skipIf(missing('proc', 'util-linux'))('a process tree', () => {
     const pid = () => Number(/\d+$/.exec(program.describeStderr())?.[0]);
     try {
       await expect.poll(pid).toBeGreaterThan(0);
-      program.pause();
+      await program.pause();
       await expect.poll(() => stateOf(pid())).toBe('stopped');
     } finally {
       await program.kill();

@@ -50,7 +50,7 @@ describe('a process system', () => {
     const running = await start({ command: command('--hasty') });
     for (let run = 0; run < 2; run++) {
       const { judgement } = await executeAndCheck(running, scenario([[put('1')]], [CRASH]));
-      expect(judgement).toMatchObject({ verdict: 'violation', anomaly: 'stale-read' });
+      expect(judgement).toMatchObject({ verdict: 'violation', anomaly: 'lost-write' });
     }
   });
 

@@ -80,10 +80,7 @@ function endedFacts(campaign: CampaignOutput): Fact[] {
     ['Cases', `${cases.toLocaleString('en')}, ${formatDecimal(casesPerSecond)} per second`],
     ...verdictFacts(verdicts),
     ['Operations', operations.toLocaleString('en')],
-    [
-      host === 'live' ? 'Time in cases' : 'Virtual time',
-      `${formatDecimal(campaign.virtualSeconds)} s`,
-    ],
+    ['Time in cases', `${formatDecimal(campaign.virtualSeconds)} s`],
     ...(ended === undefined ? [] : [['Ended', describeStopReason(ended, cases)] as const]),
   ];
 }

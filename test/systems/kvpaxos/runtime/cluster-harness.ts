@@ -7,7 +7,6 @@ import type { KvClient } from '../../../../src/systems/kvpaxos/runtime/client/co
 import { clientOver } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import { LabClient } from '../../../../src/systems/kvpaxos/testing/live/lab-client.ts';
-import { Recorder } from '../../../../src/systems/kvpaxos/testing/live/workload.ts';
 import { LabCluster } from '../../../../src/systems/kvpaxos/testing/live/lab-cluster.ts';
 import { ReplicaProcessPool } from '../../../../src/systems/kvpaxos/testing/live/process-pool.ts';
 import type { Bundle } from '../../../../src/systems/kvpaxos/testing/zeromq/bundle.ts';
@@ -15,6 +14,7 @@ import { bundleProcess } from '../../../../src/systems/kvpaxos/testing/zeromq/bu
 import type { KvOperation, KvResult } from '../../../../src/systems/kvpaxos/kv/operation.ts';
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../../src/lab/scenario/scenario.ts';
+import { Recorder } from './recorder.ts';
 
 const SYSTEM = new URL('../../../../src/systems/kvpaxos/testing/registry.ts', import.meta.url).href;
 

@@ -8,7 +8,7 @@ import {
   newKeyPair,
   encodeZ85,
 } from '../../../../src/systems/kvpaxos/runtime/keys.ts';
-import type { DeliveryPlan } from '../../../../src/systems/kvpaxos/testing/live/proxy.ts';
+import type { DeliveryPlan } from '../../../../src/systems/shared/relay.ts';
 import { Proxy, FAULT_FREE_POLICY } from '../../../../src/systems/kvpaxos/testing/live/proxy.ts';
 import { ZmtpSplitter } from '../../../../src/systems/kvpaxos/testing/live/zmtp.ts';
 

@@ -12,14 +12,14 @@ import { expandRounds } from '../world/rounds.ts';
 import { clusterSize, processStride } from '../../../../lab/scenario/size.ts';
 import { watchProbe, writeOrderOf } from '../full-stack.ts';
 import { LIVE_SETTINGS } from '../../runtime/config.ts';
-import { LabClient } from './lab-client.ts';
-import { runClientPlan, Recorder } from './workload.ts';
+import { LabClient, pause } from './lab-client.ts';
 import type { ReplicaIncident } from './lab-cluster.ts';
 import { LabCluster } from './lab-cluster.ts';
 import type { ProbeClient } from './liveness.ts';
 import { checkClientProgress } from './liveness.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
 import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
+import { ClientDriver, RunClock } from '../../../shared/clients.ts';
 
 /** Time allowed for a fault-free cluster to elect its first leader. */
 const LEADER_TIMEOUT_MS = 30_000;
@@ -75,6 +75,32 @@ function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
   ];
 }
 
+/** Runs the scenario's operations and returns the history. Rejects if a client fails unexpectedly. */
+function runClients(
+  scenario: Scenario,
+  clients: readonly LabClient[],
+  { nowMs }: RunClock,
+): Promise<RunOutcome['history']> {
+  return new Promise((resolve, reject) => {
+    const driver = new ClientDriver({
+      nowMs,
+      schedule: ({ planned: { afterMs } }, start) =>
+        afterMs > 0 ? void pause(afterMs).then(start) : start(),
+      perform: ({ lane, planned }, complete) =>
+        void clients[lane.client]?.invoke(planned.operation, planned).then((outcome) => {
+          complete(
+            outcome.kind === 'ok'
+              ? { type: 'ok', output: outcome.output }
+              : { type: outcome.kind, note: outcome.reason },
+          );
+        }, reject),
+    });
+    void driver
+      .run(scenario)
+      .then(() => resolve(driver.history as unknown as RunOutcome['history']));
+  });
+}
+
 async function run(
   cluster: LabCluster,
   scenario: Scenario,
@@ -83,18 +109,12 @@ async function run(
   await waitForLeader(cluster);
   await Promise.allSettled(clients.map(({ connected }) => connected));
   const startedMs = performance.now();
-  const recorder = new Recorder();
+  const clock = new RunClock();
   const faults = new LiveFaultInjector(cluster, scenario.faults);
   faults.start();
-  const { clients: plans, progressWithinMs } = scenario;
-  await Promise.all(
-    clients.map(async (client, index) => {
-      const [plan, firstProcess] = [plans[index], processStride(plans.slice(0, index))];
-      if (plan !== undefined)
-        await runClientPlan(plan, client, recorder, firstProcess, processStride(plans));
-    }),
-  );
-  const lastResponseMs = recorder.nowMs();
+  const { progressWithinMs } = scenario;
+  const history = await runClients(scenario, clients, clock);
+  const lastResponseMs = clock.nowMs();
   await faults.healAll();
   const progressFailure =
     progressWithinMs === null
@@ -110,11 +130,11 @@ async function run(
   };
   const failures = failuresOf(cluster, startedMs);
   if (progressFailure?.kind === 'never') {
-    failures.push({ kind: 'liveness', atMs: recorder.nowMs(), detail: progressFailure.detail });
+    failures.push({ kind: 'liveness', atMs: clock.nowMs(), detail: progressFailure.detail });
   }
   return {
-    history: recorder.events,
-    ...clientChecksFor(recorder.events, { clocks, ...writeOrderOf(scenario) }),
+    history,
+    ...clientChecksFor(history, { clocks, ...writeOrderOf(scenario) }),
     failures,
     ...(progressFailure?.kind === 'late' ? { undecided: progressFailure.detail } : {}),
     traceHash: null,

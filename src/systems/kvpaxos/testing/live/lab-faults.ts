@@ -121,7 +121,7 @@ export class LiveFaultInjector {
     const { links, size } = this.#cluster;
     switch (fault.kind) {
       case 'partition':
-        links.partition(index, createPartitionFilter(fault.shape, target, size));
+        links.partition(index, createPartitionFilter(fault.shape, target, size), fault.connections);
         return;
       case 'crash':
         this.#crash(target);

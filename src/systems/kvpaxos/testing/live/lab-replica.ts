@@ -1,19 +1,17 @@
 // Controls one replica process in a live run. The process can be killed, paused, and restarted on
 // the same data directory.
 
-import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { HostError } from '../../../../lab/run/system.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import type { BoundEndpoints } from '../../runtime/replica-server.ts';
 import type { ReplicaReport } from './process-main.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
+import type { Child } from '../../../../platform/child.ts';
+import type { Readable } from 'node:stream';
 
 /** Time allowed for a process to start listening. */
 const START_TIMEOUT_MS = 20_000;
-
-/** Number of trailing stderr characters to include when reporting an unexpected exit. */
-const STDERR_TAIL_LENGTH = 4000;
 
 export interface LabReplicaOptions {
   readonly id: number;
@@ -27,9 +25,8 @@ export interface LabReplicaOptions {
 export class LabReplica {
   readonly id: number;
   readonly #options: LabReplicaOptions;
-  #child: ChildProcess | null = null;
+  #child: Child | null = null;
   #exited: Promise<void> = Promise.resolve();
-  #stderrTail = '';
   /**
    * The ballot in which the replica last reported being the leader, or null if it is not the
    * leader.
@@ -51,7 +48,7 @@ export class LabReplica {
   }
 
   get pid(): number | undefined {
-    return this.#child?.pid;
+    return this.#child?.pid ?? undefined;
   }
 
   /** Starts the process and resolves when it is listening. Rejects with `HostError`. */
@@ -59,27 +56,24 @@ export class LabReplica {
     const { spares, configFile } = this.#options;
     const child = spares.take();
     this.#child = child;
-    this.#stderrTail = '';
-    child.stdin.write(`${configFile}\n`);
-    child.stderr.on('data', (chunk: Buffer) => {
-      this.#stderrTail = (this.#stderrTail + chunk.toString()).slice(-STDERR_TAIL_LENGTH);
-    });
-    this.#exited = new Promise((resolve) => child.once('close', () => resolve()));
+    this.#exited = child.ended;
+    child.process.stdin?.write(`${configFile}\n`);
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(() => {
         const message = `replica ${String(this.id)} did not start listening within ${String(START_TIMEOUT_MS)} ms`;
         reject(new HostError('timeout', message));
       }, START_TIMEOUT_MS);
       const cancelTimer = (): void => clearTimeout(timer);
-      createInterface(child.stdout).on('line', (line) => {
+      createInterface(child.process.stdout as Readable).on('line', (line) => {
         this.#onReport(child, JSON.parse(line) as ReplicaReport, () => {
           cancelTimer();
           resolve();
         });
       });
-      child.once('error', (error) => reject(new HostError('process-died', error.message, error)));
       void this.#exited.then(() => {
         cancelTimer();
+        if (child.startError)
+          return reject(new HostError('process-died', child.startError.message, child.startError));
         this.#onExit(child);
         // An exit before the process starts listening is treated like any other crash.
         resolve();
@@ -114,7 +108,7 @@ export class LabReplica {
     );
   }
 
-  #onReport(child: ChildProcess, report: ReplicaReport, onListening: () => void): void {
+  #onReport(child: Child, report: ReplicaReport, onListening: () => void): void {
     if (child !== this.#child) return;
     switch (report.kind) {
       case 'listening':
@@ -130,14 +124,13 @@ export class LabReplica {
     }
   }
 
-  #onExit(child: ChildProcess): void {
+  #onExit(child: Child): void {
     if (child !== this.#child) return;
     this.#child = null;
     this.leaderBallot = null;
-    const { signalCode, exitCode } = child;
-    const cause =
-      signalCode === null ? `with exit code ${String(exitCode)}` : `by signal ${signalCode}`;
-    this.#options.onUnexpectedExit(`its process terminated ${cause}: ${this.#stderrTail.trim()}`);
+    this.#options.onUnexpectedExit(
+      `its process exited ${String(child.exit)}: ${child.output.slice(-4000).trim()}`,
+    );
   }
 
   /** Sends SIGKILL and resolves when the process has exited. */
@@ -147,17 +140,17 @@ export class LabReplica {
     this.#child = null;
     this.leaderBallot = null;
     this.#isPaused = false;
-    child?.kill('SIGKILL');
+    await child?.kill();
     await this.#exited;
   }
 
   pause(): void {
     this.#isPaused = true;
-    this.#child?.kill('SIGSTOP');
+    void this.#child?.pause();
   }
 
   resume(): void {
     this.#isPaused = false;
-    this.#child?.kill('SIGCONT');
+    this.#child?.resume();
   }
 }

@@ -1,11 +1,13 @@
 // Applies network faults and background noise to a live run, using one proxy per link. Each
 // direction between two replicas is a separate link. All clients share one link to each replica.
 
-import type { Link, LinkFault } from '../../../../lab/faults/fault.ts';
+import type { Link, LinkFault, ConnectionMode } from '../../../../lab/faults/fault.ts';
 import { mixInt, hashToUnitInterval } from '../../../../base/hash.ts';
 import type { Noise } from '../../../../lab/scenario/scenario.ts';
-import type { DeliveryPolicy, Direction, DeliveryPlan } from './proxy.ts';
+import type { DeliveryPolicy, Direction } from './proxy.ts';
+import type { DeliveryPlan } from '../../../shared/relay.ts';
 import { Proxy } from './proxy.ts';
+import { defaultConnectionMode } from '../../../../lab/faults/partition-filter.ts';
 
 /** Whether a partition blocks messages from replica `from` to replica `to`. */
 export type IsCut = (from: number, to: number) => boolean;
@@ -109,10 +111,8 @@ export class Links {
     }
   }
 
-  partition(fault: number, isCut: IsCut): void {
-    // Real partitions either drop packets silently or reset connections, so choose one behavior at
-    // random.
-    const resetsConnections = hashToUnitInterval(this.#seed, fault) < 0.5;
+  partition(fault: number, isCut: IsCut, connections?: ConnectionMode): void {
+    const resetsConnections = (connections ?? defaultConnectionMode(this.#seed, fault)) === 'reset';
     this.#partitions.set(fault, { isCut, resetsConnections });
     this.#refresh();
   }

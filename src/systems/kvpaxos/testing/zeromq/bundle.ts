@@ -59,7 +59,7 @@ const externalsPlugin = (format: BuildOptions['format']): Plugin => ({
 /** The entry module and entry function for each kind of worker process. */
 const ROLES = {
   lockstep: ['process-main', 'serveLockstep'],
-  live: ['../live/lab/process-main', 'serveForLab'],
+  live: ['../live/process-main', 'serveForLab'],
 } as const;
 
 type Role = keyof typeof ROLES;

@@ -1,11 +1,7 @@
 // The controller's handle to one worker process.
 
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
 import { HostError } from '../../../../lab/run/system.ts';
-
-/** Number of trailing stderr characters kept for the error message when a worker exits. */
-const STDERR_TAIL_LENGTH = 2000;
+import { Child } from '../../../../platform/child.ts';
 
 export class Worker {
   readonly id: string;
@@ -17,13 +13,9 @@ export class Worker {
   endpoint: string | null = null;
   /** Whether the worker is assigned to the current run. */
   serving = false;
-  /** Whether the controller killed the worker on purpose. */
-  isKilled = false;
-  isDead = false;
   /** Number of frames that the worker failed to decode, as of its last report. */
   undecodable = 0;
-  readonly #child: ChildProcess;
-  #stderrTail = '';
+  readonly #child: Child;
   #resolveReady: () => void = () => undefined;
   #rejectReady: (error: HostError) => void = () => undefined;
 
@@ -36,28 +28,24 @@ export class Worker {
     // Avoid an unhandled rejection if `ready` is never awaited. Callers that await it still receive
     // the error.
     this.ready.catch(() => undefined);
-    this.#child = spawn(process.execPath, ['--v8-pool-size=1', file, id, controlEndpoint], {
+    this.#child = new Child(process.execPath, ['--v8-pool-size=1', file, id, controlEndpoint], {
       stdio: ['pipe', 'ignore', 'pipe'],
     });
-    this.#child.stdin?.on('error', () => undefined);
-    this.#child.stderr?.on('data', (chunk: Buffer) => {
-      this.#stderrTail = (this.#stderrTail + chunk.toString()).slice(-STDERR_TAIL_LENGTH);
-    });
-    this.ended = new Promise((resolve) => {
-      this.#child.once('close', () => resolve());
-      this.#child.once('error', (error) => {
-        this.#stderrTail += error.message;
-        resolve();
-      });
-    });
-    void this.ended.then(() => {
-      this.isDead = true;
-      this.#rejectReady(this.exitError());
-    });
+    this.ended = this.#child.ended;
+    void this.ended.then(() => this.#rejectReady(this.exitError()));
   }
 
   get pid(): number {
-    return this.#child.pid ?? -1;
+    return this.#child.process.pid ?? -1;
+  }
+
+  /** Whether the controller killed the worker on purpose. */
+  get isKilled(): boolean {
+    return this.#child.isKilled;
+  }
+
+  get isDead(): boolean {
+    return this.#child.exit !== null;
   }
 
   get isReady(): boolean {
@@ -78,20 +66,15 @@ export class Worker {
 
   /** Kills the process immediately with SIGKILL. */
   kill(): void {
-    this.isKilled = true;
     this.serving = false;
-    this.#child.kill('SIGKILL');
+    void this.#child.kill();
   }
 
   /**
    * Returns an error that describes how the process exited, including the end of its stderr output.
    */
   exitError(): HostError {
-    const { signalCode, exitCode } = this.#child;
-    const cause =
-      signalCode === null ? `with exit code ${String(exitCode)}` : `by signal ${signalCode}`;
-    const stderr = this.#stderrTail.trim();
-    const stderrSuffix = stderr === '' ? '' : `; last stderr output: ${stderr}`;
-    return new HostError('process-died', `process ${this.id} terminated ${cause}${stderrSuffix}`);
+    const message = `process ${this.id} exited ${String(this.#child.exit)}; ${this.#child.lastLines()}`;
+    return new HostError('process-died', message);
   }
 }

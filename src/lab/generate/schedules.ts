@@ -1,0 +1,153 @@
+// Times the faults of a generated workload, and places operations around them.
+
+import type { Fault, Trigger, TriggerKind } from '../faults/fault.ts';
+import { targetOf } from '../faults/fault.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
+import type { FaultDraft } from './draft.ts';
+import { FAULT_MAX } from './draft.ts';
+import type { NextOperation } from './initial-cases.ts';
+import { aimFault, FAULT_START_MS, WRITE_LEAD_MS } from './initial-cases.ts';
+import { pick } from './pick.ts';
+
+const DURATION_MS_MIN = 20;
+/** The longest fault lasts for this many failovers, and at least long enough to outlast a 1 s lease. */
+const [FAILOVERS_MAX, LONGEST_MS_MIN] = [4, 1500];
+
+/** Draws a duration on a logarithmic scale, because timeouts of every magnitude can hide a bug. */
+export function faultDuration(
+  { length }: FaultDraft,
+  failoverMs: number,
+  minMs = DURATION_MS_MIN,
+): number {
+  const maxMs = Math.max(LONGEST_MS_MIN, FAILOVERS_MAX * failoverMs);
+  return Math.round(minMs * (maxMs / minMs) ** (length / FAULT_MAX.length));
+}
+
+/** Starts `second` while `first` is active, and on another node. */
+export function overlapping(
+  first: Fault,
+  second: Fault,
+  draft: FaultDraft,
+  replicas: number,
+): Fault {
+  const firstTarget = targetOf(first);
+  // Node 0 is the leader when the first fault starts.
+  const avoided = typeof firstTarget === 'number' ? firstTarget : 0;
+  const target = (avoided + 1 + (draft.target % Math.max(1, replicas - 1))) % replicas;
+  return {
+    ...aimFault(second, target),
+    atMs: first.atMs + 1 + Math.floor((draft.at * (first.forMs - 1)) / (FAULT_MAX.at + 1)),
+  };
+}
+
+const TRIGGER_DELAYS_MS = [0, 0, 5, 50];
+
+/** Makes a fault start after one of the events that the system reports. */
+export function triggered(
+  fault: Fault,
+  draft: FaultDraft,
+  kinds: readonly TriggerKind[],
+  replicas: number,
+): Fault {
+  const kind = pick<TriggerKind>(kinds, draft.moment, { event: 'answers' });
+  const start = (base: Fault, after: Trigger): Fault => ({
+    ...base,
+    after,
+    atMs: pick(TRIGGER_DELAYS_MS, draft.at, 0),
+  });
+  if (kind.event !== 'marks') {
+    if (kind.event === 'leads') return start(aimFault(fault, 'leader'), { event: 'leads', nth: 1 });
+    return start(fault, { event: 'answers', nth: 1 + draft.nth * (1 + (draft.level % 2)) });
+  }
+  const after = {
+    event: 'marks',
+    mark: kind.mark,
+    nth: draft.nth < 6 ? 1 : draft.nth - 4,
+  } as const;
+  if (!kind.isPerNode) return start(fault, after);
+  // Hit the node that printed the line.
+  const replica = draft.target % replicas;
+  return start(aimFault(fault, replica), { ...after, replica });
+}
+
+/** The limits on the number of reads from each node while faults are active, and their usual interval. */
+const POLLS = { min: 4, max: 16, intervalMs: 75 } as const;
+
+/** Returns a client that starts the operations of each step at its time, after earlier faults have taken effect. */
+function timedClient(
+  firstReplica: number,
+  steps: readonly (readonly [number, ...NextOperation[]])[],
+): ClientPlan {
+  let lastMs = 0;
+  const operations = steps
+    .toSorted(([left], [right]) => left - right)
+    .flatMap(([atMs, ...generators]) =>
+      generators.map((next) => {
+        const fromMs = Math.round(atMs);
+        const planned = { ...next(fromMs - lastMs), span: { fromMs } };
+        lastMs = fromMs;
+        return planned;
+      }),
+    );
+  return { firstReplica, operations };
+}
+
+/** Returns the times just after each fault starts and ends. The start of a triggered fault is a guess. */
+function changeTimes(faults: readonly Fault[], failoverMs: number): number[] {
+  return faults.flatMap(({ after, atMs, forMs }) => {
+    const fromMs = after === undefined ? atMs : FAULT_START_MS + failoverMs + atMs;
+    return [fromMs + 1, fromMs + forMs + 1];
+  });
+}
+
+/** Returns one client for each node, which keeps reading from it until the last fault has ended. */
+export function readers(
+  read: NextOperation,
+  faults: readonly Fault[],
+  replicas: number,
+  failoverMs: number,
+): ClientPlan[] {
+  const changes = changeTimes(faults, failoverMs);
+  if (changes.length === 0) return [];
+  const fromMs = Math.min(...changes);
+  const lengthMs = Math.max(...changes) - fromMs;
+  const count = Math.max(POLLS.min, Math.min(POLLS.max, Math.round(lengthMs / POLLS.intervalMs)));
+  // The reads are denser at first, because a node soon notices that it is cut off.
+  const polls = Array.from(
+    { length: count },
+    (_, nth) => fromMs + lengthMs * ((nth + 1) / (count + 1)) ** 1.5,
+  );
+  return Array.from({ length: replicas }, (_, node) =>
+    timedClient(
+      node,
+      [...changes, ...polls].map((ms) => [ms, read]),
+    ),
+  );
+}
+
+/**
+ * Returns one client for each node, which writes before the first fault, just after each change, and
+ * after a failover. It reads first wherever a write could hide lost data.
+ */
+export function writers(
+  { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
+  faults: readonly Fault[],
+  replicas: number,
+  failoverMs: number,
+): ClientPlan[] {
+  const failovers = faults.flatMap(({ after, atMs, forMs }) =>
+    after === undefined && failoverMs > 0 && forMs > 1.5 * failoverMs
+      ? atMs + 1.5 * failoverMs
+      : [],
+  );
+  const [first = 0, ...later] = [...changeTimes(faults, failoverMs), ...failovers];
+  // A node that is cut off may block reads, and yet acknowledge writes that are later lost.
+  const start = failoverMs > 0 ? ([first, write] as const) : ([first, read, write] as const);
+  const steps = [
+    [0, write],
+    [FAULT_START_MS - WRITE_LEAD_MS, write],
+    start,
+    ...later.map((ms) => [ms, read, write] as const),
+  ] as const;
+  return Array.from({ length: replicas }, (_, node) => timedClient(node, steps));
+}

@@ -1,0 +1,34 @@
+// Distinguishes a lost write from a read that was only temporarily stale.
+
+import { operationsOf } from 'linlab/porcupine';
+import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
+import type { RunOutcome } from './outcome.ts';
+
+const isSame = (left: unknown, right: unknown): boolean =>
+  JSON.stringify(left) === JSON.stringify(right);
+
+/**
+ * Returns whether the stale result of the last conflicting operation was permanent: after all faults
+ * had ended, the same read returned that result on every node.
+ */
+export function isWriteLost(history: RunOutcome['history'], core: readonly number[]): boolean {
+  const operations = operationsOf(history);
+  const stale = operations[Math.max(...core)];
+  if (stale === undefined || stale.return === null) return false;
+  const isSameRead = ({
+    process,
+    input,
+  }: {
+    readonly process: number;
+    readonly input?: unknown;
+  }): boolean => process >= FIRST_PROBE_PROCESS && isSame(input, stale.input);
+  const readers = new Set(history.filter(isSameRead).map(({ process }) => process));
+  const results = operations.filter(isSameRead);
+  return (
+    readers.size > 0 &&
+    results.length === readers.size &&
+    results.every((read) => read.return !== null && isSame(read.output, stale.output))
+  );
+}
+
+export const LOST_WRITE_NOTE = 'The write is lost: no node returned it after all faults had ended.';

@@ -1,0 +1,112 @@
+// Manages the connections that a definition's `connect` opens: one for each client and node.
+
+import { isRefusal } from '../definition.ts';
+import type { ConnectedNode, NodeAddress, ProcessDefinition } from './definition.ts';
+import { Refused } from './definition.ts';
+import type { Program } from './program.ts';
+import { rejectOnAbort, withCallbackTimeout } from './timeouts.ts';
+import { types } from 'node:util';
+
+/** Connecting may outlast the operation that started it. A later operation then uses the result. */
+const CONNECT_WITHIN_MS = 10_000;
+const CLOSE_WITHIN_MS = 1000;
+
+export interface Endpoint {
+  readonly address: NodeAddress;
+  readonly program: Program;
+}
+
+interface Connection {
+  readonly client: Promise<unknown>;
+  /** Identifies the node's process, so that a connection does not survive a restart. */
+  readonly group: number | null;
+  close(): Promise<unknown>;
+}
+
+/** Formats an error with its `cause`, where `fetch` puts the actual reason. */
+export function formatError(error: unknown): string {
+  if (!types.isNativeError(error)) return String(error);
+  return types.isNativeError(error.cause)
+    ? `${String(error)}: ${error.cause.message}`
+    : String(error);
+}
+
+export class Connections {
+  readonly #definition: ProcessDefinition;
+  readonly #context: unknown;
+  readonly #open = new Map<string, Connection>();
+  readonly #closing: Promise<unknown>[] = [];
+
+  constructor(definition: ProcessDefinition, context: unknown) {
+    this.#definition = definition;
+    this.#context = context;
+  }
+
+  /** Opens a connection ahead of its first use. Never rejects. */
+  async prepare(owner: number, node: Endpoint): Promise<void> {
+    await this.use(owner, node, AbortSignal.timeout(CONNECT_WITHIN_MS), () => undefined).catch(
+      () => undefined,
+    );
+  }
+
+  /**
+   * Calls `request` with the connection of `owner` to a node, and rejects when `signal` aborts.
+   * Rejects with `Refused` if connecting fails, because no request was sent.
+   */
+  async use<T>(
+    owner: number,
+    node: Endpoint,
+    signal: AbortSignal,
+    request: (node: ConnectedNode<unknown>) => T | Promise<T>,
+  ): Promise<T> {
+    const abort = rejectOnAbort(signal);
+    const target = { ...node.address, signal, context: this.#context };
+    if (this.#definition.connect === undefined) return Promise.race([request(target), abort]);
+    const key = `${String(owner)} ${String(node.address.id)}`;
+    if (this.#open.get(key)?.group !== node.program.group) this.#close(key);
+    const connection = this.#open.get(key) ?? this.#connect(key, node);
+    const client = await Promise.race([connection.client, abort]).catch((error: unknown) => {
+      throw new Refused(`could not connect: ${formatError(error)}`);
+    });
+    try {
+      return await Promise.race([request({ ...target, client }), abort]);
+    } catch (error) {
+      // The connection may be broken, or may still deliver the response to this request.
+      if (!isRefusal(error)) this.#close(key);
+      throw error;
+    }
+  }
+
+  #connect(key: string, { address, program }: Endpoint): Connection {
+    const { connect, close } = this.#definition;
+    const controller = new AbortController();
+    const result = (async () =>
+      connect?.({ ...address, signal: controller.signal, context: this.#context }))();
+    const connection: Connection = {
+      client: withCallbackTimeout(CONNECT_WITHIN_MS, '`connect`', result),
+      group: program.group,
+      // A connection that opens after its time limit is closed too.
+      close: () =>
+        withCallbackTimeout(CLOSE_WITHIN_MS, '`close`', result.then(close)).finally(() =>
+          controller.abort(),
+        ),
+    };
+    connection.client.catch(() => {
+      if (this.#open.get(key) === connection) this.#close(key);
+    });
+    this.#open.set(key, connection);
+    return connection;
+  }
+
+  /** Ignores errors, because closing a connection to a faulty node often fails. */
+  #close(key: string): void {
+    const closed = this.#open.get(key)?.close();
+    this.#open.delete(key);
+    if (closed !== undefined) this.#closing.push(closed.catch(() => undefined));
+  }
+
+  async closeAll(): Promise<void> {
+    for (const key of [...this.#open.keys()]) this.#close(key);
+    await Promise.all(this.#closing.splice(0));
+  }
+}

@@ -1,0 +1,143 @@
+// Crashes, pauses and restarts one node.
+
+import type { Cluster, RunningNode } from './cluster.ts';
+import { sleep } from './timeouts.ts';
+
+const RESTART_DELAY_MS = 200;
+
+/** The reasons why a fault can have no effect, each with its remedy. */
+export const NO_EFFECT = {
+  signal:
+    "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
+  disk: "the node's data directory is empty; store its data in {dir}, or leave this fault out",
+  full: 'the node needed no new space in {dir} while its disk was full; run more cases, write larger values, or leave this fault out',
+  clock:
+    'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
+  network:
+    'no traffic between nodes passed through linlab; give each node the peer addresses from `nodes` in `command`, or leave this fault out',
+} as const;
+
+/**
+ * Tracks overlapping faults on one node, so that the node recovers only when the last fault ends.
+ */
+export class NodeFaultState {
+  readonly #cluster: Cluster;
+  readonly #node: RunningNode;
+  #crashes = 0;
+  #pauses = 0;
+  #diskFullFaults = 0;
+  /**
+   * Serializes pauses and resumes. They have their own queue, so that they do not wait for a
+   * restart.
+   */
+  #signals: Promise<void> = Promise.resolve();
+  /** Serializes kills and starts. */
+  #lifecycle: Promise<void> = Promise.resolve();
+
+  readonly #hasActiveFaults: () => boolean;
+
+  constructor(cluster: Cluster, node: RunningNode, hasActiveFaults: () => boolean) {
+    this.#hasActiveFaults = hasActiveFaults;
+    this.#cluster = cluster;
+    this.#node = node;
+  }
+
+  #enqueue(action: () => Promise<void> | void): Promise<void> {
+    const result = this.#lifecycle.then(action);
+    this.#lifecycle = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Kills the node, then calls `damageDisk` while the node is down. */
+  crash(damageDisk: () => Promise<void> | void): Promise<void> {
+    this.#crashes++;
+    return this.#enqueue(async () => {
+      await this.#node.program.kill();
+      const { address } = this.#node;
+      if (await this.#cluster.network.accepts(address.id)) {
+        throw new Error(
+          `node ${String(address.id)} still accepts connections after it was killed: ${NO_EFFECT.signal}`,
+        );
+      }
+      await damageDisk();
+    });
+  }
+
+  restart(): Promise<void> {
+    this.#crashes--;
+    return this.#start();
+  }
+
+  /**
+   * Starts the program, unless it is already running or a crash or disk-full fault is still active.
+   */
+  #start(): Promise<void> {
+    return this.#enqueue(async () => {
+      const { program } = this.#node;
+      if (this.#crashes > 0 || this.#diskFullFaults > 0 || program.group !== null) return;
+      while (!(await this.#launch())) await sleep(RESTART_DELAY_MS);
+      if (this.#pauses > 0) await this.#applyPauses();
+    });
+  }
+
+  /**
+   * Returns false if the node failed to start while another fault was active. Many servers exit at
+   * startup if they cannot reach their database or their peers, and a supervisor then retries.
+   */
+  async #launch(): Promise<boolean> {
+    const { program } = this.#node;
+    const isDisturbed = this.#hasActiveFaults();
+    // A program that exited on its own may have left processes that are still terminating.
+    await program.kill();
+    try {
+      program.isStarting = true;
+      this.#cluster.launch(this.#node);
+      await this.#cluster.untilReady(this.#node);
+      program.isStarting = false;
+      return true;
+    } catch (error) {
+      if (isDisturbed || this.#hasActiveFaults()) return false;
+      program.isStarting = false;
+      throw error;
+    }
+  }
+
+  /** Fills the node's disk. The program is allowed to exit while it cannot write. */
+  async fillDisk(): Promise<void> {
+    this.#diskFullFaults++;
+    this.#node.program.mayExit = true;
+    await this.#cluster.disks?.fill(this.#node.address.id);
+  }
+
+  async freeDisk(): Promise<void> {
+    if (--this.#diskFullFaults > 0) return;
+    const { address, program } = this.#node;
+    await this.#cluster.disks?.free(address.id);
+    // A program that is exiting because of the full disk closes its port before linlab sees the
+    // exit.
+    await this.#enqueue(async () => {
+      if (this.#pauses === 0 && !(await this.#cluster.network.accepts(address.id)))
+        await program.kill();
+    });
+    program.mayExit = this.#diskFullFaults > 0;
+    await this.#start();
+  }
+
+  pause(): Promise<void> {
+    this.#pauses++;
+    return this.#applyPauses();
+  }
+
+  resume(): Promise<void> {
+    this.#pauses--;
+    return this.#applyPauses();
+  }
+
+  #applyPauses(): Promise<void> {
+    const { program } = this.#node;
+    this.#signals = this.#signals.then(() =>
+      this.#pauses > 0 ? program.pause() : program.resume(),
+    );
+    return this.#signals;
+  }
+}

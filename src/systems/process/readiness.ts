@@ -1,0 +1,69 @@
+// Checks whether a node that has just started is ready for requests and for clock faults.
+
+import type { Clock } from './clock.ts';
+import type { Endpoint } from './connections.ts';
+import { Connections } from './connections.ts';
+import type { ClusterNode, ProcessDefinition } from './definition.ts';
+import type { Network } from './network.ts';
+import { unsupportedFaultError } from './preparation.ts';
+import type { NodeRole } from './roles.ts';
+import { PROBE_TIMEOUT_MS, sleep } from './timeouts.ts';
+
+/** A node that does not read the faked clock within this time is assumed never to read it. */
+const CLOCK_READ_TIMEOUT_MS = 2000;
+const POLL_INTERVAL_MS = 10;
+
+/** Returns the reason why a node is not ready, or null if it is ready. */
+export async function whyNotReady(
+  network: Network,
+  { ready, program }: NodeRole & Endpoint,
+  node: ClusterNode,
+): Promise<string | null> {
+  const { id, host, port, url } = node;
+  if (!(await network.accepts(id))) return `nothing accepts connections at ${host}:${String(port)}`;
+  if (ready === undefined) return null;
+  if (typeof ready === 'object') {
+    return program.output.search(ready) >= 0 ? null : `its output does not match ${String(ready)}`;
+  }
+  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+  try {
+    if (typeof ready === 'function') {
+      return (await ready({ ...node, signal })) === false ? '`ready` returned false' : null;
+    }
+    const { ok, status } = await fetch(new URL(ready, url), { signal });
+    return ok ? null : `GET ${ready} returned status ${String(status)}`;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+/**
+ * Verifies that a node which serves clients reads the faked clock, and sends it reads to prompt
+ * that. Clock faults have no effect on programs that bypass libc.
+ */
+export async function verifyClockIsRead(
+  definition: ProcessDefinition,
+  context: unknown,
+  node: NodeRole & Endpoint & { readonly clock: Clock | null },
+): Promise<void> {
+  const { name, operations, perform } = definition;
+  const { clock, role } = node;
+  if (clock === null || role !== null) return;
+  const samples = operations.kinds.map((kind) => operations.draw(kind, 0, 0));
+  const read = samples.find((operation) => operations.isReadOnly(operation));
+  const connections = new Connections(definition, context);
+  const deadline = performance.now() + CLOCK_READ_TIMEOUT_MS;
+  clock.shift(0);
+  while (!clock.wasRead && performance.now() < deadline) {
+    const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+    if (read !== undefined)
+      await connections
+        .use(0, node, signal, (target) => perform(target, read))
+        .catch(() => undefined);
+    await sleep(POLL_INTERVAL_MS);
+  }
+  await connections.closeAll();
+  if (clock.wasRead) return;
+  const reason = `${name} does not read the wall clock through libc while it runs (typical of Go programs and of servers that use only the monotonic clock)`;
+  throw unsupportedFaultError('clock', reason, 'leave this fault out');
+}

@@ -1,0 +1,41 @@
+// Expands the roles of a definition into one entry for each node, and builds their commands.
+
+import type { ClusterNode, ProcessDefinition, Role } from './definition.ts';
+import { encodeForShell, fillTemplate } from './template.ts';
+
+export interface NodeRole extends Pick<Role, 'command' | 'ready'> {
+  /** The key in `roles`, or null for a node that serves clients. */
+  readonly role: string | null;
+  /** The name in reports, such as `n1` or `db0`. */
+  readonly name: string;
+}
+
+/** Returns the role of each node by ID. The nodes that serve clients come first. */
+export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
+  const { role: mainName = 'n', roles = {} } = definition;
+  const expand = (role: string | null, { nodes = 1, command, ready }: Role): NodeRole[] =>
+    Array.from({ length: nodes }, (_, nth) => ({
+      role,
+      name: `${role ?? mainName}${String(nth)}`,
+      command,
+      ...(ready === undefined ? {} : { ready }),
+    }));
+  return [
+    ...expand(null, definition),
+    ...Object.entries(roles).flatMap(([name, role]) => expand(name, role)),
+  ];
+}
+
+export function commandFor({ command }: NodeRole, node: ClusterNode): string | readonly string[] {
+  if (typeof command !== 'string') return command(node);
+  const { ports, url, host, port, id, dir, roles } = node;
+  const ofRoles = Object.entries(roles).flatMap(([role, [first]]) => {
+    const values = { ...first?.ports, url: first?.url, host: first?.host, port: first?.port };
+    return Object.entries(values).map(([name, value]) => [`${role}.${name}`, value] as const);
+  });
+  return fillTemplate(
+    command,
+    { ...Object.fromEntries(ofRoles), ...ports, url, host, port, id, dir },
+    encodeForShell,
+  );
+}

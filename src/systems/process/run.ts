@@ -1,0 +1,142 @@
+// Executes one scenario on a running cluster, and then checks that the cluster has recovered.
+
+import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { processStride } from '../../lab/scenario/size.ts';
+import { formatOperationCall } from '../definition.ts';
+import { ClientDriver, RunClock } from '../shared/clients.ts';
+import type { ProbeFailure } from '../shared/probes.ts';
+import { finalReadsFor, operationsIn, progressWritesFor, runProbes } from '../shared/probes.ts';
+import { Triggers } from '../shared/triggers.ts';
+import { ProcessClients } from './clients.ts';
+import type { Cluster } from './cluster.ts';
+import { Connections } from './connections.ts';
+import type { ProcessDefinition } from './definition.ts';
+import { FaultInjector, requireSupportedFaults } from './faults.ts';
+import { ClusterObserver } from './observer.ts';
+import { Sequencer } from './sequencer.ts';
+import { OPERATION_TIMEOUT_MS } from './timeouts.ts';
+
+/** Failed final reads are retried, because some systems briefly return errors after a leader change. */
+const FINAL_READ_RETRY_MS = 3000;
+
+/** Opens each client's first connection before the run starts, so that no fault can prevent it. */
+async function connectClients(
+  { clients }: Scenario,
+  cluster: Cluster,
+  connections: Connections,
+): Promise<void> {
+  const opened = clients.map(({ firstReplica, operations }, client) => {
+    const node = cluster.nodeAt(
+      (firstReplica ?? client % cluster.nodes.length) % cluster.mainCount,
+    );
+    return operations.length === 0
+      ? undefined
+      : connections.prepare(processStride(clients.slice(0, client)), node);
+  });
+  await Promise.all(opened.filter((promise) => promise !== undefined));
+}
+
+/** Reads every key from every node. With a liveness deadline, also writes to every node. */
+async function checkRecovery(
+  { operations, timeoutMs = OPERATION_TIMEOUT_MS }: ProcessDefinition,
+  scenario: Scenario,
+  nodes: number,
+  [clients, driver]: readonly [ProcessClients, ClientDriver],
+): Promise<ProbeFailure | null> {
+  const { progressWithinMs } = scenario;
+  const untilMs = clients.nowMs() + (progressWithinMs ?? FINAL_READ_RETRY_MS);
+  const options = { nodes, shouldRetry: () => clients.nowMs() < untilMs };
+  if (progressWithinMs !== null) clients.probeTimeoutMs = timeoutMs;
+  const failure = await runProbes(
+    driver,
+    finalReadsFor(operationsIn(scenario), operations),
+    options,
+  );
+  if (failure !== null || progressWithinMs === null) return failure;
+  // The writes come last, because they would hide a lost write from the reads.
+  return runProbes(driver, progressWritesFor(operations), options);
+}
+
+function livenessFailure(
+  { node, operation, note }: ProbeFailure,
+  { progressWithinMs }: Scenario,
+  cluster: Cluster,
+  atMs: number,
+): RunFailure {
+  const call = `${formatOperationCall(operation)} at ${cluster.nodeAt(node).name}`;
+  const detail = `the system had not recovered ${String(progressWithinMs)} ms after all faults had ended: ${call} failed: ${note}`;
+  return { kind: 'liveness', atMs, detail };
+}
+
+/** `prefix` is prepended to every key. */
+export async function runScenario(
+  definition: ProcessDefinition,
+  cluster: Cluster,
+  scenario: Scenario,
+  prefix: string,
+): Promise<RunOutcome> {
+  const plannedFaults = requireSupportedFaults(scenario.faults);
+  if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
+  const connections = new Connections(definition, cluster.context);
+  await connectClients(scenario, cluster, connections);
+  cluster.clearLog();
+  const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
+  const onResponse = (): void => triggers.record({ event: 'answers' }, clock.nowMs());
+  const clients = new ProcessClients({
+    definition,
+    cluster,
+    connections,
+    sequencer,
+    clock,
+    prefix,
+    onResponse,
+  });
+  const driver = new ClientDriver(clients);
+  const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
+  const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
+  faults.onWipe = (index) => observer.forget(index);
+  observer.start();
+  const injection = faults.injectAll(plannedFaults);
+  await driver.run({ ...scenario, replicas: cluster.nodes.length });
+  const lastResponseMs = clock.nowMs();
+  faults.windDown();
+  await injection;
+  const failed =
+    faults.firstError === null
+      ? await checkRecovery(definition, scenario, cluster.mainCount, [clients, driver])
+      : null;
+  const failedAtMs = clock.nowMs();
+  await observer.stop();
+  await connections.closeAll();
+  // A process's exit is reported slightly after its connections close, so wait before checking for exits.
+  if (failed !== null)
+    await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
+  const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
+  const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
+  const undecided =
+    hostProblem ??
+    (failed &&
+      `the final read on node ${String(cluster.nodeAt(failed.node).address.id)} failed: ${failed.note}`);
+  const failures = [
+    observer.monitor.failure,
+    isStalled ? livenessFailure(failed, scenario, cluster, failedAtMs) : null,
+  ];
+  return {
+    history: driver.history as unknown as RunOutcome['history'],
+    failures: failures.filter((failure) => failure !== null),
+    ...observer.outcome(),
+    ...(undecided === null ? {} : { undecided }),
+    nodeNames: cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
+    ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
+    traceHash: null,
+    steps: 0,
+    virtualMs: lastResponseMs,
+    faultsBegun: faults.periods.length,
+    faultPeriods: faults.periods,
+    ineffectiveFaults: faults.ineffective(),
+    ...cluster.log((ms) => clock.msAt(ms)),
+    trace: null,
+    deviations: null,
+  };
+}

@@ -1,0 +1,62 @@
+// Validates the options for state checks, which objects and servers share.
+
+import { inspect, types } from 'node:util';
+import type { Operations } from '../../lab/run/operations.ts';
+import type { SystemUnderTest } from '../../lab/run/system.ts';
+import { progressWritesFor } from './probes.ts';
+
+interface CheckOptions {
+  readonly name: string;
+  readonly state?: unknown;
+  readonly invariants?: object;
+  readonly sometimes?: object;
+  readonly progressWithinMs?: number;
+}
+
+/**
+ * Returns the fields that declare the checks to a campaign. Throws a TypeError if an option is
+ * invalid. `hasLogs` is true if a coverage point may be a pattern for log lines.
+ */
+export function declareChecks(
+  { name, state, invariants = {}, sometimes = {}, progressWithinMs }: CheckOptions,
+  operations: Operations,
+  hasLogs: boolean,
+): Pick<SystemUnderTest, 'marks' | 'vocabulary' | 'progressWithinMs'> {
+  const fail = (text: string): never => {
+    throw new TypeError(`${name}: ${text}`);
+  };
+  if (state !== undefined && typeof state !== 'function')
+    fail(`\`state\` must be a function, but is ${inspect(state)}`);
+  for (const [option, conditions] of Object.entries({ invariants, sometimes })) {
+    if (typeof conditions !== 'object' || conditions === null || Array.isArray(conditions))
+      fail(
+        `\`${option}\` must be an object that maps names to conditions, but is ${inspect(conditions)}`,
+      );
+    const acceptsPatterns = hasLogs && option === 'sometimes';
+    for (const [key, condition] of Object.entries(conditions)) {
+      const label = `${option}["${key}"]`;
+      if (acceptsPatterns && types.isRegExp(condition)) continue;
+      if (typeof condition !== 'function')
+        fail(
+          `${label} must be a function${acceptsPatterns ? ' or a regular expression' : ''}, but is ${inspect(condition)}`,
+        );
+      if (state === undefined)
+        fail(
+          `${label} examines the result of \`state\`. Add a \`state\` function to the definition`,
+        );
+    }
+  }
+  const marks = Object.keys(sometimes);
+  const declared = marks.length === 0 ? {} : { marks, vocabulary: { marks } };
+  if (progressWithinMs === undefined) return declared;
+  if (!Number.isInteger(progressWithinMs) || progressWithinMs <= 0)
+    fail(`\`progressWithinMs\` must be a positive integer, but is ${inspect(progressWithinMs)}`);
+  const hasRead = operations.kinds.some((kind) =>
+    operations.isReadOnly(operations.draw(kind, 0, 0)),
+  );
+  if (!hasRead && progressWritesFor(operations).length === 0)
+    fail(
+      '`progressWithinMs` needs a read-only operation or one that writes a fresh() value. Add one, or remove the option',
+    );
+  return { ...declared, progressWithinMs };
+}

@@ -1,0 +1,131 @@
+// Runs the clients of a scenario and records their history. The host supplies the clock and performs
+// the operations. The driver uses callbacks, so that it adds no delay of its own in virtual time.
+
+import type { HistoryEvent } from 'linlab/porcupine';
+import type { Operation } from '../../lab/run/operations.ts';
+import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import { processStride } from '../../lab/scenario/size.ts';
+
+export type ClientEvent = HistoryEvent<Operation, unknown>;
+
+/** `node` is the scenario index of the node that responded, if the host knows it. */
+export type CallOutcome =
+  | { readonly type: 'ok'; readonly output: unknown; readonly node?: number }
+  | { readonly type: 'fail' | 'info'; readonly note: string; readonly node?: number };
+
+/** A sequence of operations that run one at a time, as one process in the history. */
+export interface Lane {
+  /** The index of the scenario's client, or a higher number for a client that linlab adds. */
+  readonly client: number;
+  /** The scenario index of the node that the lane contacts first. */
+  readonly node: number;
+  readonly firstProcess: number;
+  /**
+   * After an indeterminate outcome, the process ID grows by this amount, because the operation may
+   * still be in flight.
+   */
+  readonly stride: number;
+  /** Yields each operation, and receives its outcome. */
+  readonly operations: Iterator<PlannedOperation, unknown, CallOutcome>;
+}
+
+export interface Call {
+  readonly lane: Lane;
+  readonly process: number;
+  readonly planned: PlannedOperation;
+  readonly operation: Operation;
+  readonly isFirst: boolean;
+}
+
+export interface ClientHost {
+  nowMs(): number;
+  /** Calls `start` when the operation is due. */
+  schedule(call: Call, start: () => void): void;
+  /** Performs the operation and calls `complete` once. */
+  perform(call: Call, complete: (outcome: CallOutcome) => void): void;
+  /** If an operation has no effect, an indeterminate outcome is recorded as a definite failure. */
+  isReadOnly?(operation: Operation): boolean;
+}
+
+export class ClientDriver {
+  readonly history: ClientEvent[] = [];
+  /** The node that responded to each operation, in invocation order. */
+  readonly responders: (number | null)[] = [];
+  /** The number of lanes that have not finished. */
+  activeCount = 0;
+  readonly #host: ClientHost;
+
+  constructor(host: ClientHost) {
+    this.#host = host;
+  }
+
+  /** Starts the scenario's clients. Resolves when all their operations have ended. */
+  run({ clients, replicas }: Pick<Scenario, 'clients' | 'replicas'>): Promise<void> {
+    const stride = processStride(clients);
+    let process = 0;
+    const lanes = clients.flatMap(({ operations: planned, firstReplica, pipeline = 1 }, client) => {
+      // The lanes of one client share its operations.
+      const operations = planned.values();
+      const node = firstReplica ?? client % replicas;
+      return Array.from({ length: pipeline }, () => ({
+        client,
+        node,
+        firstProcess: process++,
+        stride,
+        operations,
+      }));
+    });
+    return this.runLanes(lanes);
+  }
+
+  async runLanes(lanes: readonly Lane[]): Promise<void> {
+    this.activeCount += lanes.length;
+    await Promise.all(
+      lanes.map(
+        (lane) => new Promise<void>((done) => this.#next(lane, lane.firstProcess, null, done)),
+      ),
+    );
+  }
+
+  #next(lane: Lane, process: number, last: CallOutcome | null, done: () => void): void {
+    const next = last === null ? lane.operations.next() : lane.operations.next(last);
+    if (next.done === true) {
+      this.activeCount--;
+      return done();
+    }
+    const [host, planned] = [this.#host, next.value];
+    const operation = planned.operation as Operation;
+    const call = { lane, process, planned, operation, isFirst: last === null };
+    host.schedule(call, () => {
+      const position = this.responders.push(null) - 1;
+      this.history.push({ process, type: 'invoke', time: host.nowMs(), input: operation });
+      host.perform(call, (outcome) => {
+        const time = host.nowMs();
+        const type =
+          outcome.type === 'info' && host.isReadOnly?.(operation) === true ? 'fail' : outcome.type;
+        const result = outcome.type === 'ok' ? { output: outcome.output } : { note: outcome.note };
+        this.history.push({ process, type, time, ...result });
+        this.responders[position] = outcome.node ?? null;
+        this.#next(lane, type === 'info' ? process + lane.stride : process, outcome, done);
+      });
+    });
+  }
+}
+
+/** Converts a result to the form that it has in a JSON file. `undefined` becomes null. */
+export function toJsonValue(result: unknown): unknown {
+  if (typeof result !== 'object' || result === null) return result ?? null;
+  return JSON.parse(JSON.stringify(result)) as unknown;
+}
+
+/** Measures the real time since the start of a run. */
+export class RunClock {
+  readonly #startedMs = performance.now();
+
+  readonly nowMs = (): number => this.msAt(performance.now());
+
+  /** Converts a `performance.now()` timestamp, and rounds it to 1 µs for readability. */
+  msAt(ms: number): number {
+    return Math.round((ms - this.#startedMs) * 1000) / 1000;
+  }
+}

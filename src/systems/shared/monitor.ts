@@ -1,0 +1,161 @@
+// Checks a user's invariants and coverage points against snapshots of the system's state, and records
+// the snapshots for the report.
+
+import { inspect, stripVTControlCharacters, types } from 'node:util';
+import type { StateChange } from '../../lab/run/observations.ts';
+import { NO_REPLICA } from '../../lab/run/observations.ts';
+import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import type { Triggers } from './triggers.ts';
+
+/** A condition on the state. It can return a boolean, or use assertions and return nothing. */
+export type Condition<Args extends unknown[]> = (...args: Args) => boolean | void;
+
+export interface StateChecks<Args extends unknown[]> {
+  readonly invariants?: Readonly<Record<string, Condition<Args>>> | undefined;
+  readonly sometimes?: Readonly<Record<string, RegExp | Condition<Args>>> | undefined;
+}
+
+const TEXT_MAX = 300;
+/** The report shows only this many changes of state. */
+const CHANGES_MAX = 5000;
+
+function show(value: unknown): string {
+  const text = inspect(value, { depth: 4, breakLength: Infinity, compact: true });
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+}
+
+function fieldsOf(state: unknown): Map<string, string> {
+  const isRecord =
+    typeof state === 'object' &&
+    state !== null &&
+    !(Symbol.iterator in state) &&
+    Object.keys(state).length > 0;
+  return new Map(
+    (isRecord ? Object.entries(state) : [['value', state] as const]).map(([name, value]) => [
+      name,
+      show(value),
+    ]),
+  );
+}
+
+/** Recognizes the errors of node:assert, Chai, Vitest and Jest, which may come from another realm. */
+function isAssertionError(error: unknown): error is Error {
+  const { name, matcherResult } = Object(error) as { name?: unknown; matcherResult?: unknown };
+  return name === 'AssertionError' || matcherResult !== undefined;
+}
+
+export class Monitor<Args extends unknown[]> {
+  /** The first violated invariant, or null. */
+  failure: RunFailure | null = null;
+  /** The first mistake in the user's callbacks. It is not a violation, but it prevents a pass. */
+  error: string | null = null;
+  readonly #checks: StateChecks<Args>;
+  readonly #triggers: Triggers;
+  readonly #marks = new Map<string, number>();
+  /** The coverage points whose conditions held at the last check. */
+  readonly #holding = new Set<string>();
+  readonly #combinations = new Set<string>();
+  readonly #fields = new Map<number, Map<string, string>>();
+  readonly #changes: StateChange[] = [];
+
+  constructor(checks: StateChecks<Args>, triggers: Triggers) {
+    this.#checks = checks;
+    this.#triggers = triggers;
+  }
+
+  /** Records a node's state for the report. */
+  recordState(atMs: number, replica: number, state: unknown): void {
+    const [before = new Map<string, string>(), after] = [
+      this.#fields.get(replica),
+      fieldsOf(state),
+    ];
+    this.#fields.set(replica, after);
+    const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
+      (name) => before.get(name) !== after.get(name),
+    );
+    if (changed.length === 0 || this.#changes.length >= CHANGES_MAX) return;
+    this.#changes.push({
+      atMs,
+      replica,
+      fields: Object.fromEntries(changed.map((name) => [name, after.get(name) ?? null])),
+    });
+  }
+
+  /** Evaluates every condition. `describe` formats the state for the message of a violation. */
+  check(atMs: number, args: Args, describe: (show: (state: unknown) => string) => string): void {
+    const { invariants = {}, sometimes = {} } = this.#checks;
+    for (const [id, invariant] of Object.entries(invariants)) {
+      const problem =
+        this.failure === null ? this.#evaluate(`invariants["${id}"]`, invariant, args) : null;
+      if (typeof problem !== 'string') continue;
+      const detail = `the invariant "${id}" is violated${problem === '' ? '' : ` (${problem})`}: ${describe(show)}`;
+      this.failure = {
+        kind: 'invariant',
+        id: id as never,
+        replica: NO_REPLICA,
+        atMs,
+        step: 0,
+        detail,
+      };
+    }
+    for (const [mark, condition] of Object.entries(sometimes)) {
+      if (typeof condition !== 'function') continue;
+      if (this.#evaluate(`sometimes["${mark}"]`, condition, args) !== null)
+        this.#holding.delete(mark);
+      else if (!this.#holding.has(mark)) {
+        this.#holding.add(mark);
+        this.#reach(atMs, mark);
+      }
+    }
+    this.#combinations.add([...this.#holding].sort().join(', '));
+  }
+
+  /** Counts the coverage points that match a line of a node's output. */
+  checkLine(atMs: number, replica: number, line: string): void {
+    for (const [mark, pattern] of Object.entries(this.#checks.sometimes ?? {})) {
+      if (typeof pattern !== 'function' && line.search(pattern) >= 0)
+        this.#reach(atMs, mark, replica);
+    }
+  }
+
+  #reach(atMs: number, mark: string, replica?: number): void {
+    this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + 1);
+    this.#triggers.record(
+      { event: 'marks', mark, ...(replica === undefined ? {} : { replica }) },
+      atMs,
+    );
+  }
+
+  /** Returns null if a condition holds, a message if it does not, and undefined if it is broken. */
+  #evaluate(name: string, condition: Condition<Args>, args: Args): string | null | undefined {
+    try {
+      const result: unknown = condition(...args);
+      if (result === undefined || typeof result === 'boolean') return result === false ? '' : null;
+      // The matchers of Chai and Vitest return their assertion when they pass.
+      if ('__flags' in Object(result) && !types.isPromise(result)) return null;
+      if (types.isPromise(result)) result.catch(() => undefined);
+      this.error ??= `${name} must return a boolean or nothing, but returned ${show(result)}`;
+    } catch (error) {
+      if (isAssertionError(error))
+        return stripVTControlCharacters(error.message)
+          .replace(/\s+/g, ' ')
+          .trim()
+          .slice(0, TEXT_MAX);
+      this.error ??= `${name} threw ${String(error)}. A condition must return a boolean or fail an assertion`;
+    }
+    return undefined;
+  }
+
+  /** Returns the parts of a run's outcome that come from this monitor. */
+  outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided'> {
+    const hasConditions = Object.values(this.#checks.sometimes ?? {}).some(
+      (point) => typeof point === 'function',
+    );
+    return {
+      marks: this.#marks as RunOutcome['marks'],
+      states: hasConditions ? this.#combinations : null,
+      ...(this.#changes.length === 0 ? {} : { stateChanges: this.#changes }),
+      ...(this.error === null ? {} : { undecided: this.error }),
+    };
+  }
+}

@@ -1,0 +1,95 @@
+// The operations that linlab adds after all faults have ended: final reads and the liveness check.
+
+import type { Operation, Operations } from '../../lab/run/operations.ts';
+import type { ClientOperation, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
+import type { CallOutcome, ClientDriver, Lane } from './clients.ts';
+
+/** The delay before a failed probe is sent again. */
+const RETRY_MS = 100;
+/** Numbers the `fresh()` values of probes. Generated scenarios have fewer operations than this. */
+const FIRST_PROBE_VALUE = 90_000;
+
+export const operationsIn = ({ clients }: Scenario): Operation[] =>
+  clients.flatMap(({ operations }) => operations.map(({ operation }) => operation as Operation));
+
+export const hasKey = ({ key }: Operation): boolean => typeof key === 'string';
+
+/** Returns a new operation for each attempt, so that a retried write has a new value. */
+export type Probe = () => Operation;
+
+/** Returns one read for each key that a run uses, or a single read if reads take no key. */
+export function finalReadsFor(planned: readonly Operation[], operations: Operations): Probe[] {
+  const samples = operations.kinds.map((kind) => operations.draw(kind, 0, 0));
+  const read = samples.find((operation) => operations.isReadOnly(operation));
+  if (read === undefined || planned.length === 0) return [];
+  if (!hasKey(read)) return [() => read];
+  return [...new Set(planned.filter(hasKey).map(({ key }) => key))].map((key) => () => ({
+    ...read,
+    key,
+  }));
+}
+
+/** Returns the first kind of write that stores a `fresh()` value without a condition, if any. */
+export function progressWritesFor(operations: Operations): Probe[] {
+  const kind = operations.kinds.find((candidate) => {
+    const { written, expected } = operations.valueArguments?.(candidate) ?? {};
+    return (
+      written !== undefined &&
+      expected === undefined &&
+      !operations.isReadOnly(operations.draw(candidate, 0, 0))
+    );
+  });
+  let nth = FIRST_PROBE_VALUE;
+  return kind === undefined ? [] : [() => operations.draw(kind, 0, nth++)];
+}
+
+export interface ProbeOptions {
+  /** One client sends all probes to each of this many nodes. */
+  readonly nodes: number;
+  /** The delay before each client's first probe. Default: `0`. */
+  readonly afterMs?: number;
+  /** Returns whether to send a probe again after it has failed. */
+  readonly shouldRetry: () => boolean;
+}
+
+/** A probe that never succeeded. `node` is the node that its client contacted first. */
+export interface ProbeFailure {
+  readonly node: number;
+  readonly operation: Operation;
+  readonly note: string;
+}
+
+/** Sends probes from new clients. Resolves to the first one that failed every attempt, or to null. */
+export async function runProbes(
+  driver: ClientDriver,
+  probes: readonly Probe[],
+  { nodes, afterMs = 0, shouldRetry }: ProbeOptions,
+): Promise<ProbeFailure | null> {
+  let failure: ProbeFailure | null = null;
+  function* attempts(node: number): Generator<PlannedOperation, void, CallOutcome> {
+    let delayMs = afterMs;
+    for (const probe of probes) {
+      for (;;) {
+        const operation = probe();
+        const outcome = yield {
+          afterMs: delayMs,
+          operation: operation as unknown as ClientOperation,
+        };
+        delayMs = 0;
+        if (outcome.type === 'ok') break;
+        if (!shouldRetry()) {
+          failure ??= { node, operation, note: outcome.note };
+          break;
+        }
+        delayMs = RETRY_MS;
+      }
+    }
+  }
+  const lanes = Array.from({ length: nodes }, (_, node): Lane => {
+    const firstProcess = FIRST_PROBE_PROCESS + node;
+    return { client: firstProcess, node, firstProcess, stride: nodes, operations: attempts(node) };
+  });
+  await driver.runLanes(lanes);
+  return failure;
+}

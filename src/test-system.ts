@@ -1,0 +1,331 @@
+// Runs a campaign inside a test, and reports a failure as an error that any test runner can show.
+
+import { resolve } from 'node:path';
+import { Writable } from 'node:stream';
+import { inspect } from 'node:util';
+import { formatScenario } from './builtin/formats.ts';
+import { narrateRun } from './builtin/reports.ts';
+import { withDefaultWorkload } from './builtin/systems.ts';
+import { chooseFaults } from './cli/arguments/faults.ts';
+import { addFinding, campaignOutput, closeFolder, openFolder } from './cli/campaign/folder.ts';
+import { groupHostErrors } from './cli/campaign/host-errors.ts';
+import { fileNameFor } from './cli/io/files.ts';
+import type { Io } from './cli/io/io.ts';
+import { guaranteesFor } from './cli/scenario/execute.ts';
+import type { CampaignResult } from './lab/campaign/campaign.ts';
+import { runCampaign } from './lab/campaign/campaign.ts';
+import { ignoredOptions } from './lab/campaign/ignored-options.ts';
+import { isInconclusive } from './lab/campaign/inconclusive.ts';
+import { campaignRequest, InconclusiveError } from './lab/campaign/library.ts';
+import type { FaultKind } from './lab/faults/fault.ts';
+import type { CampaignStrategy } from './lab/generate/strategies.ts';
+import { describeRate } from './lab/run/rate.ts';
+import type { RunRecord } from './lab/run/record.ts';
+import type { HostName, SystemUnderTest } from './lab/run/system.ts';
+import { defaultHost } from './lab/run/system.ts';
+import { warnIgnoredOption, warnUnknownOptions } from './lab/run/warnings.ts';
+import type { Guarantee } from './lab/scenario/guarantee.ts';
+import { GUARANTEES } from './lab/scenario/guarantee.ts';
+import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
+import { MODULE_PLACEHOLDER } from './report/report.ts';
+import { checkScenarioNames, loadScenario } from './cli/load/load-file.ts';
+import { repeatScenario } from './cli/scenario/repeat.ts';
+
+/** The options of `testSystem`. */
+export interface TestOptions {
+  /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` is set. */
+  readonly cases?: number | undefined;
+  /** The time after which no further case starts. Shrinking may take longer. Default: no limit. */
+  readonly seconds?: number | undefined;
+  /** The same seed generates the same cases. Default: a random seed, which every failure states. */
+  readonly seed?: number | undefined;
+  /** Default: `sim` if the system supports it, otherwise the system's first host. */
+  readonly host?: HostName | undefined;
+  /** The fault kinds to inject. Default: the system's `faults`. */
+  readonly faults?: readonly FaultKind[] | undefined;
+  /** The search strategies. Default: those of the default mix that the system supports. */
+  readonly strategies?: readonly CampaignStrategy[] | undefined;
+  /** The consistency guarantees to check. Default: `['linearizable']`. */
+  readonly guarantees?: readonly Guarantee[] | undefined;
+  /** Whether to shrink a failure. Default: `true`. */
+  readonly shrink?: boolean | undefined;
+  /** Accepts a campaign with too little evidence, but never a case without a verdict. Default: `false`. */
+  readonly allowInconclusive?: boolean | undefined;
+  /** The directory for the files of a failure. A pass writes nothing. Default: `reports/NAME-SEED`. */
+  readonly out?: string | undefined;
+  /** Runs this scenario file instead of generated cases. Default: none. */
+  readonly replay?: string | undefined;
+  /** Stops the campaign after the current case. The promise then rejects. Default: none. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The error with which `testSystem` rejects when it finds a violation. */
+export class ViolationError extends Error {
+  override readonly name = 'ViolationError';
+  /** The absolute path of the scenario file that replays the failure, or null if it could not be written. */
+  readonly scenarioPath: string | null;
+  /** The absolute path of the HTML report, or null if none was written. */
+  readonly reportPath: string | null;
+  readonly #run: RunRecord | null;
+
+  constructor(
+    message: string,
+    run: RunRecord | null,
+    scenarioPath: string | null,
+    reportPath: string | null,
+  ) {
+    super(message);
+    this.#run = run;
+    this.scenarioPath = scenarioPath;
+    this.reportPath = reportPath;
+  }
+
+  /** The shrunk scenario with its history and verdict. It is a getter so that test runners do not print it. */
+  get run(): RunRecord | null {
+    return this.#run;
+  }
+}
+
+const OPTIONS = Object.keys({
+  cases: 0,
+  seconds: 0,
+  seed: 0,
+  host: 0,
+  faults: 0,
+  strategies: 0,
+  guarantees: 0,
+  shrink: 0,
+  allowInconclusive: 0,
+  out: 0,
+  replay: 0,
+  signal: 0,
+} satisfies Record<keyof TestOptions, 0>);
+
+/** A failure on real processes may not recur in every run. */
+const REAL_TIME_REPLAYS = 10;
+
+function validate(system: SystemUnderTest, options: TestOptions): void {
+  if (typeof system?.start !== 'function')
+    throw new TypeError(
+      `testSystem: expected a system from defineSystem() or httpSystem(), but received ${inspect(system, { depth: 0 })}`,
+    );
+  warnUnknownOptions('testSystem', options, OPTIONS);
+  const {
+    cases = 1,
+    seconds = 1,
+    seed = 0,
+    host = defaultHost(system),
+    faults = [],
+    strategies,
+    guarantees,
+  } = options;
+  const isListOf = (values: readonly string[] | undefined, known: readonly string[]): boolean =>
+    values === undefined ||
+    (Array.isArray(values) &&
+      values.length > 0 &&
+      values.every((value: string) => known.includes(value)));
+  const rules = [
+    ['cases', Number.isInteger(cases) && cases > 0, 'a positive integer'],
+    ['seconds', typeof seconds === 'number' && seconds > 0, 'a positive number'],
+    ['seed', Number.isSafeInteger(seed) && seed >= 0, 'a non-negative integer'],
+    ['host', system.hosts.includes(host), `one of ${system.hosts.join(', ')}`],
+    ['faults', Array.isArray(faults), 'a list of fault kinds'],
+    [
+      'strategies',
+      isListOf(strategies, CAMPAIGN_STRATEGIES),
+      `a list from ${CAMPAIGN_STRATEGIES.join(', ')}`,
+    ],
+    ['guarantees', isListOf(guarantees, GUARANTEES), `a list from ${GUARANTEES.join(', ')}`],
+  ] as const;
+  // Jest and Sinon mark the functions that they replace. Virtual time tolerates fake timers, but
+  // needs the real `nextTick`.
+  if ('clock' in process.nextTick || (host !== 'sim' && 'clock' in setTimeout))
+    throw new TypeError(
+      'testSystem: fake timers are installed. Call useRealTimers() before this test',
+    );
+  for (const [name, isValid, expected] of rules) {
+    if (!isValid)
+      throw new TypeError(
+        `testSystem: \`${name}\` must be ${expected}, but is ${inspect(options[name])}`,
+      );
+  }
+}
+
+function silentIo(): Io {
+  const sink = new Writable({ write: (_chunk, _encoding, done) => done() });
+  return {
+    stdout: sink,
+    stderr: sink,
+    env: {},
+    cwd: process.cwd(),
+    command: 'npx linlab',
+    readStdin: () => Promise.resolve(new Uint8Array()),
+    listenForInterrupt: () => new AbortController().signal,
+  };
+}
+
+/** Writes the same files as `linlab run`, and returns the paths of the first scenario and the report. */
+async function saveFailure(
+  result: CampaignResult,
+  options: TestOptions,
+): Promise<{ scenario: string | null; report: string | null }> {
+  const { system, seed, cases, others } = result;
+  const io = silentIo();
+  const path = options.out ?? `reports/${fileNameFor(system)}-${String(seed)}`;
+  const folder = await openFolder(io, {
+    path,
+    system,
+    seed,
+    systemGiven: MODULE_PLACEHOLDER,
+    commits: [],
+  });
+  for (const finding of result.findings) addFinding(io, folder, finding);
+  const campaign = campaignOutput(io, folder, result);
+  const { faults, strategies, guarantees, host } = options;
+  const rerunCommand = `await testSystem(system, ${inspect(JSON.parse(JSON.stringify({ seed, cases, host, faults, strategies, guarantees })), { breakLength: Infinity })})`;
+  const { report } = await closeFolder(io, folder, {
+    campaign,
+    counts: result,
+    broken: groupHostErrors(result),
+    others,
+    rerunCommand,
+  });
+  const scenario = (campaign.findings[0] ?? campaign.others?.[0])?.scenario;
+  return {
+    scenario: scenario === undefined ? null : resolve(scenario),
+    report: report && resolve(report),
+  };
+}
+
+async function violationError(
+  result: CampaignResult,
+  options: TestOptions,
+): Promise<ViolationError> {
+  const [finding] = result.findings;
+  const first = finding ?? {
+    ...result.others[0],
+    anomaly: result.others[0]?.signature,
+    firstCase: result.others[0]?.case,
+    rate: null,
+  };
+  const lines = [
+    `${result.system} failed in case ${String(first.firstCase)} of seed ${String(result.seed)}: ${String(first.anomaly)}`,
+    '',
+  ];
+  if (finding !== undefined) lines.push(...narrateRun(finding.record), '');
+  if (first.rate !== null) lines.push(`Reproduced in ${describeRate(first.rate)}.`);
+  const { scenario, report } = await saveFailure(result, options).catch((error: unknown) => {
+    // A read-only directory must not hide the violation.
+    lines.push(
+      `The files could not be written (${String(error)}). Choose another directory with \`out\`.`,
+    );
+    if (first.scenario !== undefined) lines.push(formatScenario(first.scenario));
+    return { scenario: null, report: null };
+  });
+  if (scenario !== null)
+    lines.push(`Replay: await testSystem(system, { replay: ${JSON.stringify(scenario)} })`);
+  if (report !== null) lines.push(`Report: ${report}`);
+  return new ViolationError(lines.join('\n'), finding?.record ?? null, scenario, report);
+}
+
+/** Adds the cases without a verdict to the reasons why a campaign is inconclusive. */
+function withUndecidedCases(result: CampaignResult): CampaignResult {
+  const { verdicts, unknowns, broken, cases, inconclusive = [] } = result;
+  if (verdicts.unknown === 0) return result;
+  const cause = broken[0]?.message ?? unknowns[0]?.record.judgement.explanation ?? '';
+  const reason = `${String(verdicts.unknown)} of ${String(cases)} cases have no verdict (${cause})`;
+  const gaps = [
+    { reason, remedy: 'fix the cause, or examine them with `linlab run`', mayBeChance: false },
+    ...inconclusive,
+  ];
+  return { ...result, inconclusive: gaps, vacuous: gaps.map((gap) => gap.reason) };
+}
+
+async function replay(system: SystemUnderTest, file: string, options: TestOptions): Promise<void> {
+  const { host = defaultHost(system), guarantees, signal } = options;
+  const io = silentIo();
+  const scenario = await loadScenario(io, file);
+  checkScenarioNames(io, scenario, system);
+  const { record } = await repeatScenario(
+    system,
+    host,
+    scenario,
+    guarantees ?? guaranteesFor(scenario),
+    host === 'live' ? REAL_TIME_REPLAYS : 1,
+    signal ?? new AbortController().signal,
+  );
+  const { verdict, anomaly, explanation } = record.judgement;
+  if (verdict === 'violation') {
+    const lines = [
+      `${system.name} failed in the replay of ${file}: ${String(anomaly)}`,
+      '',
+      ...narrateRun(record),
+    ];
+    throw new ViolationError(lines.join('\n'), record, resolve(file), null);
+  }
+  signal?.throwIfAborted();
+  if (verdict === 'unknown')
+    throw new Error(`The replay of ${file} has no verdict: ${explanation}`);
+}
+
+/**
+ * Tests a system with generated operations and faults, in any test runner. Rejects with a
+ * `ViolationError` that describes the shrunk failure and names its replay file and report. Rejects
+ * with an `InconclusiveError` if the campaign exercised the system too little to count as a pass.
+ *
+ * @example
+ * ```ts
+ * test('the cache is linearizable', async () => {
+ *   await testSystem(system, { cases: 500 });
+ * });
+ * ```
+ */
+export async function testSystem(
+  system: SystemUnderTest,
+  options: TestOptions = {},
+): Promise<void> {
+  validate(system, options);
+  if (options.replay !== undefined) return replay(system, options.replay, options);
+  const {
+    cases,
+    seconds,
+    seed,
+    host = defaultHost(system),
+    strategies,
+    guarantees,
+    shrink,
+    signal,
+  } = options;
+  const names = options.faults?.length === 0 ? ['none'] : options.faults;
+  const { faults, leftOut = [] } = await chooseFaults(system, host, names).catch((error: Error) => {
+    throw new TypeError(
+      error.message.replace(/^--faults/, 'testSystem').replace('--faults', 'the option'),
+      { cause: error },
+    );
+  });
+  for (const { fault, why } of leftOut) warnIgnoredOption('testSystem', `faults: ${fault}`, why);
+  for (const [, why] of await ignoredOptions(system, undefined, strategies, host))
+    warnIgnoredOption('testSystem', 'strategies', why);
+  const limits = { ...(faults && { faults }), ...(strategies && { strategies }) };
+  const request = {
+    host,
+    seed,
+    casesMax: cases,
+    secondsMax: seconds,
+    findingsMax: 1,
+    limits,
+    guarantees,
+    shrink,
+    signal,
+  };
+  const result = withUndecidedCases(
+    await runCampaign(campaignRequest({ ...request, system: withDefaultWorkload(system) })),
+  );
+  if (result.verdicts.violation > 0) throw await violationError(result, options);
+  signal?.throwIfAborted();
+  if (
+    result.verdicts.unknown > 0 ||
+    isInconclusive({ ...result, allowInconclusive: options.allowInconclusive })
+  )
+    throw new InconclusiveError(result);
+}
