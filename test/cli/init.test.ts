@@ -19,7 +19,8 @@ it.each(Object.entries(TEMPLATES))(
     }
     const isProgram = 'subcommand' in template;
     const command = isProgram ? template.subcommand : 'run --system';
-    expect(stdout).toContain(`npx linlab ${command} ./${template.file}`);
+    const program = 'program' in template ? template.program : 'npx linlab';
+    expect(stdout).toContain(`${program} ${command} ./${template.file}`);
     if (!isProgram) expect(cli.read(template.file)).toContain('export const system =');
   },
 );
@@ -34,6 +35,7 @@ it('init does not overwrite an existing file', async () => {
 it.each([
   ['redlock', ['npm install ioredis']],
   ['postgres', ['npm install pg']],
+  ['service', ['npm install @electric-sql/pglite pg']],
   ['etcd', null],
 ])('names the packages that the %s template imports', async (kind, commands) => {
   const freshCli = createCliHarness();

@@ -10,6 +10,7 @@ import { CHECKOUT, tarballs } from '../package/tarballs.ts';
 /** The dependencies of linlab, and the packages that the manual instructs readers to install. */
 const LINKED_PACKAGES = [
   ...Object.keys({ ...LINLAB.dependencies, ...LINLAB.peerDependencies }),
+  '@electric-sql/pglite',
   'pg',
   'tsx',
 ];

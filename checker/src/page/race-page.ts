@@ -9,6 +9,8 @@ import { STYLE } from './style.ts';
 
 const LANE_WIDTH = 84;
 const ROW_HEIGHT = 26;
+/** The height of each further line of a row. */
+const LINE_HEIGHT = 17;
 const HEADER_HEIGHT = 34;
 /** The width of one label character, in pixels. */
 const CHARACTER_WIDTH = 7.9;
@@ -68,11 +70,17 @@ function renderDiagram({ clients, rows }: SequenceDiagram): string {
   const dependencies = new Set(rows.flatMap(({ of = '' }) => (of === '' ? [] : [of])));
   const lanes = [...clients, ...dependencies];
   const x = (lane: string): number => LANE_WIDTH / 2 + lanes.indexOf(lane) * LANE_WIDTH;
-  const y = (row: number): number => HEADER_HEIGHT + row * ROW_HEIGHT + ROW_HEIGHT / 2;
+  const texts = rows.map((row) => formatRow(row).split('\n'));
+  let bottom = HEADER_HEIGHT;
+  const tops = texts.map(({ length }) => {
+    const top = bottom;
+    bottom += ROW_HEIGHT + (length - 1) * LINE_HEIGHT;
+    return top;
+  });
+  const y = (row: number): number => (tops[row] ?? 0) + ROW_HEIGHT / 2;
   const labelX = lanes.length * LANE_WIDTH + 8;
-  const longest = Math.max(0, ...rows.map((row) => formatRow(row).length));
+  const longest = Math.max(0, ...texts.flat().map(({ length }) => length));
   const width = Math.ceil(labelX + longest * CHARACTER_WIDTH + 8);
-  const bottom = HEADER_HEIGHT + rows.length * ROW_HEIGHT;
   const laneHeaders = lanes.map(
     (lane) =>
       `<text x="${x(lane)}" y="20" text-anchor="middle">${escapeHtml(lane)}</text>` +
@@ -85,8 +93,11 @@ function renderDiagram({ clients, rows }: SequenceDiagram): string {
   );
   const lines = rows.map((row, rowIndex) => {
     const kind = row.kind === 'end' ? 'end' : row.kind === 'call' ? 'call' : 'soft';
-    const label = `<text class="${kind}" x="${labelX}" y="${y(rowIndex) + 4}">${escapeHtml(formatRow(row))}</text>`;
-    return label + renderEventMarker(row, rowIndex, x, y);
+    const labels = (texts[rowIndex] ?? []).map(
+      (text, line) =>
+        `<text class="${kind}" x="${labelX}" y="${y(rowIndex) + 4 + line * LINE_HEIGHT}">${escapeHtml(text)}</text>`,
+    );
+    return labels.join('') + renderEventMarker(row, rowIndex, x, y);
   });
   const arrow =
     '<marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" ' +
@@ -124,7 +135,7 @@ const ROW_SYMBOLS: Readonly<Record<SequenceDiagramRow['kind'], string>> = {
 };
 
 const formatRow = ({ client, kind, text }: SequenceDiagramRow): string =>
-  `${client}  ${ROW_SYMBOLS[kind]}${text}`;
+  `${client}  ${ROW_SYMBOLS[kind]}${text.replace(/^⇒ /, '').replaceAll('\n', '\n   ')}`;
 
 /** Returns the start and end row of each call. The end is null if the call never returns. */
 function findCallSpans(

@@ -1,6 +1,6 @@
 /**
  * Checks a run for failures: a linearizability violation, a call that should return but never does,
- * or an uncaught error.
+ * an uncaught error or a violated invariant.
  */
 
 import type { Model, Operation } from '../index.ts';
@@ -13,7 +13,7 @@ import type { Invocation, Run } from './run.ts';
  * shrinking. `stuck` is a deadlock, and `endless` is a call that is still running at the step
  * limit.
  */
-export type FailureKind = 'violation' | 'stuck' | 'endless' | 'uncaught';
+export type FailureKind = 'violation' | 'stuck' | 'endless' | 'uncaught' | 'invariant';
 
 export interface Failure {
   readonly kind: FailureKind;
@@ -36,7 +36,12 @@ type Operations<I> = readonly Operation<I, unknown>[];
 export async function checkRun<S, I>(oracle: Oracle<S, I>, run: Run): Promise<Failure | null> {
   if (run.uncaughtErrors.length > 0) return { kind: 'uncaught', error: run.uncaughtErrors[0] };
   const operations = operationsFor(oracle.inputOf, run.history);
-  return retryUntilCached(() => checkHistory(oracle.model, operations, run), TRIES_MAX);
+  const failure = await retryUntilCached(
+    () => checkHistory(oracle.model, operations, run),
+    TRIES_MAX,
+  );
+  if (failure !== null || run.invariantError === null) return failure;
+  return { kind: 'invariant', error: run.invariantError };
 }
 
 /**
@@ -99,6 +104,14 @@ export function operationsFor<I>(
     const returnMs = operation.return === null ? null : (history[operation.return]?.time ?? null);
     return { ...operation, input: inputOf(operation.input, returnMs) };
   });
+}
+
+/** Returns the failure of the first call that never returned, or null. It consults no model. */
+export function findHang({ history, hasFinished }: Run): Failure | null {
+  const hung = operationsOf(history).find((operation) => isUnfinished(history, operation));
+  return hung === undefined
+    ? null
+    : { kind: hasFinished ? 'stuck' : 'endless', eventIndex: hung.call };
 }
 
 /**

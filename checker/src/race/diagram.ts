@@ -70,7 +70,7 @@ function rowFor(
   return {
     client: columnOf(owner),
     kind,
-    text: `${description}${delayNote}${concurrencyNote}${faultNote}`,
+    text: description.replace(/$/m, `${delayNote}${concurrencyNote}${faultNote}`),
     ...(of !== '' && { of }),
     ...(of !== '' && since !== undefined && { since }),
   };
@@ -85,14 +85,16 @@ const ROW_SYMBOLS: Partial<Record<SequenceDiagramRow['kind'], string>> = {
 /** Formats a diagram as text, with one column per client and time running downward. */
 export function formatDiagram({ clients, rows }: SequenceDiagram): string {
   const busy = new Set<string>();
-  const lines = rows.map(({ client, kind, text }) => {
+  const lines = rows.flatMap(({ client, kind, text }) => {
     if (kind === 'end') busy.delete(client);
-    const sign = ROW_SYMBOLS[kind] ?? (busy.has(client) ? '│ ' : '┆ ');
-    const line = clients.map((column) =>
-      column === client ? `${sign}${text}` : busy.has(column) ? '│' : '',
-    );
+    const bar = busy.has(client) ? '│ ' : '┆ ';
+    const rowLines = text.split('\n').map((part, index) => {
+      const sign = ROW_SYMBOLS[kind] ?? bar;
+      const cell = `${index === 0 || sign === bar ? sign : '  '}${part}`;
+      return clients.map((column) => (column === client ? cell : busy.has(column) ? '│' : ''));
+    });
     if (kind === 'call') busy.add(client);
-    return line;
+    return rowLines;
   });
   const widths = clients.map((_, column) =>
     Math.max(1, ...lines.map((line) => [...(line[column] ?? '')].length)),

@@ -17,10 +17,9 @@ export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
   readonly evidence: Evidence;
 
-  constructor(reasons: readonly string[], evidence: Evidence) {
-    super(
-      `race: inconclusive: ${reasons.join('\nAlso, ')}\nTo accept this result, set \`allowInconclusive: true\`.`,
-    );
+  constructor(reasons: readonly string[], evidence: Evidence, mayBeAllowed = true) {
+    const advice = mayBeAllowed ? '\nTo accept this result, set `allowInconclusive: true`.' : '';
+    super(`race: inconclusive: ${reasons.join('\nAlso, ')}${advice}`);
     this.evidence = evidence;
   }
 }
@@ -39,11 +38,15 @@ interface Expectations {
   /** False if the user's model interprets the results. */
   readonly comparesResults: boolean;
   readonly isExhaustive: boolean;
+  /** The listed services that no call has used so far. */
+  readonly unusedServices: ReadonlySet<string>;
 }
 
 export class EvidenceTracker {
   /** A method that returned after its run had ended. */
   lateMethod: string | null = null;
+  /** The headline of a failure with services that did not recur in a replay. */
+  unrepeatedFailure: string | null = null;
   readonly #expectations: Expectations;
   readonly #counter = new EvidenceCounter();
   /** For each method, why its calls did not complete. */
@@ -94,6 +97,10 @@ export class EvidenceTracker {
 
   /** Returns why a pass would be inconclusive, each reason with its remedy. */
   gaps(): string[] {
+    if (this.unrepeatedFailure !== null)
+      return [
+        `a failure did not recur when its run was replayed: ${this.unrepeatedFailure}\nCheck that \`reset\` restores all state, and that no other program or test uses the same data.`,
+      ];
     const gaps = evidenceGaps(this.evidence).filter(
       ({ kind }) => kind !== 'no-overlap' || !this.#isSynchronous,
     );
@@ -113,7 +120,13 @@ export class EvidenceTracker {
       return [
         `clients share the instance that they pass to ${this.#sharedRow}, which hides lost updates. \`slow()\` cannot copy it, so make the store return a new instance for each read.`,
       ];
-    return gaps.map((gap) => `${gap.reason}. ${this.#remedy(gap)}`);
+    return [
+      ...gaps.map((gap) => `${gap.reason}. ${this.#remedy(gap)}`),
+      ...[...this.#expectations.unusedServices].map(
+        (name) =>
+          `no call sent a request to the service ${name}. Check that the application uses the listed address. Native drivers, worker threads and synchronous file functions cannot be scheduled.`,
+      ),
+    ];
   }
 
   /** Returns a warning about a pass with weak evidence, or null. */
@@ -146,7 +159,7 @@ export class EvidenceTracker {
       if (hasCrashed)
         this.#causes.set(
           type,
-          `throws ${error}. Check the setup in \`object\` and the arguments in \`calls\`.`,
+          `${error.startsWith('HTTP') ? 'returns' : 'throws'} ${error}. Check the setup in \`object\` and the arguments in \`calls\`.`,
         );
       else if (outcome !== 'ok' && !this.#causes.has(type)) this.#causes.set(type, CAUSES[outcome]);
       return {

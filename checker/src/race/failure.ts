@@ -6,9 +6,10 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Model, Operation } from '../index.ts';
 import { ILLEGAL, UNKNOWN, checkOperations } from '../index.ts';
+import type { SequenceDiagram } from '../page/race-file.ts';
 import type { Failure, Oracle } from './check-run.ts';
 import { TRIES_MAX, retryUntilCached, operationsFor, sortByReturn } from './check-run.ts';
-import { isThrown, formatDiagram, buildDiagram } from './diagram.ts';
+import { isThrown, formatDiagram } from './diagram.ts';
 import { formatValue } from './format-value.ts';
 import { FINAL_CLIENT, formatCall } from './plan.ts';
 import type { Invocation, Run } from './run.ts';
@@ -63,6 +64,8 @@ export async function formatHeadline<S, I>(
       return describeHang(run, fault, 'it was still running at the step limit');
     case 'uncaught':
       return `uncaught error: ${String(fault.error)}`;
+    case 'invariant':
+      return `the invariant does not hold: ${String(fault.error)}`;
   }
 }
 
@@ -119,9 +122,10 @@ function describeExpected<S, I>(
     if (operation === undefined || operation.return === null || invocation === undefined) break;
     const next = model.step(state, operation.input, UNKNOWN);
     if (next === ILLEGAL) break;
-    if (!isDeepStrictEqual(outputOf(next), operation.output))
+    const checked = model.step(state, operation.input, operation.output);
+    if (checked === ILLEGAL)
       return ` With the calls in the order they returned, the first mismatch is ${describeCall(invocation.input)}: expected ${formatMismatch([outputOf(next)], operation.output)}.`;
-    state = next;
+    state = checked;
   }
   return '';
 }
@@ -205,7 +209,7 @@ function isLinearizableWith<S, I>(
 
 export interface FailureReport {
   readonly headline: string;
-  readonly run: Run;
+  readonly diagram: SequenceDiagram;
   readonly replay: string | null;
   /** The file in which the failure was saved, or null if it was not saved. */
   readonly file: string | null;
@@ -215,7 +219,7 @@ export interface FailureReport {
 
 export function createRaceError({
   headline,
-  run,
+  diagram,
   replay,
   file,
   seed,
@@ -229,12 +233,7 @@ export function createRaceError({
     file === null
       ? ''
       : `, or commit the saved failure: ${file}\nview: npx porcupine-ts page ${file}`;
-  const parts = [
-    headline,
-    formatDiagram(buildDiagram(run)),
-    ...notes,
-    `${replayHint}${savedFileHint}`,
-  ];
+  const parts = [headline, formatDiagram(diagram), ...notes, `${replayHint}${savedFileHint}`];
   return new RaceError(parts.join('\n\n'), replay);
 }
 

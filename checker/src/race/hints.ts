@@ -1,5 +1,7 @@
 /** Advice for searches that end without a reproducible failure or a pass. */
 
+import type { Run } from './run.ts';
+
 export const NOT_REPRODUCIBLE_HINT =
   'Replaying the same calls under the same schedule gave a different result. The scheduler controls only calls, `slow()` dependencies and timers. Check for other sources of nondeterminism, such as state shared between runs.';
 
@@ -11,3 +13,23 @@ export const TIMEOUT_HINT =
 
 export const describeIncompleteSearch = (runs: number): string =>
   `race: the exhaustive search is incomplete: no failure was found in ${runs} interleavings, but more remain. Raise \`runs\`, or use fewer calls.`;
+
+export const UNRECOVERABLE_HINT =
+  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk. If it may wait forever, describe that with `reference` or `model`.';
+
+/** Returns advice for the failures that are typical of services. */
+export function serviceHints(headline: string, { trace }: Run): string[] {
+  const hints: string[] = [];
+  const fault = trace.find(({ mishap }) => mishap !== null)?.turn.kind;
+  if (/could not serialize|deadlock (detected|found)/i.test(headline))
+    hints.push(
+      'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',
+    );
+  if (headline.startsWith('uncaught') && fault === 'question')
+    hints.push(
+      "A lost connection would end the process. With pg, add an 'error' listener to the pool and to each of its clients.",
+    );
+  if (headline.includes('but never does') && fault === 'answer')
+    hints.push('The request has no timeout in this process.');
+  return hints;
+}

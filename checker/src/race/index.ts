@@ -11,6 +11,8 @@ export type { Slow, SlowOptions } from './slow.ts';
 export type {
   CallOf,
   Calls,
+  CompletedCall,
+  ServiceOptions,
   ReferenceImplementation,
   /** @deprecated Use `ReferenceImplementation`. */
   ReferenceImplementation as Like,

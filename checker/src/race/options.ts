@@ -1,6 +1,7 @@
 /** Resolves deprecated option names and finds options that have no effect. */
 
 import type { MethodArbitraries } from './generate.ts';
+import type { Invariant } from './invariant.ts';
 import type { Call } from './plan.ts';
 import type { CallTiming, RaceOptions } from './types.ts';
 import { unknownOptions } from './unknown-options.ts';
@@ -9,6 +10,9 @@ const RACE_OPTIONS = [
   'object',
   'calls',
   'then',
+  'services',
+  'reset',
+  'invariant',
   'reference',
   'model',
   'input',
@@ -90,9 +94,10 @@ export function ignoredOptions(
  */
 export interface AnyRaceOptions extends Omit<
   RaceOptions<Record<string, () => unknown>>,
-  'calls' | 'then' | 'input' | 'exhaustive' | keyof typeof ALIASES
+  'calls' | 'then' | 'input' | 'invariant' | 'exhaustive' | keyof typeof ALIASES
 > {
   readonly calls: MethodArbitraries;
+  readonly invariant?: Invariant;
   readonly then?: MethodArbitraries;
   readonly exhaustive?: boolean | readonly (readonly Call[])[];
   readonly input?: (call: Call, when: CallTiming) => unknown;

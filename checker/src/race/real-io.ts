@@ -18,6 +18,10 @@ const STACK_DEPTH = 50;
 /** This module's directory, as it appears in stack traces. */
 const MODULE_DIRECTORY = new URL('.', import.meta.url).pathname;
 
+/** Frames of ES modules contain URLs, and frames of CommonJS modules contain paths. */
+export const isOwnFrame = (frame: string): boolean =>
+  frame.includes(MODULE_DIRECTORY) || frame.includes(decodeURI(MODULE_DIRECTORY));
+
 /** An I/O operation that the code under test started outside the scheduler's control. */
 export interface RealIo {
   /**
@@ -33,7 +37,7 @@ export interface RealIo {
 export class RealWorkError extends TypeError {
   constructor({ type, place }: RealIo) {
     super(
-      `race: the object does real I/O (${type}, at ${place}), which the scheduler cannot control. Pass the dependency that does the I/O, not the whole object, through \`slow(dependency, { real: true })\`, or replace it with a fake wrapped in \`slow(fake)\`.`,
+      `race: the object does real I/O (${type}, at ${place}), which the scheduler cannot control. List its database, server or directory in \`services\`. Or pass the dependency that does the I/O, not the whole object, through \`slow(dependency, { real: true })\`, or replace it with a fake wrapped in \`slow(fake)\`.`,
     );
   }
 }
@@ -68,11 +72,8 @@ export async function detectRealIo(run: () => Promise<unknown>): Promise<readonl
 
 function findUserFrame(stack = ''): string {
   const lines = stack.split('\n').slice(1);
-  // Frames of ES modules contain URLs, and frames of CommonJS modules contain paths.
   const isInternal = (line: string): boolean =>
-    /node:|AsyncHook\.init|\(<anonymous>\)/.test(line) ||
-    line.includes(MODULE_DIRECTORY) ||
-    line.includes(decodeURI(MODULE_DIRECTORY));
+    /node:|AsyncHook\.init|\(<anonymous>\)/.test(line) || isOwnFrame(line);
   const userFrame = lines.find((line) => !isInternal(line));
   return userFrame?.trim().replace(/^at /, '') ?? UNKNOWN_LOCATION;
 }

@@ -5,16 +5,20 @@
 
 import { types } from 'node:util';
 import type { HistoryEvent } from '../index.ts';
-import { sleepRealTime } from './event-loop.ts';
+import type { GeneratedValues } from './generated-values.ts';
+import type { Invariant } from './invariant.ts';
+import { checkInvariant } from './invariant.ts';
 import type { Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, argumentsOf, clientsOf, formatCall } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
+import { describeServerError, toPlainResult } from './service-results.ts';
+import { SETTLING_STEPS, STEPS_MAX, drain, runOption, settle } from './settle.ts';
 import type { KnownFacts, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
 import type { Schedule, Step, PendingEvent } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
 import { isThenable, unwrap } from './values.ts';
-import { SETUP_OWNER, ExecutedStep, World, untilIdle } from './world.ts';
+import { ExecutedStep, World, currentWorld, untilIdle } from './world.ts';
 
 /** The output recorded for a call that throws. `throws` is the error converted to a string. */
 export interface Thrown {
@@ -29,14 +33,23 @@ export interface Invocation {
 
 export type RunEvent = HistoryEvent<Invocation, unknown>;
 
-export interface Subject {
+/** Creates instances of the object under test, or of its reference implementation. */
+export interface ObjectFactory {
+  /** Restores the state that outlives an object. It is called before `make`. */
+  readonly prepare?: ((world: World, slow: Slow) => Promise<unknown>) | undefined;
   make(slow: Slow): unknown;
+  readonly knownFacts: KnownFacts;
+  /** Null unless the test has services. */
+  readonly generatedValues?: GeneratedValues | null;
+}
+
+export interface Subject extends ObjectFactory {
+  readonly invariant: Invariant | undefined;
   /**
    * Returns whether a result or error, such as "busy", is always allowed and means that the call
    * had no effect.
    */
   readonly mayRefuse: (outcome: unknown) => boolean;
-  readonly knownFacts: KnownFacts;
   /** Converts a result into the output that the model receives. */
   readonly capture: (result: unknown, object: object) => unknown;
   /** Called when a method returns after its run has ended. */
@@ -50,6 +63,8 @@ export interface Run {
   /** For each history event, the length of the trace when the event was recorded. */
   readonly tracePositions: readonly number[];
   readonly uncaughtErrors: readonly unknown[];
+  /** Why `invariant` does not hold, or null. */
+  readonly invariantError: string | null;
   /** The events that were still pending when the run ended. */
   readonly pendingEvents: readonly PendingEvent[];
   /** False if the run was stopped at the step limit. */
@@ -71,15 +86,6 @@ export interface Run {
   /** A real call that timed out and left a client waiting. */
   readonly timedOut: RealCall | null;
 }
-
-/** The default maximum number of scheduling steps in a run. */
-export const STEPS_MAX = 500;
-
-/** The approximate real time that the `object` factory may take. */
-const SETUP_TIMEOUT_MS = 4_000;
-
-/** The number of steps that background work may take before the final calls start. */
-const SETTLING_STEPS = 100;
 
 export async function execute(
   subject: Subject,
@@ -106,7 +112,9 @@ async function executeOnce(
   const clients = new Clients(subject, world, object);
   clients.begin(plan.calls);
   let hasFinished = await world.run(schedule, () => clients.activeCount === 0, stepsMax);
-  if (plan.last.length > 0 && hasFinished && clients.activeCount === 0) {
+  const isDone = (): boolean => hasFinished && clients.activeCount === 0;
+  if (isDone()) world.services?.heal();
+  if (isDone() && (plan.last.length > 0 || subject.invariant !== undefined)) {
     // Background work can race too, so it runs under the test's schedule first. Any remaining work
     // then finishes in the default order.
     await world.run(schedule, untilIdle, world.trace.length + SETTLING_STEPS);
@@ -118,22 +126,26 @@ async function executeOnce(
       world.trace.length + stepsMax,
     );
   }
-  const { trace, loose: uncaughtErrors, isReal, realCalls, faults } = world;
-  if (isReal && clients.activeCount === 0) {
-    // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
-    const isDrained = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
-    await world.run(defaultSchedule, isDrained, trace.length + SETTLING_STEPS);
-  }
+  // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
+  if (world.isReal && clients.activeCount === 0) await drain(world);
   clients.hasEnded = true;
+  const { isReal, realCalls, faults } = world;
+  // The invariant and the end of a run with services add steps that are not part of the report.
+  const trace = [...world.trace];
   const { looked: hasReadClock, drew: hasUsedRandomness, waited: hasSetTimer } = world;
   const { history, tracePositions } = clients;
   const pendingEvents = [...world.pending];
+  const invariantError =
+    subject.invariant !== undefined && isDone()
+      ? await checkInvariant(subject.invariant, world, object, history)
+      : null;
   return {
     plan: new RecordedPlan(plan, trace, pendingEvents),
     trace,
     history,
     tracePositions,
-    uncaughtErrors,
+    uncaughtErrors: [...world.loose],
+    invariantError,
     pendingEvents,
     hasFinished,
     hasReadClock,
@@ -148,10 +160,6 @@ async function executeOnce(
     timedOut: clients.activeCount > 0 ? realCalls.timedOut : null,
   };
 }
-
-/** Runs background work in the default order until it finishes or reaches the step limit. */
-export const settle = (world: World): Promise<boolean> =>
-  world.run(defaultSchedule, untilIdle, world.trace.length + SETTLING_STEPS);
 
 /**
  * A plan with the event order that a run actually followed. The order is computed lazily, because
@@ -199,33 +207,15 @@ export const hasNewestObject = (world: World): boolean => world === newestWorld;
  * finishes.
  */
 export async function createObject(
-  { make, knownFacts }: Pick<Subject, 'make' | 'knownFacts'>,
+  { prepare, make, knownFacts }: ObjectFactory,
   world: World,
 ): Promise<object> {
   newestWorld = world;
-  let object: unknown;
-  let error: { readonly thrown: unknown } | undefined;
-  let isSettled = false;
-  const creation = world.inside(SETUP_OWNER, async () => make(createSlow(world, knownFacts)));
-  creation.then(
-    (value) => {
-      object = value;
-      isSettled = true;
-    },
-    (thrown: unknown) => {
-      error = { thrown };
-      isSettled = true;
-    },
-  );
-  await world.run(defaultSchedule, () => isSettled, STEPS_MAX);
-  // The factory may do real I/O, such as opening a file.
-  for (let ms = 1; !isSettled && ms < SETUP_TIMEOUT_MS; ms *= 2) {
-    await sleepRealTime(ms);
-    await world.run(defaultSchedule, () => isSettled, STEPS_MAX);
-  }
-  if (error !== undefined) throw error.thrown;
-  if (!isSettled)
-    throw new TypeError('race: the promise returned by `object` did not settle in time');
+  const slow = createSlow(world, knownFacts);
+  if (prepare !== undefined) await prepare(world, slow);
+  const outcome = await runOption(world, 'object', () => make(slow));
+  if (outcome.status === 'rejected') throw outcome.reason;
+  const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);
 }
@@ -241,7 +231,14 @@ export async function invokeMethod(
   if (typeof fn !== 'function') throw new TypeError(`race: the object has no method ${method}`);
   const result: unknown = Reflect.apply(fn, object, argumentsOf(plannedCall.call));
   onReturn?.(result);
-  return result;
+  const world = currentWorld();
+  if (!world?.services) return result;
+  world.activeCalls++;
+  try {
+    return await toPlainResult(await result);
+  } finally {
+    world.activeCalls--;
+  }
 }
 
 export const toThrown = (error: unknown): Thrown => ({ throws: String(error) });
@@ -304,24 +301,34 @@ class Clients {
     // Final calls run without contention, so `mayRefuse` does not apply to them.
     const isRefusal = (outcome: unknown): boolean =>
       plannedCall.client !== FINAL_CLIENT && this.#subject.mayRefuse(outcome);
+    const { services, trace } = this.#world;
+    let outcome: unknown;
+    let output: unknown;
+    let note: string | undefined;
     try {
       const result = await invokeMethod(this.#object, plannedCall, this.#noteSuspension);
-      const output = this.#subject.capture(result, this.#object);
-      if (this.hasEnded) this.#subject.onLateReturn(plannedCall.call[0]);
-      this.#record({
-        process,
-        type: isRefusal(unwrap(result)) ? 'fail' : 'ok',
-        time: this.#world.nowMs,
-        output,
-      });
-      return process;
+      outcome = unwrap(result);
+      output = this.#subject.capture(result, this.#object);
+      if (services !== null) note = describeServerError(output);
+      else if (this.hasEnded) this.#subject.onLateReturn(plannedCall.call[0]);
     } catch (error) {
-      const output = toThrown(error);
-      const hadFault = this.#world.trace.slice(startStep).some(({ mishap }) => mishap !== null);
-      const type = isRefusal(error) ? 'fail' : hadFault ? 'info' : 'ok';
-      this.#record({ process, type, time: this.#world.nowMs, output, note: output.throws });
-      return type === 'info' ? this.#nextProcessId++ : process;
+      outcome = error;
+      output = toThrown(error);
+      note = String(error);
     }
+    this.#subject.generatedValues?.observe([plannedCall.call[0], output], this.#world);
+    // A lost connection can also make later calls fail.
+    const hadFault = (): boolean =>
+      trace.slice(services === null ? startStep : 0).some(({ mishap }) => mishap !== null);
+    const type = isRefusal(outcome) ? 'fail' : note !== undefined && hadFault() ? 'info' : 'ok';
+    this.#record({
+      process,
+      type,
+      time: this.#world.nowMs,
+      output,
+      ...(note !== undefined && { note }),
+    });
+    return type === 'info' ? this.#nextProcessId++ : process;
   }
 
   /** An async method that never awaits counts as synchronous: its promise is already settled. */

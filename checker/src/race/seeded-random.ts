@@ -12,6 +12,12 @@ const BYTE = 256;
 
 type WebCrypto = typeof globalThis.crypto;
 
+/** A service keeps data between runs, so repeated UUIDs and tokens would collide there. */
+function seededWorld(): World | undefined {
+  const world = currentWorld();
+  return world?.services === null ? world : undefined;
+}
+
 function fill(world: World, bytes: Uint8Array): void {
   for (let index = 0; index < bytes.length; index++) bytes[index] = Math.floor(world.draw() * BYTE);
 }
@@ -35,7 +41,7 @@ function replaceWebCrypto(replacements: Replacements): void {
     'randomUUID',
     (original) =>
       function randomUUID(this: WebCrypto) {
-        const world = currentWorld();
+        const world = seededWorld();
         return world === undefined ? original.call(this) : uuid(world);
       },
   );
@@ -44,7 +50,7 @@ function replaceWebCrypto(replacements: Replacements): void {
     'getRandomValues',
     (original) =>
       function getRandomValues<T>(this: WebCrypto, target: T): T {
-        const world = currentWorld();
+        const world = seededWorld();
         if (world === undefined) return original.call(this, target as never) as T;
         fill(world, viewOf(target as ArrayBufferView));
         return target;
@@ -56,7 +62,7 @@ export function replaceRandomness(replacements: Replacements): void {
   replacements.replace(Math, 'random', (original) => () => currentWorld()?.draw() ?? original());
   replaceWebCrypto(replacements);
   replacements.replace(crypto, 'randomUUID', (original) => (options) => {
-    const world = currentWorld();
+    const world = seededWorld();
     return world === undefined ? original(options) : uuid(world);
   });
   replacements.replace(
@@ -64,7 +70,7 @@ export function replaceRandomness(replacements: Replacements): void {
     'randomBytes',
     (original) =>
       ((size: number, done?: (...args: unknown[]) => void) => {
-        const world = currentWorld();
+        const world = seededWorld();
         if (world === undefined) return Reflect.apply(original as never, crypto, [size, done]);
         const bytes = Buffer.alloc(size);
         fill(world, bytes);
@@ -78,7 +84,7 @@ export function replaceRandomness(replacements: Replacements): void {
     'randomInt',
     (original) =>
       ((...args: unknown[]) => {
-        const world = currentWorld();
+        const world = seededWorld();
         const bounds = args.filter((argument): argument is number => typeof argument === 'number');
         if (world === undefined) return Reflect.apply(original as never, crypto, args);
         const [min, max] =
@@ -95,7 +101,7 @@ export function replaceRandomness(replacements: Replacements): void {
     'randomFillSync',
     (original) =>
       ((target: ArrayBufferView | ArrayBufferLike, ...range: number[]) => {
-        const world = currentWorld();
+        const world = seededWorld();
         if (world === undefined)
           return Reflect.apply(original as never, crypto, [target, ...range]);
         // For a typed array, the offset and size count elements rather than bytes.

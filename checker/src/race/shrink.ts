@@ -32,6 +32,8 @@ export interface ShrinkContext {
   ): AsyncIterable<readonly PlannedCall[]>;
   /** Returns the random schedule for a seed. */
   randomSchedule(seed: number): Schedule;
+  /** The time limit for shrinking a run with real I/O, in milliseconds. */
+  readonly realMsMax: number;
 }
 
 /**
@@ -39,12 +41,10 @@ export interface ShrinkContext {
  * current schedule.
  */
 const ALTERNATIVE_SCHEDULES = 50;
+const REAL_ALTERNATIVE_SCHEDULES = 8;
 
 /** The shrinking budget, in scheduling steps summed over all runs. */
 const STEPS_MAX = 100_000;
-
-/** Runs with real I/O can take seconds each, so shrinking them also has a time limit. */
-const REAL_MS_MAX = 3_000;
 
 export async function shrink(context: ShrinkContext, original: FailedRun): Promise<FailedRun> {
   const shrinker = new Shrinker(context, original);
@@ -94,7 +94,7 @@ class Shrinker {
   }
 
   get #isOutOfTime(): boolean {
-    return this.best.run.isReal && realNow() - this.#startMs > REAL_MS_MAX;
+    return this.best.run.isReal && realNow() - this.#startMs > this.#context.realMsMax;
   }
 
   get size(): number {
@@ -118,7 +118,8 @@ class Shrinker {
     const allCalls = [...calls, ...last];
     for (const removedCall of allCalls) {
       const plan = this.#planWithCalls(allCalls.filter((call) => call !== removedCall));
-      for (let seed = 0; seed < ALTERNATIVE_SCHEDULES; seed++) {
+      const count = this.best.run.isReal ? REAL_ALTERNATIVE_SCHEDULES : ALTERNATIVE_SCHEDULES;
+      for (let seed = 0; seed < count; seed++) {
         if (await this.#acceptIfSmaller(plan, this.#context.randomSchedule(seed))) return;
       }
     }

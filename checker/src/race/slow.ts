@@ -3,12 +3,13 @@
  * when each request and response is delivered.
  */
 
-import { validateRequestFaults, validateOptionTypes } from './validate.ts';
+import { validateFaults, validateOptionTypes } from './validate.ts';
 import { Channel } from './channel.ts';
 import { Dependency } from './dependency.ts';
 import { Discoveries } from './discoveries.ts';
 import { unknownOptions } from './unknown-options.ts';
 import type { RequestFault } from './pending-event.ts';
+import { REQUEST_FAULTS } from './pending-event.ts';
 import type { Method } from './values.ts';
 import { isReference } from './values.ts';
 import type { World } from './world.ts';
@@ -87,7 +88,11 @@ export function createSlow(world: World, knownFacts: KnownFacts): Slow {
     const occurrence = (names.get(baseName) ?? 0) + 1;
     names.set(baseName, occurrence);
     const name = occurrence === 1 ? baseName : `${baseName}${occurrence}`;
-    const faults = validateRequestFaults(fails === true ? ['refused', 'lost'] : fails || []);
+    const faults = validateFaults(
+      fails === true ? ['refused', 'lost'] : fails || [],
+      REQUEST_FAULTS,
+      'slow',
+    );
     const countFaults = (count: number): void =>
       void world.faults.set(baseName, (world.faults.get(baseName) ?? 0) + count);
     if (faults.length > 0) countFaults(0);

@@ -4,13 +4,14 @@
  */
 
 import { adoptNativeTimers } from './clock/adopt.ts';
-import type { Alarm, VirtualClock } from './clock/clock.ts';
+import type { Alarm, CurrentClock, VirtualClock } from './clock/clock.ts';
 import { replaceReadings } from './clock/readings.ts';
 import { replaceTimers } from './clock/timers.ts';
+import { realNow } from './real-calls.ts';
 import { Replacements } from './replacements.ts';
 import type { PendingEvent } from './pending-event.ts';
 import type { World } from './world.ts';
-import { currentWorld } from './world.ts';
+import { currentWorld, outsideSimulation } from './world.ts';
 
 /** A sequence of immediates in which each one scheduled the next. */
 interface Chain {
@@ -35,8 +36,8 @@ const chainDurationMs = (length: number): number =>
 
 class WorldClock implements VirtualClock {
   /** A fixed date keeps replays exact. */
-  readonly epochMs = Date.UTC(2025, 0, 1);
-  readonly uptimeMs = 60_000;
+  readonly epochMs: number = Date.UTC(2025, 0, 1);
+  readonly uptimeMs: number = 60_000;
   readonly timersById: VirtualClock['timersById'] = new Map();
   readonly #world: World;
   readonly #chains = new Map<PendingEvent | undefined, Chain>();
@@ -44,6 +45,11 @@ class WorldClock implements VirtualClock {
 
   constructor(world: World) {
     this.#world = world;
+    if (world.services === null) return;
+    // Services compare the application's times with their own clocks. Another seed shifts the clock,
+    // which reveals the results that contain it.
+    this.epochMs = (Math.floor(outsideSimulation(() => Date.now()) / 1000) + world.seed - 1) * 1000;
+    this.uptimeMs = Math.floor(realNow());
   }
 
   now(): number {
@@ -107,6 +113,10 @@ function currentClock(): VirtualClock | undefined {
   return clocks.get(world);
 }
 
+/** A driver's timers outlive a run, so they must not become events of one. */
+const currentTimerClock: CurrentClock = (isImmediate = false) =>
+  currentWorld()?.services?.usesRealTimers(isImmediate) === true ? undefined : currentClock();
+
 // A saved `Date.now` or a subclass of `Date` cannot be intercepted later, so the functions that read the
 // time are wrapped on import. Outside a race they call the originals.
 const permanent = new Replacements();
@@ -115,10 +125,10 @@ permanent.publish();
 
 /** Turns virtual time on until `replacements` is undone. */
 export function replaceTime(replacements: Replacements): void {
-  replaceTimers(replacements, currentClock);
+  replaceTimers(replacements, currentTimerClock);
   // A test runner's fake timers may have displaced the permanent wrappers.
   replaceReadings(replacements, currentClock);
-  replacements.onUndo(adoptNativeTimers(currentClock));
+  replacements.onUndo(adoptNativeTimers(currentTimerClock));
   isRacing = true;
   replacements.onUndo(() => (isRacing = false));
 }

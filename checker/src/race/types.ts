@@ -53,6 +53,42 @@ export interface CallTiming {
   readonly answeredMs: number | null;
 }
 
+/** A service with options. */
+export interface ServiceOptions {
+  /** The URL of a server, the path of a directory, or an embedded database such as PGlite. */
+  readonly url: string | object | undefined;
+  /** The service's name in failure reports. Default: `pg`, `mysql`, `redis`, `http`, `fs` or `db`. */
+  readonly name?: string;
+  /**
+   * The faults to inject, at most one in each run. The connection is lost before a `refused` request
+   * is executed, and after a `lost` request is executed. An `unanswered` request is executed, but its
+   * response is held back until all clients have finished. `true` means `['refused', 'lost']`.
+   * Default: `false`.
+   */
+  readonly fails?: boolean | readonly ('refused' | 'lost' | 'unanswered')[];
+  /** Allows an address other than a loopback address. Default: `false`. */
+  readonly allowRemote?: boolean;
+  /**
+   * How long to wait for a request that no lock blocks, and for `reset`, in milliseconds. After that
+   * the result is inconclusive. Default: `30000`.
+   */
+  readonly timeoutMs?: number;
+}
+
+/** A call of the run that `invariant` checks. */
+export interface CompletedCall {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  /**
+   * `refused` means that `mayRefuse` accepted the outcome. `unknown` means that the call failed after
+   * an injected fault, so it may or may not have taken effect.
+   */
+  readonly status: 'returned' | 'threw' | 'refused' | 'unknown';
+  readonly result?: unknown;
+  /** The thrown error, converted to a string. */
+  readonly error?: string;
+}
+
 /** The options of `race()`. */
 export interface RaceOptions<C extends object, I = unknown> {
   /**
@@ -62,6 +98,18 @@ export interface RaceOptions<C extends object, I = unknown> {
   readonly object: (slow: Slow) => C | Promise<C>;
   /** The methods to call, each with one fast-check arbitrary per argument. */
   readonly calls: Calls<NoInfer<C>>;
+  /**
+   * The real services whose requests the scheduler orders, without `slow`: PostgreSQL, MySQL, Redis
+   * and HTTP URLs, directories, and embedded databases. Requires `reset`. Default: none.
+   */
+  readonly services?: readonly (ServiceOptions | ServiceOptions['url'])[];
+  /** Restores the data that outlives an object. It is called before `object`. Default: none. */
+  readonly reset?: () => unknown;
+  /**
+   * Checks the data after each run. It fails by throwing or by returning false. Results are then
+   * compared only if `reference` or `model` is set. Default: none.
+   */
+  readonly invariant?: (object: NoInfer<C>, calls: readonly CompletedCall[]) => unknown;
   /**
    * Creates a reference implementation that returns the correct results when called sequentially.
    * Its clock shows the invocation time of each call. Default: a fresh instance of the object under
@@ -102,7 +150,7 @@ export interface RaceOptions<C extends object, I = unknown> {
   readonly clients?: number;
   /**
    * The number of runs. Default: `1000`, or as many as fit in 1.5 seconds if that is fewer. With
-   * `exhaustive`, the default limit is `100000`.
+   * `services`, it is `300`, or as many as fit in 2.5 seconds, but at least 20. With `exhaustive`, the default limit is `100000`.
    */
   readonly runs?: number;
   /** The integer seed for generating cases and schedules. Default: a new random seed each time. */
@@ -120,7 +168,8 @@ export interface RaceOptions<C extends object, I = unknown> {
   readonly exhaustive?: boolean | readonly (readonly CallOf<NoInfer<C>>[])[];
   /**
    * The maximum delay of a request or response, in milliseconds of virtual time. Default: delays of
-   * up to `60000` are injected, and any timer may fire before a pending message is delivered.
+   * up to `60000` are injected, and any timer may fire before a pending message is delivered. With
+   * `services`, the default is `100`.
    */
   readonly lateMs?: number;
   /**

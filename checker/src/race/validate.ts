@@ -7,8 +7,6 @@ import { formatValue } from './format-value.ts';
 import type { MethodArbitraries } from './generate.ts';
 import { FINAL_CLIENT, clientLetter } from './plan.ts';
 import type { Plan } from './plan.ts';
-import { REQUEST_FAULTS } from './pending-event.ts';
-import type { RequestFault } from './pending-event.ts';
 
 interface UncheckedOptions {
   readonly object: unknown;
@@ -21,6 +19,8 @@ interface UncheckedOptions {
   readonly seed?: number;
   readonly exhaustive?: unknown;
   readonly keep?: unknown;
+  readonly services?: unknown;
+  readonly reset?: unknown;
 }
 
 /** Each client is identified by a letter, and the last letter is reserved for the final calls. */
@@ -62,7 +62,11 @@ export function validateRaceOptions({
   if (!Number.isInteger(seed))
     throw optionError(`\`seed\` must be an integer, not ${String(seed)}`);
   validateOptionTypes(otherOptions, OPTION_TYPES);
-  const { exhaustive = false, keep = false } = otherOptions;
+  const { exhaustive = false, keep = false, services, reset } = otherOptions;
+  if (services !== undefined && reset === undefined)
+    throw optionError(
+      "`services` needs `reset`, a function that restores the data before each run, such as () => pool.query('truncate bookings')",
+    );
   if (keep !== false && typeof keep !== 'string')
     throw optionError(`\`keep\` must be a directory path or false, not ${formatValue(keep)}`);
   if (
@@ -76,6 +80,8 @@ export function validateRaceOptions({
 
 const OPTION_TYPES = {
   input: 'function',
+  reset: 'function',
+  invariant: 'function',
   mayRefuse: 'function',
   inMemory: 'boolean',
   allowInconclusive: 'boolean',
@@ -128,7 +134,7 @@ const hasMethod = (value: unknown, name: string): boolean =>
   typeof Reflect.get(Object(value), name) === 'function';
 
 /** Lists own and inherited methods, except those of `Object`, without invoking getters. */
-function listMethods(object: object | null): string[] {
+export function listMethods(object: object | null): string[] {
   if (object === null) return [];
   const own = Object.entries(Object.getOwnPropertyDescriptors(object))
     .filter(([name, { value }]) => typeof value === 'function' && !(name in Object.prototype))
@@ -174,18 +180,22 @@ export function validatePlanMethods(
   );
 }
 
-/** Validates the `fails` option of `slow()`. Throws a TypeError for an unknown fault. */
-export function validateRequestFaults(fails: readonly unknown[]): readonly RequestFault[] {
+/** Validates the `fails` option. Throws a TypeError for an unknown fault. */
+export function validateFaults<F>(
+  fails: readonly unknown[],
+  valid: readonly F[],
+  owner: string,
+): readonly F[] {
   if (!Array.isArray(fails))
     throw optionError(
       `\`fails\` must be true or a list such as ['lost'], not ${formatValue(fails)}`,
-      'slow',
+      owner,
     );
-  const unknown: unknown = fails.find((fault) => !REQUEST_FAULTS.includes(fault as RequestFault));
-  if (unknown === undefined) return fails as readonly RequestFault[];
+  const unknown: unknown = fails.find((fault) => !valid.includes(fault as F));
+  if (unknown === undefined) return fails as readonly F[];
   throw optionError(
-    `\`fails\` contains the unknown fault ${String(unknown)}. Valid faults: ${REQUEST_FAULTS.join(', ')}`,
-    'slow',
+    `\`fails\` contains the unknown fault ${String(unknown)}. Valid faults: ${valid.join(', ')}`,
+    owner,
   );
 }
 

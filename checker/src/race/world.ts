@@ -49,6 +49,19 @@ const scopeStorage = new AsyncLocalStorage<Scope | undefined>();
 /** Returns the `World` of the calling code, or undefined outside a simulation. */
 export const currentWorld = (): World | undefined => scopeStorage.getStore()?.world;
 
+/** Calls `run` in real time, as code that belongs to no run. */
+export const outsideSimulation = <T>(run: () => T): T => scopeStorage.run(undefined, run);
+
+/** The real services, such as databases, whose messages are events of a run. */
+export interface RealServices {
+  /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */
+  settle(world: World, isWaiting: () => boolean): Promise<void>;
+  /** Injects no further faults in this run, and delivers the responses that were held back. */
+  heal(): void;
+  /** Returns whether the calling code keeps real timers, as a database driver does. */
+  usesRealTimers(isImmediate: boolean): boolean;
+}
+
 /** Describes an event to schedule. `World.add` assigns its name, owner and creation time. */
 export interface EventSpec {
   readonly kind: TurnKind;
@@ -183,6 +196,11 @@ export class World {
   readonly faults = new Map<string, number>();
   /** A method that saved a mutable instance which several calls had loaded without a copy. */
   sharedRow: string | null = null;
+  services: RealServices | null = null;
+  /** The number of unfinished calls. It is counted only in a run with services. */
+  activeCalls = 0;
+  /** For each value of an auto-increment column, the calls that have received it. */
+  readonly generatedIds = new Map<string, Set<string>>();
   #pending: PendingEvent[] = [];
   #randomCount = 0;
   #clockReads = 0;
@@ -211,6 +229,11 @@ export class World {
   /** The ID of the call whose code is running. */
   get owner(): string {
     return scopeStorage.getStore()?.owner ?? '';
+  }
+
+  /** The ID of the call that caused the latest step. */
+  get stepOwner(): string {
+    return this.#owner;
   }
 
   get pending(): readonly PendingEvent[] {
@@ -261,7 +284,7 @@ export class World {
    */
   outside(run: () => unknown, call: RealCall = this.realCalls.create('', this.owner)): unknown {
     this.isReal = true;
-    const result = scopeStorage.run(undefined, run);
+    const result = outsideSimulation(run);
     if (isThenable(result) && thenableKind(result) !== 'lazy') this.realCalls.track(call, result);
     return result;
   }
@@ -303,6 +326,8 @@ export class World {
     for (;;) {
       await drainMicrotasks();
       if (this.isReal) await this.#waitForRealIo(isOver);
+      if (this.services !== null)
+        await this.services.settle(this, () => isOver !== untilIdle && !isOver());
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
@@ -311,10 +336,9 @@ export class World {
       if (choice.turn.kind === 'timer')
         await runOutsideMicrotasks(() => this.#executeStep(choice, null));
       else this.#executeStep(choice, null);
-      for (
-        let joined = forcesFairness ? null : this.#chooseOverlappingEvent(schedule);
-        joined !== null;
-      ) {
+      // Drivers batch the requests of one tick, which would then belong to several calls.
+      const isAlone = forcesFairness || this.services !== null;
+      for (let joined = isAlone ? null : this.#chooseOverlappingEvent(schedule); joined !== null;) {
         // Real I/O advances in turns of the event loop, not in microtasks.
         const isIo = this.isReal && joined.turn.kind === 'question';
         for (let tick = 0; tick < joined.ticks; tick++) await (isIo ? sleepRealTime(0) : null);
@@ -380,7 +404,7 @@ export class World {
     const previousMs = this.nowMs;
     this.nowMs = Math.max(
       previousMs,
-      turn.dueMs ?? Math.min(previousMs + lateMs, this.#firstTimerMs()),
+      turn.dueMs ?? Math.min(previousMs + lateMs, this.firstTimerMs),
     );
     this.#owner = turn.owner;
     const delayMs = turn.dueMs === null ? this.nowMs - previousMs : 0;
@@ -392,7 +416,7 @@ export class World {
     }
   }
 
-  #firstTimerMs(): number {
+  get firstTimerMs(): number {
     return this.#pending.reduce(
       (earliestMs, { dueMs }) => Math.min(earliestMs, dueMs ?? Infinity),
       Infinity,
@@ -411,7 +435,7 @@ export class World {
     ) {
       if (!(await realCalls.waitForRunning())) {
         if (canContinue()) return;
-        const timerMs = this.#firstTimerMs() - this.nowMs;
+        const timerMs = this.firstTimerMs - this.nowMs;
         if (!(await realCalls.waitWhileIdle(timerMs, isOver !== untilIdle))) return;
       }
       await drainMicrotasks();

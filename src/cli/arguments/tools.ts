@@ -41,6 +41,7 @@ function addInit(program: Command, context: Context): void {
         'template: an in-process object (object), a server (http, postgres), a cluster (redis, etcd) or a Maelstrom node (maelstrom)',
       ).choices([
         'object',
+        'service',
         'http',
         'redis',
         'redis-failover',

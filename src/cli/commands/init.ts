@@ -1,8 +1,7 @@
 // `linlab init` copies a runnable example system into the working directory for the user to adapt.
 
-import { chmodSync, copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Context } from '../io/context.ts';
 import { CliError } from '../io/errors.ts';
 import type { Io } from '../io/io.ts';
@@ -12,7 +11,7 @@ import { writeText } from '../io/files.ts';
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
 /** Matches the name of an imported package other than linlab. */
-const OTHER_PACKAGE = /(?<= from ')(?!linlab')[\w-]+(?=';)/g;
+const OTHER_PACKAGE = /(?<= from ')(?!linlab')(@[\w-]+\/)?[\w-]+(?=';)/g;
 
 interface Template {
   readonly file: string;
@@ -26,6 +25,8 @@ interface Template {
    * `run --system`.
    */
   readonly subcommand?: string;
+  /** The program that runs the file in place of linlab. */
+  readonly program?: string;
 }
 
 /**
@@ -38,6 +39,15 @@ export const TEMPLATES = {
     extraFiles: [],
     description: 'an in-process cache with a race condition that linlab finds',
     flags: '--cases 200',
+  },
+  service: {
+    file: 'seats.test.mjs',
+    extraFiles: ['seats.mjs', 'seats-db.mjs'],
+    description:
+      'a service that sells a seat twice, on PGlite or on the PostgreSQL of DATABASE_URL',
+    flags: '',
+    program: 'node',
+    subcommand: '--test',
   },
   http: {
     file: 'hasty-store.ts',
@@ -111,18 +121,20 @@ export function initCommand({ io }: Context, name: TemplateName): void {
     description,
     flags,
     subcommand = 'run --system',
+    program = io.command,
   }: Template = TEMPLATES[name];
-  for (const fileName of [file, ...extraFiles]) requireNewFile(io, fileName);
-  const source = readFileSync(new URL(file, EXAMPLES), 'utf8');
-  writeText(io, file, source);
+  const files = [file, ...extraFiles];
+  for (const fileName of files) requireNewFile(io, fileName);
+  const sources = files.map((fileName) => {
+    const source = readFileSync(new URL(fileName, EXAMPLES), 'utf8');
+    writeText(io, fileName, source);
+    return source;
+  });
   // Published packages do not preserve the executable bit.
   if (name === 'maelstrom') chmodSync(resolve(io.cwd, file), 0o755);
-  for (const fileName of extraFiles) {
-    copyFileSync(fileURLToPath(new URL(fileName, EXAMPLES)), resolve(io.cwd, fileName));
-  }
-  print(io, `${[file, ...extraFiles].join(' and ')}: ${description}`);
-  const packages = [...new Set(source.match(OTHER_PACKAGE))];
+  print(io, `${files.join(' and ')}: ${description}`);
+  const packages = [...new Set(sources.join('\n').match(OTHER_PACKAGE))];
   if (packages.length > 0) print(io, `install first:   npm install ${packages.join(' ')}`);
-  print(io, `run the example: ${io.command} ${subcommand} ./${file} ${flags}`);
+  print(io, `run the example: ${program} ${subcommand} ./${file} ${flags}`.trimEnd());
   print(io, `then edit ${file} to test your own system`);
 }

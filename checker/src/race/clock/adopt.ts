@@ -30,16 +30,16 @@ interface NativeImmediate extends NodeJS.Immediate {
   readonly _destroyed: boolean;
 }
 
-const TIMER_FRAME = /^node:(timers|internal\/(timers|async_hooks|abort_controller))/;
+export const TIMER_FRAME = /^node:(timers|internal\/(timers|async_hooks|abort_controller))/;
 
 /** Timers of Node and of the test runner guard real I/O, so they must not expire early. */
 const INFRASTRUCTURE_FRAME = /^node:|node_modules[\\/]@?vitest[\\/]/;
 
 /** Enough to reach past Node's timer frames. */
-const FRAMES_MAX = 10;
+const FRAMES_MAX = 16;
 
 /** Returns the files on the stack below `top`, innermost first. */
-function callerFiles(top: (...args: never[]) => void): string[] {
+export function callerFiles(top: (...args: never[]) => void): string[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.stackTraceLimit = FRAMES_MAX;
   Error.prepareStackTrace = (_, frames) => frames.flatMap((frame) => frame.getFileName() ?? []);
@@ -93,7 +93,7 @@ function adoptImmediate(clock: VirtualClock, native: NativeImmediate, hasHandle:
 export function adoptNativeTimers(current: CurrentClock): () => void {
   function init(_id: number, type: string, _trigger: number, resource: object): void {
     if (type !== 'Timeout' && type !== 'Immediate') return;
-    const clock = current();
+    const clock = current(type === 'Immediate');
     if (clock === undefined || typeof Reflect.get(resource, `_on${type}`) !== 'function') return;
     // `refresh()` reports an expired timer again. That timer belongs to code in real time.
     if (typeof Reflect.get(resource, '_idleStart') === 'number') return;

@@ -31,4 +31,4 @@ export interface VirtualClock {
 }
 
 /** Returns the clock of the calling code, or undefined if that code runs in real time. */
-export type CurrentClock = () => VirtualClock | undefined;
+export type CurrentClock = (isImmediate?: boolean) => VirtualClock | undefined;

@@ -17,9 +17,10 @@ export function createRoute(replacements: Replacements, current: CurrentClock): 
   return (owner, name, virtual) => {
     // Browser-like test environments remove some globals, such as setImmediate.
     if (typeof Reflect.get(owner, name) !== 'function') return;
+    const isImmediate = name.endsWith('Immediate') || name === 'yield';
     replacements.replace(owner as Record<string, Callback>, name, (native) => {
       function routed(this: unknown, ...args: unknown[]): unknown {
-        const clock = current();
+        const clock = current(isImmediate);
         const result = clock === undefined ? NATIVE : virtual(clock, ...(args as never[]));
         return result === NATIVE ? native.apply(this, args) : result;
       }

@@ -1,0 +1,239 @@
+/** Confirms, shrinks, saves and throws a failure. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { operationsOf } from '../index.ts';
+import { buildDiagram } from './diagram.ts';
+import { InconclusiveError } from './evidence.ts';
+import { RaceError, createRaceError, formatHeadline } from './failure.ts';
+import type { CaseGenerator } from './generate.ts';
+import {
+  NOT_REPRODUCIBLE_HINT,
+  REAL_TIMING_HINT,
+  TIMEOUT_HINT,
+  UNRECOVERABLE_HINT,
+  serviceHints,
+} from './hints.ts';
+import type { AnyRaceOptions } from './options.ts';
+import { realNow } from './real-calls.ts';
+import { RealWorkError, detectRealIo } from './real-io.ts';
+import { serializePlan } from './replay-string.ts';
+import { RETURN_DATA_HINT, hasIdentity, isLazy } from './results.ts';
+import type { Run } from './run.ts';
+import type { Runner } from './runner.ts';
+import { TimedOutError } from './runner.ts';
+import { failureFilePath, saveFailure } from './saved-failures.ts';
+import type { Services } from './services/services.ts';
+import { UnrecoverableError } from './services/services.ts';
+import { StalledError } from './services/wait.ts';
+import type { FailedRun } from './shrink.ts';
+import { shrink } from './shrink.ts';
+
+/** Real I/O has its own timing, so a failure gets several attempts to repeat. */
+export const REAL_REPEATS = 5;
+
+/** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
+const SHRINK_MS = { min: 1_000, max: 3_000 } as const;
+/** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
+const TEST_MS = 4_000;
+
+export class FailureReporter {
+  /** The file in which a failure is saved, or null. */
+  readonly file: string | null;
+  readonly #test: AnyRaceOptions;
+  readonly #name: string | null;
+  readonly #runner: Runner;
+  readonly #cases: CaseGenerator;
+  readonly #startMs = realNow();
+
+  constructor(test: AnyRaceOptions, name: string | null, runner: Runner, cases: CaseGenerator) {
+    const { keep = 'race-failures' } = test;
+    this.file = keep === false || name === null ? null : failureFilePath(keep, name);
+    this.#test = test;
+    this.#name = name;
+    this.#runner = runner;
+    this.#cases = cases;
+  }
+
+  /** Throws an error that shows the shrunk failure. It returns only if a run with services does not repeat. */
+  async report(original: FailedRun, runNumber: number | null): Promise<void> {
+    const { services, oracle, seed, evidence } = this.#runner;
+    if (services === null) {
+      await this.#assertDeterministicModel(original);
+      await this.#assertReproducible(original);
+    }
+    const minimal =
+      services === null
+        ? await this.#shrink(original)
+        : await this.#confirmAndShrink(services, original);
+    if (minimal === null) {
+      evidence.unrepeatedFailure ??= await formatHeadline(
+        { ...oracle, outputOf: undefined },
+        original,
+      );
+      return;
+    }
+    // Explaining a violation runs the service again, which may have become unavailable.
+    const headline = await formatHeadline(oracle, minimal).catch((error: unknown) => {
+      if (services === null) throw error;
+      return 'not linearizable: no valid sequential order of these calls produces these results.';
+    });
+    const notes = runNumber === null ? [] : [`Found in run ${runNumber} of seed ${seed}.`];
+    throw this.#createError(minimal.run, headline, notes, this.file);
+  }
+
+  /** Like `report`, but neither shrinks nor saves the failure. */
+  async reportReplay(failure: FailedRun): Promise<void> {
+    const { services, oracle, evidence } = this.#runner;
+    const traced = services === null ? failure : await this.#trace(services, failure);
+    if (traced !== null)
+      throw this.#createError(traced.run, await formatHeadline(oracle, traced), []);
+    evidence.unrepeatedFailure = await formatHeadline({ ...oracle, outputOf: undefined }, failure);
+  }
+
+  /** Converts an error that ended the search into the one that the user sees. */
+  async explain(error: unknown): Promise<unknown> {
+    const { services, lastHang, oracle, evidence } = this.#runner;
+    if (error instanceof TimedOutError)
+      return this.#createError(error.run, error.message, [TIMEOUT_HINT]);
+    if (error instanceof UnrecoverableError && lastHang !== null)
+      return this.#createError(
+        lastHang.run,
+        await formatHeadline(oracle, lastHang),
+        [UNRECOVERABLE_HINT],
+        this.file,
+      );
+    if (error instanceof UnrecoverableError || error instanceof StalledError)
+      return new InconclusiveError([error.message], evidence.evidence, false);
+    if (services === null || error instanceof RaceError) return error;
+    // The errors of drivers and of `reset` may quote a URL.
+    for (const key of ['message', 'stack', 'input']) {
+      const text: unknown = Reflect.get(Object(error), key);
+      if (typeof text === 'string') Reflect.set(Object(error), key, services.redact(text));
+    }
+    return error;
+  }
+
+  #createError(
+    run: Run,
+    summary: string,
+    remarks: readonly string[],
+    file: string | null = null,
+  ): RaceError {
+    const { services, seed } = this.#runner;
+    const redact = services?.redact ?? String;
+    const { clients, rows } = buildDiagram(run);
+    const diagram = { clients, rows: rows.map((row) => ({ ...row, text: redact(row.text) })) };
+    const calls = JSON.stringify(
+      serializePlan({ calls: run.plan.calls, last: run.plan.last, order: [] }),
+    );
+    const replay = redact(calls) === calls ? serializePlan(run.plan) : null;
+    const notes = [...(services === null ? [] : serviceHints(summary, run)), ...remarks];
+    const report = { headline: redact(summary), diagram, replay, seed, notes, file: null };
+    const unsaved = createRaceError(report);
+    if (file === null || replay === null) return unsaved;
+    const message = unsaved.message.split('\n');
+    if (saveFailure(file, { name: this.#name ?? 'race', message, scene: diagram, again: replay }))
+      return createRaceError({ ...report, file });
+    notes.push(`The failure could not be saved to ${file}. Set \`keep\` to a writable directory.`);
+    return createRaceError(report);
+  }
+
+  /** Returns null if the failure does not recur, as when a slow machine caused it. */
+  async #confirmAndShrink(services: Services, original: FailedRun): Promise<FailedRun | null> {
+    services.patience = original.fault.kind === 'stuck' ? 'short' : 'auto';
+    const confirmed = await this.#repeat(original);
+    if (confirmed === null) {
+      services.patience = 'auto';
+      return null;
+    }
+    try {
+      const minimal = await this.#shrink(confirmed);
+      return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
+    } catch {
+      // A problem with another schedule must not hide a failure that has been confirmed.
+      return confirmed;
+    }
+  }
+
+  /** Repeats a failure with source lines, and with enough patience to be sure of a hang. */
+  async #trace(services: Services, failure: FailedRun): Promise<FailedRun | null> {
+    services.patience = 'long';
+    const traced = await services.withSourceLines(() => this.#repeat(failure));
+    services.patience = 'auto';
+    return traced && { ...traced, run: { ...traced.run, plan: failure.run.plan } };
+  }
+
+  async #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
+    for (let repeat = 0; repeat < REAL_REPEATS; repeat++) {
+      const rerun = await this.#runner.attemptOnce(run.plan);
+      if (rerun.fault?.kind === fault.kind) return rerun as FailedRun;
+    }
+    return null;
+  }
+
+  async #shrink(original: FailedRun): Promise<FailedRun> {
+    const runner = this.#runner;
+    const remainingMs =
+      this.#test.runs === undefined ? TEST_MS - (realNow() - this.#startMs) : Infinity;
+    const minimal = await shrink(
+      {
+        attempt: (plan, schedule) => runner.attemptOnce(plan, schedule),
+        shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
+        randomSchedule: (seed) => runner.randomSchedule(seed),
+        realMsMax: Math.max(SHRINK_MS.min, Math.min(SHRINK_MS.max, remainingMs)),
+      },
+      original,
+    );
+    if (minimal.fault.kind !== 'endless') return minimal;
+    const { fault } = await runner.attempt(minimal.run.plan);
+    return fault?.kind === 'endless' ? minimal : original;
+  }
+
+  /**
+   * Throws if the failure does not recur under the same schedule or is caused by unwrapped I/O.
+   * Such a failure depends on something that the scheduler does not control.
+   */
+  async #assertReproducible({ run, fault }: FailedRun): Promise<void> {
+    const runner = this.#runner;
+    const outputsOf = (execution: Run): unknown[] => execution.history.map(({ output }) => output);
+    let isSame = false;
+    for (let repeat = 0; repeat < (run.isReal ? REAL_REPEATS : 1) && !isSame; repeat++) {
+      const rerun = await runner.attemptOnce(run.plan);
+      isSame =
+        rerun.fault?.kind === fault.kind &&
+        (run.hasRealOverlap || isDeepStrictEqual(outputsOf(rerun.run), outputsOf(run)));
+    }
+    if (isSame && fault.kind !== 'stuck') return;
+    const [work] = await detectRealIo(() => runner.attemptOnce(run.plan));
+    if (work !== undefined) throw new RealWorkError(work);
+    if (isSame) return;
+    const incomparable = operationsOf(run.history).find(
+      (operation) =>
+        operation.return !== null && (isLazy(operation.output) || hasIdentity(operation.output)),
+    );
+    if (incomparable !== undefined && fault.kind === 'violation' && runner.sequentialModel !== null)
+      throw new TypeError(
+        `race: the results of ${incomparable.input.plannedCall.call[0]} cannot be compared, because they contain a function, symbol, iterator or stream. ${RETURN_DATA_HINT}`,
+      );
+    // The sequential results may not be reproducible either, so no expected result is reported.
+    const oracle = { ...runner.oracle, outputOf: undefined };
+    const summary = `non-reproducible failure: ${await formatHeadline(oracle, { run, fault })}`;
+    throw this.#createError(run, summary, [
+      run.hasRealOverlap ? REAL_TIMING_HINT : NOT_REPRODUCIBLE_HINT,
+    ]);
+  }
+
+  /**
+   * Verifies that the object is deterministic enough to be its own model before a failure is
+   * reported.
+   */
+  async #assertDeterministicModel({ run }: FailedRun): Promise<void> {
+    if (
+      this.#test.reference !== undefined ||
+      !(run.hasReadClock || run.hasUsedRandomness || run.hasSetTimer)
+    )
+      return;
+    this.#runner.sequentialModel?.clearCache('suspicion');
+    await this.#runner.check(run);
+  }
+}

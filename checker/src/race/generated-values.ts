@@ -1,0 +1,195 @@
+/**
+ * Compares results that contain generated values, which differ between executions. IDs match if one
+ * consistent renaming maps them onto each other, so a duplicate ID is still found. Recent timestamps
+ * match if they are no further apart than the age of the test.
+ */
+
+import { inspect, isDeepStrictEqual, types } from 'node:util';
+import type { Method } from './values.ts';
+import { isPlain, isReference } from './values.ts';
+import type { World } from './world.ts';
+
+/** The method and the result of a call. */
+export type Outcome = readonly [method: string, output: unknown];
+
+/** Two values at the same position in two results. A path omits array indices, as in `list[].id`. */
+type Pair = readonly [path: string, left: unknown, right: unknown];
+
+const DEPTH_MAX = 12;
+const YEAR_MS = 366 * 86_400_000;
+/** Allows for timestamps that are rounded to seconds, and for the shifted clock of a repetition. */
+const TIME_SLACK_MS = 5_000;
+
+const ID_FIELD = /\._?(id|insertId)$/;
+const REFERENCE_FIELD = /([._]id|Id|ID)s?(\[\])?$/;
+
+function unpack(value: unknown): unknown {
+  if (!isReference(value) || types.isDate(value)) return value;
+  if (types.isUint8Array(value)) return Buffer.from(value).toString('hex');
+  if (types.isMap(value) || types.isSet(value)) return [...value];
+  if (types.isNativeError(value)) return String(value);
+  const { toJSON } = value as { toJSON?: Method };
+  return typeof toJSON === 'function' ? toJSON.call(value) : value;
+}
+
+function* pairsOf(
+  path: string,
+  first: unknown,
+  second: unknown,
+  parents: readonly unknown[] = [],
+): Iterable<Pair> {
+  if (parents.includes(first)) return;
+  const [left, right] = [unpack(first), unpack(second)];
+  const keysOf = (value: unknown): string[] | null => {
+    if (typeof value !== 'object' || value === null || parents.length >= DEPTH_MAX) return null;
+    const keys = Object.keys(value);
+    return keys.length > 0 || isPlain(value) || Array.isArray(value) ? keys : null;
+  };
+  const keys = keysOf(left);
+  const isAlike =
+    Array.isArray(left) === Array.isArray(right) && keys?.length === keysOf(right)?.length;
+  if (keys === null || !isAlike || !keys.every((key) => key in Object(right)))
+    return yield [path, left, right];
+  for (const key of keys) {
+    const fieldPath = Array.isArray(left) ? `${path}[]` : `${path}.${key}`;
+    yield* pairsOf(fieldPath, Reflect.get(Object(left), key), Reflect.get(Object(right), key), [
+      ...parents,
+      first,
+    ]);
+  }
+}
+
+const pairsOfAll = (left: readonly Outcome[], right: readonly Outcome[]): Pair[] =>
+  left.flatMap(([method, output], index) => [...pairsOf(method, output, right[index]?.[1])]);
+
+const isScalar = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);
+
+const isNumeric = (value: unknown): boolean =>
+  isScalar(value) && /^-?\d+(\.\d+)?$/.test(String(value));
+
+/** Splits a value with exactly one positive integer, such as 17 or "/orders/17", into that integer and the rest. */
+function splitId(value: unknown): readonly [id: string, rest: string] | null {
+  const [, before, id, after] =
+    (isScalar(value) && /^(\D*)([1-9]\d*)(\D*)$/.exec(String(value))) || [];
+  return id === undefined || before === '-' ? null : [id, `${before}#${after}`];
+}
+
+/** Returns whether two texts differ only in words of a similar length, as two random tokens do. */
+function haveSameShape(left: string, right: string): boolean {
+  const [a = [], b = []] = [left, right].map((text) => text.split(/[\s"',{}]+/));
+  const isSimilar = ({ length }: string, index: number): boolean =>
+    Math.abs(length - (b[index]?.length ?? 0)) <= 2 + length / 4;
+  return a.length === b.length && a.every(isSimilar);
+}
+
+export class GeneratedValues {
+  /** For each path, whether every value that was seen there came from an auto-increment column. */
+  readonly #isSerial = new Map<string, boolean>();
+  /** The paths whose values differ between identical executions. */
+  readonly #learned = new Map<string, 'id' | 'arbitrary'>();
+  /** The expected values that have been seen to differ between identical executions. */
+  readonly #varying = new Set<unknown>();
+  readonly #startMs = Date.now();
+  #virtualMs = 0;
+
+  /** Records the result of the call that is running in `world`. */
+  observe([method, output]: Outcome, world: World): void {
+    this.#virtualMs = Math.max(this.#virtualMs, world.nowMs);
+    for (const [path, value] of pairsOf(method, output, output)) {
+      const [id] = splitId(value) ?? [];
+      if (id === undefined || this.#isSerial.get(path) === false) continue;
+      const owners = world.generatedIds.get(id);
+      // A reference may point to a row that another call inserted.
+      this.#isSerial.set(
+        path,
+        owners !== undefined && (REFERENCE_FIELD.test(path) || owners.has(world.owner)),
+      );
+    }
+  }
+
+  /** Returns whether two executions of the same calls had the same results. */
+  matches(expected: readonly Outcome[], actual: readonly Outcome[]): boolean {
+    return this.#mismatches(expected, actual).length === 0;
+  }
+
+  /**
+   * Learns which values of `first` are generated, by executing the same calls again. Returns a
+   * description of a difference that generated values do not explain, or null.
+   */
+  async learn(
+    first: readonly Outcome[],
+    execute: (seed: number) => Promise<readonly Outcome[]>,
+  ): Promise<string | null> {
+    const second = await execute(2);
+    let third: ReadonlySet<unknown> | undefined;
+    for (const [path, left, right] of this.#mismatches(first, second)) {
+      let isGenerated =
+        typeof left === 'string' && typeof right === 'string' && haveSameShape(left, right);
+      if (isNumeric(left) && isNumeric(right) && !/^0\d/.test(String(left)))
+        isGenerated = REFERENCE_FIELD.test(path);
+      else if (isGenerated && !this.#learned.has(path)) {
+        // A generated string changes every time, while state that survives `reset` stops changing.
+        third ??= new Set(pairsOfAll(first, await execute(3)).map(([, , value]) => value));
+        isGenerated = !third.has(left) && !third.has(right);
+      }
+      if (!isGenerated)
+        return `${path} is ${inspect(left)} in one execution and ${inspect(right)} in another`;
+      if (!this.#learned.has(path)) this.#learned.set(path, 'id');
+      this.#varying.add(left);
+    }
+    // Tokens that contain the time are equal in some executions and different in others.
+    for (const [path] of this.#mismatches(first, second)) this.#learned.set(path, 'arbitrary');
+    return null;
+  }
+
+  #mismatches(expected: readonly Outcome[], actual: readonly Outcome[]): Pair[] {
+    const renames = new Map<string, string>();
+    const isConsistent = (key: string, value: string): boolean => {
+      const known = renames.get(key) ?? value;
+      renames.set(key, known);
+      return known === value;
+    };
+    return pairsOfAll(expected, actual).filter(([path, left, right]) => {
+      if (this.#isSameTime(left, right)) return false;
+      if (!this.#areIds(path, left, right)) return !isDeepStrictEqual(left, right);
+      if (this.#learned.get(path) === 'arbitrary') return false;
+      const [from, to] = [String(left), String(right)];
+      return !(isConsistent(`${path} > ${from}`, to) && isConsistent(`${path} < ${to}`, from));
+    });
+  }
+
+  /** A path may hold an ID in one result and a fixed value, such as "taken" or 0, in another. */
+  #areIds(path: string, expected: unknown, actual: unknown): boolean {
+    if (typeof expected !== typeof actual) return false;
+    const isLearned = this.#learned.has(path);
+    const [a, b] = [splitId(expected), splitId(actual)];
+    const isId =
+      this.#isSerial.get(path) === true ||
+      (isNumeric(expected) && (isLearned || ID_FIELD.test(path)));
+    if (isId && a !== null && a[1] === b?.[1]) return true;
+    return (
+      isLearned &&
+      typeof expected === 'string' &&
+      this.#varying.has(expected) &&
+      haveSameShape(expected, String(actual))
+    );
+  }
+
+  #isSameTime(left: unknown, right: unknown): boolean {
+    const ageMs = Date.now() - this.#startMs + this.#virtualMs + TIME_SLACK_MS;
+    return Math.abs(this.#recentTimeOf(left) - this.#recentTimeOf(right)) <= ageMs;
+  }
+
+  /** Returns the Unix time that a value holds in any usual format, or NaN if it is not near today. */
+  #recentTimeOf(value: unknown): number {
+    let times: number[] = [];
+    if (types.isDate(value)) times = [value.getTime()];
+    else if (isNumeric(value)) times = [Number(value), Number(value) * 1000];
+    else if (
+      typeof value === 'string' &&
+      /^\d{4}-\d\d-\d\d[T ]\d\d:|^\w{3},? .*\d:\d\d:\d\d GMT/.test(value)
+    )
+      times = [Date.parse(value)];
+    return times.find((ms) => Math.abs(ms - this.#startMs) < 2 * YEAR_MS) ?? NaN;
+  }
+}

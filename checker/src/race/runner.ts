@@ -1,0 +1,221 @@
+/** Executes plans against the object under test, and checks each run. */
+
+import type { Oracle } from './check-run.ts';
+import { UndecidedError, checkRun, findHang } from './check-run.ts';
+import { snapshot } from './copy.ts';
+import { EvidenceTracker } from './evidence.ts';
+import { GeneratedValues } from './generated-values.ts';
+import type { AnyRaceOptions } from './options.ts';
+import type { Schedule } from './pending-event.ts';
+import type { Call, Plan } from './plan.ts';
+import { createReplaySchedule } from './plan.ts';
+import { toComparable } from './results.ts';
+import type { Invocation, ObjectFactory, Run, Subject } from './run.ts';
+import { execute } from './run.ts';
+import { createRandomSchedule, withDelayLimit } from './schedules.ts';
+import { NondeterminismError, SequentialModel } from './sequential-model.ts';
+import { parseServices } from './services/options.ts';
+import { Services } from './services/services.ts';
+import { STEPS_MAX } from './settle.ts';
+import type { CheckedRun, FailedRun } from './shrink.ts';
+import { requireMethods } from './validate.ts';
+
+const DEFAULT_MAX_DELAY_MS = 60_000;
+/** Longer delays would make every timeout and every expiring lock of a service fail by default. */
+const SERVICE_MAX_DELAY_MS = 100;
+/** A repeated sequence pauses at least this long, so that results which depend on time differ. */
+const REPETITION_PAUSE_MS = 10;
+/**
+ * A run that reaches the step limit is retried with this multiple of the limit before it is
+ * reported as a livelock.
+ */
+const LIVELOCK_STEP_FACTOR = 20;
+
+/** The model of a test that checks only an invariant. */
+const ANY_RESULT: Oracle<unknown, unknown>['model'] = {
+  name: 'any result',
+  init: () => null,
+  step: () => null,
+};
+
+/** A call to a real dependency timed out. It may still hold locks, so no further run is meaningful. */
+export class TimedOutError extends Error {
+  readonly run: Run;
+
+  constructor(run: Run, message: string) {
+    super(message);
+    this.run = run;
+  }
+}
+
+export class Runner {
+  readonly seed: number;
+  readonly methods: readonly string[];
+  readonly knownFacts = new Set<string>();
+  readonly services: Services | null;
+  readonly evidence: EvidenceTracker;
+  readonly sequentialModel: SequentialModel | null;
+  readonly oracle: Oracle<unknown, unknown>;
+  /** With services: the latest run, if one of its calls never returned. */
+  lastHang: FailedRun | null = null;
+  readonly #test: AnyRaceOptions;
+  readonly #subject: Subject;
+  readonly #lateMs: number | undefined;
+  /** The number of facts about dependencies that were known when the model was last reset. */
+  #modelFacts = 0;
+  /** The limit on message delays. Unset while a saved failure is replayed exactly. */
+  #delayLimitMs: number | undefined;
+  /** Message delays are injected only after the code under test has read the clock. */
+  #hasReadClock = false;
+
+  constructor(test: AnyRaceOptions) {
+    const { reference, invariant, reset, input = (call: Call) => call } = test;
+    const hasSpecification = (reference ?? test.model) !== undefined;
+    const model =
+      test.model ?? (invariant === undefined || hasSpecification ? undefined : ANY_RESULT);
+    const services =
+      test.services === undefined
+        ? null
+        : new Services(parseServices(test.services), hasSpecification);
+    const listedMethods =
+      typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
+    this.#test = test;
+    this.#lateMs = test.lateMs ?? (services === null ? undefined : SERVICE_MAX_DELAY_MS);
+    this.services = services;
+    this.seed = test.seed ?? Math.floor(Math.random() * 1e6);
+    this.methods = [
+      ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listedMethods ?? [])]),
+    ];
+    this.evidence = new EvidenceTracker({
+      methods: listedMethods === null ? this.methods : Object.keys(test.then ?? {}),
+      acceptsErrors: hasSpecification || test.replay !== undefined || test.runs === 0,
+      comparesResults: model === undefined,
+      isExhaustive: Boolean(test.exhaustive),
+      unusedServices: services?.unused ?? new Set(),
+    });
+    const factory: ObjectFactory = {
+      prepare:
+        services === null
+          ? reset && (async () => reset())
+          : (world, slow) => services.beginRun(world, slow, () => reset?.()),
+      make: requireMethods('object', test.object, this.methods),
+      knownFacts: this.knownFacts,
+      generatedValues: services === null || model !== undefined ? null : new GeneratedValues(),
+    };
+    this.#subject = {
+      ...factory,
+      invariant,
+      mayRefuse: test.mayRefuse ?? (() => false),
+      capture: model === undefined ? toComparable : (result) => snapshot(result),
+      onLateReturn: (method) => (this.evidence.lateMethod ??= method),
+    };
+    const make = reference && requireMethods('reference', reference, this.methods);
+    this.sequentialModel =
+      model === undefined
+        ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
+        : null;
+    this.oracle = {
+      model: (this.sequentialModel?.model ?? model) as Oracle<unknown, unknown>['model'],
+      outputOf: this.sequentialModel?.outputOf as Oracle<unknown, unknown>['outputOf'],
+      inputOf:
+        this.sequentialModel === null
+          ? ({ plannedCall: { call }, atMs }, answeredMs) => input(call, { atMs, answeredMs })
+          : (invocation: Invocation) => invocation,
+    };
+  }
+
+  /** Throws if `invariant` fails without any call, because it would then fail in every run. */
+  async checkInitialState(): Promise<void> {
+    if (this.#test.invariant === undefined) return;
+    const { invariantError } = await this.#execute({ calls: [], last: [], order: [] });
+    if (invariantError === null) return;
+    throw new TypeError(
+      `race: \`invariant\` fails before any call is made: ${invariantError}. Check the invariant and \`reset\`.`,
+    );
+  }
+
+  /** Applies `lateMs` to all later runs. */
+  limitDelays(): void {
+    this.#delayLimitMs = this.#lateMs;
+  }
+
+  addPassedRun(run: Run): void {
+    this.#hasReadClock ||= run.hasReadClock;
+    this.evidence.addRun(run);
+  }
+
+  randomSchedule(seed: number, overlapsRequests = false): Schedule {
+    const lateMs = this.#lateMs ?? Infinity;
+    const longestMs = Number.isFinite(lateMs) ? Math.floor(lateMs) : DEFAULT_MAX_DELAY_MS;
+    return createRandomSchedule(seed, this.#hasReadClock ? longestMs : 0, overlapsRequests);
+  }
+
+  async attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
+    const attempt = await this.attemptOnce(plan, schedule);
+    if (attempt.fault?.kind !== 'endless') return attempt;
+    const longer = await this.#execute(
+      attempt.run.plan,
+      undefined,
+      STEPS_MAX * LIVELOCK_STEP_FACTOR,
+    );
+    const fault = await this.check(longer);
+    return fault?.kind === 'endless' ? attempt : { run: longer, fault };
+  }
+
+  /**
+   * Executes and checks a plan with the normal step limit. An `endless` failure is provisional,
+   * because the run might finish with more steps.
+   */
+  async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
+    const run = await this.#execute(plan, schedule);
+    const fault = await this.check(run);
+    const model = this.sequentialModel;
+    if (fault?.kind === 'violation' && this.services !== null && model !== null) {
+      // The results may differ only in values that are not yet known to be generated.
+      const pauseMs = Math.max(REPETITION_PAUSE_MS, run.trace.at(-1)?.atMs ?? 0);
+      await model.withRepetitions(pauseMs, () => this.check(run));
+      return { run, fault: await this.check(run) };
+    }
+    const facts = this.knownFacts.size;
+    if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
+    // The model may have cached results from before a discovery about a dependency.
+    this.#modelFacts = facts;
+    model?.clearCache('outdated');
+    return { run, fault: await this.check(run) };
+  }
+
+  async check(run: Run): Promise<CheckedRun['fault']> {
+    try {
+      return await checkRun(this.oracle, run);
+    } catch (error) {
+      if (error instanceof UndecidedError) {
+        this.evidence.markUndecided(run);
+        return null;
+      }
+      if (!(error instanceof NondeterminismError)) throw error;
+      throw new TypeError(
+        `race: the object cannot be its own model, because it is not deterministic: even without concurrency, ${error.message}. Specify the expected behavior with \`model\`, or with \`reference\` (a reference implementation whose clock shows each call's invocation time).`,
+        { cause: error },
+      );
+    }
+  }
+
+  async #execute(
+    plan: Plan,
+    schedule = createReplaySchedule(plan.order),
+    stepsMax?: number,
+  ): Promise<Run> {
+    const limitMs = this.#delayLimitMs;
+    const limited =
+      limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
+    const run = await execute(this.#subject, plan, limited, stepsMax);
+    const fault = this.services === null ? null : findHang(run);
+    this.lastHang = fault && { run, fault };
+    if (run.timedOut === null || this.#test.allowInconclusive === true) return run;
+    const { path, timeoutMs } = run.timedOut;
+    throw new TimedOutError(
+      run,
+      `${path} timed out: it did not finish within ${timeoutMs} ms, and no other call could continue.`,
+    );
+  }
+}

@@ -1,0 +1,145 @@
+/** Executes calls one at a time on a fresh instance, to learn their expected results. */
+
+import type { Outcome } from './generated-values.ts';
+import { defaultSchedule } from './pending-event.ts';
+import { FINAL_CLIENT } from './plan.ts';
+import { toComparable } from './results.ts';
+import type { Invocation, ObjectFactory } from './run.ts';
+import { invokeMethod, hasNewestObject, createObject, toThrown } from './run.ts';
+import { settle } from './settle.ts';
+import { World } from './world.ts';
+
+/**
+ * The step limit for one sequential call. A call that is still polling at this limit counts as
+ * blocked.
+ */
+const STEPS_MAX = 500;
+
+/**
+ * Returns whether this is a `then` call, which runs after all clients and their background work
+ * have finished.
+ */
+export const isFinalCall = (invocation: Invocation | null): boolean =>
+  invocation?.plannedCall.client === FINAL_CLIENT;
+
+/** The result of a sequential call, or `waits` if the call never returns. */
+export type CallResult = { readonly output: unknown } | 'waits';
+
+/** The state after a sequence of calls. */
+export interface ModelState {
+  readonly id: number;
+  readonly parent: ModelState | null;
+  readonly lastCall: Invocation | null;
+  readonly next: Map<string, ModelState>;
+  /** The result of the last call, or undefined if the sequence has not been executed yet. */
+  result?: CallResult;
+  /** With services: the results of all calls, from the execution that produced `result`. */
+  outcomes?: readonly Outcome[];
+  /** With services: whether the sequence was repeated to find its generated values. */
+  isRepeated?: boolean;
+  /** With services: the results that the calls had in the run that is being checked. */
+  readonly actual?: readonly Outcome[];
+}
+
+/** Calls start immediately, at their recorded times, or after a pause of this many milliseconds. */
+type Timing = 'immediate' | 'recorded' | number;
+
+/**
+ * An instance that has executed a sequence of calls. It is reused if the next requested sequence
+ * adds one call.
+ */
+interface Sequence {
+  readonly state: ModelState;
+  readonly object: object;
+  readonly world: World;
+  readonly result: CallResult;
+  readonly outcomes: readonly Outcome[];
+}
+
+/** Executes call sequences, starting each call after the previous call has returned. */
+export class SequenceRunner {
+  readonly #subject: ObjectFactory;
+  readonly #timing: Timing;
+  readonly #seed: number;
+  #latest: Sequence | null = null;
+
+  constructor(subject: ObjectFactory, timing: Timing, seed = 1) {
+    this.#seed = seed;
+    this.#subject = subject;
+    this.#timing = timing;
+  }
+
+  async runTo(state: ModelState): Promise<Sequence> {
+    const latest = this.#latest;
+    this.#latest = null;
+    const canReuse = latest !== null && hasNewestObject(latest.world) && latest.result !== 'waits';
+    if (canReuse && latest.state.id === state.parent?.id) {
+      return (this.#latest = await this.#call(latest, state));
+    }
+    const world = new World({ direct: true, seed: this.#seed });
+    const object = await createObject(this.#subject, world);
+    let sequence: Sequence = { state, object, world, result: 'waits', outcomes: [] };
+    for (const next of statesTo(state)) {
+      sequence = await this.#call(sequence, next);
+      if (sequence.result === 'waits') break;
+    }
+    return (this.#latest = sequence);
+  }
+
+  async #call({ object, world, outcomes }: Sequence, state: ModelState): Promise<Sequence> {
+    const { lastCall, parent } = state;
+    if (lastCall === null)
+      throw new Error(
+        'porcupine-ts: internal error: the initial model state has no call to execute',
+      );
+    if (isFinalCall(lastCall) && !isFinalCall(parent?.lastCall ?? null)) await settle(world);
+    const {
+      id,
+      call: [method],
+    } = lastCall.plannedCall;
+    const sequence = { state, object, world, result: 'waits' as CallResult, outcomes };
+    const call = async (): Promise<void> => {
+      await this.#wait(world, lastCall.atMs);
+      let output: unknown;
+      try {
+        output = toComparable(await invokeMethod(object, lastCall.plannedCall), object);
+      } catch (error) {
+        output = toThrown(error);
+      }
+      sequence.result = { output };
+      if (world.services === null) return;
+      sequence.outcomes = [...outcomes, [method, output]];
+      this.#subject.generatedValues?.observe([method, output], world);
+    };
+    void world.inside(world.services === null ? '' : id, call);
+    await world.run(
+      defaultSchedule,
+      () => sequence.result !== 'waits',
+      world.trace.length + STEPS_MAX,
+    );
+    return { ...sequence };
+  }
+
+  /**
+   * Advances the clock as the timing mode requires, and lets background work from the previous call
+   * run first.
+   */
+  async #wait(world: World, atMs: number): Promise<void> {
+    if (typeof this.#timing === 'number') await world.pause(this.#timing);
+    else if (this.#timing === 'recorded' && atMs > world.nowMs)
+      await world.pause(atMs - world.nowMs);
+    else if (world.pending.length > 0) await world.pause(0);
+    if (this.#timing === 'recorded') world.nowMs = atMs;
+  }
+}
+
+function statesTo(state: ModelState): readonly ModelState[] {
+  const states: ModelState[] = [];
+  for (
+    let current: ModelState | null = state;
+    current !== null && current.lastCall !== null;
+    current = current.parent
+  )
+    states.push(current);
+  return states.reverse();
+}

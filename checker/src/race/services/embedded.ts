@@ -1,0 +1,41 @@
+/** Schedules the calls of an in-process database, such as PGlite, that the application imports. */
+
+import type { Replacements } from '../replacements.ts';
+import type { Slow } from '../slow.ts';
+import { listMethods } from '../validate.ts';
+import type { Method } from '../values.ts';
+import { currentWorld } from '../world.ts';
+import type { EmbeddedSettings } from './options.ts';
+
+export class Embedded {
+  readonly #settings: EmbeddedSettings;
+  readonly #originals: Record<string, Method> = {};
+  #wrapped: Record<string, Method> = {};
+
+  constructor(settings: EmbeddedSettings) {
+    this.#settings = settings;
+  }
+
+  install(replacements: Replacements): void {
+    const target = this.#settings.target as Record<string, Method>;
+    const names = listMethods(target).filter(
+      (name) => target[name]?.constructor.name === 'AsyncFunction',
+    );
+    if (names.length === 0)
+      throw new TypeError(
+        `race: the service ${this.#settings.name} is an object without async methods, which cannot be scheduled. List the URL of its server instead.`,
+      );
+    for (const name of names)
+      replacements.replace(target, name, (original) => {
+        this.#originals[name] = original.bind(target);
+        // The database's calls to itself are made outside the simulation.
+        return (...args) =>
+          (currentWorld() === undefined ? this.#originals : this.#wrapped)[name]?.(...args);
+      });
+  }
+
+  beginRun(slow: Slow): void {
+    const { name, faults, timeoutMs } = this.#settings;
+    this.#wrapped = slow({ ...this.#originals }, { name, fails: faults, real: true, timeoutMs });
+  }
+}

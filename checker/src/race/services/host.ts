@@ -1,0 +1,41 @@
+/** The interface through which each intercepted service takes part in the current run. */
+
+import type { EventSpec, World } from '../world.ts';
+import type { ServiceSettings } from './options.ts';
+
+/** The call and the asynchronous context in which the application made a request. */
+export interface Origin {
+  readonly owner: string;
+  /** The source line, which is only determined for the run that is reported. */
+  readonly place: string | null;
+  /** Calls `work` as part of the call, or in real time if no run is in progress. */
+  enter<T>(work: () => T): T;
+  /** Like `enter`, but also restores the application's AsyncLocalStorage values. */
+  run<T>(work: () => T): T;
+}
+
+export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
+  readonly service: ServiceSettings;
+  readonly origin: Origin;
+  /** Returns the message's text, followed by remarks such as a lock wait. */
+  describe(): readonly string[];
+}
+
+export interface Host {
+  /** The current run, or null between runs. */
+  readonly world: World | null;
+  captureOrigin(): Origin;
+  /**
+   * Lets the scheduler decide when to deliver a message. Between runs it is delivered immediately.
+   * Returns a function that withdraws the message.
+   */
+  offer(message: Message): () => void;
+  /** Signals that real I/O has made progress. */
+  wake(): void;
+  /** Ends the race with `error`. */
+  fail(error: unknown): void;
+}
+
+/** Ends a race because the application does something that cannot be scheduled. */
+export const refusal = (what: string, remedy: string): TypeError =>
+  new TypeError(`race: the object ${what}, which cannot be scheduled. ${remedy}`);

@@ -1,0 +1,204 @@
+/** The client/server protocol of MySQL and MariaDB. */
+
+import { COMMAND, createMysqlMonitor, encodeQuery } from './mysql-monitor.ts';
+import { readBinaryValues, readLength, readText } from './mysql-values.ts';
+import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
+import { HANDSHAKE, UnsupportedError } from './protocol.ts';
+import type { Parser, Reader } from './reader.ts';
+import { Fields } from './reader.ts';
+import type { Column } from './sql.ts';
+import { SqlResult, formatStatement, sqlRequest } from './sql.ts';
+
+interface Statement {
+  readonly text: string;
+  parameterCount: number;
+  /** A client may omit the types after the first execution. */
+  types: readonly number[];
+}
+
+interface MysqlRequest extends Request {
+  readonly command?: number;
+  readonly statement?: Statement;
+}
+
+const PACKET = { ok: 0, moreData: 1, localFile: 0xfb, end: 0xfe, error: 0xff } as const;
+const PACKET_LENGTH_MAX = 0xff_ff_ff;
+const EOF_LENGTH = 5;
+const SSL_REQUEST_LENGTH = 32;
+const STATUS = { inTransaction: 1, moreResults: 8, cursorExists: 64 } as const;
+const AUTO_INCREMENT_FLAG = 512;
+/** With MySQL's query attributes, this header for an empty list precedes the SQL text. */
+const NO_ATTRIBUTES = '\0\u0001';
+
+const UNSUPPORTED_COMMANDS: Readonly<Record<number, string>> = {
+  0: 'compression',
+  [COMMAND.changeUser]: 'COM_CHANGE_USER',
+  [COMMAND.fetch]: 'cursors',
+};
+
+function* readPacket(reader: Reader): Parser<Buffer> {
+  const length = (yield* reader.take(4)).readUIntLE(0, 3);
+  const payload = yield* reader.take(length);
+  return length < PACKET_LENGTH_MAX ? payload : Buffer.concat([payload, yield* readPacket(reader)]);
+}
+
+const readError = (packet: Buffer): string =>
+  `${packet.toString('utf8', 3).replace(/^#\w{5}/, '')} (${packet.readUInt16LE(1)})`;
+
+function readColumn(packet: Buffer): Column {
+  const fields = new Fields(packet);
+  const name = String(Array.from({ length: 5 }, () => readText(fields))[4]);
+  // MariaDB may insert a field before the fixed-length part.
+  const info = packet.subarray(-6);
+  const isGenerated = (info.readUInt16LE(1) & AUTO_INCREMENT_FLAG) !== 0 || name === 'id';
+  return { name, type: info.readUInt8(), isGenerated };
+}
+
+class MysqlCodec implements Codec<MysqlRequest> {
+  readonly #statements = new Map<number, Statement>();
+  #status = 0;
+  /** Whether an EOF packet follows column definitions. It depends on the client's capabilities. */
+  #hasEofPackets = true;
+  #hasAttributes = false;
+
+  *readRequest(reader: Reader): Parser<MysqlRequest> {
+    const sequence = (yield* reader.peek(4))[3];
+    const packet = yield* readPacket(reader);
+    // Only the packets of the handshake continue a sequence that the server began.
+    if (sequence !== 0)
+      return {
+        ...HANDSHAKE,
+        hasResponse: () => sequence !== 1 || packet.length !== SSL_REQUEST_LENGTH,
+      };
+    const [command = 0] = packet;
+    const feature = UNSUPPORTED_COMMANDS[command];
+    if (feature !== undefined) throw new UnsupportedError(feature);
+    if (command === COMMAND.execute) return this.#readExecute(new Fields(packet.subarray(1)));
+    if (command === COMMAND.close) this.#statements.delete(packet.readUInt32LE(1));
+    const text = packet.toString('utf8', 1).replace(NO_ATTRIBUTES, '');
+    const request = sqlRequest(text, () => formatStatement(text, []));
+    if (command === COMMAND.query) return { ...request, command };
+    return {
+      ...request,
+      kind: command === COMMAND.quit ? 'handshake' : 'silent',
+      command,
+      statement: { text, parameterCount: 0, types: [] },
+      hasResponse: () =>
+        command !== COMMAND.quit && command !== COMMAND.close && command !== COMMAND.longData,
+    };
+  }
+
+  #readExecute(fields: Fields): MysqlRequest {
+    const id = fields.take(9).readUInt32LE();
+    const statement = this.#statements.get(id);
+    const text = statement?.text ?? `execute statement ${id}, which was prepared before the race`;
+    let parameters: Cell[] = [];
+    if (statement !== undefined && statement.parameterCount > 0) {
+      const count = this.#hasAttributes ? readLength(fields) : statement.parameterCount;
+      const nulls = fields.take(Math.ceil(count / 8));
+      if (fields.take(1)[0] === 1) {
+        statement.types = Array.from({ length: count }, () => {
+          const type = fields.take(2).readUInt8();
+          if (this.#hasAttributes) readText(fields);
+          return type;
+        });
+      }
+      parameters = readBinaryValues(fields, statement.types, nulls, 0);
+    }
+    const describe = (): string => formatStatement(text, parameters);
+    return { ...sqlRequest(text, describe), command: COMMAND.execute };
+  }
+
+  *readResponse(reader: Reader, request: MysqlRequest | null): Parser<Response> {
+    const result = new SqlResult();
+    let packet = yield* readPacket(reader);
+    if (request === null || request.kind === 'handshake') {
+      // After a cached password has matched, the OK packet follows without a request.
+      if (packet.equals(Buffer.of(PACKET.moreData, 3))) packet = yield* readPacket(reader);
+      if (packet[0] === PACKET.error) result.fail(readError(packet));
+      const continuesHandshake = packet[0] !== PACKET.ok && packet[0] !== PACKET.error;
+      return { ...result.toResponse(), continuesHandshake, isNotification: request === null };
+    }
+    for (; ; packet = yield* readPacket(reader)) {
+      if (packet[0] === PACKET.error) result.fail(readError(packet));
+      else if (request.statement !== undefined) {
+        if (request.command === COMMAND.prepare)
+          yield* this.#readPrepared(reader, packet, request.statement);
+      } else if (packet[0] === PACKET.localFile) throw new UnsupportedError('LOAD DATA LOCAL');
+      else if (packet[0] === PACKET.ok) this.#complete(packet, result, false);
+      else yield* this.#readRows(reader, packet, request.command === COMMAND.execute, result);
+      const response = result.toResponse();
+      const hasMore = (this.#status & STATUS.moreResults) !== 0;
+      if (response.error !== undefined || request.statement !== undefined || !hasMore)
+        return response;
+    }
+  }
+
+  *#readPrepared(reader: Reader, packet: Buffer, statement: Statement): Parser<void> {
+    statement.parameterCount = packet.readUInt16LE(7);
+    this.#statements.set(packet.readUInt32LE(1), statement);
+    for (const count of [statement.parameterCount, packet.readUInt16LE(5)]) {
+      const packets = count > 0 && this.#hasEofPackets ? count + 1 : count;
+      for (let index = 0; index < packets; index++) yield* readPacket(reader);
+    }
+  }
+
+  *#readRows(reader: Reader, header: Buffer, isBinary: boolean, result: SqlResult): Parser<void> {
+    const fields = new Fields(header);
+    const count = readLength(fields);
+    if (fields.take(1)[0] === 0) throw new UnsupportedError("MariaDB's metadata cache");
+    const columns: Column[] = [];
+    while (columns.length < count) columns.push(readColumn(yield* readPacket(reader)));
+    const types = columns.map(({ type }) => type);
+    let packet = yield* readPacket(reader);
+    if (packet[0] !== PACKET.error)
+      this.#hasEofPackets = packet[0] === PACKET.end && packet.length === EOF_LENGTH;
+    if (this.#hasEofPackets && packet[0] === PACKET.end) {
+      if ((packet.readUInt16LE(3) & STATUS.cursorExists) !== 0)
+        throw new UnsupportedError('cursors');
+      packet = yield* readPacket(reader);
+    }
+    for (; packet[0] !== PACKET.error; packet = yield* readPacket(reader)) {
+      if (packet[0] === PACKET.end && packet.length < PACKET_LENGTH_MAX)
+        return this.#complete(packet, result, true);
+      const row = new Fields(packet.subarray(isBinary ? 1 : 0));
+      const cells = isBinary
+        ? readBinaryValues(row, types, row.take(Math.ceil((count + 2) / 8)), 2)
+        : columns.map(() => readText(row));
+      result.addRow(columns, cells);
+    }
+    result.fail(readError(packet));
+  }
+
+  /** Reads the OK or EOF packet that ends a statement. */
+  #complete(packet: Buffer, result: SqlResult, hasRows: boolean): void {
+    const fields = new Fields(packet.subarray(1));
+    const isEof = packet.length === EOF_LENGTH;
+    const [changed, insertId] = isEof ? [0, 0] : [readLength(fields), readLength(fields)];
+    this.#status = isEof ? packet.readUInt16LE(3) : fields.take(2).readUInt16LE();
+    if (insertId > 0) result.addGeneratedId(String(insertId));
+    result.complete(hasRows ? 'no rows' : changed === 0 ? 'OK' : `OK, ${changed} affected`);
+  }
+
+  async identify(query: Query): Promise<Session | null> {
+    // The handshake may have been missed. Without query attributes, the header is a syntax error.
+    const sql = 'select connection_id()';
+    const attempt = await query(encodeQuery(NO_ATTRIBUTES + sql));
+    this.#hasAttributes = attempt.error === undefined;
+    const id = (this.#hasAttributes ? attempt : await query(encodeQuery(sql))).rows?.[0]?.[0];
+    return id === undefined ? null : { id: Number(id) };
+  }
+
+  rollback(): Buffer | null {
+    if ((this.#status & STATUS.inTransaction) === 0) return null;
+    return encodeQuery(`${this.#hasAttributes ? NO_ATTRIBUTES : ''}rollback`);
+  }
+}
+
+export const mysql: Protocol = {
+  name: 'mysql',
+  defaultPort: 3306,
+  greets: true,
+  createCodec: () => new MysqlCodec(),
+  createMonitor: createMysqlMonitor,
+};

@@ -1,0 +1,224 @@
+/** PostgreSQL's frontend/backend protocol, version 3. */
+
+import { createPostgresMonitor, encodeMessage, encodeQuery } from './postgres-monitor.ts';
+import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
+import { HANDSHAKE } from './protocol.ts';
+import type { Parser, Reader } from './reader.ts';
+import { Fields } from './reader.ts';
+import type { Column } from './sql.ts';
+import { SqlResult, formatStatement, sqlRequest } from './sql.ts';
+
+interface Statement {
+  readonly text: string;
+  columns: readonly Column[];
+}
+
+interface Portal {
+  readonly statement: Statement;
+  readonly parameters: readonly Cell[];
+  /** The format codes of the result's columns. */
+  readonly formats: readonly number[];
+}
+
+interface PostgresRequest extends Request {
+  /** The message that ends the request: `S` for Sync, `H` for Flush, or `ssl` for SSLRequest. */
+  readonly ending: string;
+  /** One entry for each message that the server acknowledges. */
+  readonly steps: readonly Portal[];
+}
+
+const CANCEL_CODE = 80_877_102;
+const ENCRYPTION_CODES = [80_877_103, 80_877_104];
+/** The authentication messages that need no reply: AuthenticationOk and AuthenticationSASLFinal. */
+const FINAL_AUTHENTICATION_CODES = [0, 12];
+const INTEGER_TYPES = [20, 21, 23];
+
+/**
+ * A superuser's `deadlock_timeout` is lowered, so that a deadlock does not cost a second. The
+ * statement that closes the cycle then fails.
+ */
+const IDENTIFY = `select pg_backend_pid(), current_setting('deadlock_timeout'),
+  case current_setting('is_superuser') when 'on' then set_config('deadlock_timeout', '1ms', false) end,
+  (select string_agg(attrelid || '.' || attnum, ' ') from pg_attribute
+    left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
+    where attrelid >= 16384 and (attidentity <> '' or adbin::text like '%:funcid 1574 %'))`;
+
+const portalOf = (statement: Statement): Portal => ({ statement, parameters: [], formats: [] });
+
+function* readMessage(reader: Reader): Parser<readonly [type: string, fields: Fields]> {
+  const header = yield* reader.take(5);
+  const body = yield* reader.take(header.readInt32BE(1) - 4);
+  return [header.toString('latin1', 0, 1), new Fields(body)];
+}
+
+const readList = <T>(fields: Fields, read: (index: number) => T): T[] =>
+  Array.from({ length: fields.take(2).readUInt16BE() }, (_, index) => read(index));
+
+function readCell(fields: Fields, isBinary: boolean, type = 0): Cell {
+  const length = fields.take(4).readInt32BE();
+  if (length < 0) return null;
+  const bytes = fields.take(length);
+  if (!isBinary) return bytes.toString();
+  if (INTEGER_TYPES.includes(type))
+    return String(length === 8 ? bytes.readBigInt64BE() : bytes.readIntBE(0, length));
+  return bytes.every((byte) => byte >= 32 && byte < 127)
+    ? bytes.toString()
+    : `\\x${bytes.toString('hex')}`;
+}
+
+/** A single format code applies to all values. */
+const isBinaryAt = (formats: readonly number[], index: number): boolean =>
+  formats[formats.length === 1 ? 0 : index] === 1;
+
+function readError(fields: Fields): string {
+  const parts = new Map<string, string>();
+  while (fields.remaining > 1) parts.set(fields.take(1).toString(), fields.string());
+  return `${parts.get('M')} (${parts.get('C')})`;
+}
+
+class PostgresCodec implements Codec<PostgresRequest> {
+  readonly #statements = new Map<string, Statement>();
+  readonly #portals = new Map<string, Portal>();
+  /** The serial and identity columns, as "table.column" numbers. */
+  #generatedColumns = new Set<string>();
+  #isInTransaction = false;
+  /** After an error in an extended query, the server ignores all messages until Sync. */
+  #isSkipping = false;
+
+  *readRequest(reader: Reader): Parser<PostgresRequest> {
+    // Only the first messages of a connection have no type byte.
+    if ((yield* reader.peek(1))[0] === 0) {
+      const code = (yield* reader.take((yield* reader.peek(4)).readInt32BE())).readInt32BE(4);
+      const ending = ENCRYPTION_CODES.includes(code) ? 'ssl' : 'S';
+      return { ...HANDSHAKE, ending, steps: [], hasResponse: () => code !== CANCEL_CODE };
+    }
+    const steps: Portal[] = [];
+    const executed: Portal[] = [];
+    for (;;) {
+      const [type, fields] = yield* readMessage(reader);
+      if (type === 'p') return { ...HANDSHAKE, ending: 'S', steps };
+      if (type === 'X') return { ...HANDSHAKE, ending: 'S', steps, hasResponse: () => false };
+      const portal = this.#track(type, fields);
+      if (portal !== null) steps.push(portal);
+      if (portal !== null && 'QE'.includes(type)) executed.push(portal);
+      // CopyDone and CopyFail end the data of COPY FROM STDIN.
+      if ('cf'.includes(type)) executed.push(portalOf({ text: 'copy data', columns: [] }));
+      if (!'QSHFcf'.includes(type)) continue;
+      const describe = (): string =>
+        executed.map((each) => formatStatement(each.statement.text, each.parameters)).join('; ');
+      return {
+        ...sqlRequest(executed[0]?.statement.text ?? '', describe),
+        ...(executed.length === 0 && { kind: 'silent' }),
+        ending: type,
+        steps,
+        hasResponse: () => type !== 'H' || (steps.length > 0 && !this.#isSkipping),
+      };
+    }
+  }
+
+  /** Follows statements and portals. Returns null if the server does not acknowledge the message. */
+  #track(type: string, fields: Fields): Portal | null {
+    const statementOf = (name: string): Statement =>
+      this.#statements.get(name) ?? { text: `execute ${name}`, columns: [] };
+    const findPortal = (name: string): Portal =>
+      this.#portals.get(name) ?? portalOf(statementOf(name));
+    if (type === 'Q') return portalOf({ text: fields.string(), columns: [] });
+    if (type === 'E') return findPortal(fields.string());
+    if (type === 'D' || type === 'C') {
+      const [kind, name] = [fields.take(1).toString(), fields.string()];
+      const portal = kind === 'S' ? portalOf(statementOf(name)) : findPortal(name);
+      if (type === 'C') (kind === 'S' ? this.#statements : this.#portals).delete(name);
+      return portal;
+    }
+    if (type !== 'P' && type !== 'B') return null;
+    const name = fields.string();
+    if (type === 'P') {
+      this.#statements.set(name, { text: fields.string(), columns: [] });
+      return portalOf(statementOf(name));
+    }
+    const statement = statementOf(fields.string());
+    const readFormats = (): number[] => readList(fields, () => fields.take(2).readInt16BE());
+    const formats = readFormats();
+    const parameters = readList(fields, (index) => readCell(fields, isBinaryAt(formats, index)));
+    this.#portals.set(name, { statement, parameters, formats: readFormats() });
+    return findPortal(name);
+  }
+
+  *readResponse(reader: Reader, request: PostgresRequest | null): Parser<Response> {
+    if (request === null) return yield* this.#readNotification(reader);
+    if (request.ending === 'ssl') {
+      yield* reader.take(1);
+      return { describe: () => '', continuesHandshake: true };
+    }
+    const result = new SqlResult();
+    for (let step = 0; request.ending !== 'H' || step < request.steps.length;) {
+      const [type, fields] = yield* readMessage(reader);
+      const portal = request.steps[request.ending === 'Q' ? 0 : step];
+      if (portal !== undefined) this.#collect(type, fields, portal, result);
+      if ('123nTCIs'.includes(type)) step++;
+      if (type === 'R' && !FINAL_AUTHENTICATION_CODES.includes(fields.take(4).readInt32BE()))
+        return { ...result.toResponse(), continuesHandshake: true };
+      if (type === 'E') {
+        result.fail(readError(fields));
+        this.#isSkipping = request.ending === 'H';
+        if (this.#isSkipping || request.kind === 'handshake') break;
+      }
+      if (type === 'Z') {
+        this.#isInTransaction = fields.take(1).toString() !== 'I';
+        this.#isSkipping = false;
+      }
+      if ('ZGW'.includes(type)) break;
+    }
+    return result.toResponse();
+  }
+
+  *#readNotification(reader: Reader): Parser<Response> {
+    const [type, fields] = yield* readMessage(reader);
+    if (type !== 'A') return { isNotification: true, describe: () => 'notice' };
+    fields.take(4);
+    const text = formatStatement(`notify ${fields.string()}`, [fields.string()]);
+    return { isNotification: true, describe: () => text };
+  }
+
+  #collect(type: string, fields: Fields, { statement, formats }: Portal, result: SqlResult): void {
+    if (type === 'C' || type === 's')
+      result.complete(fields.string().replace(/^SELECT 0$/, 'no rows'));
+    if (type === 'D') {
+      const { columns } = statement;
+      const read = (index: number): Cell =>
+        readCell(fields, isBinaryAt(formats, index), columns[index]?.type);
+      result.addRow(columns, readList(fields, read));
+    }
+    if (type !== 'T') return;
+    statement.columns = readList(fields, () => {
+      const [name, info] = [fields.string(), fields.take(18)];
+      const source = `${info.readUInt32BE()}.${info.readInt16BE(4)}`;
+      const isGenerated = this.#generatedColumns.has(source) || /^(id|nextval)$/.test(name);
+      return { name, type: info.readUInt32BE(6), isGenerated };
+    });
+  }
+
+  async identify(query: Query): Promise<Session | null> {
+    const [pid, timeout, lowered, columns] = (await query(encodeQuery(IDENTIFY))).rows?.[0] ?? [];
+    if (pid === undefined) return null;
+    this.#generatedColumns = new Set(columns?.split(' '));
+    const prepared = await query(encodeQuery('select name, statement from pg_prepared_statements'));
+    for (const [name, text] of prepared.rows ?? []) {
+      this.#statements.set(String(name), { text: String(text), columns: [] });
+      await query(Buffer.concat([encodeMessage('D', `S${name}\0`), encodeMessage('S', '')]));
+    }
+    const restore = encodeQuery(`set deadlock_timeout = '${timeout}'`);
+    return { id: Number(pid), restore: lowered === null ? undefined : restore };
+  }
+
+  rollback(): Buffer | null {
+    return this.#isInTransaction ? encodeQuery('rollback') : null;
+  }
+}
+
+export const postgres: Protocol = {
+  name: 'pg',
+  defaultPort: 5432,
+  createCodec: () => new PostgresCodec(),
+  createMonitor: createPostgresMonitor,
+};

@@ -1,0 +1,119 @@
+/** The contract between the scheduler and the wire protocol of one kind of service. */
+
+import type { World } from '../../world.ts';
+import type { Parser, Reader } from './reader.ts';
+
+export interface Request {
+  /**
+   * Only `scheduled` requests are events of a run. The others, such as logging in or preparing a
+   * statement, depend on the age of the connection, so they are sent immediately.
+   */
+  readonly kind: 'handshake' | 'silent' | 'scheduled';
+  /** Names the event in replay strings. It contains neither whitespace nor parameters. */
+  readonly label: string;
+  describe(): string;
+  /** Default: true. It is called when the request is sent. */
+  hasResponse?(): boolean;
+  /** For a blocking command: its timeout, and the same command without a timeout. */
+  readonly blocking?: { readonly timeoutMs: number; readonly bytes: Buffer };
+}
+
+export type Cell = string | null;
+
+export interface Response {
+  describe(): string;
+  /** Whether the server sent the message on its own, and not in response to the current request. */
+  readonly isNotification?: boolean;
+  /** Whether the client must send another handshake message. */
+  readonly continuesHandshake?: boolean;
+  readonly rows?: readonly (readonly Cell[])[];
+  readonly error?: string | undefined;
+  /** The values of auto-increment columns. */
+  readonly generatedIds?: readonly string[];
+}
+
+export type Received<T> = T & { readonly bytes: Buffer };
+
+/** Sends one request of our own, and resolves to its response. */
+export type Query = (bytes: Buffer) => Promise<Received<Response>>;
+
+/** The server's side of a connection. */
+export interface Session {
+  readonly id: number;
+  /** A request that undoes the settings that `identify` changed. */
+  readonly restore?: Buffer | undefined;
+}
+
+/** Parses the messages of one connection. It throws UnsupportedError for a feature it cannot follow. */
+export interface Codec<R extends Request = Request> {
+  readRequest(reader: Reader): Parser<R>;
+  /** `request` is null if no response is expected. */
+  readResponse(reader: Reader, request: R | null): Parser<Response>;
+  /** Asks the server for the state that a connection gained before it was intercepted. */
+  identify?(query: Query): Promise<Session | null>;
+  /** Returns a request that rolls back the open transaction, or null if there is none. */
+  rollback?(): Buffer | null;
+}
+
+/**
+ * For each session that still exists: `running`, or the sessions that block it. The list is empty if
+ * the server does not name them.
+ */
+export type SessionStates = Map<number, 'running' | readonly number[]>;
+
+/** Observes the application's sessions through a connection of its own. */
+export interface Monitor<R extends Request = Request> {
+  /** `quietMs` is the time since the server last received or answered a request. */
+  inspect(ids: readonly number[], quietMs: number): Promise<SessionStates>;
+  /** Makes a blocked request fail, or makes its own timeout expire. */
+  unblock(id: number, reason: 'error' | 'timeout'): Promise<unknown>;
+  /** Is called before a scheduled request is sent. `execute` sends it and awaits the response. */
+  around?<T>(request: R, world: World, notes: string[], execute: () => Promise<T>): Promise<T>;
+  finishRun?(world: World): Promise<void>;
+}
+
+/** A connection of our own. */
+export interface Client {
+  readonly query: Query;
+  /** Resolves to the first message of a server that speaks first. */
+  readonly greeting: Promise<Received<Response>>;
+  startTls(): Promise<void>;
+}
+
+export interface Protocol {
+  /** The default name of the service in reports. */
+  readonly name: string;
+  readonly defaultPort: number;
+  /** Whether the server sends the first message. */
+  readonly greets?: boolean;
+  /** Describes a blocked request. */
+  readonly waitText?: string;
+  createCodec(): Codec;
+  /** Logs in with the credentials of `url`. */
+  createMonitor?(client: Client, url: URL): Promise<Monitor>;
+}
+
+/** Its message names a protocol feature that the scheduler cannot follow. */
+export class UnsupportedError extends Error {}
+
+/** Returns a query function that throws if the server responds with an error. */
+export const checked =
+  (query: Query): Query =>
+  async (bytes) => {
+    const response = await query(bytes);
+    if (response.error !== undefined) throw new Error(response.error);
+    return response;
+  };
+
+/** Decodes a part of a URL. A percent sign that does not start an escape is kept. */
+export const decodePart = (part: string): string =>
+  part.replaceAll(/(%[\da-f]{2})+/gi, (escapes) =>
+    Buffer.from(escapes.replaceAll('%', ''), 'hex').toString(),
+  );
+
+export const credentialsOf = (url: URL): { readonly user: string; readonly password: string } => ({
+  user: url.searchParams.get('user') ?? decodePart(url.username),
+  password: url.searchParams.get('password') ?? decodePart(url.password),
+});
+
+export const HANDSHAKE: Request = { kind: 'handshake', label: '', describe: () => 'the handshake' };

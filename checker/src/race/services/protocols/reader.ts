@@ -1,0 +1,97 @@
+/** Splits a byte stream into messages. Parsers are generators that yield when they need more bytes. */
+
+export type Parser<T> = Generator<void, T>;
+
+export class Reader {
+  /** Whether the stream has ended. */
+  hasEnded = false;
+  #buffer = Buffer.alloc(0);
+  /** The offset of the current message. */
+  #start = 0;
+  #position = 0;
+  #end = 0;
+  #parser: Parser<unknown> | null = null;
+
+  push(chunk: Uint8Array): void {
+    if (this.#end + chunk.length > this.#buffer.length) {
+      // Earlier messages are views of the old buffer, so it is never overwritten.
+      const buffer = Buffer.allocUnsafe(2 * (this.#end - this.#start + chunk.length));
+      this.#end = this.#buffer.copy(buffer, 0, this.#start, this.#end);
+      this.#position -= this.#start;
+      this.#start = 0;
+      this.#buffer = buffer;
+    }
+    this.#buffer.set(chunk, this.#end);
+    this.#end += chunk.length;
+  }
+
+  /** Returns the next message with its bytes, or null if it is incomplete. */
+  next<T>(parse: () => Parser<T>): (T & { readonly bytes: Buffer }) | null {
+    if (this.#start === this.#end) return null;
+    const { done, value } = (this.#parser ??= parse()).next();
+    if (done !== true) return null;
+    const bytes = this.#buffer.subarray(this.#start, this.#position);
+    this.#parser = null;
+    this.#start = this.#position;
+    return { ...(value as T), bytes };
+  }
+
+  /** Removes and returns all bytes that are not part of a complete message. */
+  flush(): Buffer {
+    const bytes = this.#buffer.subarray(this.#start, this.#end);
+    this.#parser = null;
+    this.#start = this.#position = this.#end;
+    return bytes;
+  }
+
+  *peek(length: number): Parser<Buffer> {
+    while (this.#end - this.#position < length) yield;
+    return this.#buffer.subarray(this.#position, this.#position + length);
+  }
+
+  *take(length: number): Parser<Buffer> {
+    const bytes = yield* this.peek(length);
+    this.#position += length;
+    return bytes;
+  }
+
+  /** Reads a line that ends with CRLF, and returns it without the ending. */
+  *line(): Parser<string> {
+    for (; ; yield) {
+      const length = this.#buffer.subarray(this.#position, this.#end).indexOf('\r\n');
+      if (length >= 0) return (yield* this.take(length + 2)).toString('latin1', 0, length);
+    }
+  }
+
+  /** Reads up to the end of the stream. */
+  *rest(): Parser<Buffer> {
+    while (!this.hasEnded) yield;
+    return yield* this.take(this.#end - this.#position);
+  }
+}
+
+/** Reads the fields of a complete message from left to right. */
+export class Fields {
+  readonly #bytes: Buffer;
+  #offset = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+  }
+
+  get remaining(): number {
+    return this.#bytes.length - this.#offset;
+  }
+
+  take(length: number): Buffer {
+    return this.#bytes.subarray(this.#offset, (this.#offset += length));
+  }
+
+  /** Reads a string that ends with a zero byte. */
+  string(): string {
+    const end = this.#bytes.indexOf(0, this.#offset);
+    const text = this.take(end < 0 ? this.remaining : end - this.#offset).toString();
+    this.#offset++;
+    return text;
+  }
+}

@@ -1,0 +1,135 @@
+/** The Redis protocol, RESP2 and RESP3. Strings are decoded as Latin-1, which preserves any bytes. */
+
+import type { Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
+import { HANDSHAKE, UnsupportedError } from './protocol.ts';
+import type { Parser, Reader } from './reader.ts';
+import type { RedisRequest } from './redis-monitor.ts';
+import { createRedisMonitor, encodeCommand, toUtf8 } from './redis-monitor.ts';
+
+type Value = string | null | readonly Value[];
+
+/** These commands may contain a password. */
+const LOGIN = /^(auth|hello|quit)$/;
+const SILENT = /^(select|client|info|ping|command|config|script|readonly|multi|discard)$/;
+const SCRIPT = /^(eval|evalsha|fcall)(_ro)?$/;
+/** The commands that set or read the expiry of their first argument, or depend on it. */
+const USES_EXPIRY = /expire|^(p?ttl|set|p?setex|getex|restore)$/;
+
+const SCRIPT_LENGTH_SHOWN = 60;
+
+function* readValue(reader: Reader): Parser<Value> {
+  const line = yield* reader.line();
+  const [type = ''] = line;
+  const length = Number(line.slice(1));
+  if (type === '_' || (length === -1 && '$*'.includes(type))) return null;
+  if ('$=!'.includes(type)) return (yield* reader.take(length + 2)).toString('latin1', 0, length);
+  if (!'*~>%|'.includes(type)) return line.slice(1);
+  const items: Value[] = [];
+  while (items.length < ('%|'.includes(type) ? 2 * length : length))
+    items.push(yield* readValue(reader));
+  // Attributes precede the value that they describe.
+  return type === '|' ? yield* readValue(reader) : items;
+}
+
+function formatValue(value: Value): string {
+  if (value === null) return 'nil';
+  if (typeof value !== 'string') return `[${value.map(formatValue).join(', ')}]`;
+  return /^[^\s"]+$/.test(value) ? toUtf8(value) : JSON.stringify(toUtf8(value));
+}
+
+function formatCommand([name = '', ...args]: readonly string[]): string {
+  const script = args[0]?.replaceAll(/\s+/g, ' ').trim() ?? '';
+  const isLong = SCRIPT.test(name.toLowerCase()) && script.length > SCRIPT_LENGTH_SHOWN;
+  const shown = isLong ? args.with(0, `${script.slice(0, SCRIPT_LENGTH_SHOWN)}...`) : args;
+  return [name.toUpperCase(), ...shown.map(formatValue)].join(' ');
+}
+
+function expiringKeysOf([command = '', ...args]: readonly string[]): readonly string[] {
+  const name = command.toLowerCase();
+  if (SCRIPT.test(name)) return args.slice(2, 2 + Number(args[1]));
+  if (name === 'watch') return args;
+  if (/^(rename|renamenx|copy)$/.test(name)) return args.slice(0, 2);
+  return USES_EXPIRY.test(name) && !(name === 'set' && args.length === 2) ? args.slice(0, 1) : [];
+}
+
+/** Returns the timeout of a blocking command, which the scheduler applies in virtual time. */
+function blockingOf(name: string, command: readonly string[]): Pick<Request, 'blocking'> {
+  const options = command.map((word) => word.toLowerCase());
+  const isStream = name.startsWith('xread');
+  let index = 0;
+  if (isStream) index = options.slice(0, options.lastIndexOf('streams')).lastIndexOf('block') + 1;
+  else if (/^b[lz]mpop$/.test(name)) index = 1;
+  else if (/^b([lr]pop|rpoplpush|lmove|zpopm(in|ax))$/.test(name)) index = command.length - 1;
+  const timeoutMs = Math.ceil(Number(command[index]) * (isStream ? 1 : 1000));
+  if (index === 0 || !(timeoutMs > 0)) return {};
+  return { blocking: { timeoutMs, bytes: encodeCommand(...command.with(index, '0')) } };
+}
+
+class RedisCodec implements Codec<RedisRequest> {
+  #database = '0';
+  /** The commands since MULTI, or null outside a transaction. */
+  #queued: (readonly string[])[] | null = null;
+  #hasSubscribed = false;
+
+  *readRequest(reader: Reader): Parser<RedisRequest> {
+    const isInline = (yield* reader.peek(1)).toString() !== '*';
+    const command = isInline
+      ? (yield* reader.line()).split(/\s+/)
+      : ((yield* readValue(reader)) as readonly string[]);
+    const name = command[0]?.toLowerCase() ?? '';
+    if (name === 'monitor' || (name === 'client' && command[1]?.toLowerCase() === 'reply'))
+      throw new UnsupportedError(name === 'monitor' ? 'MONITOR' : 'CLIENT REPLY');
+    if (name === 'select') this.#database = command[1] ?? '0';
+    this.#hasSubscribed ||= name.endsWith('subscribe');
+    const base = { name, database: () => this.#database, keys: [], numbers: [] };
+    if (LOGIN.test(name)) return { ...HANDSHAKE, ...base };
+    if (name === 'multi') this.#queued = [];
+    this.#queued?.push(command);
+    const commands = this.#queued ?? [command];
+    if (name === 'exec' || name === 'discard') this.#queued = null;
+    // Queued commands take effect at EXEC, so the whole transaction is one event.
+    const isSilent = this.#queued !== null || SILENT.test(name);
+    return {
+      ...base,
+      kind: isSilent ? 'silent' : 'scheduled',
+      // Drivers send a script with EVAL the first time, and with EVALSHA afterwards.
+      label: name.replace('evalsha', 'eval').replaceAll(/\W/g, '_'),
+      describe: () => commands.map(formatCommand).join('; '),
+      ...(!isSilent && {
+        keys: [...new Set(commands.flatMap(expiringKeysOf))],
+        numbers: commands.flat().map(Number).filter(Number.isFinite),
+        ...blockingOf(name, command),
+      }),
+    };
+  }
+
+  *readResponse(reader: Reader, request: RedisRequest | null): Parser<Response> {
+    const type = (yield* reader.peek(1)).toString();
+    const value = yield* readValue(reader);
+    const topic = Array.isArray(value) ? String(value[0]) : '';
+    const isPush = type === '>' || (this.#hasSubscribed && /^[ps]?message$/.test(topic));
+    const error = '-!'.includes(type) ? toUtf8(String(value)) : undefined;
+    return {
+      isNotification: request === null || (isPush && topic !== request.name),
+      rows: [[typeof value === 'string' ? value : null]],
+      error,
+      describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),
+    };
+  }
+
+  async identify(query: Query): Promise<Session | null> {
+    const info = (await query(encodeCommand('client', 'info'))).rows?.[0]?.[0] ?? '';
+    const [, id, database] = /\bid=(\d+) .* db=(\d+)/.exec(info) ?? [];
+    // A SELECT that is still queued has already set the database.
+    if (this.#database === '0') this.#database = database ?? '0';
+    return id === undefined ? null : { id: Number(id) };
+  }
+}
+
+export const redis: Protocol = {
+  name: 'redis',
+  defaultPort: 6379,
+  waitText: 'blocks',
+  createCodec: () => new RedisCodec(),
+  createMonitor: createRedisMonitor,
+};

@@ -1,0 +1,77 @@
+/** Names and describes SQL statements and their results, for both SQL protocols. */
+
+import type { Cell, Request, Response } from './protocol.ts';
+
+export interface Column {
+  readonly name: string;
+  /** The protocol's code for the column's type. */
+  readonly type: number;
+  readonly isGenerated: boolean;
+}
+
+/** Drivers send these statements once for each connection, or to test a connection. */
+const DRIVER_STATEMENT = /\bpg_type\b|^\s*(select (version\(\)|1)[\s;]*$|show\s)/i;
+
+const ROWS_SHOWN = 3;
+
+export function sqlRequest(text: string, describe: () => string): Request {
+  const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
+  const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
+  const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
+  const label = (table === undefined ? verb : `${verb}.${table}`).toLowerCase();
+  return { kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled', label, describe };
+}
+
+const formatCell = (cell: Cell): string =>
+  cell === null || /^-?\d+(\.\d+)?$/.test(cell) ? String(cell) : JSON.stringify(cell);
+
+export function formatStatement(text: string, parameters: readonly Cell[]): string {
+  const list = parameters.length === 0 ? '' : ` [${parameters.map(formatCell).join(', ')}]`;
+  return text.replaceAll(/\s+/g, ' ').trim() + list;
+}
+
+/** Collects the results of one request, which may contain several statements. */
+export class SqlResult {
+  readonly #rows: (readonly Cell[])[] = [];
+  readonly #generatedIds: string[] = [];
+  readonly #summaries: string[] = [];
+  #shownRows: string[] = [];
+  #rowCount = 0;
+  #error: string | undefined;
+
+  addRow(columns: readonly Column[], cells: readonly Cell[]): void {
+    this.#rows.push(cells);
+    for (const [index, cell] of cells.entries())
+      if (cell !== null && columns[index]?.isGenerated === true) this.addGeneratedId(cell);
+    if (this.#rowCount++ >= ROWS_SHOWN) return;
+    const fields = cells.map((cell, index) => `${columns[index]?.name}: ${formatCell(cell)}`);
+    this.#shownRows.push(`{${fields.join(', ')}}`);
+  }
+
+  addGeneratedId(id: string): void {
+    this.#generatedIds.push(id);
+  }
+
+  /** Ends a statement. `summary` is shown if the statement returned no rows. */
+  complete(summary: string): void {
+    const hidden = this.#rowCount - this.#shownRows.length;
+    if (hidden > 0) this.#shownRows.push(`and ${hidden} more`);
+    this.#summaries.push(this.#rowCount === 0 ? summary : this.#shownRows.join(', '));
+    this.#shownRows = [];
+    this.#rowCount = 0;
+  }
+
+  fail(message: string): void {
+    this.#error = message;
+    this.#summaries.push(`error: ${message}`);
+  }
+
+  toResponse(): Response {
+    return {
+      rows: this.#rows,
+      error: this.#error,
+      generatedIds: this.#generatedIds,
+      describe: () => this.#summaries.join('; '),
+    };
+  }
+}

@@ -1,0 +1,340 @@
+/**
+ * Connects the runs of one race to real services. Before each step it waits until all real work has
+ * finished or is blocked by a lock, so that the timing of the machine does not affect a run.
+ */
+
+import { AsyncResource } from 'node:async_hooks';
+import { drainMicrotasks } from '../event-loop.ts';
+import type { PendingEvent, RequestFault } from '../pending-event.ts';
+import { defaultSchedule } from '../pending-event.ts';
+import { realNow } from '../real-calls.ts';
+import { Replacements } from '../replacements.ts';
+import { STEPS_MAX, drain, settle } from '../settle.ts';
+import type { Slow } from '../slow.ts';
+import type { RealServices, World } from '../world.ts';
+import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
+import { Background } from './background.ts';
+import { SourceTracer, usesRealTimers } from './callers.ts';
+import { Embedded } from './embedded.ts';
+import { Files } from './files.ts';
+import type { Host, Message, Origin } from './host.ts';
+import type { ServiceSettings } from './options.ts';
+import { DEFAULT_TIMEOUT_MS } from './options.ts';
+import { Server } from './server.ts';
+import { Sockets } from './sockets.ts';
+import { createRedactor, wrap } from './text.ts';
+import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
+
+/** A call that never returned still holds connections, so that no further run is possible. */
+export class UnrecoverableError extends Error {
+  constructor() {
+    super(
+      'a call never returns, even without concurrency. Check `reset` and the arguments in `calls`.',
+    );
+  }
+}
+
+interface Offer {
+  readonly message: Message;
+  event?: PendingEvent;
+}
+
+/** How long a run waits for untracked work before it concludes that a call never returns. */
+const PATIENCE_MS = { long: 2_000, auto: 1_000, short: 10 } as const;
+/** The number of event loop iterations before a wait starts to sleep. */
+const SPINS_MAX = 50;
+const SLEEP_MS_MAX = 20;
+/** Bounds the retries of an application whose blocked requests are canceled at the end of a run. */
+const CANCEL_ROUNDS = 10;
+const DRIVER_TIMERS_MAX = 100;
+const RESET_AFTER_HANG_MS = 5_000;
+const CLOSE_TIMEOUT_MS = 2_000;
+
+export class Services implements Host, RealServices {
+  world: World | null = null;
+  /** `auto` is short if a blocking command or an injected fault explains why a call waits. */
+  patience: keyof typeof PATIENCE_MS = 'auto';
+  /** The names of the services that have not received a request from any call. */
+  readonly unused: Set<string>;
+  readonly redact: (text: string) => string;
+  readonly usesRealTimers = usesRealTimers;
+  readonly #settings: readonly ServiceSettings[];
+  readonly #servers: readonly Server[];
+  readonly #embedded: readonly Embedded[];
+  readonly #sockets: Sockets;
+  readonly #files: Files;
+  readonly #background = new Background(this);
+  readonly #replacements = new Replacements();
+  readonly #alarm = new Alarm();
+  readonly #allowsHangs: boolean;
+  #timeoutMs: number;
+  readonly #offers = new Set<Offer>();
+  /** The faults that may still be injected in this run, by service and kind of event. */
+  readonly #faults = new Map<string, RequestFault[]>();
+  #hasFault = false;
+  #firedDriverTimers = 0;
+  #tracer: SourceTracer | null = null;
+  #failure: { readonly error: unknown } | null = null;
+  #hasHungCalls = false;
+  #wakeCount = 0;
+
+  /** `allowsHangs` tells whether the test has a specification that lets a call wait forever. */
+  constructor(settings: readonly ServiceSettings[], allowsHangs: boolean) {
+    this.#allowsHangs = allowsHangs;
+    this.#settings = settings;
+    this.redact = createRedactor(settings);
+    this.unused = new Set(
+      settings.filter(({ kind }) => kind !== 'embedded').map(({ name }) => name),
+    );
+    this.#servers = settings
+      .filter((each) => each.kind === 'server')
+      .map((each) => new Server(this, each));
+    this.#embedded = settings
+      .filter((each) => each.kind === 'embedded')
+      .map((each) => new Embedded(each));
+    this.#sockets = new Sockets(this, this.#servers);
+    this.#files = new Files(
+      this,
+      settings.filter((each) => each.kind === 'directory'),
+    );
+    this.#timeoutMs =
+      Math.max(0, ...settings.map(({ timeoutMs }) => timeoutMs)) || DEFAULT_TIMEOUT_MS;
+  }
+
+  async open(): Promise<void> {
+    for (const server of this.#servers) await server.open();
+    for (const part of [this.#sockets, this.#files, this.#background, ...this.#embedded])
+      part.install(this.#replacements);
+  }
+
+  /** Ends the last run and removes every interception. */
+  async close(): Promise<void> {
+    this.#failure = null;
+    this.#timeoutMs = CLOSE_TIMEOUT_MS;
+    await this.finishRun().catch(() => undefined);
+    this.world = null;
+    this.#flush();
+    await this.#waitUntilQuiet().catch(() => undefined);
+    const closed = Promise.all(this.#servers.map((server) => server.close()));
+    await withinTime(closed, this.#timeoutMs, () => new Error()).catch(() => undefined);
+    this.#replacements.undo();
+  }
+
+  /** Ends the previous run, calls `reset` in real time, and gives the services to `world`. */
+  async beginRun(world: World, slow: Slow, reset: () => unknown): Promise<void> {
+    await this.finishRun();
+    const stalled = (): Error =>
+      this.#hasHungCalls ? new UnrecoverableError() : new StalledError('`reset`', this.#timeoutMs);
+    const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
+    await withinTime(Promise.resolve().then(reset), limitMs, stalled);
+    await this.#waitUntilQuiet();
+    this.world = world;
+    world.services = this;
+    world.isReal = true;
+    this.#faults.clear();
+    this.#hasFault = false;
+    this.#firedDriverTimers = 0;
+    for (const { name, faults, losesResponses } of this.#settings) {
+      this.#faults
+        .set(`${name} question`, [...faults])
+        .set(`${name} answer`, losesResponses ? ['lost'] : []);
+      if (faults.length > 0 || losesResponses) world.faults.set(name, 0);
+    }
+    for (const embedded of this.#embedded) embedded.beginRun(slow);
+  }
+
+  /** Lets the remaining work of the current run finish, and releases its locks. */
+  async finishRun(): Promise<void> {
+    const { world } = this;
+    if (world === null) return;
+    this.heal();
+    let isDrained = false;
+    for (let round = 0; round < CANCEL_ROUNDS; round++) {
+      await settle(world);
+      isDrained = await drain(world, STEPS_MAX);
+      const servers = this.#servers.filter(({ blocked }) => blocked.length > 0);
+      // Without an unfinished call, a blocked request belongs to a background worker.
+      if (world.activeCalls === 0 || servers.length === 0) break;
+      for (const server of servers) await server.unblock(server.blocked, 'error');
+    }
+    const isStuck = (): boolean =>
+      world.activeCalls > 0 && world.pending.length === 0 && !this.#allowsHangs;
+    if (isStuck()) {
+      const { patience } = this;
+      this.patience = 'long';
+      await world.run(
+        defaultSchedule,
+        () => world.activeCalls === 0,
+        world.trace.length + STEPS_MAX,
+      );
+      this.patience = patience;
+    }
+    const isRecovered = isDrained && !isStuck();
+    this.#hasHungCalls = world.activeCalls > 0;
+    const finished = Promise.all(this.#servers.map((server) => server.finishRun(world)));
+    await withinTime(
+      finished,
+      this.#timeoutMs,
+      () => new StalledError('a rollback', this.#timeoutMs),
+    );
+    this.#background.finishRun();
+    this.world = null;
+    this.#flush();
+    // The call would disturb every later run, or make the object's own model block as well.
+    if (!isRecovered) throw new UnrecoverableError();
+  }
+
+  /** Injects no further faults in this run, and delivers the responses that were held back. */
+  heal(): void {
+    for (const faults of this.#faults.values()) faults.length = 0;
+    for (const { connections } of this.#servers) for (const { release } of connections) release?.();
+  }
+
+  /** Calls `run`, and records the source line of each request that is made meanwhile. */
+  async withSourceLines<T>(run: () => Promise<T>): Promise<T> {
+    await this.finishRun();
+    this.#tracer = new SourceTracer();
+    try {
+      return await run();
+    } finally {
+      this.#tracer.stop();
+      this.#tracer = null;
+    }
+  }
+
+  async settle(world: World, isWaiting: () => boolean): Promise<void> {
+    this.#background.beginStep();
+    for (let idleSinceMs = Infinity; ;) {
+      await this.#waitUntilQuiet();
+      this.#flush();
+      if (!isWaiting() || world.pending.some(({ dueMs }) => dueMs === null)) return;
+      // A driver's timeouts matter only after a fault. Otherwise they could only cause false alarms.
+      const mayFire = this.#hasFault && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
+      if (mayFire && this.#background.fireDriverTimer(world.firstTimerMs)) {
+        this.#firedDriverTimers++;
+        continue;
+      }
+      idleSinceMs = Math.min(idleSinceMs, realNow());
+      if (world.pending.length > 0 || realNow() - idleSinceMs >= this.#patienceMs) return;
+      await this.#alarm.sleep(2);
+    }
+  }
+
+  get #patienceMs(): number {
+    if (this.patience !== 'auto') return PATIENCE_MS[this.patience];
+    const isExplained = this.#servers.some(
+      ({ connections, blocked, settings }) =>
+        (blocked.length > 0 && settings.protocol.waitText !== undefined) ||
+        [...connections].some(({ release }) => release !== null),
+    );
+    return PATIENCE_MS[isExplained ? 'short' : 'auto'];
+  }
+
+  async #waitUntilQuiet(): Promise<void> {
+    const startMs = realNow();
+    for (let round = 0; ; round++) {
+      await drainMicrotasks();
+      const wakes = this.#wakeCount;
+      const [cause, needsPolling] = await this.#findRunningWork();
+      if (this.#failure !== null) throw this.#failure.error;
+      if (wakes !== this.#wakeCount) continue;
+      if (cause === null) return;
+      const waitedMs = realNow() - startMs;
+      if (waitedMs > this.#timeoutMs) throw new StalledError(cause, this.#timeoutMs);
+      if (needsPolling && round < SPINS_MAX) await nextLoopIteration();
+      else await this.#alarm.sleep(Math.min(SLEEP_MS_MAX, 1 + waitedMs / 8));
+    }
+  }
+
+  /** Returns the name of unfinished real work, and whether it finishes without a call to `wake`. */
+  async #findRunningWork(): Promise<readonly [name: string | null, needsPolling: boolean]> {
+    if (this.#sockets.isBusy()) return ['a connection', true];
+    const type = this.#background.runningType();
+    if (type !== null) return [`a background operation (${type})`, type === 'ZLIB'];
+    if (this.#files.runningCount > 0) return ['the file system', false];
+    for (const server of this.#servers)
+      if (!(await server.isQuiet((socket) => this.#sockets.local.isLocal(socket))))
+        return [`the service ${server.settings.name}`, false];
+    return [null, false];
+  }
+
+  captureOrigin(): Origin {
+    const { world } = this;
+    // Code without a context, such as a listener that is older than the run, reacts to the last step.
+    const owner =
+      world === null ? SETUP_OWNER : currentWorld() === world ? world.owner : world.stepOwner;
+    const context = new AsyncResource('AsyncContext');
+    const enter = <T>(work: () => T): T =>
+      this.world === null
+        ? outsideSimulation(work)
+        : this.world.inside(this.world === world ? owner : SETUP_OWNER, work);
+    const place = this.#tracer?.currentPlace() ?? null;
+    return { owner, place, enter, run: (work) => context.runInAsyncScope(() => enter(work)) };
+  }
+
+  offer(message: Message): () => void {
+    const { world } = this;
+    const offer: Offer = { message };
+    if (world === null) message.fire(null);
+    else this.#offers.add(offer);
+    this.wake();
+    return () => {
+      this.#offers.delete(offer);
+      if (offer.event !== undefined) world?.remove(offer.event);
+    };
+  }
+
+  /** Turns new messages into events, in an order that does not depend on their arrival times. */
+  #flush(): void {
+    const { world } = this;
+    const keyOf = ({ message: { origin, service, label } }: Offer): string =>
+      `${origin.owner} ${service.name} ${label}`;
+    const offers = [...this.#offers].filter(({ event }) => event === undefined || world === null);
+    for (const offer of offers.sort((a, b) => keyOf(a).localeCompare(keyOf(b), 'en'))) {
+      const { kind, label, origin, service, describe } = offer.message;
+      const fire = (fault: RequestFault | null): void => {
+        if (!this.#offers.delete(offer)) return;
+        if (fault !== null) {
+          // A run gets at most one fault.
+          this.heal();
+          this.#hasFault = true;
+          world?.faults.set(service.name, 1);
+        }
+        offer.message.fire(fault);
+      };
+      if (world === null) {
+        fire(null);
+        continue;
+      }
+      const isRequest = kind === 'question';
+      if (origin.owner !== SETUP_OWNER) this.unused.delete(service.name);
+      const tell = (): string => {
+        const [text = '', ...notes] = describe().map((line) => wrap(this.redact(line)));
+        const remarks =
+          isRequest && origin.place !== null ? [...notes, `at ${origin.place}`] : notes;
+        return [text, ...remarks.map((remark) => `  (${remark})`)].join('\n');
+      };
+      const mishaps = this.#faults.get(`${service.name} ${kind}`) ?? [];
+      offer.event = origin.run(() =>
+        world.add({
+          kind,
+          label: `${service.name}.${label}`,
+          of: service.name,
+          mishaps,
+          tell,
+          fire,
+        }),
+      );
+    }
+  }
+
+  wake(): void {
+    this.#wakeCount++;
+    this.#alarm.wake();
+  }
+
+  readonly fail = (error: unknown): void => {
+    this.#failure ??= { error };
+    this.wake();
+  };
+}

@@ -1,0 +1,80 @@
+/** Diverts the incoming bytes of a socket that may already be in use, and writes to it directly. */
+
+import net from 'node:net';
+import { Replacements } from '../replacements.ts';
+
+const { _write: nativeWrite, _final: nativeFinal } = net.Socket.prototype;
+
+type Done = (error?: Error | null) => void;
+
+export interface TapListener {
+  /** Takes bytes from the server. Null marks the end of the stream. */
+  onData(chunk: Uint8Array | null): void;
+  /** The application has ended its side. `finish` passes that on to the server. */
+  onEnd(finish: () => void): void;
+  /** Calls the application's listeners for an event of the socket. */
+  onEvent(name: string | symbol, emit: () => boolean): boolean;
+}
+
+/** Returns one of Node's internal symbols, which a socket with the `onread` option uses. */
+const symbolOf = (socket: net.Socket, name: string): symbol =>
+  Object.getOwnPropertySymbols(socket).find(({ description }) => description === name) ?? Symbol();
+
+export class Tap {
+  /** Passes bytes on to the application. Null ends the stream. */
+  readonly deliver: (bytes: Buffer | null) => void;
+  readonly #socket: net.Socket;
+  readonly #replacements = new Replacements();
+  readonly #writes: Buffer[] = [];
+
+  constructor(socket: net.Socket, listener: TapListener) {
+    this.#socket = socket;
+    const push = socket.push.bind(socket);
+    const callbackKey = symbolOf(socket, 'kBufferCb');
+    const onRead: unknown = Reflect.get(socket, callbackKey);
+    this.deliver = (bytes) => {
+      if (bytes !== null && typeof onRead === 'function') onRead.call(socket, bytes.length, bytes);
+      else push(bytes);
+      if (bytes === null) socket.read(0);
+    };
+    if (typeof onRead === 'function') {
+      Reflect.set(socket, callbackKey, (length: number, buffer: Uint8Array) =>
+        listener.onData(buffer.subarray(0, length)),
+      );
+      this.#replacements.onUndo(() => Reflect.set(socket, callbackKey, onRead));
+    }
+    this.#replacements.replace(socket, 'push', () => (chunk: Uint8Array | null) => {
+      listener.onData(chunk);
+      return true;
+    });
+    this.#replacements.replace(socket, '_final', () => (done: Done) => {
+      listener.onEnd(() => nativeFinal.call(socket, done));
+    });
+    this.#replacements.replace(
+      socket,
+      'emit',
+      (emit) =>
+        (name: string | symbol, ...args: unknown[]) =>
+          listener.onEvent(name, () => Reflect.apply(emit, socket, [name, ...args]) as boolean),
+    );
+  }
+
+  /** Writes to the server. A TLS socket accepts only one write at a time. */
+  write(bytes: Buffer): void {
+    if (this.#writes.push(bytes) === 1) this.#writeNext();
+  }
+
+  #writeNext(): void {
+    const [bytes] = this.#writes;
+    if (bytes === undefined || this.#socket.destroyed) return;
+    nativeWrite.call(this.#socket, bytes, 'buffer' as BufferEncoding, (error) => {
+      if (error) this.#socket.destroy(error);
+      this.#writes.shift();
+      this.#writeNext();
+    });
+  }
+
+  remove(): void {
+    this.#replacements.undo();
+  }
+}

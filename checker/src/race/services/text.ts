@@ -1,0 +1,53 @@
+/** Prepares the messages of services for reports: removes passwords, and limits length and width. */
+
+import type { ServiceSettings } from './options.ts';
+import { credentialsOf } from './protocols/protocol.ts';
+
+const LENGTH_MAX = 320;
+const LINE_WIDTH = 54;
+
+const WRAP = new RegExp(`\\S.{0,${LINE_WIDTH - 1}}(?= |$)|\\S{${LINE_WIDTH}}`, 'gu');
+
+const URL_PASSWORD = '(?<=://[^\\s/:@]{0,64}:)(?:[^\\s/@]+(?=@)|[^\\s/@\\d][^\\s/@]*(?=…))';
+
+const escapePattern = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+
+/** Returns a function that removes the services' passwords, and the password of any URL, from text. */
+export function createRedactor(services: readonly ServiceSettings[]): (text: string) => string {
+  const passwords = services.flatMap((service) => {
+    if (service.kind !== 'server') return [];
+    const { password } = credentialsOf(service.url);
+    return [
+      password,
+      service.url.password,
+      JSON.stringify(password).slice(1, -1),
+      process.env['PGPASSWORD'] ?? '',
+    ];
+  });
+  // A short password is removed only as a whole word, because it may be part of ordinary words.
+  const patterns = passwords
+    .filter((password) => password !== '')
+    .map((password) =>
+      password.length < 10 ? `(?<!\\w)${escapePattern(password)}(?!\\w)` : escapePattern(password),
+    );
+  // A long value may have been cut off in the middle of a password.
+  const prefixes = passwords.flatMap((password) =>
+    Array.from(
+      { length: password.length - 2 },
+      (_, cut) => `${escapePattern(password.slice(0, -cut - 1))}(?=…)`,
+    ),
+  );
+  const pattern = new RegExp([...patterns, ...prefixes, URL_PASSWORD].join('|'), 'g');
+  return (text) => text.replaceAll(pattern, '***');
+}
+
+/** Breaks text into lines. Control characters become spaces, so that data cannot affect a terminal. */
+export function wrap(text: string): string {
+  const short = text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX - 1)}…` : text;
+  return (
+    short
+      .replaceAll(/[\p{Cc}\s]+/gu, ' ')
+      .trim()
+      .match(WRAP) ?? []
+  ).join('\n  ');
+}

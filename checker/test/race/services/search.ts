@@ -1,0 +1,19 @@
+/** Options that the tests of services share. */
+
+import * as fc from 'fast-check';
+
+export const key = fc.constantFrom('a', 'b');
+
+/** `RACE_RUNS` raises the number of runs, to look for false alarms. */
+export const SEARCH = {
+  seed: 1,
+  runs: Number(process.env['RACE_RUNS'] ?? 30),
+  keep: false,
+} as const;
+
+export const PASSED = 'nothing was found';
+
+export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Joins the lines of one column of a failure message, whose statements are wrapped. */
+export const unwrapped = (message: string) => message.replaceAll(/[│\s]+/g, ' ');
