@@ -147,6 +147,13 @@ export class FailureReporter {
       return null;
     }
     try {
+      if (realNow() - this.#startMs > TEST_MS / 2) {
+        // The test may time out before shrinking ends.
+        const headline = await formatHeadline(this.#runner.oracle, confirmed);
+        console.warn(
+          `race: shrinking this failure: ${this.#createError(confirmed.run, headline, []).message}`,
+        );
+      }
       const minimal = await this.#shrink(confirmed);
       return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
     } catch {

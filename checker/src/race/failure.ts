@@ -227,7 +227,7 @@ export function createRaceError({
 }: FailureReport): RaceError {
   const replayHint =
     replay === null
-      ? `To reproduce, add  seed: ${seed}  to this test (the call arguments cannot be serialized)`
+      ? `To reproduce, add  seed: ${seed}  to this test (the call arguments cannot be saved)`
       : `To reproduce, add  replay: ${toStringLiteral(replay)}  to this test`;
   const savedFileHint =
     file === null

@@ -1,10 +1,12 @@
 /**
  * Compares results that contain generated values, which differ between executions. IDs match if one
- * consistent renaming maps them onto each other, so a duplicate ID is still found. Recent timestamps
- * match if they are no further apart than the age of the test.
+ * consistent renaming maps them onto each other, so a duplicate ID is still found. Timestamps that
+ * have been seen to vary match if they are no further apart than the age of the test.
  */
 
 import { inspect, isDeepStrictEqual, types } from 'node:util';
+import { sleepRealTime } from './event-loop.ts';
+import { parseBody } from './service-results.ts';
 import type { Method } from './values.ts';
 import { isPlain, isReference } from './values.ts';
 import type { World } from './world.ts';
@@ -17,13 +19,25 @@ type Pair = readonly [path: string, left: unknown, right: unknown];
 
 const DEPTH_MAX = 12;
 const YEAR_MS = 366 * 86_400_000;
-/** Allows for timestamps that are rounded to seconds, and for the shifted clock of a repetition. */
-const TIME_SLACK_MS = 5_000;
+/** Allows for timestamps that are rounded to seconds. */
+const TIME_SLACK_MS = 2_000;
+const CLOCK_TICK_MS = 1_050;
 
 const ID_FIELD = /\._?(id|insertId)$/;
 const REFERENCE_FIELD = /([._]id|Id|ID)s?(\[\])?$/;
 
+const UUID = /([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})/i;
+
+/** Separates the generated parts of a JSON Web Token, or of a text with a UUID, from the rest. */
+function unpackText(text: string): unknown {
+  const claims = /^eyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*$/.exec(text)?.[1];
+  if (claims !== undefined) return parseBody(Buffer.from(claims, 'base64url').toString());
+  const parts = text.split(UUID);
+  return parts.length === 1 || text.length === 36 ? text : { ...parts };
+}
+
 function unpack(value: unknown): unknown {
+  if (typeof value === 'string') return unpackText(value);
   if (!isReference(value) || types.isDate(value)) return value;
   if (types.isUint8Array(value)) return Buffer.from(value).toString('hex');
   if (types.isMap(value) || types.isSet(value)) return [...value];
@@ -86,11 +100,18 @@ export class GeneratedValues {
   /** For each path, whether every value that was seen there came from an auto-increment column. */
   readonly #isSerial = new Map<string, boolean>();
   /** The paths whose values differ between identical executions. */
-  readonly #learned = new Map<string, 'id' | 'arbitrary'>();
+  readonly #learned = new Map<string, 'id' | 'time' | 'arbitrary'>();
+  /** The paths that look like timestamps, but did not change with the clock. */
+  readonly #fixedTimes = new Set<string>();
   /** The expected values that have been seen to differ between identical executions. */
   readonly #varying = new Set<unknown>();
   readonly #startMs = Date.now();
   #virtualMs = 0;
+
+  /** The fields that were found to differ between identical executions. */
+  get learnedPaths(): string[] {
+    return [...this.#learned.keys()];
+  }
 
   /** Records the result of the call that is running in `world`. */
   observe([method, output]: Outcome, world: World): void {
@@ -113,14 +134,27 @@ export class GeneratedValues {
   }
 
   /**
-   * Learns which values of `first` are generated, by executing the same calls again. Returns a
+   * Learns which values of `first`, which differs from `actual`, are generated, by executing the same calls again. Returns a
    * description of a difference that generated values do not explain, or null.
    */
   async learn(
     first: readonly Outcome[],
+    actual: readonly Outcome[],
     execute: (seed: number) => Promise<readonly Outcome[]>,
   ): Promise<string | null> {
+    const findTimes = (other: readonly Outcome[]): string[] =>
+      this.#mismatches(first, other)
+        .filter(([, left, right]) => this.#isSameTime(left, right))
+        .map(([path]) => path);
     const second = await execute(2);
+    for (const path of findTimes(second)) this.#learned.set(path, 'time');
+    // A timestamp in whole seconds varies only after the next tick of the clock.
+    const doubtful = findTimes(actual).filter((path) => !this.#fixedTimes.has(path));
+    if (doubtful.length > 0) {
+      await sleepRealTime(CLOCK_TICK_MS);
+      for (const path of findTimes(await execute(2))) this.#learned.set(path, 'time');
+      for (const path of doubtful) this.#fixedTimes.add(path);
+    }
     let third: ReadonlySet<unknown> | undefined;
     for (const [path, left, right] of this.#mismatches(first, second)) {
       let isGenerated =
@@ -150,7 +184,7 @@ export class GeneratedValues {
       return known === value;
     };
     return pairsOfAll(expected, actual).filter(([path, left, right]) => {
-      if (this.#isSameTime(left, right)) return false;
+      if (this.#learned.get(path) === 'time' && this.#isSameTime(left, right)) return false;
       if (!this.#areIds(path, left, right)) return !isDeepStrictEqual(left, right);
       if (this.#learned.get(path) === 'arbitrary') return false;
       const [from, to] = [String(left), String(right)];

@@ -15,7 +15,7 @@ export const describeIncompleteSearch = (runs: number): string =>
   `race: the exhaustive search is incomplete: no failure was found in ${runs} interleavings, but more remain. Raise \`runs\`, or use fewer calls.`;
 
 export const UNRECOVERABLE_HINT =
-  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk. If it may wait forever, describe that with `reference` or `model`.';
+  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`.';
 
 /** Returns advice for the failures that are typical of services. */
 export function serviceHints(headline: string, { trace }: Run): string[] {

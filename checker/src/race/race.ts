@@ -152,7 +152,11 @@ class Search {
     const name = this.#name === null ? '' : ` "${this.#name}"`;
     const verdict = gaps.length === 0 ? 'passed' : 'inconclusive (allowed)';
     const runs = `${result.runs} ${result.runs === 1 ? 'run' : 'runs'}`;
-    process.stderr.write(`race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}\n`);
+    const paths = this.#runner.generatedValues?.learnedPaths ?? [];
+    const generated = paths.length === 0 ? '' : `; generated values in ${paths.join(', ')}`;
+    process.stderr.write(
+      `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}\n`,
+    );
     return Object.defineProperty(result, 'evidence', { value: evidence });
   }
 

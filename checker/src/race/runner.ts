@@ -21,7 +21,7 @@ import type { CheckedRun, FailedRun } from './shrink.ts';
 import { requireMethods } from './validate.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
-/** Longer delays would make every timeout and every expiring lock of a service fail by default. */
+/** If longer timers could overtake a response, every timeout and expiring lock would fail by default. */
 const SERVICE_MAX_DELAY_MS = 100;
 /** A repeated sequence pauses at least this long, so that results which depend on time differ. */
 const REPETITION_PAUSE_MS = 10;
@@ -53,6 +53,7 @@ export class Runner {
   readonly methods: readonly string[];
   readonly knownFacts = new Set<string>();
   readonly services: Services | null;
+  readonly generatedValues: GeneratedValues | null;
   readonly evidence: EvidenceTracker;
   readonly sequentialModel: SequentialModel | null;
   readonly oracle: Oracle<unknown, unknown>;
@@ -93,6 +94,7 @@ export class Runner {
       isExhaustive: Boolean(test.exhaustive),
       unusedServices: services?.unused ?? new Set(),
     });
+    this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
     const factory: ObjectFactory = {
       prepare:
         services === null
@@ -100,7 +102,7 @@ export class Runner {
           : (world, slow) => services.beginRun(world, slow, () => reset?.()),
       make: requireMethods('object', test.object, this.methods),
       knownFacts: this.knownFacts,
-      generatedValues: services === null || model !== undefined ? null : new GeneratedValues(),
+      generatedValues: this.generatedValues,
     };
     this.#subject = {
       ...factory,
@@ -145,7 +147,8 @@ export class Runner {
   }
 
   randomSchedule(seed: number, overlapsRequests = false): Schedule {
-    const lateMs = this.#lateMs ?? Infinity;
+    // A delay would move the application's clock ahead of its database's, so services need `lateMs`.
+    const lateMs = this.#test.lateMs ?? (this.services === null ? Infinity : 0);
     const longestMs = Number.isFinite(lateMs) ? Math.floor(lateMs) : DEFAULT_MAX_DELAY_MS;
     return createRandomSchedule(seed, this.#hasReadClock ? longestMs : 0, overlapsRequests);
   }

@@ -181,14 +181,19 @@ export class SequentialModel {
       return { ...next, actual };
     const pauseMs = this.#repetitionPauseMs;
     if (pauseMs === null || next.isRepeated === true) return ILLEGAL;
-    throw new UncachedSequence(() => this.#repeat(values, next, pauseMs));
+    throw new UncachedSequence(() => this.#repeat(values, next, actual, pauseMs));
   }
 
-  async #repeat(values: GeneratedValues, state: ModelState, pauseMs: number): Promise<void> {
+  async #repeat(
+    values: GeneratedValues,
+    state: ModelState,
+    actual: readonly Outcome[],
+    pauseMs: number,
+  ): Promise<void> {
     const timing = this.#isTimed ? 'recorded' : pauseMs;
     const execute = async (seed: number): Promise<readonly Outcome[]> =>
       (await new SequenceRunner(this.#subject, timing, seed).runTo(state)).outcomes;
-    const difference = await values.learn(state.outcomes ?? [], execute);
+    const difference = await values.learn(state.outcomes ?? [], actual, execute);
     state.isRepeated = true;
     if (difference === null) return;
     throw new TypeError(

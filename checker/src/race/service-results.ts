@@ -1,16 +1,25 @@
 /** Reduces the result objects of HTTP and database clients to the data that a test can compare. */
 
+import { copyPlainData, deepCopy } from './copy.ts';
 import { formatValue } from './format-value.ts';
 import type { Method } from './values.ts';
-import { isReference } from './values.ts';
+import { isContainer, isReference } from './values.ts';
 
-function parseBody(body: unknown): unknown {
+export function parseBody(body: unknown): unknown {
   try {
     return JSON.parse(String(body));
   } catch {
     return body;
   }
 }
+
+/** Replaces each instance that has `toJSON`, such as an ORM's entity, with its data. */
+const toData = (result: unknown): unknown =>
+  deepCopy(result, (value) => {
+    const { toJSON } = value as { toJSON?: Method };
+    if (isContainer(value)) return undefined;
+    return typeof toJSON === 'function' ? copyPlainData(toJSON.call(value)) : value;
+  });
 
 export async function toPlainResult(result: unknown): Promise<unknown> {
   if (!isReference(result)) return result;
@@ -25,7 +34,7 @@ export async function toPlainResult(result: unknown): Promise<unknown> {
     return { status, body: fields['data'] };
   if (typeof statusCode === 'number' && 'rawPayload' in result)
     return { status: statusCode, body: parseBody(fields['payload']) };
-  return Array.isArray(rows) && '_parsers' in result ? { rowCount, rows } : result;
+  return Array.isArray(rows) && '_parsers' in result ? { rowCount, rows } : toData(result);
 }
 
 /** Returns a description of an HTTP response with a 5xx status, or undefined for any other result. */

@@ -46,9 +46,8 @@ class WorldClock implements VirtualClock {
   constructor(world: World) {
     this.#world = world;
     if (world.services === null) return;
-    // Services compare the application's times with their own clocks. Another seed shifts the clock,
-    // which reveals the results that contain it.
-    this.epochMs = (Math.floor(outsideSimulation(() => Date.now()) / 1000) + world.seed - 1) * 1000;
+    // Services compare the application's times with their own clocks.
+    this.epochMs = outsideSimulation(() => Date.now());
     this.uptimeMs = Math.floor(realNow());
   }
 
@@ -57,7 +56,8 @@ class WorldClock implements VirtualClock {
   }
 
   read(): number {
-    return this.#world.look();
+    const virtualMs = this.#world.look();
+    return this.#world.services?.readClock(this.epochMs, virtualMs) ?? virtualMs;
   }
 
   readNanos(): bigint {

@@ -169,7 +169,7 @@ export interface RaceOptions<C extends object, I = unknown> {
   /**
    * The maximum delay of a request or response, in milliseconds of virtual time. Default: delays of
    * up to `60000` are injected, and any timer may fire before a pending message is delivered. With
-   * `services`, the default is `100`.
+   * `services`, no delay is injected by default, and only timers of up to `100` fire first.
    */
   readonly lateMs?: number;
   /**

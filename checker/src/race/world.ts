@@ -58,6 +58,8 @@ export interface RealServices {
   settle(world: World, isWaiting: () => boolean): Promise<void>;
   /** Injects no further faults in this run, and delivers the responses that were held back. */
   heal(): void;
+  /** Returns the milliseconds since `epochMs` that the application's clock shows. */
+  readClock(epochMs: number, virtualMs: number): number;
   /** Returns whether the calling code keeps real timers, as a database driver does. */
   usesRealTimers(isImmediate: boolean): boolean;
 }

@@ -47,6 +47,20 @@ const JOBS = { ReadFileJob: 'readFile', WriteFileJob: 'writeFile' } as const;
 
 const WRITE_FLAGS = 0b11;
 
+/** Describes a request's data, or with an argument, its result. */
+type Describe = (result?: unknown) => string;
+
+const PREVIEW_BYTES = 400;
+
+function preview(data: unknown, offset = 0, length = PREVIEW_BYTES): string {
+  if (typeof data === 'string') return data.slice(0, PREVIEW_BYTES);
+  if (!types.isArrayBufferView(data)) return '';
+  const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  return bytes.toString('utf8', offset, offset + Math.min(length, PREVIEW_BYTES)) || 'nothing';
+}
+
+const describeJob: Describe = (result) => (result === undefined ? '' : preview(result) || 'OK');
+
 function realPath(path: string): string {
   try {
     return outsideSimulation(() => realpathSync.native(path));
@@ -91,7 +105,7 @@ export class Files {
               const error = native.call(this, path);
               if (error !== undefined) done(error);
             };
-            return files.#schedule(label, [path], '', start, this.ondone.bind(this));
+            return files.#schedule(label, [path], describeJob, start, this.ondone.bind(this));
           },
       );
     }
@@ -115,15 +129,16 @@ export class Files {
       return result;
     };
     if (request === undefined && !usesPromise) return remember(call());
-    const isWriting = label === 'open' && (Number(args[1]) & WRITE_FLAGS) !== 0;
-    const detail =
-      label === 'write' && !Array.isArray(args[1])
-        ? ` ${String(args[1])}`
-        : isWriting
-          ? ' for writing'
-          : '';
+    const [, data, offset] = args;
+    const isWriting = label === 'open' && (Number(data) & WRITE_FLAGS) !== 0;
+    const describe: Describe = (result) => {
+      if (label === 'read' && result !== undefined)
+        return preview(data, Number(offset), Number(result));
+      if (result !== undefined) return 'OK';
+      return label === 'write' ? preview(data) : isWriting ? 'for writing' : '';
+    };
     const schedule = (start: Start, finish: Method): void =>
-      this.#schedule(label, args.slice(0, pathCount), detail, start, (error, ...results) => {
+      this.#schedule(label, args.slice(0, pathCount), describe, start, (error, ...results) => {
         if (!error) remember(results[0]);
         return finish(error, ...results);
       });
@@ -162,7 +177,7 @@ export class Files {
   #schedule(
     label: string,
     paths: readonly unknown[],
-    detail: string,
+    describe: Describe,
     start: Start,
     finish: Method,
   ): void {
@@ -176,8 +191,7 @@ export class Files {
       const copies = results.map((result) =>
         types.isFloat64Array(result) || types.isBigInt64Array(result) ? result.slice() : result,
       );
-      const [result] = results;
-      const success = label === 'read' ? `${String(result)} bytes` : 'OK';
+      const success = error ? '' : describe(results[0] ?? null);
       const text = `⇒ ${error ? String(Reflect.get(Object(error), 'code')) : success}`;
       const fire = (): void => void origin.run(() => finish(error, ...copies));
       host.offer({
@@ -189,7 +203,7 @@ export class Files {
         fire,
       });
     };
-    const text = `${label} ${targets.map(({ name }) => name).join(' ')}${detail}`;
+    const text = `${label} ${targets.map(({ name }) => name).join(' ')} ${describe()}`;
     const fire = (): void => this.#execute(start, respond);
     host.offer({
       service,

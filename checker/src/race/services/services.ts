@@ -4,7 +4,7 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import { drainMicrotasks } from '../event-loop.ts';
+import { drainMicrotasks, sleepRealTime } from '../event-loop.ts';
 import type { PendingEvent, RequestFault } from '../pending-event.ts';
 import { defaultSchedule } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
@@ -48,6 +48,7 @@ const SLEEP_MS_MAX = 20;
 const CANCEL_ROUNDS = 10;
 const DRIVER_TIMERS_MAX = 100;
 const RESET_AFTER_HANG_MS = 5_000;
+const CLOCK_LEAD_MS_MAX = 500;
 const CLOSE_TIMEOUT_MS = 2_000;
 
 export class Services implements Host, RealServices {
@@ -77,6 +78,9 @@ export class Services implements Host, RealServices {
   #failure: { readonly error: unknown } | null = null;
   #hasHungCalls = false;
   #wakeCount = 0;
+  /** The real time at which the servers reach the latest time that the application has read. */
+  #catchUpMs = 0;
+  #clockOffsetMs = 0;
 
   /** `allowsHangs` tells whether the test has a specification that lets a call wait forever. */
   constructor(settings: readonly ServiceSettings[], allowsHangs: boolean) {
@@ -133,7 +137,7 @@ export class Services implements Host, RealServices {
     world.isReal = true;
     this.#faults.clear();
     this.#hasFault = false;
-    this.#firedDriverTimers = 0;
+    this.#firedDriverTimers = this.#clockOffsetMs = 0;
     for (const { name, faults, losesResponses } of this.#settings) {
       this.#faults
         .set(`${name} question`, [...faults])
@@ -202,10 +206,25 @@ export class Services implements Host, RealServices {
     }
   }
 
+  /**
+   * An SQL statement may compare the application's time with `now()`. The application's clock is then
+   * never behind the real one, and `settle` lets the real one catch up with a small lead.
+   */
+  readClock(epochMs: number, virtualMs: number): number {
+    if (!this.#servers.some(({ settings }) => settings.protocol.hasClock)) return virtualMs;
+    const realMs = outsideSimulation(() => Date.now()) - epochMs;
+    this.#clockOffsetMs = Math.max(this.#clockOffsetMs, realMs - virtualMs);
+    const leadMs = virtualMs + this.#clockOffsetMs - realMs;
+    if (leadMs > 0 && leadMs <= CLOCK_LEAD_MS_MAX) this.#catchUpMs = realNow() + leadMs;
+    return realMs + leadMs;
+  }
+
   async settle(world: World, isWaiting: () => boolean): Promise<void> {
     this.#background.beginStep();
     for (let idleSinceMs = Infinity; ;) {
       await this.#waitUntilQuiet();
+      if (this.#offers.size > 0 && this.#catchUpMs > realNow())
+        await sleepRealTime(this.#catchUpMs - realNow() + 1);
       this.#flush();
       if (!isWaiting() || world.pending.some(({ dueMs }) => dueMs === null)) return;
       // A driver's timeouts matter only after a fault. Otherwise they could only cause false alarms.

@@ -10,6 +10,9 @@ const WRAP = new RegExp(`\\S.{0,${LINE_WIDTH - 1}}(?= |$)|\\S{${LINE_WIDTH}}`, '
 
 const URL_PASSWORD = '(?<=://[^\\s/:@]{0,64}:)(?:[^\\s/@]+(?=@)|[^\\s/@\\d][^\\s/@]*(?=…))';
 
+const ORDINARY_WORD = /^[a-z]{1,9}$/;
+const CREDENTIAL_CONTEXT = '(?:[Pp]ass(?:word)?|PASSWORD|AUTH|identified by|IDENTIFIED BY)\\W{1,4}';
+
 const escapePattern = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 
 /** Returns a function that removes the services' passwords, and the password of any URL, from text. */
@@ -24,19 +27,23 @@ export function createRedactor(services: readonly ServiceSettings[]): (text: str
       process.env['PGPASSWORD'] ?? '',
     ];
   });
-  // A short password is removed only as a whole word, because it may be part of ordinary words.
   const patterns = passwords
     .filter((password) => password !== '')
-    .map((password) =>
-      password.length < 10 ? `(?<!\\w)${escapePattern(password)}(?!\\w)` : escapePattern(password),
-    );
+    .map((password) => {
+      const word = `${escapePattern(password)}(?!\\w)`;
+      // Hiding every occurrence of an ordinary word, such as "test", would reveal that it is the password.
+      if (ORDINARY_WORD.test(password)) return `(?<=${CREDENTIAL_CONTEXT})${word}`;
+      return password.length < 10 ? `(?<!\\w)${word}` : escapePattern(password);
+    });
   // A long value may have been cut off in the middle of a password.
-  const prefixes = passwords.flatMap((password) =>
-    Array.from(
-      { length: password.length - 2 },
-      (_, cut) => `${escapePattern(password.slice(0, -cut - 1))}(?=…)`,
-    ),
-  );
+  const prefixes = passwords
+    .filter((password) => !ORDINARY_WORD.test(password))
+    .flatMap((password) =>
+      Array.from(
+        { length: password.length - 2 },
+        (_, cut) => `${escapePattern(password.slice(0, -cut - 1))}(?=…)`,
+      ),
+    );
   const pattern = new RegExp([...patterns, ...prefixes, URL_PASSWORD].join('|'), 'g');
   return (text) => text.replaceAll(pattern, '***');
 }

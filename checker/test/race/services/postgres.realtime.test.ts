@@ -136,6 +136,16 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
     });
   });
 
+  it("keeps the application's clock in step with the server's", async () => {
+    const op = async () => {
+      const before = Date.now();
+      await sleep(15);
+      const { rows } = await pool.query('select $1 <= now() as due, now()', [new Date()]);
+      return rows[0].due && rows[0].now <= new Date() && Date.now() - before >= 15;
+    };
+    expect(await search(op, { reference: () => ({ op: () => true }) })).toBe(PASSED);
+  });
+
   describe('protocol features', () => {
     it('shows a statement that was prepared on a connection before the race', async () => {
       const client = new pg.Client(server.url);
@@ -250,6 +260,48 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           )
         ).rows[0];
       expect(await search(op)).toMatch(/^not linearizable/);
+    });
+
+    it.each([
+      [
+        'a number that looks like a Unix time',
+        (n: number) => Math.floor(Date.now() / 1e7) * 1e4 + n,
+      ],
+      [
+        'dates that are a second apart',
+        (n: number) => new Date(Math.floor(Date.now() / 1e7) * 1e7 + n * 1000),
+      ],
+      ['text around a UUID', (n: number) => `invoice ${n}-${randomUUID()}`],
+      [
+        'the claims of a token',
+        (n: number) =>
+          `eyJhbGci.${Buffer.from(JSON.stringify({ n, jti: randomUUID() })).toString('base64url')}.x`,
+      ],
+    ])('finds a lost update in %s', async (_, format) => {
+      expect(await search((id) => increment(pool, id).then((n): unknown => format(n)))).toMatch(
+        /^not linearizable/,
+      );
+    });
+
+    it('passes timestamps in whole seconds', async () => {
+      const op = async (id: string) => [
+        (await add(pool, id)).rows,
+        Math.floor(Date.now() / 1000) + 3600,
+      ];
+      expect(await search(op, { runs: 200 })).toBe(PASSED);
+    });
+
+    it('shows an entity by its toJSON', async () => {
+      const op = async (id: string) => {
+        const balance = await increment(pool, id);
+        return new (class Wallet {
+          async save() {}
+          toJSON() {
+            return { balance };
+          }
+        })();
+      };
+      expect(await search(op)).toContain('Expected {"balance":2}, but got {"balance":1}');
     });
 
     it('does not take a fixed text for a generated one', async () => {

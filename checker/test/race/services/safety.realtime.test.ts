@@ -16,6 +16,7 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
+import { createRedactor } from '../../../src/race/services/text.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -35,6 +36,13 @@ describe('the services option', () => {
   ])('rejects %j', (service, reason) => {
     expect(() => parseServices([service])).toThrow(reason);
     expect(() => parseServices([service])).not.toThrow(/cret/);
+  });
+
+  it('hides a password that is an ordinary word only where it is a credential', () => {
+    const redact = createRedactor(parseServices(['postgres://test:test@localhost/test']));
+    expect(redact("test@example.com, password 'test', redis://a:test@b")).toBe(
+      "test@example.com, password '***', redis://a:***@b",
+    );
   });
 
   // A literal address is classified without any network access.

@@ -90,6 +90,10 @@ async function logIn(client: Client, url: URL): Promise<void> {
 export async function createMysqlMonitor(client: Client, url: URL): Promise<Monitor> {
   await logIn(client, url);
   const query = checked(client.query);
+  if ((await client.query(encodeQuery('show engine innodb status'))).error !== undefined)
+    console.warn(
+      'race: the MySQL user lacks the PROCESS privilege, so lock waits are guessed. Grant it for faster runs.',
+    );
   return {
     async inspect(ids, quietMs) {
       const { rows = [] } = await query(encodeQuery('show processlist'));

@@ -199,6 +199,7 @@ export const mysql: Protocol = {
   name: 'mysql',
   defaultPort: 3306,
   greets: true,
+  hasClock: true,
   createCodec: () => new MysqlCodec(),
   createMonitor: createMysqlMonitor,
 };

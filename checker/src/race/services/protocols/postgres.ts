@@ -219,6 +219,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
 export const postgres: Protocol = {
   name: 'pg',
   defaultPort: 5432,
+  hasClock: true,
   createCodec: () => new PostgresCodec(),
   createMonitor: createPostgresMonitor,
 };

@@ -86,6 +86,8 @@ export interface Protocol {
   readonly defaultPort: number;
   /** Whether the server sends the first message. */
   readonly greets?: boolean;
+  /** Whether requests commonly use the server's clock. */
+  readonly hasClock?: boolean;
   /** Describes a blocked request. */
   readonly waitText?: string;
   createCodec(): Codec;
