@@ -64,6 +64,7 @@ const allow = {
   'checker/src/page': [CHECKER_API],
   'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts'],
   'checker/src/record': [CHECKER_API],
+  'checker/src/transactions': ['checker/src/base', 'checker/src/models/scalar.ts', ...CORE_TYPES],
   'checker/src/async': ['checker/src/base', 'checker/src/check', ...CORE_TYPES],
   'checker/src/vitest': [CHECKER_API],
   'checker/src/text': [],
@@ -125,9 +126,14 @@ const allow = {
   'src/systems/[^/]+[.]ts': [
     CHECKER_API,
     'checker/src/race/index.ts',
-    'src/(base|lab|systems/(shared|object|process))',
+    'src/(base|lab|systems/(shared|object|process|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],
+  'src/systems/transactions': [
+    CHECKER_API,
+    'checker/src/race/index.ts',
+    'src/(lab|systems/(shared|definition))',
+  ],
   'src/systems/object': [
     CHECKER_API,
     'checker/src/race/index.ts',
@@ -139,7 +145,7 @@ const allow = {
   ],
   'src/systems/maelstrom': [
     'checker/src/(|race/|text/)index.ts',
-    'src/(base|platform|lab|systems/shared)',
+    'src/(base|platform|lab|systems/(shared|transactions))',
   ],
   'src/report': [CHECKER_API, 'src/(base|platform|lab)'],
   'src/schemas': [CHECKER_API, 'src/(base|lab)'],
@@ -213,7 +219,7 @@ module.exports = {
       from: {
         path: '^(src|checker/src)/',
         pathNot:
-          '^(src/index[.]ts|src/lab/(generate|shrink)|src/systems/[^/]+[.]ts|checker/src/race)(/|$)',
+          '^(src/index[.]ts|src/lab/(generate|shrink)|src/systems/([^/]+[.]ts|transactions)|checker/src/race)(/|$)',
       },
       to: { path: 'node_modules/fast-check' },
     },

@@ -192,3 +192,4 @@ export type {
 } from './monitors/monitor.ts';
 export { verifyWitness } from './proof/witness.ts';
 export { printable } from './text/printable.ts';
+export * from './transactions/index.ts';

@@ -42,6 +42,10 @@ const PREREQUISITES = {
   python: ['python3', succeeds('python3', '--version')],
   redis: ['redis-server', succeeds('redis-server', '--version')],
   systemd: ['systemd-analyze', succeeds('systemd-analyze', '--version')],
+  'transaction-histories': [
+    'outside histories in TRANSACTION_HISTORIES',
+    isSet('TRANSACTION_HISTORIES'),
+  ],
   'util-linux': ['util-linux (script, setsid, taskset)', succeeds('script', '--version')],
   zookeeper: ["Debian's ZooKeeper", () => existsSync('/usr/share/java/zookeeper.jar')],
 } as const;

@@ -21,6 +21,7 @@ const COMMANDS = {
     memory: checkerBench('memory'),
     'protocol-mutants': bench('protocol-mutants'),
     races: checkerBench('races'),
+    services: checkerBench('services'),
     repeats: checkerBench('repeats'),
     report: bench('report'),
     sim: simulatorBench('simulator'),

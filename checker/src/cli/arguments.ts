@@ -12,11 +12,14 @@ import type {
   ReadOptions,
   OutputFormat,
 } from '../formats/index.ts';
+import { ISOLATION_LEVELS } from '../index.ts';
+import type { IsolationLevel } from '../index.ts';
 import { parseExactly } from '../text/index.ts';
 import { didYouMean } from './spelling.ts';
 import { Refusal } from './errors.ts';
 
 const FLAGS = {
+  isolation: { type: 'string' },
   model: { type: 'string' },
   format: { type: 'string' },
   initial: { type: 'string' },
@@ -49,11 +52,28 @@ const INPUT_FLAGS: readonly Flag[] = [
   'no-independent',
   'order',
 ];
+const ISOLATION_FLAGS: readonly Flag[] = [
+  'isolation',
+  'order',
+  'json',
+  'strict',
+  'html',
+  'no-explain',
+];
 const GLOBAL_FLAGS: readonly Flag[] = ['json', 'help', 'version'];
 
 /** The flags that each command accepts in addition to `GLOBAL_FLAGS`. */
 const COMMANDS = {
-  check: [...INPUT_FLAGS, 'max-states', 'max-ms', 'max-memory', 'strict', 'html', 'no-explain'],
+  check: [
+    ...INPUT_FLAGS,
+    'isolation',
+    'max-states',
+    'max-ms',
+    'max-memory',
+    'strict',
+    'html',
+    'no-explain',
+  ],
   convert: [...INPUT_FLAGS, 'to', 'out'],
   page: ['out'],
   models: [],
@@ -69,6 +89,7 @@ export interface Limits {
 export interface Arguments {
   readonly command: CommandName | 'help' | 'version';
   readonly files: readonly string[];
+  readonly isolation: IsolationLevel | null;
   readonly readOptions: ReadOptions;
   readonly limits: Limits;
   readonly isJson: boolean;
@@ -90,6 +111,7 @@ export function readArguments(argv: readonly string[]): Arguments {
   return {
     command,
     files,
+    isolation: parseChoice(values, 'isolation', ISOLATION_LEVELS),
     readOptions: parseReadOptions(values),
     limits: parseLimits(values),
     isJson: values.has('json'),
@@ -185,6 +207,9 @@ function collectWarnings(
   if (values.has('independent') && values.has('no-independent')) {
     warnings.push('--independent has no effect: --no-independent overrides it');
   }
+  for (const flag of values.has('isolation') ? values.keys() : []) {
+    if (!ISOLATION_FLAGS.includes(flag)) warnings.push(`--${flag} has no effect with --isolation`);
+  }
   if (values.has('json') && ['help', 'version'].includes(command)) {
     warnings.push(`--json has no effect on the output of ${command}`);
   }
@@ -198,6 +223,7 @@ function collectWarnings(
 const ALIASES = new Map([
   ['edn', 'jepsen-edn'],
   ['cas', 'cas-register'],
+  ['strong-serializable', 'strict-serializable'],
 ]);
 
 function parseChoice<T extends string>(

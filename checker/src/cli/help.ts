@@ -6,6 +6,8 @@ import type { ModelName } from '../formats/index.ts';
 export const HELP = `porcupine-ts: check histories of concurrent operations for linearizability and explain violations
 
   porcupine-ts check FILE...   Check histories. Use - for standard input. Accepts .gz files.
+  porcupine-ts check FILE... --isolation LEVEL
+                               Check the isolation of list-append or rw-register transactions.
   porcupine-ts convert FILE --to FORMAT [--out FILE]
                                Convert a history to another format.
   porcupine-ts page FILE [--out FILE]
@@ -33,6 +35,12 @@ Input
   --order lines|time|index
                      Event order to use when :time or :index contradicts the line order.
                      Default: index if every event has a unique :index; otherwise lines.
+
+Transactions
+  --isolation LEVEL  read-uncommitted, read-committed, read-atomic, causal, snapshot-isolation,
+                     repeatable-read, serializable, strong-snapshot-isolation, strict-serializable,
+                     or strong-session- followed by read-uncommitted, read-committed,
+                     snapshot-isolation or serializable.
 
 Limits
   --max-states N     Maximum number of search states (a deterministic limit). Default: no limit.

@@ -11,6 +11,7 @@ import type { ExitCode } from './exit-codes.ts';
 import { HELP, MODEL_DESCRIPTIONS } from './help.ts';
 import type { Io } from './io.ts';
 import { print, warn } from './io.ts';
+import { isolationCommand } from './isolation.ts';
 import { pageCommand } from './page.ts';
 import { toErrorOutput } from './errors.ts';
 import { printError } from './reporter.ts';
@@ -29,7 +30,9 @@ export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
 async function run(io: Io, args: Arguments): Promise<ExitCode> {
   switch (args.command) {
     case 'check':
-      return checkCommand(io, args);
+      return args.isolation === null
+        ? checkCommand(io, args)
+        : isolationCommand(io, args, args.isolation);
     case 'convert':
       return convertCommand(io, args);
     case 'page':

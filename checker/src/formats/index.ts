@@ -57,3 +57,4 @@ export type {
   /** @deprecated Use `OutputFormat`. */
   OutputFormat as WrittenFormat,
 } from './write.ts';
+export * from './transaction-history.ts';

@@ -60,7 +60,7 @@ function isMap(value: unknown): value is Fields {
 }
 
 /** Yields each event with its offset in the source text. */
-function* streamEvents(source: Source): Generator<readonly [at: number, value: unknown]> {
+export function* streamEvents(source: Source): Generator<readonly [at: number, value: unknown]> {
   const { text } = source;
   for (
     let offset = skipSeparators(text, 0);
@@ -116,7 +116,7 @@ function toKeyword(value: unknown): Edn | undefined {
   return /^:?[\w-]+$/.test(value) ? keyword(value.replace(':', '')) : value;
 }
 
-function jsonToEdn(value: unknown): Edn {
+export function jsonToEdn(value: unknown): Edn {
   if (value === undefined || value === null) return null;
   if (typeof value === 'string') {
     return digitsOf(value) === undefined ? value : { kind: 'literal', text: value };

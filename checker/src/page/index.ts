@@ -21,3 +21,4 @@ export type {
   SequenceDiagramRow as SceneRow,
 } from './race-file.ts';
 export { renderRace } from './race-page.ts';
+export { renderIsolationPage } from './isolation-page.ts';

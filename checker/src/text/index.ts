@@ -3,7 +3,7 @@
  * rounding numbers, and escapes text for terminals.
  */
 
-export { bytesOfFile, bytesOfStream } from './read-bytes.ts';
+export { bytesOfFile, bytesOfStream, eventPartsOfFile } from './read-bytes.ts';
 export {
   endOfString,
   exactNumber,

@@ -1,0 +1,124 @@
+/** Validates the events of a history and pairs them into transactions. */
+
+import { HistoryError } from '../history-error.ts';
+import { NONE, STATUS, TransactionLog } from './log.ts';
+import { formatStep } from './text.ts';
+import type { MicroOperation, TransactionEvent } from './types.ts';
+
+interface Entry {
+  readonly event: TransactionEvent;
+  readonly index: number;
+}
+
+const STATUS_BY_TYPE = { ok: STATUS.committed, info: STATUS.indeterminate, fail: STATUS.aborted };
+
+const placeOf = (line: number | null | undefined, index: number | null): string =>
+  typeof line === 'number' ? `line ${line}` : `event ${index}`;
+
+const errorAt = ({ event, index }: Entry, problem: string): HistoryError =>
+  new HistoryError(`${placeOf(event?.line, index)}: ${problem}`, index);
+
+const isScalar = (value: unknown): boolean =>
+  typeof value === 'string' ||
+  typeof value === 'boolean' ||
+  (typeof value === 'number' && !Number.isNaN(value));
+
+/** Returns what is wrong with a step, or null. It also records which workload the step belongs to. */
+function findStepProblem(log: TransactionLog, step: MicroOperation): string | null {
+  if (
+    !Array.isArray(step) ||
+    step.length > 3 ||
+    !isScalar(step[1]) ||
+    !(step[0] === 'r' || step[0] === 'append' || step[0] === 'w')
+  )
+    return 'is not a step; expected [r key result], [append key element] or [w key value]';
+  const [action, , value] = step;
+  if (action === 'r' && (value === undefined || value === null)) return null;
+  const isListRead = action === 'r' && Array.isArray(value);
+  if (isListRead ? !value.every(isScalar) : !isScalar(value))
+    return 'has an invalid value; expected numbers, strings or booleans, because null means that a key is absent';
+  const isList = action === 'append' || isListRead;
+  if ((log.isList ??= isList) === isList) return null;
+  return `belongs to a ${isList ? 'list' : 'register'}, but earlier steps belong to ${isList ? 'registers' : 'lists'}; check the two workloads separately`;
+}
+
+function validSteps(log: TransactionLog, entry: Entry): readonly MicroOperation[] {
+  const steps = entry.event.value;
+  if (!Array.isArray(steps)) throw errorAt(entry, 'the value is not a list of steps');
+  for (const step of steps as readonly MicroOperation[]) {
+    const problem = findStepProblem(log, step);
+    if (problem !== null) throw errorAt(entry, `${JSON.stringify(step)?.slice(0, 60)} ${problem}`);
+  }
+  return steps;
+}
+
+const isSameStep = (request: MicroOperation, response: MicroOperation | undefined): boolean =>
+  request[0] === response?.[0] &&
+  request[1] === response[1] &&
+  (request[0] === 'r' || request[2] === response[2]);
+
+function addTransaction(
+  log: TransactionLog,
+  invocation: Entry | undefined,
+  completion: Entry | undefined,
+): void {
+  const entry = (completion ?? invocation) as Entry;
+  const { type, process, line = NONE } = entry.event;
+  const requested = invocation?.event.value;
+  const steps = type === 'ok' || !requested ? validSteps(log, entry) : requested;
+  if (
+    requested &&
+    (steps.length !== requested.length ||
+      !requested.every((step, index) => isSameStep(step, steps[index])))
+  )
+    throw errorAt(
+      entry,
+      `the steps differ from those of the invocation at ${placeOf(invocation.event.line, invocation.index)}`,
+    );
+  const status = type === 'invoke' ? STATUS.indeterminate : STATUS_BY_TYPE[type];
+  const header = {
+    process,
+    status,
+    line,
+    invokeIndex: invocation?.index ?? NONE,
+    completeIndex: completion?.index ?? NONE,
+  };
+  const repeated = log.add(header, steps);
+  if (repeated === NONE) return;
+  const owner = log.stepOwner.get(repeated);
+  const other = placeOf(
+    log.line.get(owner) === NONE ? null : log.line.get(owner),
+    Math.max(log.completeIndex.get(owner), log.invokeIndex.get(owner)),
+  );
+  throw errorAt(
+    entry,
+    `${formatStep(log.step(repeated))} also occurs at ${other}; write each value to a key only once, also in a retry, so that a read identifies its write`,
+  );
+}
+
+/** Throws HistoryError for a malformed event. */
+export function readEvents(events: Iterable<TransactionEvent>): TransactionLog {
+  const log = new TransactionLog();
+  const pending = new Map<unknown, Entry>();
+  let index = 0;
+  for (const event of events) {
+    const entry = { event, index: index++ };
+    if (event?.type !== 'invoke' && !Object.hasOwn(STATUS_BY_TYPE, event?.type))
+      throw errorAt(entry, 'the type must be invoke, ok, fail or info');
+    const invocation = pending.get(event.process);
+    if (event.type !== 'invoke') {
+      pending.delete(event.process);
+      addTransaction(log, invocation, entry);
+      continue;
+    }
+    if (invocation !== undefined)
+      throw errorAt(
+        entry,
+        `the transaction at ${placeOf(invocation.event.line, invocation.index)} is still in progress; give concurrent transactions different processes`,
+      );
+    validSteps(log, entry);
+    pending.set(event.process, entry);
+  }
+  for (const invocation of pending.values()) addTransaction(log, invocation, undefined);
+  return log;
+}

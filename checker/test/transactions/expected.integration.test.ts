@@ -1,0 +1,46 @@
+/**
+ * Checks public and recorded histories against their known verdicts. TRANSACTION_HISTORIES names a
+ * directory with the histories and an `expected.tsv` whose columns are file, workload, level and validity.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { missing } from '../../../test/setup/prerequisites.ts';
+import { readTransactions } from '../../src/formats/index.ts';
+import type { IsolationLevel, MicroOperation, TransactionEvent } from '../../src/index.ts';
+import { checkTransactions } from '../../src/index.ts';
+import { bytesOfFile, decodeText } from '../../src/text/index.ts';
+
+/** In AWDIT's format, a line of `=` ends a session and a line of `-` ends a transaction. */
+const readAwdit = (text: string): TransactionEvent[] =>
+  text.split(/^=+$/m).flatMap((session, process) =>
+    session.split(/^-+$/m).map((lines) => ({
+      process,
+      type: 'ok',
+      value: [...lines.matchAll(/^([rw]) (\d+) (\d+)/gm)].map(
+        ([, action, key, value]) => [action, key, value] as MicroOperation,
+      ),
+    })),
+  );
+
+it.skipIf(missing('transaction-histories'))('gives every history its known verdict', () => {
+  const directory = String(process.env['TRANSACTION_HISTORIES']);
+  const rows = readFileSync(join(directory, 'expected.tsv'), 'utf8').trim().split('\n').slice(1);
+  const wrong = rows.filter((row) => {
+    const [file = '', , level = '', isValid] = row.split('\t');
+    const text = decodeText(bytesOfFile(join(directory, file)));
+    const isAwdit = file.startsWith('awdit');
+    // Each of AWDIT's levels includes the order of a session.
+    const isolation = (
+      isAwdit && level !== 'causal' ? `strong-session-${level}` : level
+    ) as IsolationLevel;
+    const { verdict } = checkTransactions(
+      isAwdit ? readAwdit(text) : readTransactions(text, file),
+      { isolation },
+    );
+    return verdict === 'unknown' || (verdict === 'violation') === (isValid === 'true');
+  });
+  expect(rows.length).toBeGreaterThan(0);
+  expect(wrong).toEqual([]);
+});

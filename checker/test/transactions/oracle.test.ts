@@ -1,0 +1,96 @@
+/** Compares `checkTransactions` with a brute-force oracle on small random histories. */
+
+import { expect, it } from 'vitest';
+import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
+import { satisfies } from './oracle.ts';
+import { simulate } from './simulate.ts';
+
+const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? 1_500);
+
+/** Read uncommitted allows almost any read, so the oracle does not model it. */
+const LEVELS = ISOLATION_LEVELS.filter((level) => !level.endsWith('uncommitted'));
+
+it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (action) => {
+  const counts = { violation: 0, valid: 0, missed: 0 };
+  const names = new Set<string>();
+  for (let seed = 0; seed < HISTORIES; seed++) {
+    const garbageShare = seed % 4 === 0 ? 0.15 : 0;
+    const events = [
+      ...simulate({
+        seed,
+        action,
+        count: 3 + (seed % 3),
+        clients: 3,
+        keys: 2 + (seed % 2),
+        staleShare: 0.6,
+        garbageShare,
+        faultShare: 0.1,
+      }),
+    ];
+    const { levels, anomalies } = checkTransactions(events, { isolation: 'strict-serializable' });
+    for (const { name } of anomalies) names.add(name);
+    for (const level of LEVELS) {
+      const [verdict, holds] = [levels[level], satisfies(events, level)];
+      if (verdict === (holds ? 'violation' : 'valid'))
+        expect.fail(`${level} is ${verdict} for seed ${seed}: ${JSON.stringify(events)}`);
+      // These levels can be decided for registers too.
+      if (action === 'w' && /committed|atomic|causal/.test(level) && !holds)
+        expect(verdict, `${level}, seed ${seed}`).toBe('violation');
+      counts[verdict === 'violation' ? verdict : holds ? 'valid' : 'missed']++;
+    }
+  }
+  expect(Math.min(counts.violation, counts.valid)).toBeGreaterThan(HISTORIES);
+  expect(counts.missed).toBeLessThan(counts.violation / 10);
+  expect([...names]).toEqual(
+    expect.arrayContaining([
+      'G1a',
+      'G1b',
+      'G-single',
+      'G2-item',
+      'G-single-realtime',
+      'lost-update',
+      'internal',
+      'fractured-read',
+    ]),
+  );
+});
+
+it.each(['append', 'w'] as const)('verifies every cycle in corrupt histories of %s', (action) => {
+  for (let seed = 0; seed < HISTORIES; seed++) {
+    const options = {
+      seed,
+      action,
+      count: 4 + (seed % 30),
+      clients: 4,
+      keys: 2 + (seed % 5),
+      staleShare: 0.5,
+      faultShare: 0.1,
+    };
+    const { anomalies } = checkTransactions(
+      simulate({ ...options, garbageShare: (seed % 4) / 10 }),
+      { isolation: 'strict-serializable' },
+    );
+    for (const { name, dependencies } of anomalies.filter((each) => each.dependencies.length > 1))
+      expect(
+        dependencies.map(({ to }) => to),
+        name,
+      ).toEqual(dependencies.map((_, index) => (index + 1) % dependencies.length));
+  }
+});
+
+it.each(['append', 'w'] as const)(
+  'finds no anomaly in a long serial history of %s with faults',
+  (action) => {
+    const events = simulate({
+      seed: 1,
+      action,
+      count: 20_000,
+      clients: 10,
+      keys: 10,
+      writesPerKey: 32,
+      faultShare: 0.03,
+    });
+    const { verdict } = checkTransactions(events, { isolation: 'strict-serializable' });
+    expect(verdict).toBe(action === 'w' ? 'no-anomaly-found' : 'valid');
+  },
+);
