@@ -2,6 +2,7 @@
 
 import * as narrative from '../lab/narrative/narrative.ts';
 import * as summary from '../lab/narrative/summary.ts';
+import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';
 import * as report from '../report/report.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
@@ -16,13 +17,13 @@ export {
   formatBrokenRule,
 } from '../systems/kvpaxos/report/explanation/broken-rule.ts';
 
-const NO_PLUGIN: ReportPlugin = { faults: {} };
+const DEFAULT_PLUGIN: ReportPlugin = { faults: {}, ...TRANSACTION_WORDING };
 
 const isStoreRun = ({ format }: RunRecord): boolean => (format as string) !== SYSTEM_RUN_FORMAT;
 
 /** Attaches the plugin. The result is for display only and must not be saved. */
 export function withPlugin(record: RunRecord): ReportedRun {
-  return { ...record, plugin: isStoreRun(record) ? STORE_REPORT_PLUGIN : NO_PLUGIN };
+  return { ...record, plugin: isStoreRun(record) ? STORE_REPORT_PLUGIN : DEFAULT_PLUGIN };
 }
 
 /** Returns the parts of a report that require executing the run again. */

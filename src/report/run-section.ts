@@ -3,6 +3,7 @@
 
 import type { BrokenRule } from './view/broken-rule.ts';
 import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
+import { splitExplanation } from '../lab/narrative/transactions.ts';
 import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { buildNarrative, explainViolation } from '../lab/narrative/narrative.ts';
 import { latencyMarkup } from './charts/latency.ts';
@@ -203,6 +204,7 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
   const meaning =
     verdict === 'unknown' ? html`<p class="meaning">${explainUnknownVerdict(record)}</p>` : NOTHING;
   const sentence = verdictSentence(record);
+  const [, ...details] = splitExplanation(record.judgement);
   const name =
     anomaly === null ? NOTHING : html` <span class="anomaly">${escapeInvisible(anomaly)}</span>`;
   const otherFailures = record.failures
@@ -218,6 +220,7 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
     <p class="gist">${formatSummarySentence(summarizeVerdict(record))}</p>
     ${faults === '' ? NOTHING : html`<p class="faults">${faults}</p>`} ${renderCause(record)}
+    ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
     ${otherFailures}`;
 }
 

@@ -38,6 +38,7 @@ p,dd,li,code{overflow-wrap:anywhere}td code{overflow-wrap:break-word}
 .meaning{font-size:16.5px;max-width:75ch}
 .verdict .gist{font-size:17px;line-height:1.45;max-width:85ch;margin:.2em 0 0}
 .verdict .why{color:var(--dim);line-height:1.45;max-width:95ch;margin:.3em 0 0;padding-left:1.2em}
+.script{white-space:pre-wrap;overflow-wrap:anywhere;background:var(--lane);border-radius:7px;padding:8px 10px}
 .explanation{color:var(--dim);max-width:95ch}
 .top{display:grid;grid-template-columns:minmax(0,3fr) minmax(0,2fr);gap:0 40px}
 .about{font-size:16px;max-width:75ch}.setting{color:var(--dim);font-size:13.5px;max-width:95ch}

@@ -3,6 +3,7 @@
 import type { Verdict } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { escapeInvisible } from './view/format.ts';
+import { ISOLATION_PREFIX } from '../lab/narrative/transactions.ts';
 import { startsWithName } from '../lab/narrative/names.ts';
 
 /** Symbols that distinguish the verdicts without relying on color. */
@@ -104,7 +105,10 @@ const PHRASES_BY_PATTERN: readonly (readonly [pattern: RegExp, description: stri
 ];
 
 const findAnomalyPhrase = (anomaly: string): string | undefined =>
-  ANOMALY_PHRASES[anomaly] ?? PHRASES_BY_PATTERN.find(([pattern]) => pattern.test(anomaly))?.[1];
+  anomaly.startsWith(ISOLATION_PREFIX)
+    ? `allowed the anomaly ${escapeInvisible(anomaly.slice(ISOLATION_PREFIX.length))}`
+    : (ANOMALY_PHRASES[anomaly] ??
+      PHRASES_BY_PATTERN.find(([pattern]) => pattern.test(anomaly))?.[1]);
 
 /** Descriptions of replica invariant violations, by invariant ID. */
 const INVARIANT_PHRASES: Readonly<Record<string, string>> = {

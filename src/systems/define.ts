@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { inspect, isDeepStrictEqual } from 'node:util';
-import type { AnyModel, Operation } from '../lab/run/operations.ts';
+import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import type { OperationGenerators, Definition, OperationOf } from './definition.ts';
 import type { AnyObject, ObjectDefinition, ObjectFault } from './object/definition.ts';
@@ -14,6 +14,7 @@ import { processSystem } from './process/system.ts';
 import { warnUnknownOptions } from '../lab/run/warnings.ts';
 import { misspellingHints, OBJECT_OPTIONS, PROCESS_OPTIONS } from './options.ts';
 import { declareChecks } from './shared/checks.ts';
+import { isolationOf, withIsolationCheck, withUniqueElements } from './transactions/list-append.ts';
 
 const NAME_PATTERN = /^[\w:-]+$/;
 
@@ -188,9 +189,22 @@ export function defineSystem(
   definition: ObjectDefinition<OperationGenerators, object> | ServerDefinition<OperationGenerators>,
 ): SystemUnderTest {
   validateDefinition(definition);
-  const { name, description = name, expected = 'linearizable' } = definition;
   const model = definition.model as unknown as AnyModel;
   const operations = createOperations(definition.operations, model);
+  const isolation = isolationOf(model);
+  if (isolation === undefined) return createSystem(definition, model, operations);
+  return withIsolationCheck(
+    createSystem(definition, model, withUniqueElements(operations)),
+    isolation,
+  );
+}
+
+function createSystem(
+  definition: ObjectDefinition<OperationGenerators, object> | ServerDefinition<OperationGenerators>,
+  model: AnyModel,
+  operations: Operations,
+): SystemUnderTest {
+  const { name, description = name, expected = 'linearizable' } = definition;
   const common = { name, description, expected, model, operations };
   const owner = `defineSystem(${JSON.stringify(name)})`;
   if (isProgram(definition)) {

@@ -60,10 +60,16 @@ export interface Definition<A extends OperationGenerators> {
 }
 
 /**
- * Recognizes a `Refused` error by name, because the adapter may import a different copy of linlab.
+ * Throw this from `perform` if an operation certainly had no effect and must not be sent again, as
+ * when its transaction was rolled back.
  */
+export class Aborted extends Error {
+  override readonly name = 'Aborted';
+}
+
+/** Recognizes the errors by name, because the adapter may import a different copy of linlab. */
 export const isRefusal = (error: unknown): error is Error =>
-  error instanceof Error && error.name === 'Refused';
+  error instanceof Error && (error.name === 'Refused' || error.name === 'Aborted');
 
 /** Formats an operation as a call, such as `put("x", "1.")`. */
 export function formatOperationCall({ kind, ...args }: Operation): string {

@@ -36,6 +36,7 @@ it.each([
   ['redlock', ['npm install ioredis']],
   ['postgres', ['npm install pg']],
   ['service', ['npm install @electric-sql/pglite pg']],
+  ['mysql-isolation', ['npm install mysql2']],
   ['etcd', null],
 ])('names the packages that the %s template imports', async (kind, commands) => {
   const freshCli = createCliHarness();

@@ -11,6 +11,7 @@ import { CHECKOUT, tarballs } from '../package/tarballs.ts';
 const LINKED_PACKAGES = [
   ...Object.keys({ ...LINLAB.dependencies, ...LINLAB.peerDependencies }),
   '@electric-sql/pglite',
+  'mysql2',
   'pg',
   'tsx',
 ];

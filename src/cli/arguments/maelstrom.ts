@@ -68,7 +68,7 @@ function addClusterOptions(command: Command): void {
     )
     .option(
       '--consistency-models <name>',
-      'consistency model for txn-rw-register: strict-serializable, read-committed or read-uncommitted (default: strict-serializable)',
+      'isolation level for the txn workloads, such as read-committed or snapshot-isolation (default: strict-serializable)',
     );
 }
 

@@ -50,6 +50,8 @@ function addInit(program: Command, context: Context): void {
         'zookeeper',
         'etcd',
         'postgres',
+        'postgres-isolation',
+        'mysql-isolation',
         'maelstrom',
       ]),
     )

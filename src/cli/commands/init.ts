@@ -11,7 +11,7 @@ import { writeText } from '../io/files.ts';
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
 /** Matches the name of an imported package other than linlab. */
-const OTHER_PACKAGE = /(?<= from ')(?!linlab')(@[\w-]+\/)?[\w-]+(?=';)/g;
+const OTHER_PACKAGE = /(?<= from ')(?!linlab['/]|node:)(@[\w-]+\/)?[\w-]+(?=['/])/g;
 
 interface Template {
   readonly file: string;
@@ -97,6 +97,19 @@ export const TEMPLATES = {
     extraFiles: [],
     description: 'bank transfers in PostgreSQL that lose money at the default isolation level',
     flags: '--time 60',
+  },
+  'postgres-isolation': {
+    file: 'postgres-isolation.ts',
+    extraFiles: [],
+    description:
+      'PostgreSQL transactions, which are not serializable at the default isolation level',
+    flags: '--time 30 --findings 1',
+  },
+  'mysql-isolation': {
+    file: 'mysql-isolation.ts',
+    extraFiles: [],
+    description: 'MariaDB transactions, which lose updates at the default isolation level',
+    flags: '--time 30 --findings 1',
   },
   maelstrom: {
     file: 'maelstrom-node.mjs',

@@ -18,6 +18,7 @@ import {
   withPlugin,
 } from '../../builtin/reports.ts';
 import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
+import { splitExplanation } from '../../lab/narrative/transactions.ts';
 import { formatSummarySentence, extractRuleDescription } from '../../report/verdict.ts';
 import type { ReplayOutput } from '../../schemas/output.ts';
 import { makeInterruptible } from '../scenario/event-loop-yield.ts';
@@ -146,6 +147,7 @@ function printReplay(
     `\n${colorVerdict(colors, verdict, verdictLabel(verdict, record.property) + anomalySuffix)}`,
   );
   print(io, `  ${formatSummarySentence(summarizeVerdict(record))}`);
+  for (const line of splitExplanation(record.judgement).slice(1)) print(io, `  ${line}`);
   const reason = explainFailure(record, broken);
   if (reason !== null) print(io, `  ${formatSummarySentence(reason)}`);
   for (const line of formatGuaranteeResults(colors, guarantees)) print(io, `  ${line}`);

@@ -7,6 +7,7 @@ import {
   sortFindings,
 } from '../../report/report.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
+import { splitExplanation } from '../../lab/narrative/transactions.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import { summarizeVerdict } from '../../builtin/reports.ts';
 import { describeHostErrors } from '../campaign/host-errors.ts';
@@ -50,6 +51,7 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
     io,
     `\n  ${String(position + 1)}. ${capitalize(describeAnomaly(anomaly))}${name}: ${summarizeVerdict(record)}`,
   );
+  for (const line of splitExplanation(record.judgement).slice(1)) print(io, `     ${line}`);
   const isUnshrunk = finding.shrinkRuns === 0;
   const shrinkNote = finding.shrunkToTheEnd ? '' : `, not ${isUnshrunk ? '' : 'fully '}shrunk`;
   print(io, `     ${summarizeScenario(scenario)}${shrinkNote}; ${describeConfirmed(finding)}`);

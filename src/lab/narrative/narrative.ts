@@ -6,6 +6,7 @@ import type { RunCheckResult } from '../run/check-run.ts';
 import type { NarratedRun } from './narrator.ts';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import { summarizeVerdict } from './summary.ts';
+import { splitExplanation } from './transactions.ts';
 import type { Line } from './lines.ts';
 import { formatEventLines, DETAIL_INDENT, describeOperationOutcome } from './lines.ts';
 import type { RunEvent, RunOperation } from './events.ts';
@@ -278,7 +279,7 @@ export function narrateRun(
     ...(about === null ? [] : [about]),
     ...setting,
     ...timeline,
-    ...(hasVerdict ? [verdictLine(record)] : []),
+    ...(hasVerdict ? [verdictLine(record), ...splitExplanation(record.judgement).slice(1)] : []),
     ...(core.length === 0 ? [] : ['Conflicting operations:', ...core.map((line) => `  ${line}`)]),
     ...order,
   ];

@@ -12,6 +12,7 @@ import {
   KV_FORMATTERS,
   showText,
 } from './descriptions.ts';
+import { splitExplanation } from './transactions.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import { LOST_WRITE_NOTE } from '../run/lost-write.ts';
 
@@ -223,7 +224,8 @@ const normalizeNames = (explanation: string): string =>
  * the checker's explanation of the verdict.
  */
 export function summarizeVerdict(record: NarratedRun): string {
-  const { anomaly, core, explanation } = record.judgement;
+  const { anomaly, core } = record.judgement;
+  const [explanation] = splitExplanation(record.judgement);
   const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(record.history);
   const done = core.map((index) => operations[index]).filter(isCompleted);
   if (anomaly === 'lost-update' && haveSameTotal(done))

@@ -171,7 +171,12 @@ export class Run {
       this.#clients.startFinalReads(finalReads);
       await this.#runUntil(() => this.#clients.driver.activeCount === 0);
       const violation = workload.findViolation?.(this.#runHistory()) ?? null;
-      if (violation === null || this.#scheduler.nowMs >= untilMs) return violation;
+      if (
+        violation === null ||
+        workload.needsImmediateReads === true ||
+        this.#scheduler.nowMs >= untilMs
+      )
+        return violation;
       const retryAtMs = this.#scheduler.nowMs + FINAL_READ_RETRY_MS;
       this.#scheduler.add(FINAL_READ_RETRY_MS, () => undefined);
       await this.#runUntil(() => this.#scheduler.nowMs >= retryAtMs);

@@ -42,6 +42,8 @@ export interface Workload {
    * null.
    */
   readonly findViolation?: (run: RunHistory) => CustomViolation | null;
+  /** Whether the first final reads count. Otherwise they are repeated while the nodes converge. */
+  readonly needsImmediateReads?: boolean;
   /** Builds a message that each node receives before the clients start. */
   readonly setupMessage?: (nodes: readonly string[]) => Body;
 }

@@ -5,7 +5,7 @@ import { kafka } from './kafka.ts';
 import { linKv } from './lin-kv.ts';
 import { broadcast, gSet } from './sets.ts';
 import { echo, uniqueIds } from './simple.ts';
-import { RW_REGISTERS, txnListAppend } from './transactions.ts';
+import { TRANSACTION_WORKLOADS } from './transactions.ts';
 import type { Workload } from './workload.ts';
 
 export const DEFAULT_CONSISTENCY = 'strict-serializable';
@@ -19,14 +19,13 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
   'g-counter': gCounter,
   'pn-counter': pnCounter,
   kafka,
-  'txn-list-append': txnListAppend,
-  'txn-rw-register': RW_REGISTERS[DEFAULT_CONSISTENCY] as Workload,
+  'txn-list-append': TRANSACTION_WORKLOADS['txn-list-append'][DEFAULT_CONSISTENCY] as Workload,
+  'txn-rw-register': TRANSACTION_WORKLOADS['txn-rw-register'][DEFAULT_CONSISTENCY] as Workload,
 };
 
 /**
  * The workloads that also support weaker consistency models, keyed by workload name and then by
  * consistency model.
  */
-export const CONSISTENCY_VARIANTS: Readonly<Record<string, Readonly<Record<string, Workload>>>> = {
-  'txn-rw-register': RW_REGISTERS,
-};
+export const CONSISTENCY_VARIANTS: Readonly<Record<string, Readonly<Record<string, Workload>>>> =
+  TRANSACTION_WORKLOADS;

@@ -117,6 +117,8 @@ export class ProcessClients implements ClientHost {
       } catch (error) {
         if (!isRefusal(error) && !isConnectionRefused(error))
           return { type: 'info', note: formatError(error) };
+        if (isRefusal(error) && error.name === 'Aborted')
+          return { type: 'fail', note: formatError(error) };
         if (attempt % size === size - 1) await sleep(RETRY_DELAY_MS);
         if (signal.aborted || cluster.describeUnexpectedExit() !== null)
           return {

@@ -32,7 +32,7 @@ const READ = [['r', 0, null]];
 
 it.each([
   ['read-committed', [['w', 0, 1]], [['w', 0, 1]], 1, null],
-  ['read-committed', [['w', 0, 1]], undefined, 1, /written by an aborted transaction/],
+  ['read-committed', [['w', 0, 1]], undefined, 1, /G1a.*aborted/],
   [
     'read-committed',
     [
@@ -41,10 +41,10 @@ it.each([
     ],
     null,
     1,
-    /its own transaction overwrote/,
+    /G1b.*changed that key again/,
   ],
   ['read-uncommitted', [['w', 0, 1]], undefined, 1, null],
-  ['read-uncommitted', [['w', 0, 1]], null, 5, /no transaction had written/],
+  ['read-uncommitted', [['w', 0, 1]], null, 5, /no transaction wrote 5/],
 ])(
   '%s: reports a read after the writes %j only if the isolation level forbids it',
   (model, steps, result, valueRead, expectedMessage) => {
