@@ -21,6 +21,7 @@ import { buildColumns, isPendingRead, buildTimeline } from '../timeline.ts';
 import type { Columns, Partition } from '../timeline.ts';
 import { createStopCheck, newBudget, stopCause } from './budget.ts';
 import type { Budget } from './budget.ts';
+import { replayModel } from './record-states.ts';
 import { callsOf, sizeOf, partitionView } from './running-search.ts';
 import type { CheckContext } from './running-search.ts';
 import { searchRoundRobin } from './round-robin.ts';
@@ -228,7 +229,7 @@ function linearizableResult<S, I, O>(
   { model, operations, budget }: Omit<CheckContext<S, I, O>, 'timeline'>,
   witness: readonly number[],
 ): CheckResult {
-  const problem = verifyWitness(model, operations, witness);
+  const problem = verifyWitness(replayModel(model), operations, witness);
   if (problem !== undefined)
     throw new Error(
       `model ${model.name}: the linearization failed verification (a bug in the model or the checker): ${problem}`,

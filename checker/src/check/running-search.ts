@@ -21,6 +21,7 @@ import type { SearchStatus } from '../search/search.ts';
 import type { Partition, Timeline } from '../timeline.ts';
 import { createStopCheck } from './budget.ts';
 import type { Budget } from './budget.ts';
+import { searchModel } from './record-states.ts';
 import { reduceModel } from './reduce-model.ts';
 
 export interface CheckContext<S, I, O> {
@@ -67,7 +68,10 @@ export function startGeneralSearch<S, I, O>(
   ) {
     return undefined;
   }
-  const reducedModel = reduceModel(model, operations, callsOf(timeline, partition));
+  const returns = timeline.returns.subarray(partition.returnFrom, partition.returnTo);
+  const reducedModel: Model<unknown, I, O> =
+    searchModel(model, operations, returns) ??
+    reduceModel(model, operations, callsOf(timeline, partition));
   const search = startSearch(reducedModel, operations, timeline, partition);
   return {
     explored: () => search.explored,

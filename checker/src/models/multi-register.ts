@@ -5,6 +5,7 @@ import { sameData } from '../base/same-data.ts';
 import { classifyMultiRegister } from '../explain/classify/multi-register.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
+import { withMonitor } from '../monitors/attach-monitor.ts';
 import { observedRegisters, valueOf, analyzeTransaction } from './multi-register-operations.ts';
 import type {
   MultiRegisterInput,
@@ -34,7 +35,7 @@ export type MultiRegisterModel = Model<Registers, MultiRegisterInput, MultiRegis
  */
 export function multiRegister(options: { readonly initial?: Registers } = {}): MultiRegisterModel {
   const initial = options.initial ?? {};
-  return {
+  const model: MultiRegisterModel = {
     name: 'multi-register',
     init: () => normalize(initial),
     step(state, input, output) {
@@ -71,6 +72,10 @@ export function multiRegister(options: { readonly initial?: Registers } = {}): M
     },
     describeState: formatModelValue,
   };
+  return withMonitor(model, {
+    record: { keys: keysOf, observed: observedRegisters },
+    rules: () => () => 'the multi-register model has no proof rules',
+  });
 }
 
 /** Returns whether the transaction's reads can return `output` in `state`. */

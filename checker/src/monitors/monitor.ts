@@ -120,6 +120,16 @@ export interface Monitor<I, O> {
    */
   standIn?(operations: readonly Operation<I, O>[]): ((state: never) => unknown) | undefined;
   /**
+   * Declares that the state is a record in which a missing key equals null, that `step` only
+   * compares stored values with `===`, and that written values depend only on the input. The checker then passes `step` only the keys that it needs.
+   */
+  readonly record?: {
+    /** Returns every key that the operation reads or writes. */
+    keys(input: I): readonly string[];
+    /** Returns the values that the state must hold for the operation to return `output`. */
+    observed(input: I, output: O): Readonly<Record<string, unknown>>;
+  };
+  /**
    * Returns the proof rules that verify this monitor's certificates. They must be implemented
    * independently of `check`.
    */

@@ -25,6 +25,7 @@ import {
   transition,
 } from './frame.ts';
 import type { Plan } from './plan.ts';
+import { stateId } from './state-table.ts';
 
 /**
  * Writes the child frame that results from linearizing `localId`. Returns false if the step is
@@ -88,7 +89,8 @@ function followsRedundantPending<S, I, O>(
  */
 function passReturns<S, I, O>(search: Search<S, I, O>, frame: number): void {
   const { stack, plan } = search.memory;
-  let row = at(stack, frame + RETURNS);
+  const from = at(stack, frame + RETURNS);
+  let row = from;
   while (row < plan.returnCount) {
     const first = at(plan.returning, row);
     if (!isLinearized(search, frame, first)) break;
@@ -96,6 +98,15 @@ function passReturns<S, I, O>(search: Search<S, I, O>, frame: number): void {
     row++;
   }
   stack[frame + RETURNS] = row;
+  if (search.model.afterReturn !== undefined) simplifyState(search, frame, from, row);
+}
+
+function simplifyState<S, I, O>(search: Search<S, I, O>, frame: number, from: number, to: number): void {
+  const { model, states, memory } = search;
+  const before = item(states.states, at(memory.stack, frame + STATE));
+  let state = before;
+  for (let row = from; row < to && model.afterReturn; row++) state = model.afterReturn(state, row);
+  if (state !== before) memory.stack[frame + STATE] = stateId(states, model, state);
 }
 
 /**

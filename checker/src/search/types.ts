@@ -10,6 +10,15 @@ import type { ConfigSet } from './config-set.ts';
 import type { Plan } from './plan.ts';
 import type { StateTable } from './state-table.ts';
 
+/** A model that may simplify its state as the search advances through the history. */
+export interface SearchModel<S, I, O> extends Model<S, I, O> {
+  /**
+   * Returns a state that the remaining operations cannot distinguish from `state`, given that all
+   * operations up to `position` in return order are linearized.
+   */
+  afterReturn?(state: S, position: number): S;
+}
+
 /** The growable buffers of a search, which later searches can reuse. */
 export interface SearchMemory {
   readonly plan: Plan;
@@ -31,7 +40,7 @@ export interface SearchMemory {
 export type CandidateOrder = 'by-return' | 'by-need' | 'by-call';
 
 export interface Search<S, I, O> {
-  readonly model: Model<S, I, O>;
+  readonly model: SearchModel<S, I, O>;
   readonly operations: readonly Operation<I, O>[];
   readonly partition: Partition;
   readonly memory: SearchMemory;

@@ -153,7 +153,7 @@ function assertForgeriesRejected<S, T, I extends HasKind, O>({
 describe.each(subjects)('certificate verification for $name', ({ name, visit: meet }) => {
   it('rejects original and corrupted certificates for linearizable histories', () => {
     const { proofs, rejected: refused, rules } = meet(assertForgeriesRejected);
-    const hasFastPath = meet(({ model }) => model.monitor !== undefined);
+    const hasFastPath = meet(({ model }) => model.monitor !== undefined && !model.monitor.record);
     if (!hasFastPath) return;
     console.log(`${name}: proofs ${proofs}, rejected ${refused}, rules ${[...rules].join(' ')}`);
     expect(proofs).toBeGreaterThan(RUNS * 0.02);

@@ -149,7 +149,7 @@ describe.each(subjects)('$name', ({ name, visit: meet }) => {
     const long = meet((subject) => checkValidHistories(subject, LONG_SHAPES));
     console.log(`${name}: runs ${JSON.stringify({ middle: medium, long })}`);
     expect(medium.decided).toBeGreaterThanOrEqual(medium.runs * 0.7);
-    const hasFastPath = meet(({ model }) => model.monitor !== undefined);
+    const hasFastPath = meet(({ model }) => model.monitor !== undefined && !model.monitor.record);
     expect(long.decided).toBeGreaterThanOrEqual(hasFastPath ? LONG_SHAPES.length : 0);
   });
 

@@ -226,7 +226,7 @@ function checkAlteredLines<S, T, I extends HasKind, O>({
 }
 
 const subjectsWithRules = subjects.filter(({ visit: meet }) =>
-  meet(({ model }) => model.monitor !== undefined),
+  meet(({ model }) => model.monitor !== undefined && !model.monitor.record),
 );
 
 describe('soundness of proof rules', () => {
