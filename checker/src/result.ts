@@ -21,6 +21,11 @@ export interface CheckOptions {
   /** The wall-clock time limit, in milliseconds. Default: no limit. */
   readonly maxMs?: number;
   /**
+   * A time limit, in milliseconds, that starts again each time the search has ordered another 1,000
+   * responses. It stops a search that is stuck, with the cause `time`. Default: no limit.
+   */
+  readonly maxStalledMs?: number;
+  /**
    * The memory limit for the searches of all partitions together, in bytes. Arrays are counted
    * exactly, and the size of model states is estimated. Default: `2 ** 30` (1 GiB).
    */

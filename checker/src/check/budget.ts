@@ -5,6 +5,8 @@ import type { CheckOptions, CheckProgress } from '../result.ts';
 
 const DEFAULT_MAX_MEMORY_BYTES = 2 ** 30;
 const PROGRESS_EVERY_MS = 100;
+/** Ordering this many more responses restarts the `maxStalledMs` limit. */
+const RESPONSES_PER_ADVANCE = 1000;
 
 export interface Budget {
   readonly options: CheckOptions;
@@ -15,9 +17,12 @@ export interface Budget {
   /** The number of bytes held by all active searches. */
   memoryUsed: number;
   decided: number;
-  /** The start time of the check. Undefined if neither `maxMs` nor `onProgress` is set. */
+  /** The start time of the check. Undefined without a time limit or `onProgress`. */
   readonly startedMs: number | undefined;
   lastProgressMs: number;
+  /** The time at which `maxStalledMs` last started, and the responses ordered since then. */
+  lastAdvanceMs: number;
+  newlyExplained: number;
 }
 
 export function newBudget(options: CheckOptions, partitions: number): Budget {
@@ -27,7 +32,7 @@ export function newBudget(options: CheckOptions, partitions: number): Budget {
     maxMemoryBytes = DEFAULT_MAX_MEMORY_BYTES,
     onProgress,
   } = options;
-  const isTimed = maxMs !== undefined || onProgress !== undefined;
+  const isTimed = (maxMs ?? options.maxStalledMs) !== undefined || onProgress !== undefined;
   const startedMs = isTimed ? nowMs() : undefined;
   return {
     options,
@@ -39,6 +44,8 @@ export function newBudget(options: CheckOptions, partitions: number): Budget {
     decided: 0,
     startedMs,
     lastProgressMs: startedMs ?? 0,
+    lastAdvanceMs: startedMs ?? 0,
+    newlyExplained: 0,
   };
 }
 
@@ -52,6 +59,11 @@ export function stopCause(budget: Budget, states: number): 'time' | 'aborted' | 
   if (startedMs === undefined) return undefined;
   const now = nowMs();
   reportProgress(budget, states, startedMs, now);
+  if (budget.newlyExplained >= RESPONSES_PER_ADVANCE) {
+    budget.newlyExplained = 0;
+    budget.lastAdvanceMs = now;
+  }
+  if (now - budget.lastAdvanceMs >= (options.maxStalledMs ?? Infinity)) return 'time';
   return now - startedMs >= (options.maxMs ?? Infinity) ? 'time' : undefined;
 }
 

@@ -4,13 +4,19 @@
  * it alternates with the general search within each partition.
  */
 
+import type { Model } from '../model.ts';
 import type { UnknownCause } from '../result.ts';
 import type { SearchStatus } from '../search/search.ts';
 import type { Partition } from '../timeline.ts';
 import { monitorOf } from '../monitors/attach-monitor.ts';
 import { stopCause } from './budget.ts';
 import type { Budget } from './budget.ts';
-import { sizeOf, startGeneralSearch, startSpecializedSearch } from './running-search.ts';
+import {
+  needsWindows,
+  sizeOf,
+  startGeneralSearch,
+  startSpecializedSearch,
+} from './running-search.ts';
 import type { CheckContext, RunningSearch } from './running-search.ts';
 
 /**
@@ -28,6 +34,8 @@ const HEAD_START = 1 << 8;
  * active.
  */
 const SPECIALIZED_SHARE = 7 / 8;
+/** The windowed search gets less, because it rarely proves a violation. */
+const WINDOWED_SHARE = 1 / 2;
 /** The number of states to explore between checks of the clock, the abort signal and memory use. */
 const STATES_PER_POLL = 1 << 7;
 /**
@@ -91,7 +99,6 @@ function* runRounds<S, I, O>(
   tasks: readonly PartitionTask[],
 ): Generator<undefined, RoundRobinResult> {
   const { budget, model } = check;
-  const hasSpecialized = monitorOf(model)?.explore !== undefined;
   const orders: Int32Array[] = [];
   const outOfMemory: PartitionTask[] = [];
   let queue = tasks;
@@ -100,7 +107,7 @@ function* runRounds<S, I, O>(
     let remaining = queue.length;
     for (const task of queue) {
       const quota = remaining === 1 ? budget.statesLeft : Math.ceil(budget.statesLeft / remaining);
-      const isAlone = queue.length === 1 && !hasSpecialized;
+      const isAlone = queue.length === 1 && headStartOf(model, task.part) === Infinity;
       const status = yield* runTask(check, task, isAlone ? quota : Math.min(quota, roundQuota));
       if (status === 'violation') return { kind: 'violation', part: task.part };
       if (status === 'time' || status === 'aborted') {
@@ -153,6 +160,14 @@ function releaseSearch(budget: Budget, search: RunningSearch | null | undefined)
   return null;
 }
 
+/** Returns the number of states that the general search explores before a second search starts. */
+function headStartOf<S, I, O>(model: Model<S, I, O>, part: Partition): number {
+  if (needsWindows(model, part)) return INITIAL_QUOTA + sizeOf(part);
+  const monitor = monitorOf(model);
+  if (monitor?.explore === undefined) return Infinity;
+  return HEAD_START + sizeOf(part) * (monitor.headStart ?? 0);
+}
+
 /** Runs a partition's searches for a total of at most `quota` more states. */
 function* runTask<S, I, O>(
   check: CheckContext<S, I, O>,
@@ -164,11 +179,8 @@ function* runTask<S, I, O>(
   if (cause !== undefined) return cause;
   if (task.general === undefined) task.general = startGeneralSearch(check, task.part) ?? null;
   const { general, part } = task;
-  const monitor = monitorOf(check.model);
-  const hasSpecialized = monitor?.explore !== undefined;
-  const headStartStates = hasSpecialized
-    ? HEAD_START + sizeOf(part) * (monitor.headStart ?? 0)
-    : Infinity;
+  const headStartStates = headStartOf(check.model, part);
+  const hasSpecialized = headStartStates !== Infinity;
   let remaining = quota;
   if (general !== null && general.explored() < headStartStates) {
     const headStart = Math.min(quota, headStartStates - general.explored());
@@ -193,6 +205,7 @@ function* runBothSearches<S, I, O>(
 ): Generator<undefined, SearchStatus | UnknownCause> {
   const { budget } = check;
   if (task.own === undefined) task.own = startSpecializedSearch(check, task.part) ?? null;
+  const share = needsWindows(check.model, task.part) ? WINDOWED_SHARE : SPECIALIZED_SHARE;
   let remaining = quota;
   for (const kind of ['own', 'general'] as const) {
     const search = task[kind];
@@ -203,7 +216,7 @@ function* runBothSearches<S, I, O>(
       budget,
       task,
       search,
-      isShared ? Math.ceil(remaining * SPECIALIZED_SHARE) : remaining,
+      isShared ? Math.ceil(remaining * share) : remaining,
     );
     if (status === 'linearizable') task.found = search;
     if (status !== 'paused' && status !== 'memory') return status;
@@ -232,11 +245,13 @@ function* advanceSearch(
       stopCause(budget, budget.statesUsed + search.explored() - before) ??
       reserveMemory(budget, search) ??
       search.run(Math.min(goal, search.explored() + STATES_PER_POLL));
+    const gain = Math.max(0, search.furthest() - task.explained);
+    task.explained += gain;
+    budget.newlyExplained += gain;
   } while (status === 'paused' && search.explored() < goal);
   const used = search.explored() - before;
   budget.statesUsed += used;
   budget.statesLeft -= used;
-  task.explained = Math.max(task.explained, search.furthest());
   return status;
 }
 

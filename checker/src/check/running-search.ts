@@ -59,20 +59,30 @@ const LARGE_PARTITION_SIZE = 1 << 12;
  * Starts the general search. Returns undefined if a large partition would exceed the memory limit.
  */
 export function startGeneralSearch<S, I, O>(
-  { model, operations, timeline, budget }: CheckContext<S, I, O>,
+  check: CheckContext<S, I, O>,
   partition: Partition,
+  window = Infinity,
 ): RunningSearch | undefined {
+  const { timeline, budget } = check;
   if (
     sizeOf(partition) >= LARGE_PARTITION_SIZE &&
     budget.memoryUsed + estimatePlanBytes(timeline, partition) > budget.memoryMax
   ) {
     return undefined;
   }
+  return startUnmeasuredSearch(check, partition, window);
+}
+
+function startUnmeasuredSearch<S, I, O>(
+  { model, operations, timeline }: CheckContext<S, I, O>,
+  partition: Partition,
+  window: number,
+): RunningSearch {
   const returns = timeline.returns.subarray(partition.returnFrom, partition.returnTo);
   const reducedModel: Model<unknown, I, O> =
     searchModel(model, operations, returns) ??
     reduceModel(model, operations, callsOf(timeline, partition));
-  const search = startSearch(reducedModel, operations, timeline, partition);
+  const search = startSearch(reducedModel, operations, timeline, partition, window);
   return {
     explored: () => search.explored,
     run: (maxExplored) => runSearch(search, maxExplored),
@@ -85,14 +95,69 @@ export function startGeneralSearch<S, I, O>(
   };
 }
 
+/** The general search copes with fewer pending operations than this. */
+const MANY_PENDING = 8;
+const FIRST_WINDOW = 8;
+const WINDOW_GROWTH = 4;
+
 /**
- * Starts the model's specialized search. Returns undefined if the model has none that supports this
- * partition.
+ * Returns whether a partition needs the windowed search. Without the `observes` hint, the general
+ * search tries every subset of the pending operations before it abandons a wrong choice.
+ */
+export function needsWindows<S, I, O>(model: Model<S, I, O>, partition: Partition): boolean {
+  const pendingCount = sizeOf(partition) - (partition.returnTo - partition.returnFrom);
+  return (
+    pendingCount >= MANY_PENDING &&
+    model.observes === undefined &&
+    monitorOf(model)?.explore === undefined
+  );
+}
+
+/**
+ * Starts a search which assumes that each pending operation took effect soon after its call, or
+ * never. If no such order exists, it starts again with a wider window. Only the last window, which
+ * is unlimited, can prove a violation.
+ */
+function startWindowedSearch<S, I, O>(
+  check: CheckContext<S, I, O>,
+  partition: Partition,
+): RunningSearch | undefined {
+  let window = FIRST_WINDOW;
+  const first = startGeneralSearch(check, partition, window);
+  if (first === undefined) return undefined;
+  let search = first;
+  let exploredBefore = 0;
+  let furthest = 0;
+  return {
+    explored: () => exploredBefore + search.explored(),
+    run(maxExplored) {
+      const status = search.run(maxExplored - exploredBefore);
+      furthest = Math.max(furthest, search.furthest());
+      if (status !== 'violation' || window === Infinity) return status;
+      window = window < sizeOf(partition) ? window * WINDOW_GROWTH : Infinity;
+      exploredBefore += search.explored();
+      search.end();
+      search = startUnmeasuredSearch(check, partition, window);
+      return 'paused';
+    },
+    furthest: () => furthest,
+    order: () => search.order(),
+    bytes: (extraStates) => search.bytes(extraStates),
+    evict: () => search.evict(),
+    end: () => search.end(),
+    heldBytes: 0,
+  };
+}
+
+/**
+ * Starts the windowed search or the model's specialized search. Returns undefined if neither
+ * supports this partition.
  */
 export function startSpecializedSearch<S, I, O>(
   check: CheckContext<S, I, O>,
   partition: Partition,
 ): RunningSearch | undefined {
+  if (needsWindows(check.model, partition)) return startWindowedSearch(check, partition);
   const search = monitorOf(check.model)?.explore?.(partitionView(check, partition));
   if (search === undefined) return undefined;
   return {

@@ -99,9 +99,32 @@ function passReturns<S, I, O>(search: Search<S, I, O>, frame: number): void {
   }
   stack[frame + RETURNS] = row;
   if (search.model.afterReturn !== undefined) simplifyState(search, frame, from, row);
+  if (row >= search.window) expirePending(search, frame, from - search.window, row - search.window);
 }
 
-function simplifyState<S, I, O>(search: Search<S, I, O>, frame: number, from: number, to: number): void {
+/**
+ * Marks the pending operations called between two returns as linearized, without applying them.
+ * The search then skips them, and configurations that differ only in their use become equal.
+ */
+function expirePending<S, I, O>(
+  search: Search<S, I, O>,
+  frame: number,
+  from: number,
+  to: number,
+): void {
+  const { pending, pendingUpTo } = search.memory.plan;
+  for (let p = from < 0 ? 0 : at(pendingUpTo, from); p < at(pendingUpTo, to); p++) {
+    const localId = at(pending, p);
+    if (!isLinearized(search, frame, localId)) toggleLinearized(search, frame, localId);
+  }
+}
+
+function simplifyState<S, I, O>(
+  search: Search<S, I, O>,
+  frame: number,
+  from: number,
+  to: number,
+): void {
   const { model, states, memory } = search;
   const before = item(states.states, at(memory.stack, frame + STATE));
   let state = before;

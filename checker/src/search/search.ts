@@ -75,6 +75,7 @@ export function startSearch<S, I, O>(
   operations: readonly Operation<I, O>[],
   timeline: Timeline,
   partition: Partition,
+  window = Infinity,
 ): Search<S, I, O> {
   const memory = memoryPool.pop() ?? newMemory();
   const { plan } = memory;
@@ -86,6 +87,7 @@ export function startSearch<S, I, O>(
     model,
     operations,
     partition,
+    window,
     memory,
     states: newStateTable(),
     observedAt: [],

@@ -43,6 +43,11 @@ export interface Search<S, I, O> {
   readonly model: SearchModel<S, I, O>;
   readonly operations: readonly Operation<I, O>[];
   readonly partition: Partition;
+  /**
+   * The number of returns after its call within which a pending operation may take effect. Unless
+   * it is `Infinity`, the search can find a linearization but cannot prove a violation.
+   */
+  readonly window: number;
   readonly memory: SearchMemory;
   readonly states: StateTable<S>;
   /**
