@@ -144,6 +144,8 @@ export interface HistoryOf<M extends ModelName> {
   readonly places: ArrayLike<number>;
   /** The faults injected by Jepsen's nemesis. Absent if the history records none. */
   readonly faults?: readonly Fault[];
+  /** The call times of the operations marked `:final? true`. Absent if there are none. */
+  readonly finalCalls?: readonly number[];
   /** How reads of nil were interpreted. Absent if the `nil` option cannot affect this history. */
   readonly nil?: 'absent' | 'anything';
   /** Warnings about options that had no effect and assumptions that may make the verdict wrong. */
@@ -192,6 +194,11 @@ export interface ReadOptions {
    * model's default.
    */
   readonly initial?: PlainValue;
+  /**
+   * Maps operation names in the file to names that the model knows, for example `{ fetch: 'get' }`.
+   * Default: `{}`.
+   */
+  readonly rename?: Readonly<Record<string, string>>;
 }
 
 /**

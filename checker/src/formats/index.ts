@@ -42,6 +42,7 @@ export {
 } from './checkable.ts';
 export type { Checkable } from './checkable.ts';
 export { nilWarnings } from './nil-warnings.ts';
+export { parseRename } from './rename.ts';
 export { detectFormat, readHistory, readSources } from './read.ts';
 export {
   OUTPUT_FORMATS,

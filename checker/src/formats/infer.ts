@@ -146,7 +146,7 @@ function inferModelFromNames(
       : `the operation "${unsupportedName}" of ${UNSUPPORTED_WORKLOADS.get(unsupportedName) ?? ''}`;
   const expected =
     bestCandidates.length === 0
-      ? `the operations of a single model (${MODEL_NAMES.join(', ')})`
+      ? `the operations of a single model (${MODEL_NAMES.join(', ')}). Map other names with --rename OLD=NEW.`
       : `an explicit --model, because ${bestCandidates.join(' and ')} fit`;
   throw errorAt(source, first.invocation.at, found, expected);
 }

@@ -44,13 +44,14 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
       error: jsonToEdn(error),
       time: jsonToEdn(time),
       index: jsonToEdn(index),
+      'final?': jsonToEdn(value['final?']),
     };
     const event = parseJepsenEvent(source, offset, fields, tally);
     if (event !== null) events.push(event);
     else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
   }
   const ordered = orderEvents(source, events, options, tally);
-  const operations = pairRawEvents(source, ordered);
+  const operations = pairRawEvents(source, ordered, options.rename);
   const history = buildJepsenHistory(source, 'jepsen-json', operations, options, tally);
   return withFaults(history, nemesisEvents, events, ordered);
 }

@@ -72,7 +72,7 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
   if (events.length === 0 && source.text.trim() !== '') {
     throw errorAt(source, 0, 'no client operations', EXPECTED_LINE);
   }
-  const operations = pairRawEvents(source, events);
+  const operations = pairRawEvents(source, events, options.rename);
   return withFaults(
     buildJepsenHistory(source, 'jepsen-text', operations, options, tally),
     nemesisEvents,

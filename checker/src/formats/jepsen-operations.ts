@@ -86,8 +86,12 @@ export function buildJepsenHistory(
   const history = buildHistory(model, convertOperations(context, operations), metadata);
   const ignoresKeys = model !== 'kv' && hasSeveralKeys(operations);
   const warning = `the ${model} model ignores :key, so all keys were checked as one object. Use the kv model, or record [key value] pairs.`;
+  const finalCalls = operations
+    .filter(({ invocation, completion }) => invocation.isFinal || completion?.isFinal)
+    .map(({ call }) => call);
   return {
     ...history,
+    ...(finalCalls.length > 0 && { finalCalls }),
     ...(context.hasNilRead && { nil }),
     ...(ignoresKeys && { warnings: [warning] }),
   };

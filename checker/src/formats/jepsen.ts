@@ -20,7 +20,17 @@ import { orderEvents } from './order.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent, RawOperation } from './pairing.ts';
 
-const FIELDS = ['process', 'type', 'f', 'key', 'value', 'error', 'time', 'index'] as const;
+const FIELDS = [
+  'process',
+  'type',
+  'f',
+  'key',
+  'value',
+  'error',
+  'time',
+  'index',
+  'final?',
+] as const;
 type Field = (typeof FIELDS)[number];
 const FIELD_BY_KEYWORD = new Map<Edn | undefined, Field>(
   FIELDS.map((name) => [keyword(name), name]),
@@ -45,7 +55,7 @@ export function readJepsen(
     else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
   }
   const ordered = orderEvents(source, events, options, tally);
-  const operations = pairRawEvents(source, ordered);
+  const operations = pairRawEvents(source, ordered, options.rename);
   const defaults: ReadOptions =
     format === 'kv-text'
       ? { model: 'kv', initial: inferInitialValue(operations), independent: false }
@@ -92,7 +102,7 @@ function* streamEventMaps(source: Source): Generator<EdnMap> {
   }
 }
 
-type Fields = Record<Field, Edn | undefined>;
+type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & { 'final?'?: Edn | undefined };
 
 /** Builds an event from its fields. Returns null if the process is not a client. */
 export function parseJepsenEvent(
@@ -112,6 +122,7 @@ export function parseJepsenEvent(
     error: fields.error ?? null,
     time: parseTimestamp(fields.time),
     index: parseTimestamp(fields.index),
+    isFinal: fields['final?'] === true,
     at: offset,
   };
 }
@@ -126,6 +137,7 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields 
     error: undefined,
     time: undefined,
     index: undefined,
+    'final?': undefined,
   };
   for (let i = 0; i < entries.length; i += 2) {
     const name = FIELD_BY_KEYWORD.get(entries[i]);

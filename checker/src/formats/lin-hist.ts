@@ -16,6 +16,7 @@ import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
 import { parseJson } from './json-offsets.ts';
+import { renameOperation } from './rename.ts';
 
 const ROW = '[process, operation, key, input, output, call, return]';
 export const EXPECTED_HEADER = 'a header line such as {"format":"lin-hist/1","model":"kv"}';
@@ -36,7 +37,10 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   };
   return buildHistory(
     model,
-    parseRows({ source, isKeyed: metadata.isKeyed, clock: newClock(tally) }, end + 1),
+    parseRows(
+      { source, isKeyed: metadata.isKeyed, clock: newClock(tally), rename: options.rename },
+      end + 1,
+    ),
     metadata,
   );
 }
@@ -82,6 +86,7 @@ interface RowContext {
   readonly source: Source;
   readonly isKeyed: boolean;
   readonly clock: Clock;
+  readonly rename: ReadOptions['rename'];
 }
 
 function* parseRows(context: RowContext, from: number): Generator<ParsedOperation> {
@@ -97,7 +102,7 @@ function* parseRows(context: RowContext, from: number): Generator<ParsedOperatio
 }
 
 function parseRow(
-  { source, isKeyed, clock }: RowContext,
+  { source, isKeyed, clock, rename }: RowContext,
   offset: number,
   row: unknown,
 ): ParsedOperation {
@@ -122,7 +127,13 @@ function parseRow(
     );
   return {
     process,
-    payload: { f, key: key ?? null, argument: argument ?? null, result: result ?? null, hasResult },
+    payload: {
+      f: renameOperation(f, rename),
+      key: key ?? null,
+      argument: argument ?? null,
+      result: result ?? null,
+      hasResult,
+    },
     outcome: hasResult ? 'ok' : 'pending',
     call,
     return: end,

@@ -16,14 +16,15 @@ const CHOICES: Readonly<Record<OptionName, readonly unknown[] | null>> = {
   order: ORDERS,
   independent: null,
   initial: null,
+  rename: null,
 };
 
 const UNUSED_BY_FORMAT: Readonly<Partial<Record<FormatName, readonly OptionName[]>>> = {
-  'etcd-log': ['order'],
+  'etcd-log': ['order', 'rename'],
   'jepsen-text': ['order'],
   'lin-hist': ['nil', 'failures', 'order'],
-  linlab: ['nil', 'failures', 'order', 'independent'],
-  'etcd-report': ['nil', 'failures', 'order', 'independent', 'model'],
+  linlab: ['nil', 'failures', 'order', 'independent', 'rename'],
+  'etcd-report': ['nil', 'failures', 'order', 'independent', 'model', 'rename'],
 };
 
 /** Operations whose failure can reveal the state. */

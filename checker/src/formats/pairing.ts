@@ -6,6 +6,8 @@
 import type { Edn } from './edn.ts';
 import { errorAt, positionAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
+import type { ReadOptions } from './history-file.ts';
+import { renameOperation } from './rename.ts';
 
 export type EventKind = 'invoke' | 'ok' | 'fail' | 'info';
 
@@ -23,6 +25,8 @@ export interface RawEvent {
   /** The `:time` field, if the file records one. */
   readonly time?: number | undefined;
   readonly index?: number | undefined;
+  /** Whether the event has `:final? true`, which Maelstrom sets on the reads that end a test. */
+  readonly isFinal?: boolean;
   /** The offset of the event in the source text. */
   readonly at: number;
 }
@@ -49,12 +53,17 @@ interface MutableOperation {
  * Returns the operations in invocation order, using event indexes as timestamps. Throws
  * `FormatError` if the events cannot be paired.
  */
-export function pairRawEvents(source: Source, events: Iterable<RawEvent>): RawOperation[] {
+export function pairRawEvents(
+  source: Source,
+  events: Iterable<RawEvent>,
+  rename?: ReadOptions['rename'],
+): RawOperation[] {
   const operations: MutableOperation[] = [];
   const pending = new Map<number, MutableOperation>();
   const crashed = new Set<number>();
   let index = 0;
-  for (const event of events) {
+  for (const recorded of events) {
+    const event = rename ? { ...recorded, f: renameOperation(recorded.f, rename) } : recorded;
     const operation = pending.get(event.process);
     if (event.type === 'invoke') {
       if (operation !== undefined || crashed.has(event.process))

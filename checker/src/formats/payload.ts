@@ -85,7 +85,7 @@ export function unknownOperationError(
 ): PhraseError {
   return new PhraseError(
     `the operation ${describeValue(f)}`,
-    `one of ${operationNames.join(', ')}`,
+    `one of ${operationNames.join(', ')} (map other names with --rename OLD=NEW)`,
   );
 }
 

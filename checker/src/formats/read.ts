@@ -13,9 +13,12 @@ import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
 import { checkSums } from './sums.ts';
+import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
+import { readTable } from './table.ts';
 
 /** The number of leading characters examined to detect the format. */
 const DETECTION_LENGTH = 1 << 16;
+const LIN_HIST_HEADER = /"format"\s*:\s*"lin-hist\\?\//;
 
 /**
  * Parses a history in any supported format. `name` identifies the input in error messages. Throws
@@ -72,7 +75,7 @@ function readFormat(source: Source, sources: readonly Source[], options: ReadOpt
     case 'etcd-log':
       return readEtcdLog(source, options);
     case 'lin-hist':
-      return readLinHist(source, options);
+      return isTable(source.text) ? readTable(source, options) : readLinHist(source, options);
     case 'linlab':
       return readLinlab(source, options);
     case 'etcd-report':
@@ -95,24 +98,32 @@ export function detectFormat(text: string, name: string): FormatName {
     { name, text: head },
     0,
     found,
-    `a history in one of these formats: ${FORMATS.join(', ')}`,
+    `a history in one of these formats: ${FORMATS.join(', ')}, or CSV or JSON rows with the columns op, value, start and end`,
   );
 }
 
 function detectFromContent(text: string, head: string): FormatName | undefined {
   if (/^\s*\{\s*"/.test(head)) {
     // JSON keys have no order, so the format may come after all the events.
-    if (/"format"\s*:\s*"lin-hist\\?\//.test(text)) return 'lin-hist';
+    if (LIN_HIST_HEADER.test(text)) return 'lin-hist';
     if (/"format"\s*:\s*"linlab\\?\/history@/.test(text)) return 'linlab';
-    if (/"clientid"\s*:/i.test(head)) return 'etcd-report';
   }
+  if (looksLikeJsonRows(head)) return 'lin-hist';
+  if (/^\s*\{\s*"/.test(head) && /"clientid"\s*:/i.test(head)) return 'etcd-report';
   if (looksLikeJepsenJson(head)) return 'jepsen-json';
   if (/^[\s,\ufeff]*[[({#;]/.test(head) && /:(?:process|type|f)[\s,]/.test(head)) {
     return hasKeys(head) ? 'kv-text' : 'jepsen-edn';
   }
   if (/^[\s,\ufeff]*[[(]\s*[\])]\s*$/.test(head)) return 'jepsen-edn';
   if (head.includes(ETCD_LOG_MARKER)) return 'etcd-log';
-  return looksLikeJepsenText(head) ? 'jepsen-text' : undefined;
+  if (looksLikeJepsenText(head)) return 'jepsen-text';
+  return looksLikeCsv(head) ? 'lin-hist' : undefined;
+}
+
+/** Tables share the name `lin-hist`, because a new name would change the released `FormatName`. */
+function isTable(text: string): boolean {
+  const head = text.slice(0, DETECTION_LENGTH);
+  return !LIN_HIST_HEADER.test(head) && (looksLikeJsonRows(head) || looksLikeCsv(head));
 }
 
 function detectFromExtension(name: string): FormatName | undefined {

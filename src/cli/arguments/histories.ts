@@ -50,6 +50,10 @@ function addCheck(program: Command, context: Context): void {
         'whether a read of nil in a Jepsen history means that no value exists or matches any value (default: anything for registers in EDN or text format, otherwise absent)',
       ).choices(['absent', 'anything']),
     )
+    .option(
+      '--rename <old=new,...>',
+      'map the operation names of the file, for example fetch=get,store=put',
+    )
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())

@@ -3,6 +3,7 @@
 import type { SpecName } from '../../schemas/specs.ts';
 import type { Context } from '../io/context.ts';
 import { readText } from '../io/files.ts';
+import { parseRenameFlag } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {
   checkHistoryText,
@@ -13,6 +14,7 @@ import {
 export interface CheckFlags extends HistoryFlags {
   readonly spec: SpecName;
   readonly nil?: 'absent' | 'anything';
+  readonly rename?: string;
 }
 
 export async function checkCommand(
@@ -20,14 +22,14 @@ export async function checkCommand(
   file: string,
   flags: CheckFlags,
 ): Promise<void> {
-  const { spec, nil } = flags;
+  const { spec, nil, rename } = flags;
   const name = file === '-' ? 'standard input' : file;
   const result = checkHistoryText(
     await readText(io, file),
     name,
     spec,
     checkOptionsFromFlags(flags),
-    nil,
+    { ...(nil && { nil }), ...(rename !== undefined && { rename: parseRenameFlag(rename) }) },
   );
   setExitCode(printCheckedHistory(io, result, flags));
 }

@@ -1,6 +1,12 @@
 // Reads histories written by other tools and converts them to linlab's format.
 
-import { detectFormat, FormatError, readHistory, writeLinlab } from 'linlab/porcupine/formats';
+import {
+  detectFormat,
+  FormatError,
+  parseRename,
+  readHistory,
+  writeLinlab,
+} from 'linlab/porcupine/formats';
 import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { CliError } from '../io/errors.ts';
@@ -13,6 +19,15 @@ export function toLinlabHistory(history: HistoryFile, name: string): string {
     if (!(error instanceof FormatError)) throw error;
     const message = `${name} has keys or an initial state that linlab's history format cannot represent. Use "porcupine-ts check" to check this file.`;
     throw new CliError('input', message, name);
+  }
+}
+
+/** Parses the value of `--rename`. Throws CliError if it is invalid. */
+export function parseRenameFlag(text: string): Readonly<Record<string, string>> {
+  try {
+    return parseRename(text);
+  } catch (error) {
+    throw new CliError('arguments', `--rename ${(error as RangeError).message}`, '--rename');
   }
 }
 

@@ -176,15 +176,17 @@ export function checkHistoryText(
   fileName: string,
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
-  nil?: ReadOptions['nil'],
+  readOptions: Pick<ReadOptions, 'nil' | 'rename'> = {},
 ): CheckedHistory {
   if (!isForeignHistory(text, fileName)) {
-    const warnings = nil ? ['--nil has no effect: the linlab format does not use it'] : [];
+    const warnings = Object.keys(readOptions).map(
+      (name) => `--${name} has no effect: the linlab format does not use it`,
+    );
     return { ...checkLinlabText(text, fileName, spec, checkOptions), warnings };
   }
   const read = (options: ReadOptions): HistoryFile =>
-    readForeignHistory(text, fileName, { model: spec, ...options });
-  const foreign = read(nil ? { nil } : {});
+    readForeignHistory(text, fileName, { model: spec, ...readOptions, ...options });
+  const foreign = read({});
   const checked = checkLinlabText(toLinlabHistory(foreign, fileName), fileName, spec, checkOptions);
   const { verdict } = checked.output;
   const nilReadWarnings: string[] = [];

@@ -1,0 +1,191 @@
+/**
+ * Splits a CSV or JSON table into rows, and maps its column names to the fields of an operation.
+ *
+ * Source: RFC 4180 for CSV, and Porcupine's `Operation` type for the nested `Input` and `Output`.
+ */
+
+import { errorAt } from './format-error.ts';
+import type { Source } from './format-error.ts';
+import type { Tally } from './history-file.ts';
+import { streamEvents } from './jepsen-json.ts';
+
+/** The names of each field, in lowercase and without punctuation. */
+const NAMES = {
+  process: 'process processid pid client clientid thread threadid worker workerid session',
+  op: 'op operation f function method action command cmd kind opname optype operationtype',
+  type: 'type',
+  key: 'key k',
+  value: 'value val v data amount delta element message',
+  input: 'input in arg args argument arguments request',
+  output: 'output out result response returnvalue retval returned',
+  from: 'from old oldvalue expected',
+  to: 'to new newvalue',
+  start: 'start call invoke invoked invocation begin started called',
+  end: 'end return ret finish finished complete completed completion stop ended',
+  status: 'status outcome ok success succeeded',
+  error: 'error err exception unknown timedout',
+  found: 'found exists',
+};
+type Field = keyof typeof NAMES;
+const FIELDS = new Map(
+  Object.entries(NAMES).flatMap(([field, names]) =>
+    names.split(' ').map((name) => [name, field as Field]),
+  ),
+);
+const TIME_SUFFIX = /(?:timestamp|time|ts|at)?(?:[num]?s|nanos|micros|millis)?$/;
+
+function fieldOf(column: string): Field | undefined {
+  const name = column.toLowerCase().replace(/[^a-z]/g, '');
+  const stem = name.replace(TIME_SUFFIX, '');
+  const time = stem === 'response' || stem === 'returned' ? 'end' : FIELDS.get(stem);
+  return FIELDS.get(name) ?? (time === 'start' || time === 'end' ? time : undefined);
+}
+
+/** The cells of one operation, and its offset in the text. CSV cells are strings. */
+export type Row = { [F in Field]?: unknown } & { readonly at: number };
+
+const ETCD_REQUEST = /"type"\s*:\s*"(?:range|txn|lease\w+|defragment|compact)"/i;
+
+/** Whether the start of a file is JSON with a start or end time, and not a list of events. */
+export function looksLikeJsonRows(head: string): boolean {
+  if (!/^\s*(?:\[\s*)?\{\s*"/.test(head) || /"type"\s*:\s*":?invoke"/.test(head)) return false;
+  if (/^\s*\{/.test(head) && /"clientid"/i.test(head) && ETCD_REQUEST.test(head)) return false;
+  const fields = Array.from(head.matchAll(/"([\w -]{1,40})"\s*:/g), ([, name = '']) =>
+    fieldOf(name),
+  );
+  return fields.includes('start') || fields.includes('end');
+}
+
+/** Returns the delimiter that splits the first line into the most cells, and those cells. */
+function splitFirstLine(text: string): { delimiter: string; cells: string[] } {
+  const line =
+    /\S[^\r\n]*/.exec(text)?.[0].replace(/"([^"]*)"/g, (cell) => cell.replace(/[,;\t"]/g, '')) ??
+    '';
+  return [',', ';', '\t']
+    .map((delimiter) => ({ delimiter, cells: line.split(delimiter) }))
+    .reduce((best, next) => (next.cells.length > best.cells.length ? next : best));
+}
+
+const isHeader = (cells: readonly string[]): boolean =>
+  !cells.some((cell) => /^\s*-?\d/.test(cell)) && cells.filter(fieldOf).length >= 2;
+
+/** Whether the first line of a file is a CSV header, or a row that ends with timestamps. */
+export function looksLikeCsv(head: string): boolean {
+  if (/^\s*[[{(]/.test(head)) return false;
+  const { cells } = splitFirstLine(head);
+  return (
+    isHeader(cells) || (cells.length >= 4 && cells.slice(-2).some((cell) => /^\s*\d/.test(cell)))
+  );
+}
+
+function* splitCsv(source: Source): Generator<readonly [at: number, cells: string[]]> {
+  const { text } = source;
+  const { delimiter } = splitFirstLine(text);
+  const unquoted = `(?! *")[^${delimiter}\\r\\n]*`;
+  const cell = new RegExp(
+    `(?: *"([^"]*(?:""[^"]*)*)" *|(${unquoted}))(${delimiter}|\\r\\n?|\\n|$)`,
+    'y',
+  );
+  cell.lastIndex = text.startsWith('\ufeff') ? 1 : 0;
+  while (cell.lastIndex < text.length) {
+    const at = cell.lastIndex;
+    const cells: string[] = [];
+    for (let end = delimiter; end === delimiter;) {
+      const offset = cell.lastIndex;
+      const match = cell.exec(text);
+      if (match === null)
+        throw errorAt(
+          source,
+          offset,
+          'a malformed quoted field',
+          'a closing quote at the end of the field, and "" for a quote inside it',
+        );
+      cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
+      end = match[3] ?? '';
+    }
+    if (cells.some((value) => value !== '')) yield [at, cells];
+  }
+}
+
+/** The columns of a CSV file without a header, by their number. */
+const DEFAULT_COLUMNS: Readonly<Record<number, readonly string[]>> = {
+  5: ['process', 'op', 'value', 'start', 'end'],
+  6: ['process', 'op', 'key', 'value', 'start', 'end'],
+  7: ['process', 'op', 'key', 'input', 'output', 'start', 'end'],
+};
+
+type Cells = readonly (readonly [column: string, value: unknown])[];
+
+function* csvCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
+  let columns: readonly string[] | undefined;
+  for (const [at, cells] of splitCsv(source)) {
+    if (columns === undefined && isHeader(cells)) {
+      columns = cells;
+      continue;
+    }
+    columns ??= DEFAULT_COLUMNS[cells.length];
+    if (columns?.length !== cells.length) {
+      const expected = columns
+        ? `${columns.length} fields (${columns.join(', ').slice(0, 100)}). Quote a field that contains the delimiter.`
+        : 'a header row such as process,op,key,value,start,end';
+      throw errorAt(source, at, `a row with ${cells.length} fields`, expected);
+    }
+    yield [at, columns.map((column, index) => [column, cells[index]])];
+  }
+}
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const RESPONSE_FIELDS: readonly unknown[] = ['value', 'output', 'status', 'error', 'found'];
+
+/** Lifts the fields of a nested request or response into the row. */
+function flatten([column, value]: Cells[number]): Cells {
+  const field = fieldOf(column);
+  if (!isObject(value)) return [[column, value]];
+  const entries = Object.entries(value);
+  const fields = entries.map(([name]) => fieldOf(name));
+  if (field === 'input' && fields.some((name) => name === 'op' || name === 'type')) return entries;
+  if (field !== 'output') return [[column, value]];
+  if (entries.length > 0 && !fields.some((name) => RESPONSE_FIELDS.includes(name)))
+    return [[column, value]];
+  const lifted = entries.map(([name, cell], index): Cells[number] => {
+    if (fields[index] === 'value') return ['output', cell];
+    return [RESPONSE_FIELDS.includes(fields[index]) ? name : `${column}.${name}`, cell];
+  });
+  return lifted.some(([name]) => fieldOf(name) === 'output')
+    ? lifted
+    : [...lifted, ['output', null]];
+}
+
+function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
+  // A space keeps the offsets that removing the byte order mark would shift.
+  for (const [at, row] of streamEvents({ ...source, text: source.text.replace(/^\ufeff/, ' ') })) {
+    if (!isObject(row))
+      throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
+    yield [at, Object.entries(row).flatMap(flatten)];
+  }
+}
+
+/** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
+export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
+  const fields = new Map<string, Field | undefined>();
+  return Array.from(isJson ? jsonCells(source) : csvCells(source), ([at, cells]) => {
+    const row: Row = { at };
+    for (const [column, value] of cells) {
+      if (!fields.has(column)) fields.set(column, fieldOf(column));
+      const field = fields.get(column);
+      if (field === undefined)
+        tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+      else if (field in row)
+        throw errorAt(
+          source,
+          at,
+          `a second column for the ${field}, "${column.slice(0, 40)}"`,
+          'only one. Rename or remove the other.',
+        );
+      else row[field] = value;
+    }
+    return row;
+  });
+}

@@ -1,0 +1,315 @@
+/** Reads a CSV or JSON table that has one row for each operation. */
+
+import { digitsOf, parseExactly } from '../text/json-token.ts';
+import { buildHistory, withLocation } from './build.ts';
+import type { ParsedOperation } from './build.ts';
+import { newClock } from './clock.ts';
+import { decoders } from './decoders.ts';
+import type { PlainValue } from './edn.ts';
+import { errorAt, previewValue } from './format-error.ts';
+import type { Source } from './format-error.ts';
+import { newTally } from './history-file.ts';
+import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
+import { inferModel, READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import { jsonToEdn } from './jepsen-json.ts';
+import type { RawOperation } from './pairing.ts';
+import { expectScalar, isScalar, PhraseError } from './payload.ts';
+import type { OperationPayload } from './payload.ts';
+import { renameOperation } from './rename.ts';
+import { looksLikeJsonRows, readRows } from './table-rows.ts';
+import type { Row } from './table-rows.ts';
+import { isTransaction, parseTransaction } from './transaction.ts';
+import { WRITE_OPERATIONS } from './written-values.ts';
+
+type Outcome = ParsedOperation['outcome'];
+
+/** The spellings of a missing value. */
+const NULL = /^(?:|null|nil|none|nan|nat|\\N)$/i;
+const OUTCOMES: readonly (readonly [RegExp, Outcome])[] = [
+  [/^(?:ok|true|success|succeeded|completed?|done)$/i, 'ok'],
+  [/^(?:fail|failed|failure|false|aborted|rejected)$/i, 'fail'],
+  [/^(?:info|unknown|pending|error|time[ _-]?out|timed[ _-]?out)$/i, 'pending'],
+];
+const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
+
+const textOf = (cell: unknown): string =>
+  digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
+const isNull = (cell: unknown): boolean => NULL.test(textOf(cell ?? ''));
+const outcomeNamed = (cell: unknown): Outcome | undefined =>
+  isScalar(cell) ? OUTCOMES.find(([pattern]) => pattern.test(String(cell)))?.[1] : undefined;
+
+/** Parses a table. Throws `FormatError` for invalid input. */
+export function readTable(source: Source, options: ReadOptions): HistoryFile {
+  const tally = newTally();
+  const isJson = looksLikeJsonRows(source.text.slice(0, 1 << 16));
+  const rows = readRows(source, isJson, tally);
+  const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
+    rows.map((row, index) => {
+      try {
+        return convert(row, index);
+      } catch (error) {
+        throw withLocation(error, source, row.at);
+      }
+    });
+  const names = mapRows((row) => nameOf(row, options));
+  requireColumns(source, rows, names);
+  const isKv =
+    rows.some(({ key }) => !isNull(key)) &&
+    names.every((f) => decoders.kv.operationNames.includes(f));
+  const chosen = options.model ?? (isKv ? 'kv' : undefined);
+  const toValue = newCellParser(rows, names, isJson, chosen === 'kv');
+  const calls = mapRows((row, index) => toCall(row, names[index] ?? '', toValue));
+  const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
+  const initial = model === 'kv' ? kvInitial(calls, options.initial) : options.initial;
+  // A key names an independent object, unless it is the argument of the operation.
+  const hasObjects = calls.some(
+    ({ key, argument }) => key !== null && (model !== 'set' || argument !== null),
+  );
+  const isKeyed = !['kv', 'bank'].includes(model) && (options.independent ?? hasObjects);
+  const toTime = newTimeParser(rows, tally);
+  const toProcess = newProcessNumbering(rows);
+  const operations = mapRows((row, index): ParsedOperation => {
+    const call = calls[index] as Call;
+    const start = toTime(row.start, 'start');
+    const end = isNull(row.end) ? Infinity : toTime(row.end, 'end');
+    if (end < start)
+      throw new PhraseError(
+        'an end time before the start time',
+        'a later time, or an empty one for an unknown outcome',
+      );
+    if (call.outcome === 'fail') tally.count('failed operations, which had no effect');
+    return {
+      process: toProcess(textOf(row.process ?? index)),
+      payload: toPayload(model, call, initial),
+      outcome: call.outcome,
+      call: start,
+      return: end,
+      callOffset: row.at,
+      returnOffset: row.at,
+      objectKey: isKeyed ? String(expectScalar(call.key, 'a key in every row')) : null,
+    };
+  });
+  operations.sort((a, b) => a.call - b.call);
+  return buildHistory(model, operations, {
+    source,
+    format: 'lin-hist',
+    initial,
+    isKeyed,
+    notes: () => tally.notes(),
+  });
+}
+
+function nameOf(row: Row, { rename = {} }: ReadOptions): string {
+  const name = row.op ?? row.type;
+  if (!isScalar(name) || name === '')
+    throw new PhraseError('a row without an operation', 'its name in a column named op');
+  const text = String(name);
+  return renameOperation(Object.hasOwn(rename, text) ? text : text.toLowerCase(), rename);
+}
+
+/** Rejects a table whose missing column would make every outcome unknown or every read empty. */
+function requireColumns(source: Source, rows: readonly Row[], names: readonly string[]): void {
+  const queries = rows.filter(
+    (row, index) => QUERIES.includes(names[index] ?? '') && !isNull(row.end),
+  );
+  const lacks = (list: readonly Row[], ...fields: string[]): boolean =>
+    list.length > 0 && !list.some((row) => fields.some((field) => field in row));
+  const missing =
+    ['start', 'end'].find((field) => lacks(rows, field)) ??
+    (lacks(queries, 'output', 'value') ? 'output' : undefined);
+  if (missing !== undefined)
+    throw errorAt(
+      source,
+      0,
+      `a table without the column "${missing}"`,
+      'the columns op, start, end, and value or output. Add or rename the column.',
+    );
+}
+
+type CellParser = (cell: unknown, isText?: boolean) => PlainValue;
+
+/** Reads a CSV cell as JSON where possible. Keys, and the values of the kv model, stay text. */
+function newCellParser(
+  rows: readonly Row[],
+  names: readonly string[],
+  isJson: boolean,
+  isKv: boolean,
+): CellParser {
+  // In a kv history that writes a word such as "none", the word is a value.
+  const written = new Set(
+    rows.flatMap((row, index) =>
+      isKv && !QUERIES.includes(names[index] ?? '') ? [row.input, row.value, row.to] : [],
+    ),
+  );
+  return (cell, isText = isKv) => {
+    if (isJson || typeof cell !== 'string') return (cell ?? null) as PlainValue;
+    if (cell === '' || (isNull(cell) && !written.has(cell))) return null;
+    if (isText || !/^(?:[-\d[{]|true$|false$)/i.test(cell)) return cell;
+    try {
+      return parseExactly(/^[tf]/i.test(cell) ? cell.toLowerCase() : cell) as PlainValue;
+    } catch {
+      return cell;
+    }
+  };
+}
+
+/** An operation whose cells are parsed, but not yet converted to the types of a model. */
+interface Call extends Omit<OperationPayload, 'hasResult'> {
+  readonly outcome: Outcome;
+  readonly at: number;
+}
+
+function toCall(row: Row, f: string, toValue: CellParser): Call {
+  const isQuery = QUERIES.includes(f);
+  const value = toValue(row.value);
+  const key = toValue(row.key, true);
+  let argument = toValue(row.input, f === 'cas' ? false : undefined) ?? value;
+  if (f === 'balance') argument = toValue(row.input) ?? key;
+  else if (isQuery) argument = toValue(row.input);
+  else if (f === 'transfer' && isScalar(argument))
+    argument = { from: toValue(row.from), to: toValue(row.to), amount: argument };
+  else if (f === 'cas' && ('from' in row || 'to' in row))
+    argument = [toValue(row.from), toValue(row.to) ?? argument];
+  else if (f === 'cas') argument = toValue(row.input, false) ?? toValue(row.value, false);
+  let result = toValue(row.output) ?? (isQuery ? value : null);
+  if (isQuery && outcomeNamed(row.found) === 'fail') result = null;
+  const status = row.status ?? (row.op === undefined || !outcomeNamed(row.type) ? null : row.type);
+  // A flag such as `success: false` does not say whether the operation had an effect.
+  const isUnsure = /^false$/i.test(textOf(status));
+  let outcome = isNull(status) ? 'ok' : isUnsure ? 'pending' : outcomeNamed(status);
+  if (outcome === undefined)
+    throw new PhraseError(`the status ${previewValue(status)}`, 'ok, fail or unknown');
+  // The result of an update is often a word for its outcome, unless it repeats the argument.
+  const reported =
+    isQuery || f === 'swap' || result === argument ? undefined : outcomeNamed(result);
+  if (
+    reported === 'pending' ||
+    (reported === 'fail' && (WRITE_OPERATIONS.includes(f) || !/^false$/i.test(textOf(result))))
+  )
+    outcome = reported;
+  else if (reported !== undefined) result = reported === 'ok';
+  else if (f === 'cas' && result === null && !isNull(status)) result = true;
+  const hasError = !isNull(row.error) && !/^(?:false|0|ok)$/i.test(textOf(row.error));
+  if (outcome === 'ok' && (hasError || isNull(row.end))) outcome = 'pending';
+  return { f, key, argument, result, outcome, at: row.at };
+}
+
+function toRawOperation({ f, argument, result, outcome, at }: Call): RawOperation {
+  const event = { process: 0, f, key: undefined, error: null, at };
+  return {
+    invocation: { ...event, type: 'invoke', value: jsonToEdn(argument) },
+    completion: outcome === 'ok' ? { ...event, type: 'ok', value: jsonToEdn(result) } : null,
+    call: 0,
+    return: 0,
+  };
+}
+
+/** Keys start as "" if that is how the reads report a missing key, as Go programs do. */
+function kvInitial(
+  calls: readonly Call[],
+  initial: PlainValue | undefined,
+): PlainValue | undefined {
+  if (initial !== undefined) return toText(initial);
+  const results = calls.flatMap(({ f, outcome, result }) =>
+    QUERIES.includes(f) && outcome === 'ok' ? [result] : [],
+  );
+  return results.includes('') && !results.includes(null) ? '' : undefined;
+}
+
+function toText(value: PlainValue): PlainValue {
+  if (Array.isArray(value)) return value.map(toText);
+  return isScalar(value) ? String(value) : value;
+}
+
+function toPayload(
+  model: ModelName,
+  call: Call,
+  initial: PlainValue | undefined,
+): OperationPayload {
+  const { f, key, argument, result } = call;
+  const hasResult = call.outcome === 'ok';
+  if (model === 'multi-register' && isTransaction(jsonToEdn(argument))) {
+    const payload = parseTransaction(
+      jsonToEdn(argument),
+      hasResult ? jsonToEdn(result ?? argument) : undefined,
+      () => false,
+    );
+    if (payload !== null) return payload;
+  }
+  if (model === 'counter' && result === true) return { f, key, argument, result: null, hasResult };
+  if (model !== 'kv') return { f, key, argument, result, hasResult };
+  const text = { key: toText(key), argument: toText(argument), hasResult };
+  if (initial !== '') return { ...text, f, result: f === 'cas' ? result : toText(result) };
+  // Such a history cannot tell a missing key from an empty one.
+  if (f === 'delete') return { ...text, f: 'put', argument: '', result: null };
+  return { ...text, f, result: f === 'cas' ? result : toText(result ?? '') };
+}
+
+/** Keeps integer client IDs, and numbers other IDs in order of appearance. */
+function newProcessNumbering(rows: readonly Row[]): (id: unknown) => number {
+  if (rows.every(({ process = 0 }) => /^\d{1,15}$/.test(textOf(process)))) return Number;
+  const numbers = new Map<unknown, number>();
+  return (id) => numbers.get(id) ?? numbers.set(id, numbers.size).size - 1;
+}
+
+const ISO_TIME =
+  /^(\d{4})-(0[1-9]|1[0-2])-([0-3]\d)[T ]([0-2]\d):([0-5]\d):([0-6]\d)(?:[.,](\d{1,9}))? ?(Z|UTC|([+-])(\d\d):?(\d\d)?)?$/i;
+
+/** Numbers the days of the Gregorian calendar. Years start in March, so a leap day comes last. */
+function dayNumber(year: number, month: number, day: number): number {
+  const years = month < 3 ? year - 1 : year;
+  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
+  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
+}
+
+/** Converts an ISO timestamp or a number to billionths of its unit, without rounding. */
+function parseTime(text: string): { kind: string; nanos: bigint } | undefined {
+  const [, whole, decimals = ''] = /^(-?\d+)(?:\.(\d{1,9})0*)?$/.exec(text) ?? [];
+  if (whole !== undefined)
+    return { kind: 'a number', nanos: BigInt(whole + decimals.padEnd(9, '0')) };
+  const match = ISO_TIME.exec(text);
+  if (match === null) return undefined;
+  const part = (index: number): number => Number(match[index] ?? 0);
+  const [fraction = '', zone, sign] = match.slice(7);
+  const offset = (sign === '-' ? -1 : 1) * (60 * part(10) + part(11));
+  const minutes = 1440 * dayNumber(part(1), part(2), part(3)) + 60 * part(4) + part(5) - offset;
+  const kind = `an ISO timestamp ${zone === undefined ? 'without' : 'with'} a time zone`;
+  return { kind, nanos: BigInt(`${60 * minutes + part(6)}${fraction.padEnd(9, '0')}`) };
+}
+
+/** Returns a parser that keeps the timestamps if all fit a double, and otherwise shifts them. */
+function newTimeParser(
+  rows: readonly Row[],
+  tally: Tally,
+): (cell: unknown, field: string) => number {
+  const toNumber = newCellParser([], [], false, false);
+  const exact = (cell: unknown): PlainValue => toNumber(cell);
+  const cells = rows.flatMap(({ start, end }) => [start, end]).filter((cell) => !isNull(cell));
+  const isPlain = cells.every((cell) => typeof exact(cell) === 'number');
+  const unit = cells.every((cell) => /^-?\d+$/.test(textOf(cell))) ? 1_000_000_000n : 1n;
+  const first = parseTime(textOf(cells[0]));
+  const clock = newClock(newTally());
+  if (!isPlain && first !== undefined)
+    tally.count(
+      `assumption: times are shown in ${unit === 1n ? 'nanoseconds' : 'their own unit'} since ${textOf(cells[0])}`,
+    );
+  return (cell, field) => {
+    if (isPlain && !isNull(cell)) return exact(cell) as number;
+    const time = parseTime(textOf(cell));
+    const found = `the ${field} time ${previewValue(cell)}`;
+    if (time === undefined)
+      throw new PhraseError(
+        found,
+        'a number, or an ISO timestamp such as 2024-05-01T12:00:00.123Z',
+      );
+    if (time.kind !== first?.kind)
+      throw new PhraseError(found, `${first?.kind}, like the first time in the file`);
+    const elapsed = clock.toNumber(`#N ${time.nanos / unit}`);
+    if (elapsed === undefined)
+      throw new PhraseError(
+        found,
+        'a time within 104 days of the first one, or an empty end time for an unknown outcome',
+      );
+    return elapsed;
+  };
+}
