@@ -31,6 +31,8 @@ export {
   formatOperation as tellOperation,
 } from './explain/format-operation.ts';
 export type { Anomaly, CoreOperation, CoreView } from './explain/view.ts';
+export { checkEventualCounter, checkEventualSet } from './guarantees/eventual.ts';
+export type { EventualOptions, EventualResult } from './guarantees/eventual.ts';
 export { SESSION_GUARANTEES } from './guarantees/guarantee.ts';
 export type {
   GuaranteeOptions,

@@ -4,7 +4,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import { FORMATS, MODEL_NAMES, ORDERS, OUTPUT_FORMATS } from '../formats/index.ts';
+import { FORMATS, MODEL_NAMES, ORDERS, OUTPUT_FORMATS, parseRename } from '../formats/index.ts';
 import type {
   FormatName,
   ModelName,
@@ -28,6 +28,8 @@ const FLAGS = {
   independent: { type: 'boolean' },
   'no-independent': { type: 'boolean' },
   order: { type: 'string' },
+  rename: { type: 'string' },
+  eventual: { type: 'boolean' },
   'max-states': { type: 'string' },
   'max-ms': { type: 'string' },
   'max-memory': { type: 'string' },
@@ -51,6 +53,7 @@ const INPUT_FLAGS: readonly Flag[] = [
   'independent',
   'no-independent',
   'order',
+  'rename',
 ];
 const ISOLATION_FLAGS: readonly Flag[] = [
   'isolation',
@@ -67,6 +70,7 @@ const COMMANDS = {
   check: [
     ...INPUT_FLAGS,
     'isolation',
+    'eventual',
     'max-states',
     'max-ms',
     'max-memory',
@@ -95,6 +99,7 @@ export interface Arguments {
   readonly isJson: boolean;
   readonly shouldExplain: boolean;
   readonly isStrict: boolean;
+  readonly isEventual: boolean;
   /** Warnings about arguments that were accepted but have no effect. */
   readonly warnings: readonly string[];
   readonly html: string | null;
@@ -108,6 +113,8 @@ export function readArguments(argv: readonly string[]): Arguments {
   const [name, ...files] = positionals;
   const command = parseCommand(name, values);
   if (command !== 'help' && command !== 'version') rejectUnsupportedFlags(command, values);
+  if (values.has('eventual') && values.has('html'))
+    throw argumentError('--html cannot show the result of --eventual. Omit one of them.', '--html');
   return {
     command,
     files,
@@ -117,6 +124,7 @@ export function readArguments(argv: readonly string[]): Arguments {
     isJson: values.has('json'),
     shouldExplain: !values.has('no-explain'),
     isStrict: values.has('strict'),
+    isEventual: values.has('eventual'),
     warnings: collectWarnings(command, files, values),
     html: values.get('html') ?? null,
     to: parseChoice(values, 'to', OUTPUT_FORMATS),
@@ -210,6 +218,9 @@ function collectWarnings(
   for (const flag of values.has('isolation') ? values.keys() : []) {
     if (!ISOLATION_FLAGS.includes(flag)) warnings.push(`--${flag} has no effect with --isolation`);
   }
+  for (const flag of values.has('eventual') ? values.keys() : []) {
+    if (flag.startsWith('max-')) warnings.push(`--${flag} has no effect with --eventual`);
+  }
   if (values.has('json') && ['help', 'version'].includes(command)) {
     warnings.push(`--json has no effect on the output of ${command}`);
   }
@@ -248,6 +259,7 @@ function parseReadOptions(values: FlagValues): ReadOptions {
   const failures = parseChoice(values, 'failures', ['observed', 'ignored'] as const);
   const order = parseChoice(values, 'order', ORDERS);
   const initial = values.get('initial');
+  const rename = values.get('rename');
   return {
     ...(model !== null && { model }),
     ...(format !== null && { format }),
@@ -257,7 +269,16 @@ function parseReadOptions(values: FlagValues): ReadOptions {
     ...(values.has('independent') && { independent: true }),
     ...(values.has('no-independent') && { independent: false }),
     ...(initial !== undefined && { initial: parseInitialValue(initial) }),
+    ...(rename !== undefined && { rename: parseRenameFlag(rename) }),
   };
+}
+
+function parseRenameFlag(text: string): Readonly<Record<string, string>> {
+  try {
+    return parseRename(text);
+  } catch (error) {
+    throw argumentError(`--rename ${(error as RangeError).message}`, '--rename');
+  }
 }
 
 /** Parses `text` as JSON, or returns it unchanged if it is not valid JSON. */
@@ -271,7 +292,7 @@ function parseInitialValue(text: string): PlainValue {
 
 function parseLimits(values: FlagValues): Limits {
   const maxStates = parsePositiveInteger(values, 'max-states');
-  const maxMs = parsePositiveInteger(values, 'max-ms');
+  const maxMs = values.get('max-ms') === 'none' ? Infinity : parsePositiveInteger(values, 'max-ms');
   const megabytes = parsePositiveInteger(values, 'max-memory');
   return {
     ...(maxStates !== undefined && { maxStates }),
@@ -285,5 +306,9 @@ function parsePositiveInteger(values: FlagValues, flag: Flag): number | undefine
   if (text === undefined) return undefined;
   const value = Number(text.replaceAll('_', ''));
   if (/^[\d_]+$/.test(text) && Number.isSafeInteger(value) && value > 0) return value;
-  throw argumentError(`--${flag} must be a positive integer, but received "${text}"`, `--${flag}`);
+  const remedy = flag === 'max-ms' ? '. To remove the time limit, use --max-ms none.' : '';
+  throw argumentError(
+    `--${flag} must be a positive integer, but received "${text}"${remedy}`,
+    `--${flag}`,
+  );
 }

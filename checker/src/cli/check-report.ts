@@ -5,7 +5,13 @@
 
 import { checkable, nilWarnings, positionAt, readSources } from '../formats/index.ts';
 import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
-import { checkOperations, evidenceOfOperations, explain, UNKNOWN } from '../index.ts';
+import {
+  checkOperations,
+  evidenceOfOperations,
+  explain,
+  formatOperation,
+  UNKNOWN,
+} from '../index.ts';
 import type {
   CheckOptions,
   CheckResult,
@@ -17,7 +23,10 @@ import type {
 } from '../index.ts';
 import { isRaceFile } from '../page/index.ts';
 import type { Limits } from './arguments.ts';
-import { collectHints } from './hints.ts';
+import { checkEventualFile } from './eventual.ts';
+import { collectHints, suggestEventual } from './hints.ts';
+import { checkInvariants } from './invariants.ts';
+import type { InvariantCheck } from './invariants.ts';
 import { renderCheckReport } from './html.ts';
 import { Refusal } from './errors.ts';
 
@@ -27,6 +36,7 @@ export interface CheckRequest {
   readonly limits: Limits;
   readonly shouldExplain: boolean;
   readonly isStrict: boolean;
+  readonly isEventual: boolean;
   readonly wantsPage: boolean;
 }
 
@@ -47,7 +57,10 @@ export interface CoreItem {
 /** The JSON object that `check --json` prints for each history. */
 export interface CheckOutput {
   readonly format: 'porcupine-ts/check@1';
-  readonly verdict: CheckResult['verdict'];
+  /** A pass with `--eventual` is `holds`. */
+  readonly verdict: CheckResult['verdict'] | 'holds';
+  /** Present with `--eventual`. */
+  readonly guarantee?: 'eventual';
   readonly cause: string | null;
   readonly model: string;
   readonly operations: number;
@@ -76,6 +89,8 @@ export interface CheckOutput {
   /** True if the history is linearizable but exercises too little for the pass to be meaningful. */
   readonly inconclusive: boolean;
   readonly warnings: readonly string[];
+  /** The invariants that were checked. Present if the search ended without a verdict. */
+  readonly checks?: readonly InvariantCheck[];
 }
 
 export interface CheckReport {
@@ -102,6 +117,52 @@ interface CheckObserver extends Required<Pick<CheckOptions, 'signal'>> {
 
 /** The time limit for explaining a verdict. Most explanations take under 100 ms. */
 const EXPLANATION_MS_MAX = 5_000;
+/**
+ * The default for `maxStalledMs`. The time per operation covers linear work that reports no
+ * progress, such as a fast path.
+ */
+const STALLED_MS = 20_000;
+const STALLED_MS_PER_OPERATION = 1;
+const TIME_LIMIT_HINT =
+  'hint: the search stopped advancing; to remove the default time limit, use --max-ms none';
+/** Once an invariant has failed, the search runs only to find a better explanation. */
+const STATES_AFTER_FAILED_INVARIANT = 50_000;
+
+/** Adds the default time limit, unless the user has limited the time or the states. */
+export function searchLimits(limits: Limits, operations: number): CheckOptions {
+  if (limits.maxMs !== undefined || limits.maxStates !== undefined) return limits;
+  return { ...limits, maxStalledMs: STALLED_MS + STALLED_MS_PER_OPERATION * operations };
+}
+
+/** Runs the search. If it reaches a limit, the invariants of the model are reported instead. */
+function decide(
+  { limits }: CheckRequest,
+  history: HistoryFile,
+  { model, operations }: CheckInput,
+  observer: CheckObserver,
+): Diagnosis {
+  const { checks, failure } = checkInvariants(history);
+  const maxStates = Math.min(limits.maxStates ?? Infinity, STATES_AFTER_FAILED_INVARIANT);
+  const result = checkOperations(model, operations, {
+    ...searchLimits(limits, operations.length),
+    ...(failure && { maxStates }),
+    signal: observer.signal,
+    onProgress: ({ states, elapsedMs }) =>
+      observer.onPhase({ kind: 'searching', states, elapsedMs }),
+  });
+  if (result.verdict !== 'unknown') return { ...NO_EXPLANATION, result };
+  if (failure === undefined) return { ...NO_EXPLANATION, result, checks };
+  const { anomaly, id, reason, partition, operations: ids } = failure;
+  const { states } = result;
+  const operation = operations[id];
+  return {
+    ...NO_EXPLANATION,
+    result: { verdict: 'violation', partition, operations: ids, certificate: null, states },
+    anomaly,
+    sentences: operation ? [`${formatOperation(model, operation, String)} ${reason}.`] : [],
+    checks,
+  };
+}
 
 /**
  * Parses, checks and explains a history. Throws `FormatError`, `HistoryError`, `InitialValueError` or
@@ -119,12 +180,9 @@ export async function checkSources(
   observer.onPhase({ kind: 'checking', operations: operations.length });
   const startTime = performance.now();
   const msSoFar = (): number => Math.round((performance.now() - startTime) * 1000) / 1000;
-  const result = checkOperations(model, operations, {
-    ...request.limits,
-    signal: observer.signal,
-    onProgress: ({ states, elapsedMs }) =>
-      observer.onPhase({ kind: 'searching', states, elapsedMs }),
-  });
+  if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
+  const decision = decide(request, history, { model, operations }, observer);
+  const { result } = decision;
   const checkMs = msSoFar();
   const isPass = result.verdict === 'linearizable';
   const evidence = isPass
@@ -146,8 +204,8 @@ export async function checkSources(
     sentences: diagnosis.sentences,
     page: null,
   });
-  const verdict = buildReport({ ...NO_EXPLANATION, result }, checkMs);
-  const shouldExplain = request.shouldExplain && !isPass;
+  const verdict = buildReport(decision, checkMs);
+  const shouldExplain = request.shouldExplain && !isPass && decision.anomaly === null;
   if (!shouldExplain && !request.wantsPage && history.nil === undefined) return verdict;
   observer.onVerdict(verdict);
   observer.onPhase({ kind: 'explaining' });
@@ -159,8 +217,8 @@ export async function checkSources(
   });
   const options = { ...remainingLimits(), failed: history.failed, result };
   const diagnosis = shouldExplain
-    ? toDiagnosis(explain(model, operations, options), result)
-    : { ...NO_EXPLANATION, result };
+    ? { ...decision, ...toDiagnosis(explain(model, operations, options), result) }
+    : decision;
   const ms = shouldExplain ? msSoFar() : checkMs;
   const reread = (overrides: ReadOptions): HistoryFile =>
     readSources(sources, { ...request.readOptions, ...overrides });
@@ -173,6 +231,37 @@ export async function checkSources(
   const { faults = [] } = history;
   const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
   return { ...report, page: await renderCheckReport(content) };
+}
+
+function reportEventual(
+  request: CheckRequest,
+  history: HistoryFile,
+  sources: readonly Source[],
+  msSoFar: () => number,
+): CheckReport {
+  const input = checkable(history);
+  const { verdict, cause, anomaly, core, sentences, warnings, note } = checkEventualFile(history);
+  // `buildOutput` takes only the number of states from this result.
+  const result = { verdict: 'linearizable', witness: [], states: 0 } as const;
+  const context = {
+    request,
+    history,
+    sources,
+    ms: msSoFar(),
+    evidence: null,
+    extraWarnings: warnings,
+  };
+  const inconclusive = warnings.length > 0;
+  const output: CheckOutput = {
+    ...buildOutput(input, { ...NO_EXPLANATION, result, anomaly, sentences, core }, context),
+    verdict,
+    guarantee: 'eventual',
+    cause,
+    notes: [...history.notes, note],
+    inconclusive,
+    ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
+  };
+  return { output, sentences, page: null };
 }
 
 function rejectRaceFiles(sources: readonly Source[]): void {
@@ -194,11 +283,13 @@ interface OutputContext {
 
 function buildOutput(
   { model, operations }: CheckInput,
-  { result, anomaly, sentences, core, minimal, closeUp }: Diagnosis,
+  { result, anomaly, sentences, core, minimal, closeUp, checks }: Diagnosis,
   { request, history, sources, ms, evidence, extraWarnings }: OutputContext,
 ): CheckOutput {
   const evidenceWarnings = evidence?.warnings ?? [];
   const inconclusive = evidenceWarnings.length > 0;
+  const isDefaultTimeout =
+    result.verdict === 'unknown' && result.cause === 'time' && request.limits.maxMs === undefined;
   const toItems = (ids: readonly number[]): CoreItem[] =>
     ids.map((id) => toCoreItem(model, operations, id, history, sources));
   return {
@@ -216,10 +307,16 @@ function buildOutput(
     closeUp: closeUp === null ? null : toItems(closeUp),
     states: result.states,
     file: request.name,
-    notes: [...history.notes, ...collectHints(history, anomaly)],
+    notes: [
+      ...history.notes,
+      ...collectHints(history, anomaly),
+      ...(result.verdict === 'violation' ? suggestEventual(history) : []),
+      ...(isDefaultTimeout ? [{ count: 1, text: TIME_LIMIT_HINT }] : []),
+    ],
     evidence: evidence?.evidence ?? null,
     inconclusive,
     warnings: [...(history.warnings ?? []), ...extraWarnings, ...evidenceWarnings],
+    ...(checks && { checks }),
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
 }
@@ -237,6 +334,7 @@ interface Diagnosis {
   readonly core: readonly number[];
   readonly minimal: boolean | null;
   readonly closeUp: readonly number[] | null;
+  readonly checks?: readonly InvariantCheck[];
 }
 
 const NO_EXPLANATION = { anomaly: null, sentences: [], core: [], minimal: null, closeUp: null };

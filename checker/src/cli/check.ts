@@ -74,7 +74,7 @@ async function checkEntry(
   onVerdict: (verdict: CheckReport) => void,
 ): Promise<CheckOutcome> {
   if (entry === undefined) throw new RangeError('history index is out of range');
-  const { readOptions, limits, shouldExplain, isStrict, html } = args;
+  const { readOptions, limits, shouldExplain, isStrict, isEventual, html } = args;
   const { name } = entry;
   const request: CheckRequest = {
     name,
@@ -82,6 +82,7 @@ async function checkEntry(
     limits,
     shouldExplain,
     isStrict,
+    isEventual,
     wantsPage: html !== null,
   };
   try {

@@ -15,7 +15,8 @@ export const HELP = `porcupine-ts: check histories of concurrent operations for 
   porcupine-ts models          List the built-in models and their operations.
 
 FILE can also be a Jepsen or Maelstrom test directory, a store directory (the latest test is read),
-or the directory of an etcd robustness report.
+or the directory of an etcd robustness report. CSV and JSON files with one row for each operation
+are read as lin-hist.
 
 Input
   --format NAME      auto (default), ${FORMATS.join(', ')}
@@ -35,6 +36,12 @@ Input
   --order lines|time|index
                      Event order to use when :time or :index contradicts the line order.
                      Default: index if every event has a unique :index; otherwise lines.
+  --rename OLD=NEW,...
+                     Map operation names to those of the model, for example fetch=get,store=put.
+
+Eventual consistency
+  --eventual         Check that the final reads of a grow-only set (broadcast) or a counter reflect
+                     every acknowledged add, instead of checking linearizability.
 
 Transactions
   --isolation LEVEL  read-uncommitted, read-committed, read-atomic, causal, snapshot-isolation,
@@ -44,7 +51,8 @@ Transactions
 
 Limits
   --max-states N     Maximum number of search states (a deterministic limit). Default: no limit.
-  --max-ms N         Time limit in milliseconds. Default: no limit.
+  --max-ms N|none    Time limit in milliseconds. Default: stop a search that has not advanced for
+                     20 seconds plus 1 ms per operation, unless --max-states is set.
   --max-memory MB    Memory limit for the search in MiB. Default: 1024.
 
 Output

@@ -1,4 +1,4 @@
-/** Suggests `--initial` when a violation may come from a missing initial value. */
+/** Suggests options for a violation that may come from a wrong assumption about the system. */
 
 import { checkable } from '../formats/index.ts';
 import type { HistoryFile, HistoryOf, ModelName, Note } from '../formats/index.ts';
@@ -42,6 +42,13 @@ function suggestInitialValue(history: HistoryFile, anomaly: string): string | nu
   if (model === 'counter') return inferInitialCount(history);
   const isLikely = model === 'bank' || model === 'semaphore' || anomaly === 'value-never-written';
   return isLikely ? EXAMPLES[model] : undefined;
+}
+
+/** Suggests `--eventual` for the data types that are often replicated asynchronously. */
+export function suggestEventual({ model }: HistoryFile): Note[] {
+  if (model !== 'counter' && model !== 'setall') return [];
+  const text = 'hint: if the system promises only eventual consistency, check that with --eventual';
+  return [{ count: 1, text }];
 }
 
 export function collectHints(history: HistoryFile, anomaly: string | null): Note[] {

@@ -86,13 +86,19 @@ export function printError(io: Io, error: ErrorOutput, isJson: boolean): ExitCod
 
 const VERDICT_STYLES = {
   linearizable: ['green', 'linearizable'],
+  holds: ['green', 'eventually consistent'],
   violation: ['red', 'not linearizable'],
   unknown: ['yellow', 'unknown'],
 } as const;
 
 /** Prints the verdict without a newline. `printDetails` completes the line. */
-function printVerdict(io: Io, { verdict, file }: CheckOutput, hasMultipleFiles: boolean): void {
-  const [color, label] = VERDICT_STYLES[verdict];
+function printVerdict(
+  io: Io,
+  { verdict, file, guarantee }: CheckOutput,
+  hasMultipleFiles: boolean,
+): void {
+  const [color, text] = VERDICT_STYLES[verdict];
+  const label = guarantee && verdict === 'violation' ? 'not eventually consistent' : text;
   printInline(io, `${hasMultipleFiles ? `${file}: ` : ''}${colorize(io, color, label)}`);
 }
 
@@ -103,9 +109,11 @@ function printDetails(io: Io, { output, sentences }: CheckReport, hasMultipleFil
   print(io, formatStatistics(output));
   for (const note of output.notes) print(io, `  ${formatNote(note)}`);
   if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
+  for (const { holds, description, reads } of output.checks ?? [])
+    print(io, `${holds ? 'holds' : 'fails'}: ${description} (${formatCount(reads, 'reads')})`);
   for (const warning of output.warnings)
     print(io, `${colorize(io, 'yellow', 'warning')}: ${warning}`);
-  if (output.inconclusive && output.verdict === 'linearizable')
+  if (output.inconclusive && output.verdict !== 'unknown')
     print(io, 'With --strict, an inconclusive pass exits with code 2.');
   if (sentences.length > 0) print(io, `\n${sentences.join('\n')}`);
   const timeline = drawTimeline(output.closeUp ?? output.core);
@@ -144,6 +152,7 @@ function finishReport(
   if (unwrittenPage !== undefined)
     warn(`${unwrittenPage} was not written because the check stopped before rendering the page`);
   const { verdict } = report.output;
+  if (verdict === 'holds') return EXIT.linearizable;
   return isInterrupted && verdict === 'unknown' ? EXIT.interrupted : EXIT[verdict];
 }
 
