@@ -32,6 +32,7 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/etcd.md': ['etcd', 'etcd', 'nftables'],
   'docs/guides/http.md': ['servers', 'fuse'],
   'docs/kvpaxos/usage.md': ['kvpaxos'],
+  'docs/guides/isolation.md': ['servers', 'postgres'],
   'docs/guides/postgres.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
   'docs/guides/redis.md': ['redis', 'redis'],

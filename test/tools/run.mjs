@@ -21,7 +21,9 @@ const COMMANDS = {
     memory: checkerBench('memory'),
     'protocol-mutants': bench('protocol-mutants'),
     races: checkerBench('races'),
-    services: checkerBench('services'),
+    isolation: checkerBench('isolation'),
+    // Bundling would fail on the optional drivers of the SQL libraries.
+    services: [...TSX, 'checker/bench/services.ts'],
     repeats: checkerBench('repeats'),
     report: bench('report'),
     sim: simulatorBench('simulator'),

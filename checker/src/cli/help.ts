@@ -47,7 +47,7 @@ Transactions
   --isolation LEVEL  read-uncommitted, read-committed, read-atomic, causal, snapshot-isolation,
                      repeatable-read, serializable, strong-snapshot-isolation, strict-serializable,
                      or strong-session- followed by read-uncommitted, read-committed,
-                     snapshot-isolation or serializable.
+                     read-atomic, snapshot-isolation or serializable.
 
 Limits
   --max-states N     Maximum number of search states (a deterministic limit). Default: no limit.

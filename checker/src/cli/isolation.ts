@@ -15,7 +15,7 @@ import {
   formatTransactionAnomaly,
 } from '../index.ts';
 import { renderIsolationPage } from '../page/index.ts';
-import { eventPartsOfFile } from '../text/index.ts';
+import { TEXT_MAX, eventPartsOfFile } from '../text/index.ts';
 import type { Arguments } from './arguments.ts';
 import { Refusal, toErrorOutput } from './errors.ts';
 import type { ExitCode } from './exit-codes.ts';
@@ -102,16 +102,15 @@ async function checkEntry(
   const { name } = entry;
   const status = createStatusLine(io);
   try {
-    if (
-      readOptions.order === undefined &&
-      (statSync(name, { throwIfNoEntry: false })?.size ?? 0) > STREAMING_BYTES
-    ) {
+    const size = statSync(name, { throwIfNoEntry: false })?.size ?? 0;
+    if (readOptions.order === undefined && size > STREAMING_BYTES) {
       try {
         return checkTransactions(
           streamFile(name, (count) => status.show(`read ${count.toLocaleString('en')} events`)),
           { isolation },
         );
-      } catch {
+      } catch (error) {
+        if (size > TEXT_MAX && error instanceof HistoryError) throw error;
         // Reading the whole file handles every encoding and order, and locates an error exactly.
       }
     }
@@ -120,7 +119,8 @@ async function checkEntry(
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const [, line = '1', problem = error.message] = /^line (\d+): (.*)/s.exec(error.message) ?? [];
-    throw new Refusal('file', `${name}:${line}: ${problem}`, `${name}:${line}`);
+    const where = `${name === '-' ? '<stdin>' : name}:${line}`;
+    throw new Refusal('file', `${where}: ${problem}`, where);
   } finally {
     status.end();
   }

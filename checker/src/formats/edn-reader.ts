@@ -172,40 +172,12 @@ function readForm(cursor: Cursor): Edn {
   }
 }
 
-/** The items of the collections that are being parsed. Copying them out allocates each array once. */
-const pendingItems: Edn[] = [];
-let pendingCount = 0;
-
 /** Parses the items of a collection and consumes its closing delimiter. */
 function readItems(cursor: Cursor, close: number): Edn[] {
   const from = openCollection(cursor);
-  const { text, end } = cursor;
-  const base = pendingCount;
-  try {
-    for (;;) {
-      // Most items are small integers or keywords after one space, and need none of the other checks.
-      let { offset } = cursor;
-      let code = text.charCodeAt(offset);
-      if (code === 32) code = text.charCodeAt(++offset);
-      const first = offset;
-      let value = 0;
-      for (; code >= 48 && code <= 57; code = text.charCodeAt(++offset))
-        value = value * 10 + code - 48;
-      const isInteger =
-        offset > first && offset - first < 10 && (code === 32 || code === close || code === 44);
-      if (offset < end && (isInteger || (offset === first && code === 58))) {
-        cursor.offset = offset;
-        pendingItems[pendingCount++] = isInteger ? value : readKeyword(cursor);
-      } else if (tryCloseCollection(cursor, from, close))
-        return pendingItems.slice(base, pendingCount);
-      else {
-        const form = readForm(cursor);
-        pendingItems[pendingCount++] = form;
-      }
-    }
-  } finally {
-    pendingCount = base;
-  }
+  const items: Edn[] = [];
+  while (!tryCloseCollection(cursor, from, close)) items.push(readForm(cursor));
+  return items;
 }
 
 function* eachItem(cursor: Cursor, close: number): Generator<Edn> {

@@ -2,7 +2,6 @@
 
 import type { Dependency, IsolationResult, TransactionAnomaly } from '../index.ts';
 import { ISOLATION_LEVELS, formatMicroOperation, formatTransactionName } from '../index.ts';
-import { truncateMiddle } from './data.ts';
 import { escapeHtml } from './markup.ts';
 import { STYLE } from './style.ts';
 
@@ -13,7 +12,8 @@ const LABELS = {
   unknown: 'unknown',
 } as const;
 
-const BOX_WIDTH = 250;
+const BOX_WIDTH = 330;
+const LINE_LENGTH_MAX = 42;
 const BOX_GAP = 70;
 const LINE_HEIGHT = 19;
 const STEPS_SHOWN = 8;
@@ -29,6 +29,9 @@ svg.cycle .edge { fill: none; stroke: var(--core); stroke-width: 1.6; marker-end
 svg.cycle .rw { stroke-dasharray: 6 3; }
 svg.cycle .kind, svg.cycle marker path { fill: var(--core); font-weight: 650; }
 `;
+
+const shorten = (line: string): string =>
+  line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX - 1)}…` : line;
 
 const leftOf = (index: number): number => 2 + index * (BOX_WIDTH + BOX_GAP);
 
@@ -58,7 +61,7 @@ function renderAnomalyDiagram({ title, transactions, dependencies }: Transaction
   const boxes = texts.map((lines, index) => {
     const rows = lines.map(
       (line, row) =>
-        `<text ${row === 0 ? 'class="name" ' : ''}x="${leftOf(index) + 10}" y="${24 + row * LINE_HEIGHT}">${escapeHtml(truncateMiddle(line, 38))}</text>`,
+        `<text ${row === 0 ? 'class="name" ' : ''}x="${leftOf(index) + 10}" y="${24 + row * LINE_HEIGHT}">${escapeHtml(shorten(line))}</text>`,
     );
     return `<rect x="${leftOf(index)}" y="2" width="${BOX_WIDTH}" height="${bottom - 2}" rx="8"/>${rows.join('')}`;
   });

@@ -17,6 +17,8 @@ const STEPS_SHOWN = 20;
 /** Collects the transactions that the sentences of one example mention. */
 class Example implements Records {
   readonly isList: boolean;
+  /** The key that the latest sentence was about. */
+  lastKey: Scalar | undefined;
   readonly #log: TransactionLog;
   readonly #indices = new Map<number, number>();
   readonly #keys = new Set<Scalar | undefined>();
@@ -30,7 +32,7 @@ class Example implements Records {
   readonly accessorsOf = (key: Scalar): number[] => this.#log.accessorsOf(key);
 
   readonly name = (id: number, key?: Scalar): string => {
-    this.#keys.add(key);
+    this.#keys.add((this.lastKey = key));
     return `T${this.indexOf(id) + 1}`;
   };
 
@@ -108,6 +110,7 @@ export function describeFindings({ log, findings }: Inference): TransactionAnoma
         from: 1,
         to: 0,
         kind: 'wr',
+        key: read[1],
         sentence: `T1 read the ${formatValue(log.step(other)[2])} that T2 wrote to key ${read[1]}.`,
       });
     if (name === 'lost-update')
@@ -133,7 +136,7 @@ function verifyCycle(example: Example, claims: readonly Claim[]): Dependency[] {
   return cycle.map((claim, from) => {
     const to = (from + 1) % cycle.length;
     const [kind, sentence] = verifier.verify(claim, item(cycle, to).id);
-    return { from, to, kind, sentence };
+    return { from, to, kind, key: example.lastKey ?? null, sentence };
   });
 }
 
@@ -181,6 +184,10 @@ function classify(dependencies: readonly Dependency[]): keyof typeof CYCLES {
   return rw.some(({ to }) => dependencies[to]?.kind === 'rw') ? 'G2-item' : 'G-nonadjacent';
 }
 
+/** A transaction overwrote a write to a key although it had read that key without it. */
+const isLostUpdate = (dependencies: readonly Dependency[]): boolean =>
+  dependencies.every(({ kind, key }) => kind !== 'wr' && key === dependencies[0]?.key);
+
 /** Verifies a cycle of the dependency graph, and names it by its verified edges. */
 export function describeCycle(log: TransactionLog, claims: readonly Claim[]): TransactionAnomaly {
   const example = new Example(log);
@@ -192,6 +199,7 @@ export function describeCycle(log: TransactionLog, claims: readonly Claim[]): Tr
   const name = base + item(['', '-process', '-realtime'], order - 1);
   let meaning: string = CYCLES[base][0];
   if (base === 'G-single' && order > 1) meaning = 'stale read';
+  else if (base === 'G-single' && isLostUpdate(dependencies)) meaning = 'lost update';
   else if (base === 'G-single' && dependencies.some(({ kind }) => kind === 'wr'))
     meaning = 'read skew';
   const { transactions } = example;

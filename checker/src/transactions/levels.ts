@@ -18,6 +18,7 @@ export const ISOLATION_LEVELS = [
   'strict-serializable',
 ] as const;
 
+/** The name of an isolation level that the checker supports. */
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 
 /**

@@ -75,7 +75,7 @@ function findVersionOrders(inference: Inference): VersionOrders {
   return { start, writes, isUnreliable };
 }
 
-/** Adds the ww edges. Returns, for each key, the committed transactions with an append that nobody read. */
+/** Adds the ww edges. Returns, for each key, the committed transactions with an append that no read returned. */
 function addWriteOrder(
   inference: Inference,
   { start, writes, isUnreliable }: VersionOrders,

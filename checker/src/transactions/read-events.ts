@@ -23,7 +23,7 @@ const isScalar = (value: unknown): boolean =>
   typeof value === 'boolean' ||
   (typeof value === 'number' && !Number.isNaN(value));
 
-/** Returns what is wrong with a step, or null. It also records which workload the step belongs to. */
+/** Returns the problem with a step, or null. It also records which workload the step belongs to. */
 function findStepProblem(log: TransactionLog, step: MicroOperation): string | null {
   if (
     !Array.isArray(step) ||

@@ -25,6 +25,7 @@ export interface TransactionEvent {
   readonly line?: number | undefined;
 }
 
+/** The options of `checkTransactions`. */
 export interface IsolationOptions {
   /** The level to check. Default: `serializable`. */
   readonly isolation?: IsolationLevel;
@@ -36,6 +37,7 @@ export interface IsolationOptions {
  */
 export type IsolationVerdict = 'valid' | 'no-anomaly-found' | 'violation' | 'unknown';
 
+/** A transaction that takes part in an anomaly. */
 export interface Transaction {
   readonly process: number | string | null;
   readonly status: 'committed' | 'aborted' | 'indeterminate';
@@ -53,11 +55,14 @@ export interface Transaction {
  */
 export type DependencyKind = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 
+/** An edge of a cycle: one transaction must precede another. */
 export interface Dependency {
   /** An index into the anomaly's `transactions`. */
   readonly from: number;
   readonly to: number;
   readonly kind: DependencyKind;
+  /** Null for `process` and `realtime`. */
+  readonly key: Scalar | null;
   readonly sentence: string;
 }
 
@@ -75,6 +80,7 @@ export interface TransactionAnomaly {
   readonly dependencies: readonly Dependency[];
 }
 
+/** The result of `checkTransactions`. */
 export interface IsolationResult {
   readonly verdict: IsolationVerdict;
   readonly isolation: IsolationLevel;

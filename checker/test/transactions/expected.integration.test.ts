@@ -24,23 +24,26 @@ const readAwdit = (text: string): TransactionEvent[] =>
     })),
   );
 
-it.skipIf(missing('transaction-histories'))('gives every history its known verdict', () => {
-  const directory = String(process.env['TRANSACTION_HISTORIES']);
-  const rows = readFileSync(join(directory, 'expected.tsv'), 'utf8').trim().split('\n').slice(1);
-  const wrong = rows.filter((row) => {
-    const [file = '', , level = '', isValid] = row.split('\t');
-    const text = decodeText(bytesOfFile(join(directory, file)));
-    const isAwdit = file.startsWith('awdit');
-    // Each of AWDIT's levels includes the order of a session.
-    const isolation = (
-      isAwdit && level !== 'causal' ? `strong-session-${level}` : level
-    ) as IsolationLevel;
-    const { verdict } = checkTransactions(
-      isAwdit ? readAwdit(text) : readTransactions(text, file),
-      { isolation },
-    );
-    return verdict === 'unknown' || (verdict === 'violation') === (isValid === 'true');
-  });
-  expect(rows.length).toBeGreaterThan(0);
-  expect(wrong).toEqual([]);
-});
+it.skipIf(missing('transaction-histories'))(
+  'recorded transaction histories get their known verdicts',
+  () => {
+    const directory = String(process.env['TRANSACTION_HISTORIES']);
+    const rows = readFileSync(join(directory, 'expected.tsv'), 'utf8').trim().split('\n').slice(1);
+    const wrong = rows.filter((row) => {
+      const [file = '', , level = '', isValid] = row.split('\t');
+      const text = decodeText(bytesOfFile(join(directory, file)));
+      const isAwdit = file.startsWith('awdit');
+      // Each of AWDIT's levels includes the order of a session.
+      const isolation = (
+        isAwdit && level !== 'causal' ? `strong-session-${level}` : level
+      ) as IsolationLevel;
+      const { verdict } = checkTransactions(
+        isAwdit ? readAwdit(text) : readTransactions(text, file),
+        { isolation },
+      );
+      return verdict === 'unknown' || (verdict === 'violation') === (isValid === 'true');
+    });
+    expect(rows.length).toBeGreaterThan(0);
+    expect(wrong).toEqual([]);
+  },
+);

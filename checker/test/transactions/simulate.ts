@@ -18,31 +18,25 @@ export interface Simulation {
   readonly faultShare?: number;
 }
 
+const newKey = (id: number) => ({
+  id,
+  written: 0,
+  values: [] as number[],
+  commits: [] as number[],
+});
+
 export function* simulate(options: Simulation): Generator<TransactionEvent> {
-  const {
-    action,
-    count,
-    clients,
-    keys,
-    writesPerKey = Infinity,
-    staleShare = 0,
-    garbageShare = 0,
-    faultShare = 0,
-  } = options;
+  const { action, count, clients, keys, writesPerKey = Infinity } = options;
+  const { staleShare = 0, garbageShare = 0, faultShare = 0 } = options;
   const random = createRng(options.seed);
   const int = (limit: number) => Math.floor(random() * limit);
+  const lag = () => ended - 1 - int(3);
   let [nextKey, nextProcess, begun, ended] = [0, 0, 0, 0];
-  const newKey = () => ({
-    id: nextKey++,
-    written: 0,
-    values: [] as number[],
-    commits: [] as number[],
-  });
-  const live = Array.from({ length: keys }, newKey);
+  const live = Array.from({ length: keys }, () => newKey(nextKey++));
   const draw = () => {
     const slot = int(keys);
-    if ((live[slot]?.written ?? 0) >= writesPerKey) live[slot] = newKey();
-    const key = live[slot] ?? newKey();
+    if ((live[slot]?.written ?? 0) >= writesPerKey) live[slot] = newKey(nextKey++);
+    const key = live[slot] ?? newKey(nextKey++);
     return { key, value: int(2) === 0 ? null : ++key.written };
   };
   const sessions = Array.from({ length: clients }, () => ({
@@ -64,7 +58,6 @@ export function* simulate(options: Simulation): Generator<TransactionEvent> {
     }
     ended++;
     const type = random() < faultShare ? 'fail' : random() < faultShare ? 'info' : 'ok';
-    const lag = () => ended - 1 - int(3);
     const snapshot = random() < staleShare ? lag() : ended;
     const value = plan.map(({ key, value: written }, index): MicroOperation => {
       if (written !== null) return [action, key.id, written];
@@ -94,4 +87,12 @@ export function* simulate(options: Simulation): Generator<TransactionEvent> {
     if (type === 'info') session.process = nextProcess++;
     yield { process, type, value: type === 'ok' ? value : null };
   }
+}
+
+/** Formats an event as a line of a Jepsen history. */
+export function toEdn({ process, type, value }: TransactionEvent, index: number): string {
+  const format = (data: unknown): string =>
+    Array.isArray(data) ? `[${data.join(' ')}]` : String(data ?? 'nil');
+  const steps = value?.map(([action, key, data]) => `[:${action} ${key} ${format(data)}]`);
+  return `{:index ${index}, :time ${index}, :type :${type}, :process ${process}, :f :txn, :value ${format(steps)}}\n`;
 }

@@ -50,10 +50,11 @@ export function toViolation(
     .map(({ invokeIndex }) => calls.indexOf(invokeIndex ?? -1))
     .filter((index) => index >= 0);
   const { name, title, transactions, dependencies, summary } = anomaly;
+  const meaning = /\((.*)\)/.exec(title)?.[1];
   const sentences = [...dependencies.map(({ sentence }) => sentence), summary];
   const steps = formatTransactionAnomaly(anomaly).slice(1, 1 + transactions.length);
   const lines = [
-    `${title}: ${sentences.join(' ')}`,
+    [...(meaning === undefined ? [] : [`${meaning}.`]), ...sentences].join(' '),
     ...steps.map((line) => line.trim().replace('(process ', '(c')),
   ];
   // The prefix keeps different anomalies in different findings.

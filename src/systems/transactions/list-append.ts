@@ -25,6 +25,7 @@ export interface ListTransaction {
   readonly pausesMs: readonly number[];
 }
 
+/** The options of `listAppend`. */
 export interface ListAppendOptions {
   /** The level that the system must provide. PostgreSQL's repeatable read is `snapshot-isolation`. */
   readonly isolation: IsolationLevel;
@@ -32,6 +33,7 @@ export interface ListAppendOptions {
   readonly keys?: number;
 }
 
+/** The part of a system definition that `listAppend` provides. */
 export interface ListAppendWorkload {
   readonly model: ModelOf<unknown>;
   readonly operations: Readonly<
@@ -64,7 +66,7 @@ const resultsOf = (output: unknown): readonly MicroOperation[] =>
  * export const system = defineSystem({
  *   name: 'lists',
  *   ...listAppend({ isolation: 'serializable' }),
- *   open: ({ slow }) => new Store(slow(new Disk())),
+ *   open: ({ slow }) => new ListStore(slow(new Database())),
  *   perform: (store, { steps }) => store.transact(steps),
  * });
  * ```

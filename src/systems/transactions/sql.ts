@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Aborted } from '../definition.ts';
 import type { ClientEvent } from '../shared/clients.ts';
 
+/** The SQL statements with which one kind of database runs list-append transactions. */
 export interface SqlDialect {
   /** The statements that start a transaction at the level under test. */
   readonly begin: readonly string[];

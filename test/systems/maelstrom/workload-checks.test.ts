@@ -32,7 +32,7 @@ const READ = [['r', 0, null]];
 
 it.each([
   ['read-committed', [['w', 0, 1]], [['w', 0, 1]], 1, null],
-  ['read-committed', [['w', 0, 1]], undefined, 1, /G1a.*aborted/],
+  ['read-committed', [['w', 0, 1]], undefined, 1, /aborted read/],
   [
     'read-committed',
     [
@@ -41,7 +41,7 @@ it.each([
     ],
     null,
     1,
-    /G1b.*changed that key again/,
+    /intermediate read.*changed that key again/,
   ],
   ['read-uncommitted', [['w', 0, 1]], undefined, 1, null],
   ['read-uncommitted', [['w', 0, 1]], null, 5, /no transaction wrote 5/],

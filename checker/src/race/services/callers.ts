@@ -25,9 +25,9 @@ export function usesRealTimers(isImmediate: boolean): boolean {
   return (isImmediate ? LIBRARY : DRIVER).test(file ?? '');
 }
 
-/** Returns whether the caller is a TypeScript loader, which starts a process or thread to compile an import. */
+/** Returns whether the caller is a TypeScript loader, which uses another process or thread for an import. */
 export const isCompiling = (): boolean =>
-  callerFiles(isCompiling).some((file) => /node_modules[\\/]esbuild[\\/]/.test(file));
+  callerFiles(isCompiling).some((file) => /node_modules[\\/](esbuild|tsx)[\\/]/.test(file));
 
 interface Trace {
   readonly error: Error;

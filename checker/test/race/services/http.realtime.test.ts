@@ -72,7 +72,7 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
   ])('finds a double signup through supertest and %s, and passes its fix', async (_, hash) => {
     const app = createApp(hash);
     const message = await search((name) => request(app).post('/racy').send({ name }), options);
-    expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS a/);
+    expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS [ab]/);
     expect(await search((name) => request(app).post('/fixed').send({ name }), options)).toBe(
       PASSED,
     );

@@ -23,7 +23,7 @@ const UTF8MB4 = 45;
 
 /** A thread needs a moment to update its state after it has been granted a lock. */
 const STATE_DELAY_MS = 2;
-/** Without the PROCESS privilege, a statement that takes this long is assumed to be blocked. */
+/** If lock waits are not visible, a statement that takes this long is assumed to be blocked. */
 const BLOCKED_GUESS_MS = 20;
 
 function encodePacket(sequence: number, ...parts: (string | Buffer)[]): Buffer {
@@ -87,26 +87,38 @@ async function logIn(client: Client, url: URL): Promise<void> {
   await send(key === null ? secret : publicEncrypt(key, xor(secret, nonce)));
 }
 
+/** MySQL's status report omits transactions that have not written yet. */
+const LOCK_WAITS = `select processlist_id from performance_schema.data_lock_waits
+  join performance_schema.threads on thread_id = requesting_thread_id`;
+
+/** Returns the sessions that wait for a row lock, or null if the user may not see them. */
+async function findRowLockWaits(client: Client, isMariadb: boolean): Promise<number[] | null> {
+  // The lock tables of information_schema are cached for 100 ms, so neither query uses them.
+  const { rows = [], error } = await client.query(
+    encodeQuery(isMariadb ? 'show engine innodb status' : LOCK_WAITS),
+  );
+  if (error !== undefined) return null;
+  if (!isMariadb) return rows.map(([id]) => Number(id));
+  const transactions = (rows[0]?.[2] ?? '').split('---TRANSACTION').slice(1);
+  return transactions.map((text) => Number(/^LOCK WAIT [^]*? thread id (\d+)/m.exec(text)?.[1]));
+}
+
 export async function createMysqlMonitor(client: Client, url: URL): Promise<Monitor> {
   await logIn(client, url);
   const query = checked(client.query);
-  if ((await client.query(encodeQuery('show engine innodb status'))).error !== undefined)
+  const isMariadb = (await client.greeting).bytes.includes('MariaDB');
+  if ((await findRowLockWaits(client, isMariadb)) === null)
     console.warn(
-      'race: the MySQL user lacks the PROCESS privilege, so lock waits are guessed. Grant it for faster runs.',
+      `race: the database user lacks ${isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema'}, so lock waits are guessed. Grant it for faster runs.`,
     );
   return {
     async inspect(ids, quietMs) {
       const { rows = [] } = await query(encodeQuery('show processlist'));
-      // The lock tables of information_schema are cached for 100 ms. This report is not.
-      const status = (await client.query(encodeQuery('show engine innodb status'))).rows?.[0]?.[2];
-      const rowLockWaits = (status ?? '')
-        .split('---TRANSACTION')
-        .slice(1)
-        .map((text) => Number(/^LOCK WAIT [^]*? thread id (\d+)/m.exec(text)?.[1]));
+      const rowLockWaits = await findRowLockWaits(client, isMariadb);
       const isBlocked = (id: number, command: unknown, state: unknown): boolean =>
-        rowLockWaits.includes(id) ||
+        rowLockWaits?.includes(id) === true ||
         (quietMs >= STATE_DELAY_MS && /^(User|Waiting for .*) lock$/.test(String(state))) ||
-        (status === undefined && quietMs >= BLOCKED_GUESS_MS && command !== 'Sleep');
+        (rowLockWaits === null && quietMs >= BLOCKED_GUESS_MS && command !== 'Sleep');
       return new Map(
         rows.flatMap(([id, , , , command, , state]) =>
           ids.includes(Number(id))
