@@ -3,7 +3,8 @@
  * name resolution, and the immediates of libraries.
  */
 
-import { AsyncResource, createHook } from 'node:async_hooks';
+import { AsyncResource, createHook, executionAsyncId } from 'node:async_hooks';
+import { subtle } from 'node:crypto';
 import timers from 'node:timers';
 import type { Replacements } from '../replacements.ts';
 import type { Method } from '../values.ts';
@@ -51,8 +52,11 @@ export class Background {
   install(replacements: Replacements): void {
     const hook = createHook({
       init: (id, type, _trigger, resource) => {
-        const world = type === 'PROMISE' ? undefined : currentWorld();
-        if (world !== undefined) this.#add(world, id, type, resource);
+        if (type === 'PROMISE') return;
+        // Newer Node versions call a native addon's callback without the context of its caller.
+        const world =
+          currentWorld() ?? (this.#tasks.has(executionAsyncId()) ? this.#host.world : null);
+        if (world !== null) this.#add(world, id, type, resource);
       },
       after: (id) => {
         if (this.#tasks.delete(id)) this.#host.wake();
@@ -60,13 +64,31 @@ export class Background {
     }).enable();
     replacements.onUndo(() => hook.disable());
     // `fetch` and Prisma compile WebAssembly when they are first used.
-    const webAssembly = Reflect.get(globalThis, 'WebAssembly') as Record<string, Method>;
-    for (const name of ['compile', 'instantiate'])
-      replacements.replace(webAssembly, name, (native) => (...args) => {
-        const result = native(...args) as Promise<unknown>;
-        this.#tasks.set(result, { type: 'WebAssembly', isRunning: () => true });
-        return result.finally(() => this.#tasks.delete(result));
-      });
+    const webAssembly = Reflect.get(globalThis, 'WebAssembly') as object;
+    this.#trackPromises(replacements, 'WebAssembly', webAssembly, ['compile', 'instantiate']);
+    // In newer Node versions, a WebCrypto job has no callback, and so looks like a synchronous one.
+    const webCrypto = Object.getPrototypeOf(subtle) as object;
+    this.#trackPromises(replacements, 'WebCrypto', webCrypto, Object.keys(webCrypto));
+  }
+
+  #trackPromises(
+    replacements: Replacements,
+    type: string,
+    target: object,
+    names: readonly string[],
+  ): void {
+    const tasks = this.#tasks;
+    for (const name of names)
+      replacements.replace(
+        target as Record<string, Method>,
+        name,
+        (native) =>
+          function (this: unknown, ...args) {
+            const result = Reflect.apply(native, this, args) as Promise<unknown>;
+            tasks.set(result, { type, isRunning: () => true });
+            return result.finally(() => tasks.delete(result));
+          },
+      );
   }
 
   #add(world: World, id: number, type: string, resource: object): void {

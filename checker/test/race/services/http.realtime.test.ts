@@ -1,7 +1,7 @@
 /** Tests web applications: Express through supertest and `fetch`, HTTP services, and password hashing. */
 
 import { spawn } from 'node:child_process';
-import { scrypt } from 'node:crypto';
+import { scrypt, subtle } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createRequire } from 'node:module';
@@ -72,10 +72,25 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
   ])('finds a double signup through supertest and %s, and passes its fix', async (_, hash) => {
     const app = createApp(hash);
     const message = await search((name) => request(app).post('/racy').send({ name }), options);
-    expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS [ab]/);
+    expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS a/);
     expect(await search((name) => request(app).post('/fixed').send({ name }), options)).toBe(
       PASSED,
     );
+  });
+
+  it.each([
+    ['bcrypt', () => bcrypt.hash('secret', 6)],
+    ['WebCrypto', () => subtle.digest('SHA-512', new Uint8Array(2 ** 21))],
+  ])('waits for every stage of %s before it starts another call', async (_, hash) => {
+    let [running, runningMax] = [0, 0];
+    const op = async (id: string) => {
+      await redis.exists(id);
+      runningMax = Math.max(runningMax, ++running);
+      await hash();
+      running--;
+      return redis.incr(id);
+    };
+    expect([await search(op, { ...options, runs: 20 }), runningMax]).toEqual([PASSED, 1]);
   });
 
   it('calls a server that was listening before the race', async () => {

@@ -168,6 +168,17 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
     expect(result.evidence?.completedByType['take']).toBeGreaterThan(5);
   });
 
+  it('ends a BLPOP on an empty list after its timeout in virtual time', async () => {
+    const waitsMs: number[] = [];
+    const take = async (id: string) => {
+      const startMs = Date.now();
+      await withOwnConnection((own) => own.blpop(id, 5));
+      waitsMs.push(Date.now() - startMs);
+    };
+    await search(take, { runs: 3 });
+    expect(Math.round(Math.min(...waitsMs) / 1000)).toBe(5);
+  });
+
   it('delivers published messages', async () => {
     const subscriber = connect();
     const waiters = new Map<string, (id: string) => void>();
