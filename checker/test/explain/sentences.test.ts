@@ -184,3 +184,13 @@ it('explains that reads cannot alternate between two values that were each writt
     'There was only one period in which the value was 1, and only one in which the value was 2.',
   );
 });
+
+it('does not deny an add that returned before an impossible count but is outside the core', () => {
+  const { sentences } = explain(models.counter, [
+    { process: 0, input: { kind: 'add', amount: 10 }, output: null, call: 0, return: 1 },
+    { process: 1, input: { kind: 'read' }, output: 7, call: 2, return: 3 },
+  ]);
+  expect(sentences[1]).toBe(
+    'Whichever earlier and concurrent adds took effect, the count must be between 0 and 10 and cannot be 7.',
+  );
+});

@@ -75,13 +75,14 @@ function findImpossibleCount(view: View, { operation, value }: Count): Anomaly |
   const verb = operation.input.kind === 'read' ? 'saw' : 'returned';
   const otherAdds = priorAdds.filter((add) => add !== operation);
   const first = `${view.tell(operation)} ${verb} ${value}.`;
+  // Adds outside the core may have returned too, so an empty list says nothing about the history.
   const before =
     otherAdds.length === 0
-      ? `No add had returned before it was called`
-      : `${formatList(otherAdds.map((add) => view.tell(add)))} had returned before it was called`;
+      ? 'Whichever earlier and concurrent adds took effect'
+      : `${formatList(otherAdds.map((add) => view.tell(add)))} had returned before it was called. Given all earlier and concurrent operations`;
   const expectation = min === max ? `be ${min}` : `be between ${min} and ${max}`;
   const gap = value >= min && value <= max ? ` and cannot be ${value}` : '';
-  const second = `${before}. Given all earlier and concurrent operations, the count must ${expectation}${gap}.`;
+  const second = `${before}, the count must ${expectation}${gap}.`;
   return { anomaly: 'impossible-count', sentences: [first, second] };
 }
 
