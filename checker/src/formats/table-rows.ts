@@ -32,13 +32,35 @@ const FIELDS = new Map(
     names.split(' ').map((name) => [name, field as Field]),
   ),
 );
-const TIME_SUFFIX = /(?:timestamp|time|ts|at)?(?:[num]?s|nanos|micros|millis)?$/;
+const TIME_COLUMN = new RegExp(
+  `^(?:(${NAMES.start})|${NAMES.end} response returned)(?:timestamp|time|ts|at)?([num]?s|nanos|micros|millis)?$`.replaceAll(
+    ' ',
+    '|',
+  ),
+);
+const UNITS: Readonly<Record<string, string>> = { nanos: 'ns', micros: 'us', millis: 'ms' };
+
+const normalize = (column: string): string =>
+  column
+    .toLowerCase()
+    .replace(/[µμ]/g, 'u')
+    .replace(/[^a-z]/g, '');
 
 function fieldOf(column: string): Field | undefined {
-  const name = column.toLowerCase().replace(/[^a-z]/g, '');
-  const stem = name.replace(TIME_SUFFIX, '');
-  const time = stem === 'response' || stem === 'returned' ? 'end' : FIELDS.get(stem);
-  return FIELDS.get(name) ?? (time === 'start' || time === 'end' ? time : undefined);
+  const time = TIME_COLUMN.exec(normalize(column));
+  return FIELDS.get(normalize(column)) ?? (time === null ? undefined : time[1] ? 'start' : 'end');
+}
+
+/** Throws `FormatError` if the names of the time columns state different units. */
+function rejectMixedUnits(source: Source, columns: Iterable<string>): void {
+  const columnByUnit = new Map<string, string>();
+  for (const column of columns) {
+    const unit = TIME_COLUMN.exec(normalize(column))?.[2];
+    if (unit !== undefined) columnByUnit.set(UNITS[unit] ?? unit, `"${column.slice(0, 40)}"`);
+  }
+  if (columnByUnit.size < 2) return;
+  const found = `times in different units, ${[...columnByUnit.values()].join(' and ')}`;
+  throw errorAt(source, 0, found, 'one unit. Convert the times, and rename the column.');
 }
 
 /** The cells of one operation, and its offset in the text. CSV cells are strings. */
@@ -170,7 +192,7 @@ function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cell
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
   const fields = new Map<string, Field | undefined>();
-  return Array.from(isJson ? jsonCells(source) : csvCells(source), ([at, cells]) => {
+  const rows = Array.from(isJson ? jsonCells(source) : csvCells(source), ([at, cells]) => {
     const row: Row = { at };
     for (const [column, value] of cells) {
       if (!fields.has(column)) fields.set(column, fieldOf(column));
@@ -188,4 +210,6 @@ export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
     }
     return row;
   });
+  rejectMixedUnits(source, fields.keys());
+  return rows;
 }

@@ -6,7 +6,7 @@ import type { ParsedOperation } from './build.ts';
 import { newClock } from './clock.ts';
 import { decoders } from './decoders.ts';
 import type { PlainValue } from './edn.ts';
-import { errorAt, previewValue } from './format-error.ts';
+import { errorAt, positionAt, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
@@ -67,7 +67,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   );
   const isKeyed = !['kv', 'bank'].includes(model) && (options.independent ?? hasObjects);
   const toTime = newTimeParser(rows, tally);
-  const toProcess = newProcessNumbering(rows);
+  const toProcess = newProcessNumbering(rows, tally);
   const operations = mapRows((row, index): ParsedOperation => {
     const call = calls[index] as Call;
     const start = toTime(row.start, 'start');
@@ -90,13 +90,39 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     };
   });
   operations.sort((a, b) => a.call - b.call);
-  return buildHistory(model, operations, {
+  const history = buildHistory(model, operations, {
     source,
     format: 'lin-hist',
     initial,
     isKeyed,
     notes: () => tally.notes(),
   });
+  const overlap = describeOverlap(source, operations);
+  return overlap === undefined ? history : { ...history, warnings: [overlap] };
+}
+
+/** Warns about a client that overlaps itself. End times that are too late would hide violations. */
+function describeOverlap(
+  source: Source,
+  operations: readonly ParsedOperation[],
+): string | undefined {
+  const latest = new Map<number, ParsedOperation>();
+  for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
+    const previous = latest.get(operation.process);
+    latest.set(operation.process, operation);
+    // Operations with the same start may be listed in either order.
+    if (
+      previous === undefined ||
+      previous.return <= operation.call ||
+      operation.return === previous.call
+    )
+      continue;
+    const [first, second] = [previous, operation].map(
+      ({ callOffset }) => positionAt(source.text, callOffset).line,
+    );
+    return `the operations at lines ${first} and ${second} overlap, although they have the same client. Check that start and end times use one unit and one clock.`;
+  }
+  return undefined;
 }
 
 function nameOf(row: Row, { rename = {} }: ReadOptions): string {
@@ -245,11 +271,19 @@ function toPayload(
   return { ...text, f, result: f === 'cas' ? result : toText(result ?? '') };
 }
 
-/** Keeps integer client IDs, and numbers other IDs in order of appearance. */
-function newProcessNumbering(rows: readonly Row[]): (id: unknown) => number {
+const CLIENTS_LISTED = 20;
+
+/** Keeps integer client IDs. Numbers other IDs in order of appearance, and lists them in a note. */
+function newProcessNumbering(rows: readonly Row[], tally: Tally): (id: string) => number {
   if (rows.every(({ process = 0 }) => /^\d{1,15}$/.test(textOf(process)))) return Number;
-  const numbers = new Map<unknown, number>();
-  return (id) => numbers.get(id) ?? numbers.set(id, numbers.size).size - 1;
+  const ids = [...new Set(rows.map(({ process }, index) => textOf(process ?? index)))];
+  const legend = ids
+    .slice(0, CLIENTS_LISTED)
+    .map((id, number) => `${number} is ${previewValue(id)}`);
+  const rest = ids.length > CLIENTS_LISTED ? ', and so on in order of appearance' : '';
+  tally.count(`assumption: process ${legend.join(', ')}${rest}`);
+  const numbers = new Map(ids.map((id, number) => [id, number]));
+  return (id) => numbers.get(id) ?? 0;
 }
 
 const ISO_TIME =

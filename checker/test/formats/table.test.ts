@@ -149,9 +149,31 @@ describe('a table', () => {
       'op,value,status,start,end\nwrite,1,503,1,2',
       /h:2:1: the status "503"; expected ok, fail or unknown/,
     ],
+    [
+      'op,value,start_s,end_millis\nwrite,1,1,2000',
+      /different units, "start_s" and "end_millis"; expected one/,
+    ],
+    ['{"op":"write","value":1,"callMs":1,"return_µs":2000}', /different units/],
     ['op,value,start,end\nfetch,1,1,2', /h:2:1: .*--rename/],
   ])('is rejected with a line and a remedy: %j', (text, message) => {
     expect(() => readHistory(text, 'h')).toThrow(message);
+  });
+});
+
+describe('the clients of a table', () => {
+  const read = (rows: string) => readHistory(`client,op,value,start_ms,end_millis\n${rows}`, 'h');
+
+  it('are listed with their process numbers if they have names', () => {
+    const { notes, operations } = read('web,write,1,5,6\n0,read,,1,2');
+    expect(operations.map(({ process }) => process)).toEqual([1, 0]);
+    expect(notes).toEqual([{ count: 1, text: 'assumption: process 0 is "web", 1 is "0"' }]);
+  });
+
+  it('cause a warning if one overlaps its own completed operation', () => {
+    expect(read('7,write,1,1,2000\n7,read,,3,4000').warnings?.[0]).toMatch(
+      /lines 2 and 3 overlap.*one unit/,
+    );
+    expect(read('7,write,1,1,\n7,read,,3,4\n7,read,,3,3\n7,read,,4,5').warnings).toBeUndefined();
   });
 });
 
