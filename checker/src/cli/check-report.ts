@@ -23,7 +23,7 @@ import type {
 } from '../index.ts';
 import { isRaceFile } from '../page/index.ts';
 import type { Limits } from './arguments.ts';
-import { checkEventualFile } from './eventual.ts';
+import { checkEventualFile, readEventualSources } from './eventual.ts';
 import { collectHints, suggestEventual } from './hints.ts';
 import { checkInvariants } from './invariants.ts';
 import type { InvariantCheck } from './invariants.ts';
@@ -175,7 +175,10 @@ export async function checkSources(
 ): Promise<CheckReport> {
   observer.onPhase({ kind: 'reading' });
   rejectRaceFiles(sources);
-  const history = readSources(sources, request.readOptions);
+  const history = (request.isEventual ? readEventualSources : readSources)(
+    sources,
+    request.readOptions,
+  );
   const { model, operations } = checkable(history);
   observer.onPhase({ kind: 'checking', operations: operations.length });
   const startTime = performance.now();

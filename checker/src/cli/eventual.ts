@@ -1,6 +1,7 @@
 /** Implements `check --eventual` for a parsed history, one independent key at a time. */
 
-import type { HistoryFile, Note } from '../formats/index.ts';
+import { FormatError, readSources } from '../formats/index.ts';
+import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
 import { checkEventualCounter, checkEventualSet } from '../index.ts';
 import type { EventualOptions, EventualResult, Operation, PendingOperation } from '../index.ts';
 import { Refusal } from './errors.ts';
@@ -8,6 +9,27 @@ import { groupByKey } from './invariants.ts';
 
 const ASSUMPTION =
   "assumption: no read is marked :final?, so a client's last operation is a final read if it is a read that started after all adds";
+
+/**
+ * Parses a history. Only the result of a read distinguishes a set from a counter, but without one the
+ * verdict is `unknown` for both, so the user need not choose.
+ */
+export function readEventualSources(sources: readonly Source[], options: ReadOptions): HistoryFile {
+  try {
+    return readSources(sources, options);
+  } catch (error) {
+    if (!(error instanceof FormatError && /--model, because .*setall/.test(error.expected)))
+      throw error;
+    const history = readSources(sources, { ...options, model: 'setall' });
+    if (
+      history.model !== 'setall' ||
+      history.operations.some(({ input, return: end }) => input.kind === 'read' && end !== null)
+    )
+      throw error;
+    const text = 'assumption: the model is setall, because no read shows the data type';
+    return { ...history, notes: [...history.notes, { count: 1, text }] };
+  }
+}
 
 /** Returns the most severe result of any key. Throws `Refusal` for an unsupported model. */
 export function checkEventualFile(history: HistoryFile): EventualResult & { readonly note: Note } {

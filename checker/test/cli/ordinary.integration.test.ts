@@ -28,6 +28,8 @@ describe('check --eventual', () => {
     ['no-final-read', 2, ['1 ok read []', '0 ok broadcast 1']],
     ['no-final-read', 2, ['0 ok broadcast 1', '1 ok read []', '1 fail read nil']],
     ['no-final-read', 2, ['0 ok broadcast 1', '1 ok read [1]', '2 info read nil final']],
+    ['no-final-read', 2, ['0 ok add 4', '1 fail read nil final']],
+    ['no-final-read', 2, ['0 ok add 4']],
     ['no-acknowledged-add', 2, ['0 info broadcast 1', '1 ok read []']],
     ['inconclusive', 2, ['0 ok add 1', '1 ok read 1 final', '2 fail read nil final']],
     ['inconclusive', 2, ['0 ok add 1', '1 info add 2', '2 ok read 1', '3 ok read 3']],
