@@ -57,6 +57,7 @@ const INPUT_FLAGS: readonly Flag[] = [
 ];
 const ISOLATION_FLAGS: readonly Flag[] = [
   'isolation',
+  'initial',
   'order',
   'json',
   'strict',

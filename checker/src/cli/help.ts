@@ -48,6 +48,7 @@ Transactions
                      repeatable-read, serializable, strong-snapshot-isolation, strict-serializable,
                      or strong-session- followed by read-uncommitted, read-committed,
                      read-atomic, snapshot-isolation or serializable.
+                     With this flag, --initial sets the initial value of every register.
 
 Limits
   --max-states N     Maximum number of search states (a deterministic limit). Default: no limit.

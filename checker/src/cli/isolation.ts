@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { readTransactions, streamTransactions } from '../formats/index.ts';
 import type {
   IsolationLevel,
+  IsolationOptions,
   IsolationResult,
   IsolationVerdict,
   TransactionEvent,
@@ -54,10 +55,17 @@ export async function isolationCommand(
       `--html supports only one history, but received ${entries.length}. Check each file separately.`,
       '--html',
     );
+  const { initial = null } = args.readOptions;
+  if (typeof initial === 'object' && initial !== null)
+    throw new Refusal(
+      'arguments',
+      `with --isolation, --initial must be one value for all registers, but received ${JSON.stringify(initial)}. For other data, record a first transaction that writes it.`,
+      '--initial',
+    );
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
-      const result = await checkEntry(io, entry, args, isolation);
+      const result = await checkEntry(io, entry, args, { isolation, initial });
       if (args.isJson)
         print(
           io,
@@ -97,7 +105,7 @@ async function checkEntry(
   io: Io,
   entry: HistoryInput,
   { readOptions }: Arguments,
-  isolation: IsolationLevel,
+  options: IsolationOptions,
 ): Promise<IsolationResult> {
   const { name } = entry;
   const status = createStatusLine(io);
@@ -107,7 +115,7 @@ async function checkEntry(
       try {
         return checkTransactions(
           streamFile(name, (count) => status.show(`read ${count.toLocaleString('en')} events`)),
-          { isolation },
+          options,
         );
       } catch (error) {
         if (size > TEXT_MAX && error instanceof HistoryError) throw error;
@@ -115,7 +123,7 @@ async function checkEntry(
       }
     }
     const [{ text = '', name: file = name } = {}] = decodeFiles(await entry.open());
-    return checkTransactions(readTransactions(text, file, readOptions), { isolation });
+    return checkTransactions(readTransactions(text, file, readOptions), options);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const [, line = '1', problem = error.message] = /^line (\d+): (.*)/s.exec(error.message) ?? [];
@@ -160,6 +168,11 @@ function printResult(
     print(io, `  found, but allowed by ${isolation}: ${names(allowedAnomalies)}`);
   if (verdict === 'no-anomaly-found')
     print(io, '  This is not a proof, because the history does not reveal every dependency.');
+  if (anomalies.some(({ name }) => name === 'never-written'))
+    print(
+      io,
+      `  hint: if the keys had values before the history began, ${workload === 'rw-register' ? 'use --initial VALUE or ' : ''}record a first transaction that writes them`,
+    );
   if (shouldExplain)
     for (const anomaly of anomalies)
       for (const line of ['', ...formatTransactionAnomaly(anomaly)]) print(io, line);

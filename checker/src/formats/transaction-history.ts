@@ -66,7 +66,7 @@ function* readFields(source: Source): Generator<readonly [offset: number, fields
         source,
         offset,
         `${formatEdn(form).slice(0, 40)} after this position`,
-        'an event map of a history in EDN or JSON',
+        'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.',
       );
     const fields: Fields = {};
     for (let index = 0; index < form.entries.length; index += 2) {

@@ -17,6 +17,7 @@ const STEPS_SHOWN = 20;
 /** Collects the transactions that the sentences of one example mention. */
 class Example implements Records {
   readonly isList: boolean;
+  readonly initial: Scalar | null;
   /** The key that the latest sentence was about. */
   lastKey: Scalar | undefined;
   readonly #log: TransactionLog;
@@ -26,6 +27,7 @@ class Example implements Records {
   constructor(log: TransactionLog) {
     this.#log = log;
     this.isList = log.isList === true;
+    this.initial = log.initial;
   }
 
   readonly transaction = (id: number): Transaction => this.#log.transaction(id);

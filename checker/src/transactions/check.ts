@@ -12,7 +12,7 @@ import { ISOLATION_LEVELS, includesLevel } from './levels.ts';
 import { inferLists } from './lists.ts';
 import type { TransactionLog } from './log.ts';
 import { NONE, STATUS, STEP } from './log.ts';
-import { readEvents } from './read-events.ts';
+import { isScalar, readEvents, rejectMixedValue } from './read-events.ts';
 import { inferRegisters } from './registers.ts';
 import type {
   DependencyKind,
@@ -112,15 +112,21 @@ function isComplete({ log, hasUnorderedWrites }: Inference, level: IsolationLeve
  */
 export function checkTransactions(
   events: Iterable<TransactionEvent>,
-  { isolation = 'serializable' }: IsolationOptions = {},
+  { isolation = 'serializable', initial = null }: IsolationOptions = {},
 ): IsolationResult {
   if (!ISOLATION_LEVELS.includes(isolation))
     throw new TypeError(
       `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
     );
-  const log = readEvents(events);
+  if (initial !== null && !isScalar(initial))
+    throw new TypeError(
+      `initial must be a number, string or boolean, but is ${JSON.stringify(initial)}`,
+    );
+  const log = readEvents(events, initial);
   const inference = new Inference(log);
   (log.isList ? inferLists : inferRegisters)(inference);
+  const [read, , unwritten] = inference.findings.get('never-written') ?? [];
+  if (read !== undefined) rejectMixedValue(log, read, unwritten);
   inference.addProcessOrder(inference.graph);
   inference.addRealTimeOrder();
   const found = [...describeFindings(inference), ...findCycles(log, inference.graph.build())];

@@ -18,7 +18,7 @@ const STATUS_NAMES = ['committed', 'indeterminate', 'aborted'] as const;
  */
 export const STEP = { write: 0, read: 1, divergentRead: 2, unknownRead: 3 } as const;
 
-/** The value of a read of an absent register, and the marker of a missing process, event or line. */
+/** The value of a read of the initial version, and the marker of a missing process, event or line. */
 export const NONE = -1;
 
 /** Small integers up to a multiple of this are numbered without a `Map`. */
@@ -46,6 +46,8 @@ class Dictionary<T> {
 export class TransactionLog {
   /** Null until a step has shown which workload this is. */
   isList: boolean | null = null;
+  /** The result of a read of the initial version. */
+  readonly initial: Scalar | null;
   readonly process = new Column();
   readonly status = new Column();
   readonly invokeIndex = new Column();
@@ -59,7 +61,7 @@ export class TransactionLog {
   readonly stepOwner = new Column();
   readonly processes = new Dictionary<number | string>();
   readonly keys = new Dictionary<Scalar>();
-  readonly values = new Dictionary<Scalar>();
+  readonly values = new Dictionary<Scalar | null>();
   /** For each key, its longest read and the transaction that made it. */
   readonly longest: (readonly Scalar[])[] = [];
   readonly longestReader: number[] = [];
@@ -67,7 +69,8 @@ export class TransactionLog {
   readonly divergentReads: (readonly Scalar[])[] = [];
   readonly #writes = new PairIndex(this.stepKey, this.stepValue);
 
-  constructor() {
+  constructor(initial: Scalar | null) {
+    this.initial = initial;
     this.firstStep.push(0);
   }
 
@@ -112,8 +115,9 @@ export class TransactionLog {
 
   #addRead(key: number, result: MicroOperation[2], owner: number): void {
     if (result === undefined) return this.#addStep(STEP.unknownRead, NONE);
-    if (result === null) return this.#addStep(STEP.read, NONE);
-    if (typeof result !== 'object') return this.#addStep(STEP.read, this.values.idOf(result));
+    if (result === this.initial) return this.#addStep(STEP.read, NONE);
+    if (typeof result !== 'object' || result === null)
+      return this.#addStep(STEP.read, this.values.idOf(result));
     const longest = item(this.longest, key);
     for (let index = Math.min(result.length, longest.length) - 1; index >= 0; index--)
       if (result[index] !== longest[index])
@@ -151,7 +155,7 @@ export class TransactionLog {
     if (kind === STEP.write)
       return [this.isList ? 'append' : 'w', key, item(this.values.items, value)];
     if (this.isList) return ['r', key, item(this.longest, keyId).slice(0, Math.max(0, value))];
-    return ['r', key, this.values.items[value] ?? null];
+    return ['r', key, value === NONE ? this.initial : item(this.values.items, value)];
   }
 
   transaction(id: number): Transaction {

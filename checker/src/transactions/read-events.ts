@@ -1,6 +1,7 @@
 /** Validates the events of a history and pairs them into transactions. */
 
 import { HistoryError } from '../history-error.ts';
+import type { Scalar } from '../models/scalar.ts';
 import { NONE, STATUS, TransactionLog } from './log.ts';
 import { formatStep } from './text.ts';
 import type { MicroOperation, TransactionEvent } from './types.ts';
@@ -18,7 +19,7 @@ const placeOf = (line: number | null | undefined, index: number | null): string 
 const errorAt = ({ event, index }: Entry, problem: string): HistoryError =>
   new HistoryError(`${placeOf(event?.line, index)}: ${problem}`, index);
 
-const isScalar = (value: unknown): boolean =>
+export const isScalar = (value: unknown): boolean =>
   typeof value === 'string' ||
   typeof value === 'boolean' ||
   (typeof value === 'number' && !Number.isNaN(value));
@@ -38,6 +39,10 @@ function findStepProblem(log: TransactionLog, step: MicroOperation): string | nu
   if (isListRead ? !value.every(isScalar) : !isScalar(value))
     return 'has an invalid value; expected numbers, strings or booleans, because null means that a key is absent';
   const isList = action === 'append' || isListRead;
+  if (isList && log.initial !== null)
+    return 'belongs to a list, but only registers can have an initial value; record a first transaction that appends the initial elements';
+  if (action === 'w' && value === log.initial)
+    return 'writes the initial value; write another one, so that a read identifies its write';
   if ((log.isList ??= isList) === isList) return null;
   return `belongs to a ${isList ? 'list' : 'register'}, but earlier steps belong to ${isList ? 'registers' : 'lists'}; check the two workloads separately`;
 }
@@ -96,15 +101,65 @@ function addTransaction(
   );
 }
 
+/** Returns the text that a number shares with its digits, and a keyword with its name. */
+const spellingOf = (value: unknown): string => String(value).replace(/^(?::|#N )/, '');
+
+function mixedTypesError(
+  log: TransactionLog,
+  step: number,
+  noun: string,
+  pair: readonly unknown[],
+): HistoryError {
+  const { line, completeIndex, invokeIndex } = log.transaction(log.stepOwner.get(step));
+  const index = completeIndex ?? invokeIndex ?? 0;
+  const [found, other] = pair.map((value) =>
+    /^(?::|#N )/.test(String(value)) ? String(value) : JSON.stringify(value),
+  );
+  return new HistoryError(
+    `${placeOf(line, index)}: the ${noun} ${found} is also recorded as ${other}; use one type for it in every step`,
+    index,
+  );
+}
+
+/** Throws HistoryError if two keys differ only in type, because reads would seem to miss writes. */
+function rejectMixedKeys(log: TransactionLog): void {
+  const keys = new Map<string, Scalar>();
+  for (const [id, key] of log.keys.items.entries()) {
+    const other = keys.get(spellingOf(key));
+    keys.set(spellingOf(key), key);
+    if (other === undefined) continue;
+    let step = 0;
+    while (log.stepKey.get(step) !== id) step++;
+    throw mixedTypesError(log, step, 'key', [key, other]);
+  }
+}
+
+/** Throws HistoryError if the unwritten `value` of a read differs only in type from a written one. */
+export function rejectMixedValue(log: TransactionLog, read: number, value: unknown): void {
+  const written = log.values.items.filter(
+    (_, id) => log.findWrite(log.stepKey.get(read), id) !== NONE,
+  );
+  const other = [log.initial, ...written].find(
+    (each) => each !== null && spellingOf(each) === spellingOf(value),
+  );
+  if (other !== undefined) throw mixedTypesError(log, read, 'value', [value, other]);
+}
+
 /** Throws HistoryError for a malformed event. */
-export function readEvents(events: Iterable<TransactionEvent>): TransactionLog {
-  const log = new TransactionLog();
+export function readEvents(
+  events: Iterable<TransactionEvent>,
+  initial: Scalar | null,
+): TransactionLog {
+  const log = new TransactionLog(initial);
   const pending = new Map<unknown, Entry>();
   let index = 0;
   for (const event of events) {
     const entry = { event, index: index++ };
     if (event?.type !== 'invoke' && !Object.hasOwn(STATUS_BY_TYPE, event?.type))
-      throw errorAt(entry, 'the type must be invoke, ok, fail or info');
+      throw errorAt(
+        entry,
+        'the type must be invoke, ok, fail or info; record the start and the end of a transaction as separate events',
+      );
     const invocation = pending.get(event.process);
     if (event.type !== 'invoke') {
       pending.delete(event.process);
@@ -120,5 +175,6 @@ export function readEvents(events: Iterable<TransactionEvent>): TransactionLog {
     pending.set(event.process, entry);
   }
   for (const invocation of pending.values()) addTransaction(log, invocation, undefined);
+  rejectMixedKeys(log);
   return log;
 }

@@ -1,7 +1,8 @@
 /**
  * Infers the dependencies of an rw-register history. The order of versions is only partly known: the
- * absent version comes first, and a transaction's write follows its read. At levels that respect
- * process order or real time, a later transaction also cannot go back to an earlier version.
+ * initial version comes first, and a transaction's writes follow those of the transactions that it read
+ * from. At levels that respect process order or real time, a later transaction also cannot go back to
+ * an earlier version.
  */
 
 import { at } from '../base/ints.ts';
@@ -9,6 +10,7 @@ import { addTo } from './columns.ts';
 import { ORDER } from './graph.ts';
 import type { Inference } from './inference.ts';
 import { NONE, STATUS, STEP } from './log.ts';
+import { visitSources } from './visibility.ts';
 
 /** The first and last version of a key that a transaction used. A version is a write step. */
 interface Access {
@@ -85,11 +87,18 @@ export function inferRegisters(inference: Inference): void {
       inference.previousWrite[step] !== NONE
     )
       continue;
-    addTo(overwriters, before, id);
     const rival = updatedFrom.get(before);
     if (rival !== undefined) inference.report('lost-update', rival, read);
     updatedFrom.set(before, read);
   }
+  visitSources(
+    inference,
+    (step) => log.stepKind.get(step) === STEP.write,
+    (write, version) => {
+      const id = log.stepOwner.get(write);
+      if (readers.has(version)) addTo(overwriters, version, id);
+    },
+  );
   const link = (successors: ReadonlyMap<number, number[]>, order: number): void => {
     for (const [version, writers] of successors)
       graph.addOverwrites(readers.get(version) ?? [], writers, order);

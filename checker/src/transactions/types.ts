@@ -29,6 +29,8 @@ export interface TransactionEvent {
 export interface IsolationOptions {
   /** The level to check. Default: `serializable`. */
   readonly isolation?: IsolationLevel;
+  /** The value of every register before its first write. Default: `null`, which means absent. */
+  readonly initial?: Scalar | null;
 }
 
 /**

@@ -19,6 +19,8 @@ export interface Claim {
 
 export interface Records {
   readonly isList: boolean;
+  /** The value that every register has before its first write. */
+  readonly initial: Scalar | null;
   transaction(id: number): Transaction;
   accessorsOf(key: Scalar): readonly number[];
   /** Returns the name of a transaction, and includes it and its steps on `key` in the report. */
@@ -184,21 +186,39 @@ export class Verifier {
   }
 
   #findOverwrite(from: number, to: number, order: Claim['order']): string | undefined {
-    const { name, transaction } = this.#records;
+    const { name, transaction, initial } = this.#records;
     for (const write of writesOf(transaction(to)).toReversed()) {
       const key = write[1];
       for (const read of externalReads(transaction(from), key)) {
         if (contains(read, write)) continue;
         let reason: string | undefined;
-        if (read[2] === null) reason = '';
+        if (read[2] === initial) reason = '';
         else if (externalReads(transaction(to), key).some((own) => contains(own, read)))
           reason = ' after reading that same value';
-        else if (order !== undefined) reason = this.#findVersionOrder(read, write, order);
+        else if (order === undefined) reason = this.#findObservedWriter(read, to);
+        else reason = this.#findVersionOrder(read, write, order);
         if (reason !== undefined)
           return `${name(from, key)} ${describeRead(read)}, which ${name(to, key)} replaced with ${formatValue(write[2])}${reason}`;
       }
     }
     return undefined;
+  }
+
+  /** Looks for a read of `reader` from the transaction that wrote the older value. */
+  #findObservedWriter(older: MicroOperation, reader: number): string | undefined {
+    const { name, transaction, accessorsOf } = this.#records;
+    const [, key, value] = older;
+    const writer = accessorsOf(key).find(
+      (id) => id !== reader && writesOf(transaction(id), key).some((own) => contains(older, own)),
+    );
+    if (writer === undefined) return undefined;
+    return this.#findPair(
+      reader,
+      writer,
+      contains,
+      (read) =>
+        `. That is the order, because ${name(reader, read[1])} ${describeRead(read)} from ${name(writer, key)}, which also ${describeWrite(['w', key, value ?? null])}`,
+    );
   }
 
   /** Looks for a transaction that used the older value and precedes one that used the newer value. */

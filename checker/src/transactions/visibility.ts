@@ -17,23 +17,31 @@ import type { Claim } from './verify.ts';
 
 export type VisibilityLevel = 'read-atomic' | 'strong-session-read-atomic' | 'causal';
 
-/** Takes a read, and a write to the same key by a transaction that the reader has observed. */
-type Visit = (read: number, write: number) => void;
+/** Takes a step of a reader, and a write to the same key by a transaction that it has observed. */
+type Visit = (step: number, write: number) => void;
 
 const isFinalWrite = ({ log, isOverwritten, isCommitted }: Inference, step: number): boolean =>
   log.stepKind.get(step) === STEP.write &&
   isOverwritten[step] === 0 &&
   isCommitted[log.stepOwner.get(step)] === 1;
 
-/** A reader has observed the transactions that it read from. */
-function visitSources(inference: Inference, visit: Visit): void {
+/**
+ * A reader has observed the transactions that it read from. Pairs their writes with its steps on the
+ * same keys that satisfy `isIncluded`.
+ */
+export function visitSources(
+  inference: Inference,
+  isIncluded: (step: number) => boolean,
+  visit: Visit,
+): void {
   const { log, source } = inference;
   const largeWriters = new Map<number, Map<number, number>>();
-  const stepsOf = (id: number): number[] =>
-    Array.from(
-      { length: log.firstStep.get(id + 1) - log.firstStep.get(id) },
-      (_, index) => log.firstStep.get(id) + index,
-    );
+  const stepsOf = (id: number): number[] => {
+    const steps = [];
+    for (let step = log.firstStep.get(id); step < log.firstStep.get(id + 1); step++)
+      steps.push(step);
+    return steps;
+  };
   const writesOf = (id: number): Map<number, number> => {
     const writes =
       largeWriters.get(id) ??
@@ -46,14 +54,15 @@ function visitSources(inference: Inference, visit: Visit): void {
     return writes;
   };
   for (let id = 0; id < log.count; id++) {
-    const steps = stepsOf(id).filter((step) => source[step] !== NO_SOURCE);
-    if (steps.length < 2) continue;
-    const reads = new Map(steps.map((step) => [log.stepKey.get(step), step]));
-    for (const writer of new Set(steps.map((step) => at(source, step)))) {
-      const writes = writer === NONE ? new Map<number, number>() : writesOf(writer);
-      for (const key of (writes.size < reads.size ? writes : reads).keys()) {
-        const [read, write] = [reads.get(key), writes.get(key)];
-        if (read !== undefined && write !== undefined) visit(read, write);
+    const steps = stepsOf(id);
+    const writers = steps.map((step) => at(source, step)).filter((writer) => writer >= 0);
+    if (steps.length < 2 || writers.length === 0) continue;
+    const own = new Map(steps.filter(isIncluded).map((step) => [log.stepKey.get(step), step]));
+    for (const writer of own.size === 0 ? [] : new Set(writers)) {
+      const writes = writesOf(writer);
+      for (const key of (writes.size < own.size ? writes : own).keys()) {
+        const [step, write] = [own.get(key), writes.get(key)];
+        if (step !== undefined && write !== undefined) visit(step, write);
       }
     }
   }
@@ -156,7 +165,7 @@ export function findVisibilityCycle(inference: Inference, level: VisibilityLevel
       if (writer !== source[read] && writer !== log.stepOwner.get(read)) visit(read, write, writer);
     };
     if (observations !== null) return visitCausalPast(inference, observations, filtered);
-    visitSources(inference, filtered);
+    visitSources(inference, (step) => source[step] !== NO_SOURCE, filtered);
     if (level !== 'read-atomic') visitSessions(inference, filtered);
   };
   const pathOf = (writer: number, read: number): number[] =>

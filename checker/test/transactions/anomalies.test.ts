@@ -48,6 +48,11 @@ describe('checkTransactions', () => {
     ['causality violation', 'causal', history('ax1', 'rx=1 ay1', 'ry=1 rx=')],
     ['lost update', 'snapshot-isolation', history('rx= ax1', 'rx= ax2')],
     ['G-single (lost update)', 'snapshot-isolation', history('ax1', 'rx= ax2', 'rx=1,2')],
+    [
+      'G-single (cycle with one anti-dependency)',
+      'snapshot-isolation',
+      history('ax1 ay1', 'rx= ay2', 'ry=1,2'),
+    ],
     ['G-single (read skew)', 'snapshot-isolation', history('ax1 ay1', 'rx= ry=1')],
     [
       'G-nonadjacent (cycle with separate anti-dependencies)',
@@ -88,6 +93,38 @@ describe('checkTransactions', () => {
     });
   });
 
+  it('orders a register write after the writes of the transactions that its writer read from', () => {
+    const { anomalies, levels } = checkTransactions(history('wx1 wy2', 'rx:1 wy3', 'ry:2 wx4'));
+    expect(levels).toMatchObject({
+      'snapshot-isolation': 'no-anomaly-found',
+      serializable: 'violation',
+    });
+    expect(anomalies[0]?.dependencies[0]?.sentence).toBe(
+      'T1 read key x = 1, which T2 replaced with 4. That is the order, because T2 read key y = 2 from T3, which also wrote key x = 1.',
+    );
+    // With separate writers, the second transaction can run between them.
+    expect(checkTransactions(history('wx1', 'wy2', 'rx:1 wy3', 'ry:2 wx4')).anomalies).toEqual([]);
+  });
+
+  it('treats `initial` as the first version of every register', () => {
+    const summarize = (...transactions: string[]) =>
+      checkTransactions(history(...transactions), { initial: 0 }).anomalies.map(
+        ({ dependencies, summary }) => dependencies[0]?.sentence ?? summary,
+      );
+    expect(summarize('rx:0 wx1', 'rx:1 ry:0')).toEqual([]);
+    expect(summarize('rx:0 wy1', 'ry:0 wx2')).toEqual([
+      'T1 read key x = 0, which T2 replaced with 2.',
+    ]);
+    expect(summarize('rx:')).toEqual([
+      'T1 read key x = nil, but no transaction wrote nil to that key.',
+    ]);
+    expect(() => summarize('wx0')).toThrow('writes the initial value');
+    expect(() => summarize('ax1')).toThrow('only registers can have an initial value');
+    expect(() => checkTransactions([], { initial: {} as never })).toThrow(
+      'initial must be a number',
+    );
+  });
+
   it('claims no proof for registers, for unordered appends, or without invocations', () => {
     expect(checkTransactions(history('wx1', 'rx:1')).verdict).toBe('no-anomaly-found');
     expect(
@@ -109,6 +146,7 @@ describe('checkTransactions', () => {
     expect(strictly(inSequence(history('info ax1', 'info ax2', 'rx=', 'rx=1'))).verdict).toBe(
       'valid',
     );
+    expect(strictly(history('p0 info ax1', 'p0 rx=', 'rx=1')).anomalies).toEqual([]);
   });
 
   it('handles many unread appends and a long cycle without quadratic work or recursion', () => {
@@ -161,6 +199,19 @@ describe('readTransactions', () => {
       'line 2: the transaction at line 1 is still in progress',
     ],
     ['[{"type":"ok","value":[]},\n{"type":"done","value":[]}]', 'line 2: the type must be'],
+    [
+      '{:type :ok :value [[:append 1 5]]}\n{:type :ok :value [[:r 1 ["5"]]]}',
+      'line 2: the value "5" is also recorded as 5; use one type',
+    ],
+    [
+      '{:type :ok :value [[:w 1 "on"]]}\n{:type :ok :value [[:r 1 :on]]}',
+      'line 2: the value :on is also recorded as "on"',
+    ],
+    [
+      '{:type :ok :value [[:append 1 5]]}\n{:type :ok :value [[:r "1" []]]}',
+      'line 2: the key "1" is also recorded as 1',
+    ],
+    ['op,value,start,end\ntxn,[],0,1', /such as \{"process".* does not read tables/],
     ['{:type :ok :f :txn :value 5}', 'line 1: the value is not a list of steps'],
   ])('rejects %j', (text, message) => {
     expect(() => check(text)).toThrow(message);

@@ -45,6 +45,19 @@ it('exits with 2 without evidence, and with 254 for a malformed step', async () 
   ]);
 });
 
+it('suggests --initial for a value that nobody wrote, and accepts one value', async () => {
+  const input = '{:type :ok :value [[:r :x 100] [:w :x 90]]} {:type :ok :value [[:r :x 90]]}';
+  expect((await check(input, 'serializable')).stdout).toMatch(/never-written[^]*hint: .*--initial/);
+  expect(await check(input, 'serializable', '--initial', '100')).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
+  expect(await check(input, 'serializable', '--initial', '{"x":100}')).toMatchObject({
+    code: 254,
+    stderr: expect.stringContaining('record a first transaction'),
+  });
+});
+
 it('reads a large file in parts, with the same line numbers', async () => {
   const file = join(directory, 'large.edn');
   const events = [
