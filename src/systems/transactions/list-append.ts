@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import type { IsolationLevel, MicroOperation, TransactionAnomaly } from 'linlab/porcupine';
-import { ISOLATION_LEVELS, UNKNOWN, formatMicroOperation } from 'linlab/porcupine';
+import { ISOLATION_LEVELS, UNKNOWN, formatMicroOperation, operationsOf } from 'linlab/porcupine';
 import type { Arbitrary } from 'linlab/porcupine/race';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
@@ -57,9 +57,41 @@ const resultsOf = (output: unknown): readonly MicroOperation[] =>
   Array.isArray(output) ? output : ((output as SqlResult | null)?.steps ?? []);
 
 /**
+ * Returns the remedy if `perform` returned something else than the steps with their results. A read of
+ * null is refused, because it cannot be told from a step that was returned unchanged.
+ */
+function findResultProblem(operation: Operation, output: unknown): string | undefined {
+  const [steps, results] = [stepsOf(operation), resultsOf(output)];
+  const isSame = ([action, key, element]: ListStep, index: number): boolean => {
+    const result = results[index];
+    return result?.[0] === action && result[1] === key && (action === 'r' || result[2] === element);
+  };
+  if (!Array.isArray(results) || results.length !== steps.length || !steps.every(isSame))
+    return "Return every step in order, with each read's list in place of its null";
+  const lists = results.flatMap(([action, , list]) => (action === 'r' ? [list] : []));
+  if (!lists.every(Array.isArray))
+    return 'Return an array for each read, and [] for a key without elements';
+  return lists.flat().every((element) => typeof element === 'number')
+    ? undefined
+    : 'Return the elements as numbers, as they were appended';
+}
+
+/** Describes the first result of `perform` that cannot be checked. */
+function describeMalformedResult(history: readonly ClientEvent[]): string | undefined {
+  for (const operation of operationsOf(history)) {
+    if (operation.return === null) continue;
+    const { input, output } = operation;
+    const remedy = findResultProblem(input, output);
+    if (remedy !== undefined)
+      return `\`perform\` returned ${JSON.stringify(output ?? null).slice(0, 200)} for the steps ${JSON.stringify(stepsOf(input))}. ${remedy}`;
+  }
+  return undefined;
+}
+
+/**
  * Returns the `model` and `operations` of a definition whose transactions are checked for an isolation
  * level. `perform` must execute the `steps` in one transaction, and return them with each read's list
- * in place of its null. It must throw `Aborted` if the transaction was rolled back.
+ * of numbers in place of its null. It must throw `Aborted` if the transaction was rolled back.
  *
  * @example
  * ```ts
@@ -93,7 +125,7 @@ export function listAppend({ isolation, keys = 3 }: ListAppendOptions): ListAppe
     step: () => null,
     isReadOnly: ({ kind }) => kind === 'read',
     describeOperation: (input, output) =>
-      (output === UNKNOWN ? stepsOf(input) : resultsOf(output))
+      (output === UNKNOWN || findResultProblem(input, output) ? stepsOf(input) : resultsOf(output))
         .map(formatMicroOperation)
         .join(', '),
   };
@@ -158,16 +190,14 @@ function chooseAnomaly(
 
 function checkOutcome(outcome: RunOutcome, isolation: IsolationLevel, seed: number): RunOutcome {
   const history = outcome.history as unknown as readonly ClientEvent[];
-  const anomalies = findAnomalies(history, {
-    isolation,
-    requestedSteps: stepsOf,
-    completedSteps: resultsOf,
-  });
-  if (typeof anomalies === 'string')
-    return {
-      ...outcome,
-      undecided: `${anomalies}. \`perform\` must return the steps with their results`,
-    };
+  const anomalies =
+    describeMalformedResult(history) ??
+    findAnomalies(history, {
+      isolation,
+      requestedSteps: stepsOf,
+      completedSteps: resultsOf,
+    });
+  if (typeof anomalies === 'string') return { ...outcome, undecided: anomalies };
   const anomaly = chooseAnomaly(anomalies, seed);
   if (anomaly === undefined) return { ...outcome, property: isolation };
   const violation = toViolation(history, anomaly);
@@ -175,12 +205,23 @@ function checkOutcome(outcome: RunOutcome, isolation: IsolationLevel, seed: numb
   return { ...outcome, property: isolation, complaint };
 }
 
+/** Makes `checkSystem` reject a malformed result. Runs are checked without this step function. */
+const withResultCheck = (model: AnyModel): AnyModel => ({
+  ...model,
+  step(state, input, output) {
+    const remedy = output === UNKNOWN ? undefined : findResultProblem(input, output);
+    if (remedy !== undefined) throw new TypeError(remedy);
+    return state;
+  },
+});
+
 /** Makes every run of `system` check its transactions. */
 export const withIsolationCheck = (
   system: SystemUnderTest,
   isolation: IsolationLevel,
 ): SystemUnderTest => ({
   ...system,
+  ...(system.model && { model: withResultCheck(system.model) }),
   property: isolation,
   async start(...args) {
     const running = await system.start(...args);

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import type { ListStep } from '../../../src/index.ts';
 import {
   Aborted,
+  checkSystem,
   defineSystem,
   formatRun,
   listAppend,
@@ -13,8 +14,13 @@ import {
   runCampaign,
 } from '../../../src/index.ts';
 
+type Result = readonly [action: string, key: number, value: unknown];
+
 /** Implements snapshot isolation: the first of two writers to a key commits, and the second aborts. */
-const createSystem = (isolation: IsolationLevel, returnsSteps = true) =>
+const createSystem = (
+  isolation: IsolationLevel,
+  toOutput = (results: Result[]): unknown => results,
+) =>
   defineSystem({
     name: 'snapshots',
     ...listAppend({ isolation }),
@@ -32,13 +38,13 @@ const createSystem = (isolation: IsolationLevel, returnsSteps = true) =>
     async perform(db, { steps }) {
       const before = await db.snapshot();
       const writes = new Map<number, number[]>();
-      const results = steps.map((step: ListStep) => {
+      const results = steps.map((step: ListStep): Result => {
         const list = writes.get(step[1]) ?? before[step[1]] ?? [];
         if (step[0] === 'append') writes.set(step[1], [...list, step[2]]);
         return step[0] === 'r' ? ['r', step[1], list] : step;
       });
       if (!(await db.commit(before, [...writes]))) throw new Aborted('conflict');
-      return returnsSteps ? results : null;
+      return toOutput(results);
     },
   });
 
@@ -56,6 +62,7 @@ it('shrinks write skew to two transactions of two steps, and describes them', as
 });
 
 it('passes the level that the database implements', async () => {
+  await checkSystem(createSystem('strong-snapshot-isolation'));
   expect((await campaign('strong-snapshot-isolation')).verdicts).toMatchObject({
     linearizable: 100,
     violation: 0,
@@ -63,9 +70,41 @@ it('passes the level that the database implements', async () => {
   });
 });
 
-it('gives no verdict if `perform` does not return the steps', async () => {
-  await expect(campaign('serializable', false)).rejects.toThrow('no case reached a verdict');
+it('finds an aborted read if a transaction commits although `perform` throws Aborted', async () => {
+  const { findings } = await campaign('read-committed', (results) => {
+    if (results[0]?.[0] === 'append') throw new Aborted('after the commit');
+    return results;
+  });
+  expect(findings[0]?.anomaly).toBe('isolation:G1a');
 });
+
+const mapReads = (convert: (list: number[]) => unknown) => (results: Result[]) =>
+  results.map(([action, key, value]) => [
+    action,
+    key,
+    action === 'r' ? convert(value as number[]) : value,
+  ]);
+
+it.each([
+  ['nothing', () => undefined, 'Return every step in order'],
+  [
+    'only the values',
+    (results: Result[]) => results.map(([, , value]) => value),
+    'Return every step in order',
+  ],
+  ['the steps unchanged', mapReads(() => null), 'Return an array for each read'],
+  ['reads without a result', mapReads(() => undefined), 'Return an array for each read'],
+  ['elements as text', mapReads((list) => list.map(String)), 'Return the elements as numbers'],
+])(
+  'reports no anomaly and names the remedy if `perform` returns %s',
+  async (_, toOutput, remedy) => {
+    const system = createSystem('snapshot-isolation', toOutput);
+    const result = await runCampaign({ system, seed: 1, casesMax: 5, allowInconclusive: true });
+    expect(result.verdicts.violation).toBe(0);
+    expect(JSON.stringify(result.unknowns)).toContain(remedy);
+    await expect(checkSystem(system)).rejects.toThrow(remedy);
+  },
+);
 
 it('rejects an unknown level', () => {
   expect(() => listAppend({ isolation: 'snapshot' as never })).toThrow(
