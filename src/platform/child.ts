@@ -3,6 +3,8 @@
 
 import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import type { Readable } from 'node:stream';
 import { lastLinesOf, signalGroup } from './group.ts';
 import { childrenOf } from './proc.ts';
@@ -29,6 +31,12 @@ function expectNoSurvivors(pids: readonly number[], signal: NodeJS.Signals): voi
   throw new Error(
     `${signal} had no effect on process ${pids.join(', ')}; run the server as the same user as linlab`,
   );
+}
+
+function describeStartError({ code, message }: NodeJS.ErrnoException, file: string): string {
+  if (code === 'EACCES') return `the file is not executable. Run chmod +x ${file}`;
+  if (code !== 'ENOENT' || !isAbsolute(file) || !existsSync(file)) return message;
+  return `${message}. The file exists, so check the interpreter in its #! line`;
 }
 
 export class Child {
@@ -68,8 +76,7 @@ export class Child {
       child.on('error', (error: NodeJS.ErrnoException) => {
         if (child.pid !== undefined) return;
         this.startError = error;
-        const advice = `the file is not executable. Run chmod +x ${file}`;
-        recordExit(`at startup: ${error.code === 'EACCES' ? advice : error.message}`);
+        recordExit(`at startup: ${describeStartError(error, file)}`);
         resolve();
       });
       child.once('exit', (code, signal) => {

@@ -1,6 +1,7 @@
 // Renders the body of a campaign report: the overall result, each finding with its run, and
 // statistics.
 
+import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
 import { describeFailingCases, sortFindings } from './campaign/findings.ts';
 import {
@@ -356,6 +357,7 @@ export function campaignSection(
       ? []
       : [['Corpus', describeCorpusResults(campaign)] as const]),
     ['Operations', formatNumber(campaign.operations)],
+    ...describeMeasurements(campaign.measurements),
     [
       campaign.host === 'live' ? 'Time in cases' : 'Simulated time',
       `${formatNumber(campaign.virtualSeconds)} s`,

@@ -28,6 +28,8 @@ export interface CampaignSummary extends Assessment {
   readonly realSeconds?: number | undefined;
   /** The property that was checked, if it is not linearizability. */
   readonly property?: string | undefined;
+  /** The figures of the last full test of a Maelstrom node. */
+  readonly measurements?: Readonly<Record<string, number>> | undefined;
   readonly verdicts: {
     readonly linearizable: number;
     /** The number of cases that passed when guarantees other than linearizability were checked. */

@@ -68,3 +68,4 @@ export async function renderCampaignReport(
   const title = `campaign: ${escapeInvisible(campaign.system)}`;
   return renderDocument(title, html`<main>${campaignSection(campaign, findings, extra)}</main>`);
 }
+export { describeMeasurements } from './measurements.ts';

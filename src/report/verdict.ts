@@ -92,6 +92,8 @@ const ANOMALY_PHRASES: Readonly<Record<string, string>> = {
   'expired-early': 'expired a key too early',
   'expired-late': 'expired a key too late',
   'wrong-watch-events': 'reported wrong events to a watch',
+  'wrong-committed-offset': 'listed an incorrect committed offset',
+  unavailable: 'failed a request that had to succeed',
   'node-crash': 'exited unexpectedly',
   'protocol-error': 'sent a message that violates the protocol',
 };

@@ -115,6 +115,12 @@ export const campaignSchema = z
     operations: count('Total number of client operations.'),
     virtualSeconds: nonNegativeNumber('Total virtual time of all cases, in seconds.'),
     property: z.string().optional().describe('The checked property, if it is not linearizability.'),
+    measurements: z
+      .record(z.string(), z.number())
+      .optional()
+      .describe(
+        'For Maelstrom nodes: the figures of the last full test, such as `stableLatencyMs.median`.',
+      ),
     verdicts: z.strictObject({
       linearizable: count('Cases.'),
       holds: count('Cases.')

@@ -31,6 +31,7 @@ const PREREQUISITES = {
   faketime: ['faketime', succeeds('faketime', '-f', '+1', 'true')],
   fuse: ['a writable /dev/fuse', succeeds('unshare', '-Urm', 'test', '-w', '/dev/fuse')],
   git: ['git', succeeds('git', '--version')],
+  go: ['Go', succeeds('go', 'version')],
   mariadb: ['MariaDB', succeeds('mariadb', '--version')],
   namespaces: ['user namespaces (unshare)', succeeds('unshare', '-Urmn', 'true')],
   'newest-node': ['a recent Node binary in LINLAB_NEWEST_NODE', isSet('LINLAB_NEWEST_NODE')],

@@ -14,6 +14,7 @@ import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { makeInterruptible } from '../scenario/event-loop-yield.ts';
 import type { HostErrorGroup } from './host-errors.ts';
+import { saveArtifacts } from './artifacts.ts';
 import { groupHostErrors } from './host-errors.ts';
 import { appendCurrentCommit } from '../io/commit.ts';
 import type { CampaignFolder, CloseFolderResult } from './folder.ts';
@@ -83,6 +84,8 @@ export interface CampaignConfig
   readonly json: boolean;
   /** Whether the progress line shows all statistics. */
   readonly isVerbose?: boolean;
+  /** Whether to print the node logs that the campaign saves. Default: `false`. */
+  readonly printsLogs?: boolean;
   /** Saved scenarios to run before generating cases, or null for none. */
   readonly corpus: Corpus | null;
   /** Returns the command that reruns the campaign, given the final number of cases. */
@@ -207,6 +210,34 @@ function openLiveFile(io: Io, folder: CampaignFolder, config: CampaignConfig): L
   return newLiveFile(io, folder, { id, system: system.name, host, seed, marksMax, ...shardField });
 }
 
+/** Returns the callbacks that announce and save the results of single cases. */
+function runHandlers(
+  io: Io,
+  { printsLogs = false }: CampaignConfig,
+  folder: CampaignFolder,
+  view: ProgressView,
+  live: LiveFile,
+): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onFinding' | 'onUnknown'> {
+  return {
+    onFailure(index, explanation) {
+      const [summary = ''] = explanation.split('\n');
+      view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
+    },
+    onArtifacts(artifacts) {
+      folder.measurements = artifacts.measurements;
+      saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
+    },
+    onFinding(finding) {
+      view.log(saveFinding(io, folder, finding));
+      live.flush();
+    },
+    onUnknown(unknown) {
+      view.log(saveUnknownCase(io, folder, unknown));
+      live.flush();
+    },
+  };
+}
+
 /** Runs the campaign's cases. On an error, writes a checkpoint before rethrowing. */
 async function runCases(
   io: Io,
@@ -261,14 +292,7 @@ async function runCases(
         live.update(progress);
       },
       onState: checkpointer.update,
-      onFinding: (finding) => {
-        view.log(saveFinding(io, folder, finding));
-        live.flush();
-      },
-      onUnknown: (unknown) => {
-        view.log(saveUnknownCase(io, folder, unknown));
-        live.flush();
-      },
+      ...runHandlers(io, config, folder, view, live),
     });
     return { result, folder, checkpointer, live };
   } catch (error) {

@@ -45,6 +45,8 @@ export interface CampaignFolder {
   readonly unknowns: UnknownCase[];
   /** Case numbers of the `unknowns` whose files could not be written yet. */
   readonly unsavedUnknowns: Set<number>;
+  /** The measurements of the last run that had any. */
+  measurements?: Readonly<Record<string, number>>;
 }
 
 /** The file that describes the cases in which the host (the test environment) failed. */
@@ -320,6 +322,7 @@ export function campaignOutput(
     operations,
     virtualSeconds: result.virtualMs / 1000,
     ...(result.property === undefined ? {} : { property: result.property }),
+    ...(folder.measurements === undefined ? {} : { measurements: folder.measurements }),
     ...verdictOutput(result),
     coverage: { ...coverage, marks: sortByName(coverage.marks) },
     ...summarizeCounts(result),

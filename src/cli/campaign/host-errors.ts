@@ -34,7 +34,9 @@ export function groupHostErrors({ broken }: Pick<CampaignResult, 'broken'>): Hos
 /** Formats one line per group, with the case count, the error code and the first error message. */
 export function describeHostErrors(groups: readonly HostErrorGroup[]): string[] {
   return groups.map(({ code, firstCase, cases, message }) => {
-    const [line = ''] = message.split('\n');
+    // The further lines of a timeout show the log of the node that hangs.
+    const [firstLine = ''] = message.split('\n');
+    const line = code === 'timeout' ? message.replaceAll('\n', '\n  ') : firstLine;
     const first = `first in case ${firstCase.toLocaleString('en')}`;
     return `${cases.toLocaleString('en')} unknown: ${code}, ${first}: ${line}`;
   });

@@ -10,7 +10,8 @@ import { formatRun } from '../../schemas/run.ts';
 import { readText, displayPath, writeText } from '../io/files.ts';
 import { withCommit } from '../io/commit.ts';
 import type { Io } from '../io/io.ts';
-import { formatReplayCommand } from '../output/replay-command.ts';
+import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
+import { formatReplayCommand, formatSystemFlag } from '../output/replay-command.ts';
 import {
   pluralize,
   formatLargerBudgetFlag,
@@ -89,11 +90,15 @@ export function formatRetryCommand(
   target: Pick<RunRecord, 'system' | 'host'>,
   systemArg: string,
 ): string {
+  // A Maelstrom node that ran in real time leaves a scenario that does not name its system.
+  const systemFlag = isMaelstromCommand(target.system)
+    ? formatSystemFlag(target.system, systemArg)
+    : '';
+  const replay = formatReplayCommand(io, scenario, target, systemArg) + systemFlag;
   // A larger budget helps only if the original budget ran out.
-  if (!isBudgetExhausted(limits)) return formatReplayCommand(io, scenario, target, systemArg);
+  if (!isBudgetExhausted(limits)) return replay;
   const budget = formatLargerBudgetFlag(limits);
-  if (target.host !== 'live')
-    return `${formatReplayCommand(io, scenario, target, systemArg)} ${budget}`;
+  if (target.host !== 'live') return `${replay} ${budget}`;
   const run = `${basename(scenario, '.json')}.run.json`;
   return `${io.command} recheck ${quoteArgument(join(dirname(dirname(scenario)), 'runs', run))} ${budget}`;
 }

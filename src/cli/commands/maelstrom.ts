@@ -2,29 +2,26 @@
 // protocol.
 
 import { randomInt } from 'node:crypto';
+import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { MaelstromOptions } from '../../systems/maelstrom/command-line.ts';
 import { formatMaelstromCommand } from '../../systems/maelstrom/command-line.ts';
-import { DEFAULT_CONSISTENCY } from '../../systems/maelstrom/workloads.ts';
-import { DELAY_MS_MAX } from '../../lab/generate/interpret.ts';
-import { PORTFOLIO } from '../../lab/generate/strategies.ts';
+import type { SettingFlags } from '../../systems/maelstrom/settings.ts';
 import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
-import { warnNoEffect } from '../io/io.ts';
+import { printStderr, warnNoEffect } from '../io/io.ts';
 import type { RunFlags } from './run.ts';
 import { runCommand } from './run.ts';
 
 export interface MaelstromFlags extends Pick<
   RunFlags,
-  'cases' | 'seed' | 'findings' | 'workers' | 'out' | 'json' | 'allowInconclusive'
+  'cases' | 'seed' | 'findings' | 'workers' | 'out' | 'json' | 'allowInconclusive' | 'logStderr'
 > {
   readonly workload: string;
   readonly bin: string;
   readonly nodeCount?: number;
   readonly nodes?: readonly string[];
   readonly nemesis?: readonly string[];
-  readonly latency?: number;
-  readonly consistencyModels?: string;
-  readonly timeLimit?: number;
+  readonly realTime?: true;
 }
 
 const DEFAULT_NODE_COUNT = 3;
@@ -32,55 +29,75 @@ const DEFAULT_NODE_COUNT = 3;
 /** Keeps random seeds short enough to type. */
 const SEED_LIMIT = 2 ** 32;
 
-function warnAboutFlags(io: Io, flags: MaelstromFlags): void {
-  const { workload, nodes, nodeCount, latency = 0, consistencyModels } = flags;
-  if (nodes !== undefined && nodeCount !== undefined) {
+/** A full test in real time also needs this long to start, recover and read the final state. */
+const TEST_OVERHEAD_SECONDS = 15;
+
+/** The workloads to which a flag applies, for the flags that do not apply to all. */
+const WORKLOADS_BY_FLAG: Readonly<Partial<Record<keyof SettingFlags, RegExp>>> = {
+  'consistency-models': /^txn-/,
+  'max-txn-length': /^txn-/,
+  'max-writes-per-key': /^txn-|^kafka$/,
+  'key-count': /^txn-|^kafka$|^lin-kv$/,
+  topology: /^broadcast$/,
+};
+
+function warnAboutFlags(io: Io, flags: MaelstromFlags, settings: SettingFlags): void {
+  const { workload, nodes, nodeCount } = flags;
+  if (nodes !== undefined && nodeCount !== undefined)
     warnNoEffect(io, '--nodes', '--node-count overrides it');
+  for (const [flag, pattern] of Object.entries(WORKLOADS_BY_FLAG)) {
+    if (flag in settings && !pattern.test(workload))
+      warnNoEffect(io, `--${flag}`, `it does not apply to the workload ${workload}`);
   }
-  if (latency > DELAY_MS_MAX) {
-    warnNoEffect(
-      io,
-      `--latency above ${String(DELAY_MS_MAX)}`,
-      'that is the longest delay that linlab generates',
-    );
-  }
-  if (consistencyModels === DEFAULT_CONSISTENCY && !workload.startsWith('txn-')) {
-    warnNoEffect(io, '--consistency-models', `the workload ${workload} has no transactions`);
-  }
+}
+
+/**
+ * The published command of Gossip Glomers 6c spells `--nemesis` with an en dash. Passing that word
+ * to the node would test it without the intended faults.
+ */
+function withMistypedNemesis(io: Io, options: MaelstromOptions): MaelstromOptions {
+  const at = options.args.findIndex((word) => /^[–—]-?nemesis$/.test(word));
+  const [word, value] = at < 0 ? [] : options.args.slice(at);
+  if (word === undefined || value === undefined) return options;
+  printStderr(io, `reading ${word} as --nemesis`);
+  return { ...options, nemesis: value.split(','), args: options.args.toSpliced(at, 2) };
 }
 
 export async function maelstromCommand(
   context: Context,
   args: readonly string[],
-  allFlags: MaelstromFlags,
+  flags: MaelstromFlags,
+  settings: SettingFlags,
 ): Promise<void> {
-  const { workload, bin, nodeCount, nodes, nemesis = [], latency, timeLimit, ...flags } = allFlags;
-  const { consistencyModels: consistency } = allFlags;
-  warnAboutFlags(context.io, allFlags);
-  const cluster: MaelstromOptions = {
+  const {
     workload,
     bin,
-    nemesis,
-    args,
-    nodeCount: nodeCount ?? nodes?.length ?? DEFAULT_NODE_COUNT,
-    latency: latency ?? null,
-    ...(consistency === undefined ? {} : { consistency }),
-  };
-  const { cases, seed = randomInt(SEED_LIMIT), findings = 1, json } = flags;
+    nodeCount,
+    nemesis = [],
+    cases,
+    json,
+    allowInconclusive,
+    logStderr,
+  } = flags;
+  warnAboutFlags(context.io, flags, settings);
+  const nodes = nodeCount ?? flags.nodes ?? DEFAULT_NODE_COUNT;
+  const options = { workload, bin, nemesis, args, nodes, flags: settings };
   // Default to one worker, because nodes that open a port would conflict with the nodes of another
   // worker.
-  const { workers = 1 } = flags;
+  const { seed = randomInt(SEED_LIMIT), findings = 1, workers = 1 } = flags;
   const { out = `reports/${workload}-${String(seed)}` } = flags;
+  const { 'time-limit': timeLimit, 'test-count': testCount = '1' } = settings;
+  const moreTests = Math.max(0, Number(testCount) - 1);
+  const seconds = Number(timeLimit ?? 60);
+  const isTimed = timeLimit !== undefined || cases === undefined;
   await runCommand(context, {
-    system: formatMaelstromCommand(cluster),
-    replicas: cluster.nodeCount,
+    system: formatMaelstromCommand(
+      withMistypedNemesis(context.io, { ...options, isRealTime: flags.realTime === true }),
+    ),
+    replicas: typeof nodes === 'number' ? nodes : nodes.length,
     strategy: PORTFOLIO,
-    workers,
-    findings,
-    seed,
-    out,
-    allowInconclusive: flags.allowInconclusive,
-    ...(timeLimit === undefined ? {} : { time: timeLimit }),
+    ...{ workers, findings, seed, out, allowInconclusive, logStderr },
+    ...(isTimed ? { time: seconds + moreTests * (seconds + TEST_OVERHEAD_SECONDS) } : {}),
     ...(cases === undefined ? {} : { cases }),
     ...(json === undefined ? {} : { json }),
   });

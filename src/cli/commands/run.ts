@@ -64,6 +64,8 @@ export interface RunFlags {
   readonly recordStatus?: true;
   readonly json?: true;
   readonly verbose?: true;
+  /** Whether to print the node logs that the campaign saves. */
+  readonly logStderr?: boolean | undefined;
 }
 
 /** The default duration of a campaign. */
@@ -247,6 +249,7 @@ async function newCampaignOptions(
     out: flags.out ?? `reports/${fileNameFor(system.name)}-${String(seed)}${shardSuffix}`,
     json: flags.json === true,
     isVerbose: flags.verbose === true,
+    printsLogs: flags.logStderr === true,
     rerunCommand: (cases) =>
       formatRerunCommand(io, { ...flags, replicas, corpus }, redis, host, seed, cases),
     replicas,

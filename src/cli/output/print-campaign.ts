@@ -2,6 +2,7 @@
 
 import {
   describeAnomaly,
+  describeMeasurements,
   describeStopReason,
   describeStatus,
   sortFindings,
@@ -173,6 +174,8 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   });
   if (findingCount > 0) print(io, `\n  ${verdictCounts(result)}`);
   print(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
+  for (const [label, text] of describeMeasurements(finished.output.measurements))
+    print(io, `  ${label.toLowerCase()}: ${text}`);
   if (result.ended !== null) print(io, `  ended: ${describeStopReason(result.ended, cases)}`);
   const hasFaults = Object.values(finished.output.evidence?.faults ?? {}).some(
     (count) => count > 0,
@@ -195,6 +198,8 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);
   others.forEach((line, position) => print(io, `${position === 0 ? '\n' : ''}  ${line}`));
   print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerunCommand}`);
+  if (finished.output.measurements !== undefined)
+    print(io, `full test: history.edn and node-logs/ in ${finished.output.out}`);
   if (io.env['GITHUB_ACTIONS'] === 'true')
     closeResult.annotations.forEach((line) => printCiCommand(io, line));
 }

@@ -79,7 +79,7 @@ function toSerializable<T extends { readonly judged: CheckedRun | null }>(
 export async function executeTask(task: CaseTask): Promise<BatchResult> {
   const { running, generator } = await runnerFor(task);
   const { seed, cases, guarantees, plans, statesMax } = task;
-  const { sum, failing, undecided } = await executeBatch(
+  const { failing, undecided, ...batch } = await executeBatch(
     running,
     generator,
     seed,
@@ -89,7 +89,7 @@ export async function executeTask(task: CaseTask): Promise<BatchResult> {
     statesMax,
   );
   return {
-    sum,
+    ...batch,
     failing: failing.map((result) => toSerializable(result, task)),
     undecided: undecided.map((result) => toSerializable(result, task)),
   };

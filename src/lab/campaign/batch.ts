@@ -1,7 +1,7 @@
 // Executes a batch of cases sequentially and aggregates their statistics. A batch is a backend's
 // unit of work. Its result is serializable, except for the `judged` fields.
 
-import type { RunOutcome } from '../run/outcome.ts';
+import type { RunArtifacts, RunOutcome } from '../run/outcome.ts';
 import type { GeneratedCase, Generator, Plan } from '../generate/generate.ts';
 import { generateCase, scenarioFrom } from '../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../run/check-run.ts';
@@ -113,6 +113,8 @@ export interface BatchResult {
   readonly failing: readonly FailingCase[];
   /** The first undecided cases, up to the number that a campaign retains. */
   readonly undecided: readonly UndecidedCase[];
+  /** The artifacts of the last case that had any. */
+  readonly artifacts?: RunArtifacts;
 }
 
 export const EMPTY_SUM: CaseStatistics = {
@@ -289,6 +291,7 @@ export async function executeBatch(
   let sum = newSum();
   const failing = new Map<string, FailingCase>();
   const undecided: UndecidedCase[] = [];
+  let artifacts: RunArtifacts | undefined;
   for (const [position, index] of cases.entries()) {
     const generatedCase = generateCase(generator, seed, index, plans?.[position]);
     const scenario = scenarioFrom(generatedCase, { seed, case: index });
@@ -296,6 +299,7 @@ export async function executeBatch(
       const outcome = await running.execute(scenario, { hash: false });
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
+      artifacts = outcome.artifacts ?? artifacts;
       recordFeatures(sum.mix, generator.settings.features?.(scenario) ?? []);
       sum = recordCase(sum, generatedCase, scenario, index, judged);
       const { signature } = judged.judgement;
@@ -311,5 +315,5 @@ export async function executeBatch(
     }
     if (shouldStop()) break;
   }
-  return { sum, failing: [...failing.values()], undecided };
+  return { sum, failing: [...failing.values()], undecided, ...(artifacts && { artifacts }) };
 }

@@ -9,7 +9,8 @@
 import type { GeneratedCase, Generator, SearchLimits } from '../generate/generate.ts';
 import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../generate/generate.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { generatorSettingsFor, isRealTime } from '../run/system.ts';
+import type { RunArtifacts } from '../run/outcome.ts';
+import { generatorSettingsFor, isRealTime, hasExpensiveRuns } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -114,6 +115,10 @@ export interface CampaignRequest {
   readonly signal: AbortSignal;
   /** Called periodically, and when the campaign enters a new phase. */
   readonly onProgress: (progress: Progress) => void;
+  /** Called before a failure is shrunk, if the system's runs are slow. Default: none. */
+  readonly onFailure?: (index: number, explanation: string) => void;
+  /** Called with the measurements and files of each case that has any. Default: none. */
+  readonly onArtifacts?: (artifacts: RunArtifacts) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
   readonly onFinding: (finding: Finding) => void;
   /** Called for each of the first ten cases for which the checker reached no verdict. */
@@ -277,6 +282,7 @@ async function runCases(
     if (next === null || result === null) return;
     recordBatch(tally, generator, request, next, result);
     tally.lastCaseAt = performance.now();
+    if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
     await handleCases(request, generator, tally, next, result, handlers);
     queue.dequeue();
     tally.examiningMs += performance.now() - tally.lastCaseAt;
@@ -345,7 +351,7 @@ async function startResources(
     zeromq ??= await system.start('zeromq');
     return zeromq.execute(scenario);
   };
-  const size = host === 'sim' ? SIMULATED_BATCH_SIZE : 1;
+  const size = host === 'sim' && !hasExpensiveRuns(system) ? SIMULATED_BATCH_SIZE : 1;
   const backend =
     request.backend ??
     localBackend(running, generator, seed, size, guarantees, statesMax, shouldStop);
@@ -355,6 +361,9 @@ async function startResources(
   };
   return { running, backend, sim, confirm, stop };
 }
+
+/** The time limit for examining a failure with slow runs, in a campaign without a time limit. */
+const EXPENSIVE_SHRINK_SECONDS = 60;
 
 /** Turns a failing case into findings, unless the campaign has reached `findingsMax`. */
 async function examineFailingCase(
@@ -399,8 +408,12 @@ async function examineFailingCase(
     const rate = await measureFailureRate(resources.running, scenario, failure, signal);
     return { findings: [buildLiveFinding(system, scenario, judged, rate)], others: [] };
   }
+  const isExpensive = hasExpensiveRuns(system);
+  if (isExpensive) request.onFailure?.(index, judged?.judgement.explanation ?? signature);
+  const seconds = isExpensive ? (request.secondsMax ?? EXPENSIVE_SHRINK_SECONDS) : Infinity;
   return examineFailure({
     ...failure,
+    deadlineMs: performance.now() + 1000 * seconds,
     sim: resources.sim,
     confirm: resources.confirm,
     firstCase: index,

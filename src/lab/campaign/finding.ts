@@ -3,11 +3,12 @@
 // failures that the shrinker encounters become separate findings, up to the limit.
 
 import { assert } from '../../base/assert.ts';
-import { mayBeSameFailure } from '../run/check-run.ts';
+import { sessionMapping } from '../run/guarantees.ts';
+import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { hasExpensiveRuns, HostError, versionOf } from '../run/system.ts';
+import { hasExpensiveRuns, HostError, isSlowRun, versionOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { isLinearizabilityOnly } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
@@ -19,7 +20,8 @@ import { shrink } from '../shrink/shrink.ts';
 import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
 import type { FlakyFailure } from './flaky-finding.ts';
-import { buildFlakyFinding } from './flaky-finding.ts';
+import { buildFlakyFinding, buildLiveFinding } from './flaky-finding.ts';
+import { shrinkSlowFailure } from './slow-finding.ts';
 import type { Finding, OtherFailure } from './finding-types.ts';
 
 export type { Finding, OtherFailure } from './finding-types.ts';
@@ -46,6 +48,8 @@ export interface Examination {
   /** The maximum number of new findings to produce. */
   readonly findingsMax: number;
   readonly signal: AbortSignal;
+  /** The `performance.now()` time at which shrinking must end. Default: none. */
+  readonly deadlineMs?: number;
   /** If false, the finding holds the scenario as it was generated. */
   readonly shrink: boolean;
   /** The signatures that have already been examined. */
@@ -129,12 +133,18 @@ interface PendingFailure {
 /** Decides whether shrinking may change a failure's signature to the given one. */
 type SignaturePredicate = (signature: string) => boolean;
 
+/** Only a time limit allows an interrupt to cut shrinking short, which makes its result vary. */
+const isOutOfTime = ({ deadlineMs = Infinity, signal }: Examination): boolean =>
+  deadlineMs < Infinity && (signal.aborted || performance.now() > deadlineMs);
+
 async function shrinkDeterministic(
-  { system, sim, guarantees, statesMax }: Examination,
+  examination: Examination,
   { scenario, signature, drawn }: PendingFailure,
   acceptsSignature: SignaturePredicate,
 ): Promise<ShrinkResult> {
+  const { system, sim, guarantees, statesMax } = examination;
   return shrink({
+    shouldStop: () => isOutOfTime(examination),
     scenario,
     signature,
     guarantees,
@@ -146,6 +156,39 @@ async function shrinkDeterministic(
   });
 }
 
+/** Returns the finding for a failure with slow runs, or null if its runs are fast. */
+async function examineSlow(
+  examination: Examination,
+  { signature, scenario, drawn }: PendingFailure,
+): Promise<Finding | null> {
+  const { system, sim, guarantees, statesMax, firstCase } = examination;
+  if (!hasExpensiveRuns(system)) return null;
+  const known = drawn === null ? null : examination.judged;
+  const outcome = known?.outcome ?? (await sim.execute(scenario).catch(() => null));
+  if (outcome === null || !isSlowRun(outcome)) return null;
+  const judgement =
+    known?.judgement ?? checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+  if (!mayBeSameFailure(judgement.signature, signature)) return null;
+  const startedAt = performance.now();
+  const shouldStop = (): boolean => isOutOfTime(examination);
+  const judged = { outcome, judgement };
+  const shrunk = await shrinkSlowFailure({
+    ...examination,
+    signature,
+    scenario,
+    judged,
+    shouldStop,
+  });
+  const shrinkMs = performance.now() - startedAt;
+  if (shrunk.rate === null)
+    return buildFinding(examination, scenario, shrunk.run, shrunk, shrinkMs);
+  return {
+    ...buildLiveFinding(system, shrunk.scenario, shrunk.run, shrunk.rate, 'sim'),
+    ...{ firstCase, original: scenario, shrinkMs },
+    ...{ shrinkRuns: shrunk.runs, shrunkToTheEnd: shrunk.finished },
+  };
+}
+
 /** Shrinks one failure. If the scenario is nondeterministic, each candidate runs several times. */
 async function examineOne(
   examination: Examination,
@@ -154,6 +197,8 @@ async function examineOne(
 ): Promise<{ readonly finding: Finding | null; readonly slipped: ShrinkResult['slipped'] }> {
   const { sim, guarantees, statesMax, firstCase } = examination;
   const { signature, scenario } = failure;
+  const slowFinding = await examineSlow(examination, failure);
+  if (slowFinding !== null) return { finding: slowFinding, slipped: new Map() };
   const examineFlaky = (
     { parting, areRunsIdentical }: NondeterministicResult,
     scenarios: FlakyFailure['scenarios'],
@@ -176,6 +221,7 @@ async function examineOne(
       judged,
       signal,
       shrink: examination.shrink,
+      deadlineMs: examination.deadlineMs ?? Infinity,
     });
   };
   const recheck = (candidate: Scenario, accepts?: SignaturePredicate) =>

@@ -30,7 +30,7 @@ export async function measureFailureRate(
   running: RunningSystem,
   scenario: Scenario,
   { signature, guarantees, statesMax }: TargetFailure,
-  signal: AbortSignal,
+  signal: Pick<AbortSignal, 'aborted'>,
   runsMax = RATE_RUNS,
 ): Promise<Rate> {
   const startedAt = performance.now();
@@ -49,19 +49,16 @@ export async function measureFailureRate(
 }
 
 /**
- * Builds a finding from a recorded failure on the `live` host, without shrinking or confirming it.
+ * Builds a finding from a recorded failure that may not recur, without shrinking or confirming it.
  */
 export function buildLiveFinding(
   system: SystemUnderTest,
   scenario: Scenario,
   { outcome, judgement }: { readonly outcome: RunOutcome; readonly judgement: RunCheckResult },
   rate: Rate,
+  host: HostName = 'live',
 ): Finding {
-  const environment = {
-    system: system.name,
-    host: 'live',
-    protocolVersion: versionOf(system),
-  } as const;
+  const environment = { system: system.name, host, protocolVersion: versionOf(system) };
   const signature = judgement.signature ?? judgement.verdict;
   return {
     signature,
@@ -101,6 +98,8 @@ export interface FlakyFailure extends TargetFailure {
   readonly signal: AbortSignal;
   /** If false, the finding holds the original scenario. */
   readonly shrink: boolean;
+  /** The `performance.now()` time at which shrinking must end. Default: none. */
+  readonly deadlineMs?: number;
 }
 
 /**
@@ -143,7 +142,7 @@ async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkR
       execute: (candidate, options) => running.execute(candidate, options),
       isRealTime: isRealTime(system, host),
       ...(judged === null ? {} : { failed: judged }),
-      msMax: budget.msMax,
+      msMax: Math.min(budget.msMax, (failure.deadlineMs ?? Infinity) - startedAt),
       elapsedMs: () => performance.now() - startedAt,
     });
     if (shrunk !== null) return shrunk;

@@ -78,6 +78,8 @@ export function campaignRequest(options: CampaignOptions): CampaignRequest {
     before: null,
     signal: new AbortController().signal,
     onProgress: ignore,
+    onFailure: ignore,
+    onArtifacts: ignore,
     onFinding: ignore,
     onUnknown: ignore,
     onState: ignore,

@@ -6,7 +6,7 @@ import type { RunCheckResult } from '../run/check-run.ts';
 import type { RunRecord } from '../run/record.ts';
 import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { versionOf } from '../run/system.ts';
+import { hasExpensiveRuns, isSlowRun, versionOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { isLinearizabilityOnly } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
@@ -46,12 +46,13 @@ interface UndecidedRun {
 
 /**
  * Builds the record of an undecided case. A deterministic case is rerun to capture its trace. A
- * real-time run is kept as recorded.
+ * real-time or slow run is kept as recorded.
  */
 export async function recordUnknownCase(undecided: UndecidedRun): Promise<UnknownCase> {
   const { system, host, scenario, judgement, judged, guarantees, sim } = undecided;
   const isLive = host === 'live' && judged !== null;
-  const outcome = isLive ? judged.outcome : await sim.execute(scenario, { trace: true });
+  const isSlow = judged !== null && hasExpensiveRuns(system) && isSlowRun(judged.outcome);
+  const outcome = isLive || isSlow ? judged.outcome : await sim.execute(scenario, { trace: true });
   const recordedHost: HostName = isLive ? host : 'sim';
   const protocolVersion = versionOf(system);
   const environment = { system: system.name, host: recordedHost, protocolVersion };

@@ -2,14 +2,14 @@
 // refers to exists.
 
 import * as z from 'zod';
-import { MEMBERS_MAX } from '../scenario/cluster-size.ts';
+import { NODES_MAX } from '../scenario/cluster-size.ts';
 import type { RejectField } from '../scenario/schema-parts.ts';
 import { ms, replica, boundedInt } from '../scenario/schema-parts.ts';
 import type { Target, Trigger } from './fault.ts';
 
 export const targetSchema = z
   .union([replica('Zero-based replica index.'), z.literal(['leader', 'old-leader'])], {
-    error: `a replica index from 0 to ${String(MEMBERS_MAX - 1)}, leader, or old-leader`,
+    error: `a replica index from 0 to ${String(NODES_MAX - 1)}, leader, or old-leader`,
   })
   .describe(
     'A zero-based replica index, the leader at the time the fault starts, or the previous leader.',

@@ -17,7 +17,7 @@ const STALE_SHARE = 1 / 3;
  */
 const OPERATION_MS = 4;
 
-function inPlannedOrder({ clients }: Scenario): PlannedOperation[] {
+export function inPlannedOrder({ clients }: Scenario): PlannedOperation[] {
   const timed = clients.flatMap(({ operations }) => {
     let atMs = 0;
     return operations.map((step) => ({ step, atMs: (atMs += step.afterMs + OPERATION_MS) }));

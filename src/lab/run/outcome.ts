@@ -92,6 +92,14 @@ export interface IneffectiveFault {
   readonly reason: string;
 }
 
+/** Results of a run that a campaign keeps even if the run passes. */
+export interface RunArtifacts {
+  /** Named figures, such as `messagesPerOperation.servers`. */
+  readonly measurements: Readonly<Record<string, number>>;
+  /** The text of each file, by its path within the campaign's directory. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
 /**
  * The history and other observations from one execution of a scenario. Pass it to `checkRun` to get
  * a verdict.
@@ -159,6 +167,8 @@ export interface RunOutcome extends RunLog, Observations {
    * override that reproduces it. Null unless `RunOptions.deviations` is set.
    */
   readonly deviations: readonly Override[] | null;
+  /** Measurements and files to save with the campaign. Default: none. */
+  readonly artifacts?: RunArtifacts;
 }
 
 /** The outcome of a run on a deterministic host, which has a trace hash. */

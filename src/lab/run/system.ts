@@ -151,6 +151,13 @@ export function hasExpensiveRuns({ shrinkRunsMax }: SystemUnderTest): boolean {
   return shrinkRunsMax !== undefined;
 }
 
+/** In a system with expensive runs, a run with more steps than this takes about a second. */
+const FAST_STEPS_MAX = 3000;
+
+/** Returns whether a run of a system with expensive runs was long or used real time. */
+export const isSlowRun = ({ traceHash, steps, history }: RunOutcome): boolean =>
+  traceHash === null || steps + 10 * history.length > FAST_STEPS_MAX;
+
 /** Returns the fault kinds to generate for a system on a host. */
 export function faultsOn(system: SystemUnderTest, host: HostName): readonly FaultKind[] {
   return system.faultsOn?.(host) ?? system.faults;

@@ -1,7 +1,7 @@
 // Bounded integer schemas shared by the file formats.
 
 import * as z from 'zod';
-import { MEMBERS_MAX } from './cluster-size.ts';
+import { NODES_MAX } from './cluster-size.ts';
 
 /** The largest virtual time allowed in a file, just under three hours. */
 export const MS_MAX = 10_000_000;
@@ -21,7 +21,7 @@ export const ms = (description: string): z.ZodNumber => boundedInt(0, MS_MAX, de
 export const positiveMs = (description: string): z.ZodNumber => boundedInt(1, MS_MAX, description);
 export const perMille = (description: string): z.ZodNumber => boundedInt(0, 1000, description);
 export const replica = (description: string): z.ZodNumber =>
-  boundedInt(0, MEMBERS_MAX - 1, description);
+  boundedInt(0, NODES_MAX - 1, description);
 
 /** Reports a validation problem, given the field's path and a description of the expected value. */
 export type RejectField = (path: readonly PropertyKey[], expected: string) => void;

@@ -8,7 +8,8 @@ import type { Fault, FaultKind, Faults } from '../faults/fault.ts';
 import { checkTrigger, createReplicaValidator, triggerSchema } from '../faults/schema-parts.ts';
 import { GUARANTEES } from './guarantee.ts';
 import type { RejectField } from './schema-parts.ts';
-import { REPLICAS_MAX } from './cluster-size.ts';
+import { NODES_MAX, REPLICAS_MAX } from './cluster-size.ts';
+import { SYSTEM_SCENARIO_FORMAT } from './scenario.ts';
 import { count, ms, perMille, replica, boundedInt } from './schema-parts.ts';
 import type { Expectation, Scenario } from './scenario.ts';
 import { clusterSize } from './size.ts';
@@ -164,7 +165,11 @@ export const createScenarioSchema = <
     about: z
       .exactOptional(z.string())
       .describe('Description of the behavior that the scenario demonstrates.'),
-    replicas: boundedInt(1, REPLICAS_MAX, 'Number of initial voters.'),
+    replicas: boundedInt(
+      1,
+      format === SYSTEM_SCENARIO_FORMAT ? NODES_MAX : REPLICAS_MAX,
+      'Number of initial voters.',
+    ),
     ...clusterFields,
     clients: z
       .array(clientSchema(operation, operationFields, clientFields), { error: EXPECTED_CLIENTS })

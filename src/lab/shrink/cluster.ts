@@ -46,6 +46,7 @@ export async function simplifyCluster(state: ShrinkState): Promise<void> {
 
 /** Tries to reduce the number of voters, to a minimum of three. */
 export async function reduceReplicas(state: ShrinkState): Promise<void> {
+  if (state.shrinking.hasFixedSize === true) return;
   for (let replicas = SMALLEST_CLUSTER; replicas < state.current.replicas; replicas++) {
     if (await tryCandidate(state, withCluster(state, replicas, state.current.cluster ?? {})))
       return;

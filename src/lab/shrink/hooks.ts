@@ -43,6 +43,8 @@ export interface ShrinkHooks {
    * as a replacement only if it adds no unusual feature to the failing scenario.
    */
   readonly rareIn?: (scenario: Scenario) => readonly string[];
+  /** Whether the system ignores the number of replicas in a scenario. Default: `false`. */
+  readonly hasFixedSize?: boolean;
   readonly faults: FaultDescriptors;
   /** Returns simpler replacements for an operation, simplest first. */
   simpler(operation: ClientOperation, scenario: Scenario): Iterable<ClientOperation>;

@@ -3,6 +3,7 @@
 
 import type { Scenario } from '../scenario/scenario.ts';
 import { simplifyCrashes, removePipelining } from './cluster.ts';
+import { reduceSlowRun } from './slow-run.ts';
 import { partsOf } from './parts.ts';
 import {
   resetRunOptions,
@@ -16,8 +17,8 @@ import {
 } from './passes.ts';
 import { simplifyValues } from './simplify.ts';
 import { removePreservingTimes } from './times.ts';
-import type { ShrinkState } from './state.ts';
-import { runOnce, tryCandidates } from './state.ts';
+import type { FailedRun, ShrinkState } from './state.ts';
+import { isBudgetExhausted, runOnce, tryCandidates } from './state.ts';
 
 /**
  * Shrinking stops early if the scenario has no random noise and at most this many operations,
@@ -51,11 +52,18 @@ function noiseAndFaultVariants(scenario: Scenario): Scenario[] {
   return [{ ...noiseFree, faults: [] }, noiseFree, { ...scenario, faults: [] }, scenario];
 }
 
-/** Runs the inexpensive passes and returns whether the result is small enough to stop. */
-export async function shrinkOnLowBudget(state: ShrinkState): Promise<boolean> {
-  await runOnce(state, state.current);
-  await tryCandidates(state, state.conflicts.flatMap(noiseAndFaultVariants));
-  for (const pass of REMOVAL_PASSES) await pass(state);
+/**
+ * Runs the inexpensive passes and returns whether the result is small enough to stop. `failed` is a
+ * failed run of the current scenario, if one is known.
+ */
+export async function shrinkOnLowBudget(state: ShrinkState, failed?: FailedRun): Promise<boolean> {
+  if (failed === undefined) await runOnce(state, state.current);
+  else await reduceSlowRun(state, failed);
+  const { length } = partsOf(state.current);
+  const conflicts = state.conflicts.filter((conflict) => partsOf(conflict).length <= length);
+  await tryCandidates(state, conflicts.slice(-1).flatMap(noiseAndFaultVariants));
+  for (const pass of REMOVAL_PASSES) if (!isBudgetExhausted(state)) await pass(state);
+  if (isBudgetExhausted(state)) return true;
   if (partsOf(state.current).length <= SMALL_ENOUGH_PARTS) await convertToOverrides(state);
   if (state.current.noise !== null || partsOf(state.current).length > SMALL_ENOUGH_PARTS)
     return false;

@@ -190,7 +190,11 @@ function usesRandomness({ current: scenario, shrinking }: ShrinkState): boolean 
 /** Runs delta debugging (ddmin) over operations, faults and overrides together. */
 export async function removeParts(state: ShrinkState): Promise<void> {
   const original = state.current;
-  await minimize(partsOf(original), (kept) => tryCandidate(state, withParts(original, kept)));
+  await minimize(
+    partsOf(original),
+    (kept) => tryCandidate(state, withParts(original, kept)),
+    () => isBudgetExhausted(state),
+  );
 }
 
 /**

@@ -41,7 +41,7 @@ import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import type { ShrinkHooks, StandardTier } from './hooks.ts';
 import { shrinkOnLowBudget } from './low-budget.ts';
 import { removePreservingTimes } from './times.ts';
-import type { Execute, ShrinkState } from './state.ts';
+import type { Execute, FailedRun, ShrinkState } from './state.ts';
 import { findFirstFailing, isBudgetExhausted, newShrinkState, tryCandidate } from './state.ts';
 
 /**
@@ -104,6 +104,10 @@ export interface ShrinkRequest {
    * tried as replacements before the system's predefined scenarios. Default: `[]`.
    */
   readonly known?: readonly Scenario[];
+  /** With `isThrifty`, a failed run of the scenario, which saves repeating it. Default: none. */
+  readonly failed?: FailedRun;
+  /** Ends shrinking early by returning true. Default: only `runsMax` ends it early. */
+  readonly shouldStop?: () => boolean;
   /** The maximum number of runs. Default: `3000`. */
   readonly runsMax?: number;
   /**
@@ -351,8 +355,10 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   );
   state.matchesTarget = (actual) =>
     actual === signature || (actual !== null && acceptsSignature?.(actual) === true);
+  state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
   if (generatedCase !== undefined && !isLowBudget) await shrinkDraft(state, generatedCase);
-  if (!(isLowBudget && (await shrinkOnLowBudget(state)))) await shrinkThoroughly(state, request);
+  if (!(isLowBudget && (await shrinkOnLowBudget(state, request.failed))))
+    await shrinkThoroughly(state, request);
   const finished = !isBudgetExhausted(state);
   state.runsMax = runsMax;
   if (!finished) await removeParts(state);

@@ -4,7 +4,7 @@
 import type { Fault } from '../faults/fault.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
-import { locateProcess } from '../scenario/size.ts';
+import { FIRST_PROBE_PROCESS, locateProcess } from '../scenario/size.ts';
 import { minimize } from 'linlab/porcupine';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
@@ -21,7 +21,7 @@ export function spansOf({ clients }: Scenario, { history }: Pick<RunOutcome, 'hi
   const pending = new Map<number, Span>();
   for (const { type, process, time } of history) {
     const location = locateProcess(clients, process);
-    if (location === null) continue;
+    if (location === null || process >= FIRST_PROBE_PROCESS) continue;
     if (type === 'invoke') {
       const span = { fromMs: time, toMs: time };
       pending.set(process, span);
@@ -54,7 +54,7 @@ function withFixedStart(fault: Fault, beganMs: number | undefined): Fault {
  * Keeps only the operations at the given indexes and adjusts their delays to preserve their start
  * times.
  */
-function keepTimes(
+export function keepTimes(
   plan: ClientPlan,
   spans: readonly Span[],
   kept: ReadonlySet<number>,
@@ -108,5 +108,9 @@ export async function removePreservingTimes(state: ShrinkState): Promise<void> {
       return keepTimes(plan, spans[index] ?? [], new Set(positions));
     }),
   });
-  await minimize(listOperations(original), (kept) => tryCandidate(state, withOperations(kept)));
+  await minimize(
+    listOperations(original),
+    (kept) => tryCandidate(state, withOperations(kept)),
+    () => isBudgetExhausted(state),
+  );
 }

@@ -1,15 +1,20 @@
-// Converts drafts (raw fast-check values) into scenarios for Maelstrom nodes. Some scenarios are
-// stretched in time, because nodes may need seconds to elect a leader.
+// Converts drafts (raw fast-check values) into scenarios for Maelstrom nodes. A campaign starts with
+// the full test, and continues with short cases and an occasional long one. Some short cases are
+// stretched in time, because nodes may need seconds to elect a leader or to give up on a peer.
 
 import type { WorkloadSettings } from '../../lab/generate/interpret.ts';
 import { noiseOrNull } from '../../lab/generate/noise.ts';
 import { interpretWorkload } from '../../lab/generate/interpret.ts';
 import type { Fault } from '../../lab/faults/fault.ts';
 import type { Interpret } from '../../lab/generate/interpreter-types.ts';
-import type { Noise, Scenario } from '../../lab/scenario/scenario.ts';
+import type { Operation } from '../../lab/run/operations.ts';
+import type { ClientOperation, Noise, Scenario } from '../../lab/scenario/scenario.ts';
+import { inPlannedOrder } from '../../lab/generate/expected-values.ts';
+import type { MaelstromDefinition } from './definition.ts';
+import { FULL_TEST, LONG_CASE, steadyScenario } from './long-cases.ts';
 
 /**
- * The default limit on message delay. Elections never finish if messages take longer than the
+ * The limit on the extra delay of a message. Elections never finish if messages take longer than the
  * nodes' timeouts.
  */
 const DELAY_MS_MAX = 100;
@@ -91,19 +96,66 @@ function overlapWritesWithFault(scenario: Scenario, noise: Noise | null, seed: n
 }
 
 /**
- * Creates the function that converts a draft into a scenario. `latencyMs` is the maximum message
- * delay, or null for the default.
+ * Starts the first fault with the load and keeps it for one to two nemesis intervals, which outlasts
+ * the timeouts and retries of most nodes. Faults end with the last operation, so one is delayed.
  */
+function outlastTimeouts(scenario: Scenario, intervalMs: number, seed: number): Scenario {
+  const forMs = Math.round(intervalMs * (1 + ((seed >>> 8) % 100) / 100));
+  const faults = scenario.faults
+    .slice(0, 1)
+    .map(({ after: _, ...fault }) => ({ ...fault, atMs: 0, forMs }));
+  const clients = scenario.clients.map(({ operations, ...plan }, client) => ({
+    ...plan,
+    operations: operations.map((planned, nth) =>
+      client === 0 && nth === operations.length - 1 ? { ...planned, afterMs: forMs } : planned,
+    ),
+  }));
+  return { ...scenario, clients, faults };
+}
+
+/** Gives the operations their keys, and spreads the clients over a cluster with more nodes than clients. */
+function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefinition): Scenario {
+  const assignKeys = workload.assignKeys?.() ?? ((operation: Operation) => operation);
+  const placed = new Map(
+    inPlannedOrder(scenario).map((planned) => {
+      const operation = assignKeys(planned.operation as Operation) as unknown as ClientOperation;
+      return [planned, { ...planned, operation }];
+    }),
+  );
+  const spacing = Math.floor(names.length / scenario.clients.length);
+  const clients = scenario.clients.map(({ operations, ...plan }, client) => ({
+    ...(spacing > 1 ? { firstReplica: client * spacing + (scenario.seed % spacing) } : {}),
+    ...plan,
+    operations: operations.map((planned) => placed.get(planned) ?? planned),
+  }));
+  return { ...scenario, clients };
+}
+
+/** Counted from the last full test, these cases are long ones, or have a long fault. */
+const isLongCase = (nth: number): boolean => nth % 25 === 4;
+const hasLongFault = (nth: number): boolean => nth % 6 === 1;
+
+/** Creates the function that converts a draft into a scenario. */
 export const createInterpreter =
-  (workload: WorkloadSettings, latencyMs: number | null): Interpret =>
-  (draft, settings) => {
-    const scenario = interpretWorkload(workload, draft, settings);
+  (workload: WorkloadSettings, definition: MaelstromDefinition): Interpret =>
+  (draft, context) => {
+    const { fullTests, nemesisIntervalMs } = definition.settings;
+    const nth = (context.index ?? fullTests) - fullTests;
+    if (nth < 0 || isLongCase(nth))
+      return steadyScenario(
+        nth < 0 ? FULL_TEST : LONG_CASE,
+        definition,
+        context.faults,
+        draft.seed,
+      );
+    const scenario = placeOperations(interpretWorkload(workload, draft, context), definition);
     const hasFaults = scenario.faults.length > 0;
     const isScripted = scenario.faults.length === 1 && scenario.noise === null;
     const noise = isScripted ? generateNoise(draft.seed, workload.noise) : scenario.noise;
-    const maxDelayMs = latencyMs ?? DELAY_MS_MAX;
-    const cappedNoise = noise && { ...noise, delayMsMax: Math.min(noise.delayMsMax, maxDelayMs) };
+    const cappedNoise = noise && { ...noise, delayMsMax: Math.min(noise.delayMsMax, DELAY_MS_MAX) };
     const generated = { ...scenario, noise: cappedNoise };
+    if (hasFaults && hasLongFault(nth))
+      return outlastTimeouts(generated, nemesisIntervalMs, draft.seed);
     if (isScripted && draft.seed % 4 !== 0)
       return overlapWritesWithFault(generated, cappedNoise, draft.seed);
     const slowdown = hasFaults

@@ -4,51 +4,56 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findClosestName } from '../../base/nearest.ts';
+import { ISOLATION_LEVELS } from 'linlab/porcupine';
 import { shellQuote, shellSplit } from '../../base/shell.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
-import type { Nemesis } from './definition.ts';
+import { NODES_MAX } from '../../lab/scenario/cluster-size.ts';
+import type { MaelstromDefinition } from './definition.ts';
 import { NEMESES } from './definition.ts';
+import { isClient } from './message.ts';
+import type { SettingFlags } from './settings.ts';
+import { SETTING_FLAGS, parseSettings, requireKnown } from './settings.ts';
 import { maelstromSystem } from './system.ts';
-import type { Workload } from './workload.ts';
-import { DEFAULT_CONSISTENCY, CONSISTENCY_VARIANTS, WORKLOADS } from './workloads.ts';
+import { WORKLOADS } from './workloads.ts';
 
 /** The command-line options that define a Maelstrom system. */
 export interface MaelstromOptions {
   readonly workload: string;
   readonly bin: string;
-  readonly nodeCount: number;
+  /** The number of nodes, which are then named n0, n1 and so on, or the names of the nodes. */
+  readonly nodes: number | readonly string[];
   readonly nemesis: readonly string[];
-  /** The consistency model for transactions. Default: `strict-serializable`. */
-  readonly consistency?: string;
-  /**
-   * The maximum extra message delay in milliseconds. 0 delivers messages in order, and null uses
-   * the default limit.
-   */
-  readonly latency: number | null;
+  readonly flags: SettingFlags;
+  /** Default: `false`. */
+  readonly isRealTime?: boolean;
   readonly args: readonly string[];
 }
 
-const PROGRAM = 'maelstrom';
+const FLAG_NAMES = Object.keys(SETTING_FLAGS) as (keyof SettingFlags)[];
 
 export function formatMaelstromCommand(options: MaelstromOptions): string {
-  const { workload, bin, nodeCount, nemesis, consistency, latency, args } = options;
-  return [
-    ...[PROGRAM, '-w', workload, '--bin', shellQuote(bin), '--node-count', String(nodeCount)],
+  const { workload, bin, nodes, nemesis, flags, isRealTime = false, args } = options;
+  const words = [
+    ...['maelstrom', '-w', workload, '--bin', bin],
+    ...(typeof nodes === 'number' ? ['--node-count', String(nodes)] : ['--nodes', nodes.join(',')]),
     ...(nemesis.length === 0 ? [] : ['--nemesis', nemesis.join(',')]),
-    ...(consistency === undefined ? [] : ['--consistency-models', consistency]),
-    ...(latency === null ? [] : ['--latency', String(latency)]),
-    ...(args.length === 0 ? [] : ['--', ...args.map(shellQuote)]),
-  ].join(' ');
+    ...FLAG_NAMES.flatMap((flag) => (flags[flag] === undefined ? [] : [`--${flag}`, flags[flag]])),
+    ...(isRealTime ? ['--real-time'] : []),
+    ...(args.length === 0 ? [] : ['--', ...args]),
+  ];
+  return words.map(shellQuote).join(' ');
 }
 
+const STRING = { type: 'string' } as const;
+
 const OPTIONS = {
+  ...Object.fromEntries(FLAG_NAMES.map((flag) => [flag, STRING])),
   workload: { type: 'string', short: 'w' },
-  bin: { type: 'string' },
-  'node-count': { type: 'string' },
-  nemesis: { type: 'string' },
-  'consistency-models': { type: 'string' },
-  latency: { type: 'string' },
+  bin: STRING,
+  'node-count': STRING,
+  nodes: STRING,
+  nemesis: STRING,
+  'real-time': { type: 'boolean' },
 } as const;
 
 /** The inverse of `formatMaelstromCommand`. Throws a TypeError if the command line is invalid. */
@@ -59,71 +64,53 @@ function parseMaelstromCommand(name: string): MaelstromOptions {
     options: OPTIONS,
     allowPositionals: true,
   });
-  const { workload = 'lin-kv', bin = '', nemesis, latency } = values;
-  const consistency = values['consistency-models'];
+  const { workload = 'lin-kv', bin = '', nemesis, nodes, 'node-count': count } = values;
   return {
     workload,
     bin,
     args: positionals,
-    nodeCount: Number(values['node-count'] ?? 1),
+    nodes: count === undefined ? (nodes?.split(',') ?? 1) : Number(count),
     nemesis: nemesis?.split(',') ?? [],
-    latency: latency === undefined ? null : Number(latency),
-    ...(consistency === undefined ? {} : { consistency }),
+    flags: values as SettingFlags,
+    isRealTime: values['real-time'] === true,
   };
 }
 
-/**
- * Creates an error for an unknown name that suggests the closest match or lists the valid names.
- */
-function unknownNameError(category: string, name: string, known: readonly string[]): TypeError {
-  const suggestion = findClosestName(name, known);
-  const hint =
-    suggestion === null ? `expected one of: ${known.join(', ')}` : `did you mean ${suggestion}?`;
-  return new TypeError(`unknown ${category} ${JSON.stringify(name)}; ${hint}`);
+function namesOf(nodes: MaelstromOptions['nodes']): readonly string[] {
+  const count = typeof nodes === 'number' ? nodes : nodes.length;
+  if (!Number.isInteger(count) || count < 1 || count > NODES_MAX)
+    throw new TypeError(
+      `a cluster must have 1 to ${String(NODES_MAX)} nodes, but has ${String(count)}`,
+    );
+  if (typeof nodes === 'number') return Array.from({ length: count }, (_, id) => `n${String(id)}`);
+  if (nodes.some(isClient) || new Set(nodes).size < count)
+    throw new TypeError(
+      `--nodes must be distinct names that do not start with "c", which marks a client, but received ${nodes.join(',')}`,
+    );
+  return nodes;
 }
 
-const isNemesis = (name: string): name is Nemesis => (NEMESES as readonly string[]).includes(name);
-
-/**
- * Returns the selected workload. Throws a TypeError for an unknown workload or consistency model.
- */
-function workloadOf({
-  workload: name,
-  consistency = DEFAULT_CONSISTENCY,
-}: MaelstromOptions): Workload {
-  const workload = WORKLOADS[name];
-  if (workload === undefined) throw unknownNameError('workload', name, Object.keys(WORKLOADS));
-  if (consistency === DEFAULT_CONSISTENCY) return workload;
-  const variants = CONSISTENCY_VARIANTS[name] ?? { [DEFAULT_CONSISTENCY]: workload };
-  const variant = variants[consistency];
-  if (variant !== undefined) return variant;
-  throw unknownNameError(`${name} consistency model`, consistency, Object.keys(variants));
-}
-
-/**
- * Creates the system under test, resolving `bin` relative to `cwd`. Throws a TypeError if an option
- * is invalid.
- */
-export function systemFromOptions(options: MaelstromOptions, cwd: string): SystemUnderTest {
-  const { bin, nodeCount, nemesis, latency, args } = options;
-  const workload = workloadOf(options);
-  const nemeses = nemesis.map((name) => {
-    if (isNemesis(name)) return name;
-    throw unknownNameError('nemesis', name, NEMESES);
-  });
+/** Validates the options, resolving `bin` relative to `cwd`. Throws a TypeError if one is invalid. */
+export function definitionOf(options: MaelstromOptions, cwd: string): MaelstromDefinition {
+  const { bin, nemesis, flags, isRealTime = false, args } = options;
+  const workloadNames = Object.keys(WORKLOADS) as (keyof typeof WORKLOADS)[];
+  const createWorkload = WORKLOADS[requireKnown('workload', options.workload, workloadNames)];
+  const names = namesOf(options.nodes);
+  const settings = parseSettings(flags, names.length, ISOLATION_LEVELS);
+  const nemeses = nemesis.map((name) => requireKnown('nemesis', name, NEMESES));
   // Shells look up a name without a slash on PATH. Users often omit the "./", so try `cwd` first.
   const path = resolve(cwd, bin);
   const isPath = bin.includes('/') || existsSync(path);
   if (isPath && !existsSync(path))
     throw new TypeError(`--bin must name an existing file, but ${bin} was not found`);
-  return maelstromSystem({
+  return {
     name: formatMaelstromCommand(options),
-    workload,
-    nodes: nodeCount,
+    workload: createWorkload(settings),
+    names,
     nemeses,
-    command: { file: isPath ? path : bin, args },
-    latencyMs: latency,
-  });
+    command: { file: isPath ? path : bin, args, isRealTime },
+    settings,
+  };
 }
 
 /**
@@ -131,4 +118,4 @@ export function systemFromOptions(options: MaelstromOptions, cwd: string): Syste
  * line is invalid.
  */
 export const systemNamed = (name: string, cwd: string): SystemUnderTest =>
-  systemFromOptions(parseMaelstromCommand(name), cwd);
+  maelstromSystem(definitionOf(parseMaelstromCommand(name), cwd));

@@ -3,6 +3,7 @@
 
 import type { Operation } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
+import type { CompletedOperation } from './history.ts';
 import { completedOperations, possiblyAppliedOperations } from './history.ts';
 import { createWorkloadOperations } from './operations.ts';
 import { acceptAllModel } from './simple.ts';
@@ -10,26 +11,22 @@ import type { RunHistory, Workload } from './workload.ts';
 
 const sumOf = (numbers: readonly number[]): number =>
   numbers.reduce((sum, value) => sum + value, 0);
-const deltaOf = ({ delta }: Operation): number => Number(delta);
+const deltaOf = ({ input }: CompletedOperation): number => Number(input.delta);
 
 /**
  * Returns every valid final sum. An addition without a response may or may not have taken effect.
  */
 function possibleSums(sum: number, indeterminate: readonly number[]): ReadonlySet<number> {
-  let sums = new Set([sum]);
-  for (const delta of indeterminate) {
-    sums = new Set([...sums, ...[...sums].map((value) => value + delta)]);
-  }
+  const sums = new Set([sum]);
+  for (const delta of indeterminate) for (const value of Array.from(sums)) sums.add(value + delta);
   return sums;
 }
 
 function findWrongSum(run: RunHistory): CustomViolation | null {
+  if (!run.history.some(({ process }) => run.isFinalReader(process))) return null;
   const added = completedOperations(run, 'add');
-  const acknowledged = new Set(added.map(({ input }) => input));
-  const indeterminate = possiblyAppliedOperations(run, 'add').filter(
-    (input) => !acknowledged.has(input),
-  );
-  const sum = sumOf([...acknowledged].map(deltaOf));
+  const indeterminate = possiblyAppliedOperations(run, 'add').filter((add) => add.return === null);
+  const sum = sumOf(added.map(deltaOf));
   const sums = possibleSums(sum, indeterminate.map(deltaOf));
   const wrongRead = completedOperations(run, 'read').find(
     ({ process, output }) => run.isFinalReader(process) && !sums.has(output as number),
@@ -45,7 +42,7 @@ function findWrongSum(run: RunHistory): CustomViolation | null {
 }
 
 /** Creates a counter workload that adds integers from `minDelta` to `minDelta + 9`. */
-function counterWorkload(minDelta: number): Workload {
+export function counterWorkload(minDelta: number): Workload {
   return {
     model: acceptAllModel,
     property: 'eventual consistency',
@@ -58,10 +55,9 @@ function counterWorkload(minDelta: number): Workload {
       if (kind === 'add') return null;
       return Number.isInteger(value) ? value : undefined;
     },
+    isEventual: true,
+    toJepsen: ({ kind, delta }, output) => [kind, delta ?? output],
     finalReads: () => [{ kind: 'read' }],
     findViolation: findWrongSum,
   };
 }
-
-export const gCounter = counterWorkload(0);
-export const pnCounter = counterWorkload(-5);

@@ -1,6 +1,7 @@
 // The configuration of a system whose nodes implement the Maelstrom protocol.
 
 import type { Command } from './program.ts';
+import type { Settings } from './settings.ts';
 import type { Workload } from './workload.ts';
 
 /**
@@ -15,8 +16,8 @@ export interface MaelstromDefinition {
   readonly name: string;
   readonly workload: Workload;
   readonly command: Command;
-  readonly nodes: number;
+  /** The name of each node. */
+  readonly names: readonly string[];
   readonly nemeses: readonly Nemesis[];
-  /** The maximum extra message delay, which can reorder messages. Null selects the default. */
-  readonly latencyMs: number | null;
+  readonly settings: Settings;
 }

@@ -9,31 +9,28 @@ export interface CompletedOperation {
   readonly output: unknown;
   readonly process: number;
   readonly node: string;
+  /** The indexes of the invocation and the response in the history. `return` is null without one. */
+  readonly call: number;
+  readonly return: number | null;
   /** The operation's index in `operationsOf(history)`. */
   readonly index: number;
 }
 
-/** Returns the successful operations of one kind, in invocation order. */
-export function completedOperations(
+/**
+ * Returns the operations of one kind that may have taken effect, including those without a
+ * response, in invocation order.
+ */
+export function possiblyAppliedOperations(
   { history, nodeOf }: RunHistory,
   kind: string,
 ): CompletedOperation[] {
-  return operationsOf<Operation, unknown>(history).flatMap((operation, index) => {
-    const { input, process } = operation;
-    if (input.kind !== kind || !('output' in operation)) return [];
-    return [{ input, output: operation.output, process, node: nodeOf(process), index }];
-  });
+  return operationsOf<Operation, unknown>(history).flatMap((operation, index) =>
+    operation.input.kind === kind
+      ? [{ output: undefined, ...operation, node: nodeOf(operation.process), index }]
+      : [],
+  );
 }
 
-/**
- * Returns the operations of one kind that may have taken effect, including those without a
- * response.
- */
-export function possiblyAppliedOperations(
-  { history }: RunHistory,
-  kind: string,
-): readonly Operation[] {
-  return operationsOf<Operation, unknown>(history)
-    .map(({ input }) => input)
-    .filter((input) => input.kind === kind);
-}
+/** Returns the successful operations of one kind, in invocation order. */
+export const completedOperations = (run: RunHistory, kind: string): CompletedOperation[] =>
+  possiblyAppliedOperations(run, kind).filter((operation) => operation.return !== null);

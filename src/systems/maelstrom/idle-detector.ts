@@ -84,6 +84,26 @@ function futexTimeoutMs(
   return time - (isWallClock ? Date.now() : monotonicMs());
 }
 
+/** Returns the timeout in milliseconds from a line of a `syscall` file, or null if the thread is busy. */
+function timeoutOf(pid: number, line: string, syscalls: BlockingSyscalls): number | null {
+  const [name = '', ...args] = line.split(' ');
+  if (!/^\d/.test(name)) return null;
+  const call = Number(name);
+  if (syscalls.withoutTimeout.includes(call)) return Infinity;
+  if (call === syscalls.futex) return futexTimeoutMs(pid, args);
+  const ms = syscalls.timeoutMsIndex[call];
+  if (ms !== undefined) {
+    const timeoutMs = Number(args[ms]) | 0;
+    return timeoutMs < 0 ? Infinity : timeoutMs;
+  }
+  const address = syscalls.timeoutPointerIndex[call];
+  if (address === undefined) return null;
+  if (Number(args[address]) === 0) return Infinity;
+  const time = readTime(pid, args[address] ?? '0');
+  const isAbsolute = call === syscalls.clockSleep && Number(args[1]) === TIMER_ABSTIME;
+  return isAbsolute ? time - monotonicMs() : time;
+}
+
 /** An open /proc file of a thread. Each read returns the current contents. */
 class ProcFile {
   static readonly #buffer = Buffer.alloc(256);
@@ -105,6 +125,7 @@ class ProcFile {
 
 interface Thread {
   readonly pid: number;
+  readonly id: number;
   readonly syscall: ProcFile;
   readonly state: ProcFile;
   readonly schedule: ProcFile;
@@ -132,8 +153,13 @@ function threadsOrEmpty(threads: () => Thread[]): Thread[] {
 
 /** Inspects the threads of a process and its descendants to determine whether all are blocked. */
 export class IdleDetector {
+  /** The Go process whose clock linlab controls, if any. */
+  goPid: number | null = null;
+  /** The thread of that process that waits for the next timer, and its timeout, when last idle. */
+  goTimer: { readonly thread: number; readonly ms: number } | null = null;
   readonly #pid: number;
   readonly #threads = new Map<string, Thread>();
+  #goThreads: readonly Thread[] = [];
   /**
    * The non-main threads at the last full scan, and how many times they had been scheduled in
    * total. Null unless all were blocked without a timeout.
@@ -155,11 +181,12 @@ export class IdleDetector {
    */
   idleForMs(virtualTimePid: number): number | null {
     const syscalls = BLOCKING_SYSCALLS[process.arch];
+    if (syscalls !== undefined && this.goPid !== null) return this.#inspectGo(this.goPid, syscalls);
     const mainThread = this.#thread(this.#pid, String(this.#pid));
     // Check the main thread first, because it is the most likely to be busy.
     const fields = readStatFields(mainThread.state);
     if (syscalls === undefined || fields[STATE] !== 'S') return null;
-    const ms = this.#readTimeoutMs(mainThread, syscalls);
+    const ms = timeoutOf(this.#pid, mainThread.syscall.read(), syscalls);
     if (ms === null) return null;
     const ownMs = this.#pid === virtualTimePid ? Infinity : ms;
     const areOthersIdle = this.#haveOthersStayedIdle(mainThread, Number(fields[THREADS]));
@@ -167,6 +194,38 @@ export class IdleDetector {
       ? ownMs
       : this.#scanAllThreads(mainThread, syscalls, virtualTimePid);
     return wakesMs !== null && wakesMs > HOUSEKEEPING_MS ? Infinity : wakesMs;
+  }
+
+  /**
+   * Returns Infinity if the Go runtime has no runnable goroutine, and otherwise null. The second
+   * thread is the runtime's monitor, which polls in real time. It may be about to wake another
+   * thread, so it must be asleep once while the others are. Other threads sleep briefly while they
+   * wait for each other, so only a wait in `epoll` counts as a timer.
+   */
+  #inspectGo(pid: number, syscalls: BlockingSyscalls): number | null {
+    const threads = this.#goThreads.toSpliced(1, 1);
+    const schedules = threads.map(({ schedule }) => schedule.read());
+    const [, monitor] = this.#goThreads;
+    if ((monitor !== undefined && !isAsleep(monitor)) || !threads.every(isAsleep)) return null;
+    let timer: IdleDetector['goTimer'] = null;
+    for (const thread of threads) {
+      const call = thread.syscall.read();
+      const ms = timeoutOf(pid, call, syscalls);
+      if (ms === Infinity) continue;
+      if (ms === null || ms === 0 || !(parseInt(call, 10) in syscalls.timeoutMsIndex)) return null;
+      if (ms < (timer?.ms ?? Infinity)) timer = { thread: thread.id, ms };
+    }
+    const count = Number(readStatFields(this.#thread(pid, String(pid)).state)[THREADS]);
+    if (count !== this.#goThreads.length) {
+      const ids = readdirSync(`/proc/${String(pid)}/task`);
+      this.#goThreads = ids.map((id) => this.#thread(pid, id));
+      return null;
+    }
+    // The kernel updates a thread's run time when it blocks. If no run time changed, all threads
+    // were blocked at the same moment.
+    if (threads.some(({ schedule }, nth) => schedule.read() !== schedules[nth])) return null;
+    this.goTimer = timer;
+    return Infinity;
   }
 
   /**
@@ -201,7 +260,7 @@ export class IdleDetector {
     let wakesMs = Infinity;
     let areIdle = true;
     for (const thread of threads) {
-      const ms = this.#readTimeoutMs(thread, syscalls);
+      const ms = timeoutOf(thread.pid, thread.syscall.read(), syscalls);
       if (ms === null) return null;
       if (thread.pid !== virtualTimePid) wakesMs = Math.min(wakesMs, ms);
       if (thread === mainThread) continue;
@@ -235,30 +294,10 @@ export class IdleDetector {
         state: openFile('stat'),
         schedule: openFile('schedstat'),
       };
-      thread = { pid, ...files, children };
+      thread = { pid, id: Number(id), ...files, children };
       this.#threads.set(id, thread);
     }
     return thread;
-  }
-
-  /** Returns the timeout of a blocked thread in milliseconds, or null if the thread is busy. */
-  #readTimeoutMs({ pid, syscall }: Thread, syscalls: BlockingSyscalls): number | null {
-    const [name = '', ...args] = syscall.read().split(' ');
-    if (!/^\d/.test(name)) return null;
-    const call = Number(name);
-    if (syscalls.withoutTimeout.includes(call)) return Infinity;
-    if (call === syscalls.futex) return futexTimeoutMs(pid, args);
-    const ms = syscalls.timeoutMsIndex[call];
-    if (ms !== undefined) {
-      const timeoutMs = Number(args[ms]) | 0;
-      return timeoutMs < 0 ? Infinity : timeoutMs;
-    }
-    const address = syscalls.timeoutPointerIndex[call];
-    if (address === undefined) return null;
-    if (Number(args[address]) === 0) return Infinity;
-    const time = readTime(pid, args[address] ?? '0');
-    const isAbsolute = call === syscalls.clockSleep && Number(args[1]) === TIMER_ABSTIME;
-    return isAbsolute ? time - monotonicMs() : time;
   }
 
   #closeAllExcept(kept: ReadonlySet<Thread>): void {

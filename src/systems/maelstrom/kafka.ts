@@ -1,173 +1,117 @@
-// The kafka workload: one log per key, in which each message has an offset. A message may take any
-// time to become visible, but a poll that returns a later message must not skip it.
+// The kafka workload: one log per key, in which each message has an offset. As in Maelstrom, a client
+// polls only from offset 0 or from just after a message that it has received, and commits only such
+// messages. Scenarios therefore name only the keys, and the client adds the offsets.
 
-import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { Operation } from '../../lab/run/operations.ts';
-import { completedOperations, possiblyAppliedOperations } from './history.ts';
+import type { JsonInteger } from './json.ts';
+import { fromBigInt, isInteger, isObject, toBigInt } from './json.ts';
+import type { Messages } from './kafka-check.ts';
+import { findKafkaViolation } from './kafka-check.ts';
+import { KeyPool, keyGroups } from './keys.ts';
 import { createWorkloadOperations } from './operations.ts';
+import type { Settings } from './settings.ts';
 import { acceptAllModel } from './simple.ts';
-import type { RunHistory, Workload } from './workload.ts';
+import type { ClientState, Workload } from './workload.ts';
 
-const KEYS = ['0', '1'] as const;
+const FINAL_POLL_KEYS = 8;
 
-type Entry = readonly [offset: number, message: unknown];
-type Messages = Readonly<Record<string, readonly Entry[]>>;
-type Offsets = Readonly<Record<string, number>>;
+const keysOf = ({ key, keys = [key] }: Operation): readonly string[] => keys as readonly string[];
 
-const START_OFFSETS: Offsets = Object.fromEntries(KEYS.map((key) => [key, 0]));
+const isEntry = (value: unknown): boolean => Array.isArray(value) && isInteger(value[0]);
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-const isEntry = (value: unknown): boolean => Array.isArray(value) && Number.isInteger(value[0]);
-
-const areMessages = (value: unknown): value is Messages =>
-  isObject(value) &&
-  Object.values(value).every((entries) => Array.isArray(entries) && entries.every(isEntry));
-
-interface Observation {
-  readonly key: string;
-  readonly offset: number;
-  readonly message: string;
-  readonly index: number;
-  readonly source: string;
+/** Maelstrom accepts null for an empty list, which is how Go encodes one. */
+function parseMessages(msgs: unknown): Messages | undefined {
+  if (!isObject(msgs)) return undefined;
+  const logs = Object.entries(msgs).map(([key, entries]) => [key, entries ?? []] as const);
+  const isValid = logs.every(([, entries]) => Array.isArray(entries) && entries.every(isEntry));
+  return isValid ? (Object.fromEntries(logs) as Messages) : undefined;
 }
 
-/** Collects every message and offset reported by a `send` or `poll` response. */
-function collectObservations(run: RunHistory): readonly Observation[] {
-  const sent = completedOperations(run, 'send').map(({ input, output, index, node }) => ({
-    key: String(input.key),
-    offset: Number(output),
-    message: JSON.stringify(input.msg),
-    index,
-    source: `${node} acknowledged`,
-  }));
-  const polled = completedOperations(run, 'poll').flatMap(({ output, index, node }) =>
-    Object.entries(output as Messages).flatMap(([key, entries]) =>
-      entries.map(([offset, message]) => ({
-        key,
-        offset,
-        message: JSON.stringify(message),
-        index,
-        source: `${node} returned`,
-      })),
-    ),
-  );
-  return [...sent, ...polled];
-}
-
-/**
- * Finds two messages with the same offset, a message with two offsets, or a message that was never
- * sent.
- */
-function findMisplacedMessage(
-  run: RunHistory,
-  observations: readonly Observation[],
-): CustomViolation | null {
-  const sentMessages = new Set(
-    possiblyAppliedOperations(run, 'send').map(
-      ({ key, msg }) => `${String(key)} ${JSON.stringify(msg)}`,
-    ),
-  );
-  const byOffset = new Map<string, Observation>();
-  const byMessage = new Map<string, Observation>();
-  for (const observation of observations) {
-    const { key, offset, message, index, source } = observation;
-    const description = `${source} message ${message} at offset ${String(offset)} of key ${key}`;
-    if (!sentMessages.has(`${key} ${message}`)) {
-      const sentence = `${description}, but no client sent that message to that key.`;
-      return { anomaly: 'invented-value', sentence, core: [index] };
-    }
-    const sameOffset = byOffset.get(`${key} ${String(offset)}`) ?? observation;
-    if (sameOffset.message !== message) {
-      const sentence = `${description}, but ${sameOffset.source} message ${sameOffset.message} at the same offset.`;
-      return { anomaly: 'reused-offset', sentence, core: [sameOffset.index, index] };
-    }
-    const sameMessage = byMessage.get(`${key} ${message}`) ?? observation;
-    if (sameMessage.offset !== offset) {
-      const sentence = `${description}, but ${sameMessage.source} the same message at offset ${String(sameMessage.offset)}.`;
-      return { anomaly: 'duplicate-message', sentence, core: [sameMessage.index, index] };
-    }
-    byOffset.set(`${key} ${String(offset)}`, observation);
-    byMessage.set(`${key} ${message}`, observation);
-  }
-  return null;
-}
-
-/** Finds a poll response whose offsets do not increase or start below the requested offset. */
-function findUnorderedOffsets(run: RunHistory): CustomViolation | null {
-  for (const { input, output, node, index } of completedOperations(run, 'poll')) {
-    for (const [key, entries] of Object.entries(output as Messages)) {
-      let minOffset = (input.offsets as Offsets)[key] ?? 0;
-      for (const [offset] of entries) {
-        if (offset < minOffset) {
-          const sentence = `${node} returned offset ${String(offset)} of key ${key}, but an offset of at least ${String(minOffset)} was expected.`;
-          return { anomaly: 'disordered-offsets', sentence, core: [index] };
-        }
-        minOffset = offset + 1;
+function newConsumer(): ClientState {
+  const lastOffsets = new Map<string, JsonInteger>();
+  return {
+    prepare(operation) {
+      if ('offsets' in operation || !['poll', 'commit_offsets'].includes(operation.kind))
+        return operation;
+      const keys = keysOf(operation);
+      const received = keys.filter((key) => lastOffsets.has(key));
+      if (operation.kind === 'commit_offsets' && received.length > 0) {
+        const offsets = Object.fromEntries(received.map((key) => [key, lastOffsets.get(key)]));
+        return { kind: 'commit_offsets', offsets };
       }
-    }
-  }
-  return null;
+      // A client with nothing to commit polls instead.
+      const next = (last?: JsonInteger): JsonInteger =>
+        last === undefined || operation.rewind === true ? 0 : fromBigInt(toBigInt(last) + 1n);
+      const offsets = Object.fromEntries(keys.map((key) => [key, next(lastOffsets.get(key))]));
+      return { kind: 'poll', offsets };
+    },
+    observe({ kind }, output) {
+      let hasAdvanced = false;
+      for (const [key, entries] of kind === 'poll' ? Object.entries(output as Messages) : []) {
+        const [last, previous] = [entries.at(-1)?.[0], lastOffsets.get(key)];
+        if (last === undefined) continue;
+        hasAdvanced ||= previous === undefined || toBigInt(last) > toBigInt(previous);
+        lastOffsets.set(key, last);
+      }
+      return hasAdvanced;
+    },
+  };
 }
 
-/** Finds a message that a node's final poll skips while returning a later message. */
-function findLostMessage(
-  run: RunHistory,
-  observations: readonly Observation[],
-): CustomViolation | null {
-  for (const { process, output, node, index } of completedOperations(run, 'poll')) {
-    if (!run.isFinalReader(process)) continue;
-    for (const [key, entries] of Object.entries(output as Messages)) {
-      const offsets = new Set(entries.map(([offset]) => offset));
-      const last = Math.max(-1, ...offsets);
-      const missing = observations.find(
-        (observation) =>
-          observation.key === key && observation.offset < last && !offsets.has(observation.offset),
-      );
-      if (missing === undefined) continue;
-      const { source, message, offset } = missing;
-      const sentence = `${source} message ${message} at offset ${String(offset)} of key ${key}, but the final poll of ${node} skipped it and returned offset ${String(last)}.`;
-      return { anomaly: 'lost-value', sentence, core: [missing.index, index] };
-    }
-  }
-  return null;
-}
-
-export const kafka: Workload = {
-  model: acceptAllModel,
-  property: 'the guarantees of a Kafka log',
-  operations: createWorkloadOperations(
+export function kafka({ keyCount, writesPerKeyMax }: Settings): Workload {
+  const slots = Array.from({ length: keyCount ?? 2 }, (_, slot) => String(slot));
+  const someKeys = (seed: number): readonly unknown[] =>
+    seed % 3 === 0 ? [slots[(seed >>> 2) % slots.length]] : slots;
+  const operations = createWorkloadOperations(
     {
-      send: (seed, nth) => ({ key: KEYS[seed % KEYS.length], msg: nth }),
-      poll: (seed) => ({ offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >>> 2) % 4 } }),
-      commit_offsets: (seed) => ({
-        offsets: { [KEYS[seed % KEYS.length] ?? '0']: (seed >>> 2) % 4 },
-      }),
-      list_committed_offsets: () => ({ keys: KEYS }),
+      send: (seed, nth) => ({ key: slots[seed % slots.length], msg: nth }),
+      poll: (seed) => ({ keys: someKeys(seed), ...(seed % 5 === 0 ? { rewind: true } : {}) }),
+      commit_offsets: (seed) => ({ keys: someKeys(seed) }),
+      list_committed_offsets: () => ({ keys: slots }),
     },
     ['poll', 'list_committed_offsets'],
-  ),
-  request: ({ kind, ...args }: Operation) => ({ type: kind, ...args }),
-  parseReply({ kind }, { offset, offsets, msgs }) {
-    switch (kind) {
-      case 'send':
-        return Number.isInteger(offset) ? offset : undefined;
-      case 'poll':
-        return areMessages(msgs) ? msgs : undefined;
-      case 'list_committed_offsets':
-        return isObject(offsets) ? offsets : undefined;
-      default:
-        return null;
-    }
-  },
-  finalReads: () => [{ kind: 'poll', offsets: START_OFFSETS }],
-  findViolation(run) {
-    const observations = collectObservations(run);
-    return (
-      findMisplacedMessage(run, observations) ??
-      findUnorderedOffsets(run) ??
-      findLostMessage(run, observations)
-    );
-  },
-};
+  );
+  return {
+    model: acceptAllModel,
+    property: 'the guarantees of a Kafka log',
+    operations: {
+      ...operations,
+      // A scenario may also give explicit offsets.
+      problemWith: (operation) =>
+        isObject(operation.offsets) && /^(poll|commit_offsets)$/.test(operation.kind)
+          ? null
+          : operations.problemWith({ rewind: false, ...operation }),
+    },
+    assignKeys() {
+      const pool = new KeyPool(slots.length, writesPerKeyMax);
+      return (operation) =>
+        operation.kind === 'send'
+          ? { ...operation, key: String(pool.use(operation.key, true)) }
+          : { ...operation, keys: keysOf(operation).map((slot) => String(pool.use(slot, false))) };
+    },
+    newClient: newConsumer,
+    request: ({ kind, ...args }) => ({ type: kind, ...args }),
+    parseReply({ kind }, { offset, offsets, msgs }) {
+      if (kind === 'send') return isInteger(offset) ? offset : undefined;
+      if (kind === 'poll') return parseMessages(msgs);
+      if (kind === 'commit_offsets') return null;
+      return isObject(offsets) && Object.values(offsets).every(isInteger) ? offsets : undefined;
+    },
+    isEventual: true,
+    finalReads: (invoked) =>
+      keyGroups(
+        invoked.filter(({ kind }) => kind === 'send').flatMap(keysOf),
+        FINAL_POLL_KEYS,
+      ).flatMap((keys) => [
+        { kind: 'poll', keys },
+        { kind: 'list_committed_offsets', keys },
+      ]),
+    findViolation: findKafkaViolation,
+    toJepsen({ kind, key, msg, offsets, keys }, output) {
+      if (kind === 'send')
+        return [kind, [[':send', key, output === undefined ? msg : [output, msg]]]];
+      if (kind === 'poll') return [kind, [output === undefined ? [':poll'] : [':poll', output]]];
+      return [kind.replaceAll('_', '-'), output ?? offsets ?? keys];
+    },
+  };
+}

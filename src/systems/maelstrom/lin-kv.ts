@@ -3,14 +3,18 @@
 
 import { kvModel } from 'linlab/porcupine';
 import type { AnyModel, Operation, ValueArguments } from '../../lab/run/operations.ts';
+import { formatJson } from './json.ts';
+import { KeyPool } from './keys.ts';
 import { createWorkloadOperations } from './operations.ts';
 import { ERROR } from './services.ts';
+import type { Settings } from './settings.ts';
 import type { Workload } from './workload.ts';
 
-const KEYS = ['0', '1'] as const;
+/** Short histories per key keep the linearizability check fast. */
+const WRITES_PER_KEY = 32;
 
 /** No operation writes a value this large. */
-const NEVER_WRITTEN = '100000';
+const NEVER_WRITTEN = '1000000';
 
 const VALUE_ARGUMENTS: Readonly<Record<string, ValueArguments>> = {
   put: { written: 'value' },
@@ -22,20 +26,20 @@ const VALUE_ARGUMENTS: Readonly<Record<string, ValueArguments>> = {
  */
 const textOf = (value: unknown): string | null => {
   if (value === null || typeof value === 'string') return value;
-  return JSON.stringify(value);
+  return formatJson(value);
 };
 
 const numberOf = (text: unknown): number => Number(text);
 
-export const linKv: Workload = {
+export const linKv = ({ keyCount, latencyMs }: Settings): Workload => ({
   model: kvModel as unknown as AnyModel,
   operations: {
     ...createWorkloadOperations({
-      get: (seed) => ({ key: KEYS[seed % KEYS.length] }),
+      get: (seed) => ({ key: String(seed % (keyCount ?? 2)) }),
       // Each value is written only once, so that each value read can be traced to one write.
-      put: (seed, nth) => ({ key: KEYS[seed % KEYS.length], value: String(nth) }),
+      put: (seed, nth) => ({ key: String(seed % (keyCount ?? 2)), value: String(nth) }),
       cas: (seed, nth) => ({
-        key: KEYS[seed % KEYS.length],
+        key: String(seed % (keyCount ?? 2)),
         from: NEVER_WRITTEN,
         to: String(nth),
       }),
@@ -63,4 +67,18 @@ export const linKv: Workload = {
   finalReads(operations: readonly Operation[]) {
     return [...new Set(operations.map(({ key }) => key))].map((key) => ({ kind: 'get', key }));
   },
-};
+  timeoutMs: Math.max(1000, 10 * (latencyMs ?? 0)),
+  assignKeys() {
+    const pool = new KeyPool(keyCount ?? 2, WRITES_PER_KEY);
+    return (operation) => ({
+      ...operation,
+      key: String(pool.use(operation.key, operation.kind !== 'get')),
+    });
+  },
+  toJepsen({ kind, key, value, from, to }, output) {
+    if (kind === 'put') return ['write', [numberOf(key), numberOf(value)]];
+    if (kind === 'cas') return ['cas', [numberOf(key), [numberOf(from), numberOf(to)]]];
+    const isNumber = typeof output === 'string' && /^-?\d+$/.test(output);
+    return ['read', [numberOf(key), isNumber ? numberOf(output) : output]];
+  },
+});

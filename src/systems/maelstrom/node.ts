@@ -2,18 +2,19 @@
 // process.
 
 import { HostError } from '../../lab/run/system.ts';
-import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
+import type { LogLine } from '../../lab/run/log.ts';
 import type { Message } from './message.ts';
 import { readMessage } from './message.ts';
+import { describeLog, readLog } from './node-log.ts';
 import type { Program } from './program.ts';
-import { yieldToEventLoop } from './program.ts';
+import { BusyError, yieldToEventLoop } from './program.ts';
 import type { Sandbox } from './process-pool.ts';
 
-/** The time limit for a node's response to `init`, as in Maelstrom. */
-const INIT_TIMEOUT_MS = 10_000;
+/** A node in real time is checked for having no timer left, at an interval that doubles in this range. */
+const INSPECTION_MS = { min: 5, max: 500 } as const;
 
-/** The client that sends `init` and `topology` messages. It performs no workload operations. */
-export const SETUP_CLIENT = `c${String(FIRST_PROBE_PROCESS - 1)}`;
+/** The most log output that one step of a traced run records. */
+const STEP_LOG_BYTES = 2 ** 14;
 
 /** Ends a run because a node exited unexpectedly or violated the protocol. */
 export class NodeError extends Error {
@@ -26,23 +27,32 @@ export class NodeError extends Error {
   }
 }
 
+/** A node answers `init`, waits for the other nodes to do so, and then answers the setup message. */
+type Stage = 'init' | 'initialized' | 'setup' | 'ready';
+
 export class Node {
   readonly id: number;
   readonly name: string;
   readonly #sandbox: Sandbox;
+  stage: Stage = 'init';
   isDown = false;
   isPaused = false;
   restarts = 0;
   /** The virtual time of the node's next timer, or Infinity if it has none. */
   alarmMs = Infinity;
-  /**
-   * The `performance.now()` time of the node's next real-time timer, or Infinity if it has none.
-   */
-  wakesAtMs = Infinity;
+  /** Whether the node has a timer that linlab does not control. */
+  isInRealTime = false;
+  /** The number of messages that the node has sent to nodes and services, by type. */
+  readonly sentCounts = new Map<string, number>();
+  /** The number of messages that the node has sent to other nodes. */
+  peerMessages = 0;
+  #inspectedAtMs = 0;
+  #inspectionMs: number = INSPECTION_MS.min;
+  #logOffset = 0;
 
-  constructor(id: number, sandbox: Sandbox) {
+  constructor(id: number, name: string, sandbox: Sandbox) {
     this.id = id;
-    this.name = `n${String(id)}`;
+    this.name = name;
     this.#sandbox = sandbox;
   }
 
@@ -50,89 +60,76 @@ export class Node {
     return this.#sandbox.program;
   }
 
-  /** Seeds the node's random number generator and sends the `init` message. */
-  async sendInit(names: readonly string[], seed: number, nowMs: number): Promise<void> {
-    const body = { type: 'init', msg_id: 1, node_id: this.name, node_ids: names };
-    // Let the program finish loading before reseeding, so that the random numbers it uses while
-    // loading do not depend on timing.
-    await this.program.settle();
-    this.program.seed(seed);
-    await this.program.settle();
-    this.program.writeLine(JSON.stringify({ src: SETUP_CLIENT, dest: this.name, body }), nowMs);
-  }
-
-  /**
-   * Waits for `init_ok` and returns the other messages that the node has sent. `advanceTo` advances
-   * virtual time for nodes that poll their input on a timer. Throws a HostError if the node fails
-   * to initialize.
-   */
-  async untilReady(advanceTo: (ms: number) => number): Promise<readonly Message[]> {
-    const messages: Message[] = [];
-    const deadlineMs = performance.now() + INIT_TIMEOUT_MS;
-    while (!messages.some(({ body }) => body.type === 'init_ok')) {
-      if (this.program.exitReason !== null)
-        throw this.#startupError(`exited ${this.program.exitReason}`);
-      if (performance.now() > deadlineMs) {
-        const seconds = String(INIT_TIMEOUT_MS / 1000);
-        throw this.#startupError(
-          `did not respond to \`init\` with \`init_ok\` within ${seconds} s. Print one message per line and flush stdout after each message`,
-        );
-      }
-      await this.program.settle();
-      messages.push(...this.#readMessages((text) => this.#startupError(text)));
-      if (messages.length > 0) continue;
-      const { alarmMs } = this.program;
-      if (alarmMs !== null && alarmMs < Infinity) this.program.wake(advanceTo(alarmMs));
-      // Yield to the event loop, so that a pending exit event is delivered.
-      else await new Promise((resume) => setTimeout(resume, 1));
-    }
-    messages.push(...(await this.settle()));
-    return messages.filter(({ dest }) => dest !== SETUP_CLIENT);
-  }
-
-  #startupError(reason: string): HostError {
-    return new HostError('start', `node ${this.name} ${reason}\n${this.program.describeStderr()}`);
+  get isActive(): boolean {
+    return !this.isDown && !this.isPaused;
   }
 
   /**
    * Waits until the node is idle and returns the messages it has sent. Throws a NodeError if the
-   * node exited or printed an invalid message.
+   * node exited or printed an invalid message, and a HostError if it does not become idle.
    */
   async settle(): Promise<readonly Message[]> {
-    await this.program.settle();
+    try {
+      await this.program.settle();
+    } catch (error) {
+      if (!(error instanceof BusyError)) throw error;
+      throw new HostError('timeout', this.describe(error.message));
+    }
     // Yield to the event loop, so that a pending exit event is delivered.
     if (this.program.group === null) await yieldToEventLoop();
+    return this.#takeMessages();
+  }
+
+  /** Like `settle`, but for a node in real time, and without waiting. */
+  poll(): readonly Message[] {
+    const inspects = performance.now() - this.#inspectedAtMs > this.#inspectionMs;
+    if (inspects) {
+      this.#inspectedAtMs = performance.now();
+      this.#inspectionMs = Math.min(2 * this.#inspectionMs, INSPECTION_MS.max);
+    }
+    return this.program.poll(inspects) || inspects ? this.#takeMessages() : [];
+  }
+
+  #takeMessages(): Message[] {
     const { exitReason, alarmMs, wakesInMs } = this.program;
-    if (exitReason !== null) throw this.#error('node-crash', `exited unexpectedly ${exitReason}`);
-    this.alarmMs = alarmMs ?? Infinity;
-    this.wakesAtMs = performance.now() + wakesInMs;
-    return this.#readMessages((text) => this.#error('protocol-error', text));
-  }
-
-  #error(anomaly: NodeError['anomaly'], reason: string): NodeError {
-    return new NodeError(anomaly, `${this.name} ${reason}; ${this.program.describeStderr()}`);
-  }
-
-  #readMessages(createError: (text: string) => Error): Message[] {
-    return this.program.readLines().map((line) => {
+    if (exitReason !== null) {
+      const verb = this.stage === 'init' ? 'exited' : 'exited unexpectedly';
+      throw this.error('node-crash', `${verb} ${exitReason}`);
+    }
+    this.alarmMs = alarmMs;
+    this.isInRealTime = wakesInMs < Infinity;
+    if (!this.isInRealTime) this.#inspectionMs = INSPECTION_MS.min;
+    return this.program.takeLines().map((line) => {
       const message = readMessage(line);
-      if (typeof message === 'string') throw createError(message);
+      if (typeof message === 'string') throw this.error('protocol-error', message);
       return message;
     });
   }
 
-  send(message: Message, nowMs: number): void {
-    this.program.writeLine(JSON.stringify(message), nowMs);
+  /** Completes a sentence about the node, and appends the relevant part of its log. */
+  describe(predicate: string): string {
+    return `${this.name} ${predicate}; ${describeLog(this.program.logPath)}`;
+  }
+
+  error(anomaly: NodeError['anomaly'], predicate: string): NodeError {
+    return new NodeError(anomaly, this.describe(predicate));
+  }
+
+  /** Returns the lines that the node has logged since the previous call. */
+  takeLog(atMs: number): LogLine[] {
+    const { text, end } = readLog(this.program.logPath, STEP_LOG_BYTES, this.#logOffset);
+    this.#logOffset = end;
+    return (text.match(/.+/g) ?? []).map((line) => ({ replica: this.id, atMs, text: line }));
   }
 
   async crash(): Promise<void> {
     this.isDown = true;
-    this.alarmMs = this.wakesAtMs = Infinity;
     await this.program.kill();
   }
 
   restart(): void {
     this.isDown = false;
+    this.stage = 'init';
     this.restarts++;
     this.#sandbox.restart();
   }

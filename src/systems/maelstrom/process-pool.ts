@@ -6,8 +6,9 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Watchdog } from '../../platform/watchdog.ts';
+import { createPipeSource } from './output-pipe.ts';
 import type { Command } from './program.ts';
-import { Program, yieldToEventLoop } from './program.ts';
+import { BusyError, Program, yieldToEventLoop } from './program.ts';
 
 type StartProgram = (path: string, seed: number) => Program;
 
@@ -53,12 +54,17 @@ export class Sandbox {
     const { program, path } = this;
     // The virtual clock's preload script implements reloading, so a process without that script
     // cannot reload.
-    if (program.alarmMs === null) return false;
+    if (!program.hasPreload) return false;
     for (const name of readdirSync(path)) rmSync(join(path, name), { recursive: true });
     this.isReused = true;
     this.#restarts = 0;
     program.reload(this.#seed);
-    await program.settle();
+    try {
+      await program.settle();
+    } catch (error) {
+      if (error instanceof BusyError) return false;
+      throw error;
+    }
     // Yield to the event loop, so that a pending exit event is delivered.
     await yieldToEventLoop();
     return program.group !== null;
@@ -69,21 +75,24 @@ export class ProcessPool {
   readonly #command: Command;
   readonly #directory = mkdtempSync(join(tmpdir(), 'linlab-maelstrom-'));
   readonly #watchdog = new Watchdog(this.#directory);
+  readonly #openPipe = createPipeSource(this.#directory);
   readonly #sandboxes = new Set<Sandbox>();
   #ready: Sandbox[] = [];
   #count = 0;
   /** Whether processes may be reused between runs. */
   #canReuse = true;
+  /** Only a program with virtual time may wait for its run, because no timer fires meanwhile. */
+  #canStartEarly = false;
 
   constructor(command: Command) {
     this.#command = command;
   }
 
-  /** Returns `size` sandboxes. If reuse is disabled, also starts the processes for the next run. */
+  /** Returns `size` sandboxes. If reuse is disabled, may also start the processes for the next run. */
   take(size: number): readonly Sandbox[] {
     this.#fill(size);
     const taken = this.#ready.splice(0, size);
-    if (!this.#canReuse) this.#fill(size);
+    if (!this.#canReuse && this.#canStartEarly) this.#fill(size);
     return taken;
   }
 
@@ -103,7 +112,8 @@ export class ProcessPool {
 
   #createSandbox(node: number): Sandbox {
     const onChange = (): void => this.#updateWatchdog();
-    const start: StartProgram = (path, seed) => new Program(this.#command, path, seed, onChange);
+    const start: StartProgram = (path, seed) =>
+      new Program(this.#command, path, seed, this.#openPipe(), onChange);
     const sandbox = new Sandbox(
       join(this.#directory, String(this.#count++)),
       node,
@@ -125,6 +135,7 @@ export class ProcessPool {
    * only if `isComplete` is true, meaning that the run finished and all nodes are idle.
    */
   async release(sandboxes: readonly Sandbox[], isComplete: boolean): Promise<void> {
+    if (isComplete) this.#canStartEarly = sandboxes.every(({ program }) => program.hasPreload);
     for (const sandbox of sandboxes) {
       if (!isComplete || !this.#canReuse || this.#ready.length >= sandboxes.length) continue;
       if (await sandbox.reload()) this.#ready.push(sandbox);
@@ -138,7 +149,7 @@ export class ProcessPool {
     await Promise.all(sandboxes.map(({ program }) => program.kill()));
     for (const sandbox of sandboxes) {
       this.#sandboxes.delete(sandbox);
-      for (const extension of ['', '.out', '.err', '.clock']) {
+      for (const extension of ['', '.err', '.clock']) {
         rmSync(sandbox.path + extension, { recursive: true, force: true });
       }
     }

@@ -1,12 +1,10 @@
-// Controls the process of one Maelstrom node. The node prints one message per line to stdout, which
-// is redirected to a file. Once the process is idle, that file contains all its output.
+// Controls the process of one Maelstrom node: its input and output, its virtual clock, and waiting
+// until it is idle.
 
 import {
   closeSync,
-  fstatSync,
   mkdirSync,
   openSync,
-  readFileSync,
   readSync,
   truncateSync,
   writeFileSync,
@@ -15,8 +13,8 @@ import {
 import { delimiter } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { HostError } from '../../lab/run/system.ts';
-import { lastLinesOf } from '../../platform/group.ts';
+import { GoClock } from './go-clock.ts';
+import type { OutputPipe } from './output-pipe.ts';
 import { IdleDetector, canDetectIdle } from './idle-detector.ts';
 import { clockScript } from './clock-script.ts';
 import { Child } from '../../platform/child.ts';
@@ -29,6 +27,15 @@ const PYTHON = pathOf('python');
 
 /** A node that stays busy with one message for longer than this is considered stuck. */
 const BUSY_MS_MAX = 10_000;
+
+/** The most that a node may print in response to one message. */
+const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
+
+/** No pipe is smaller. After a read of this size, the node may have been waiting for free space. */
+const PIPE_BYTES_MIN = 4096;
+
+/** After each message, this many of a Python node's short waits last no longer than requested. */
+const PROMPT_WAKES = 4;
 
 /** The minimum and maximum intervals for polling a busy node. */
 const POLL_MS_MIN = 0.05;
@@ -56,64 +63,86 @@ export const yieldToEventLoop = (): Promise<void> => new Promise((done) => setIm
 export interface Command {
   readonly file: string;
   readonly args: readonly string[];
+  /** If true, the program gets no virtual clock. Default: `false`. */
+  readonly isRealTime?: boolean;
 }
+
+/** Thrown if a process does not become idle. The message continues a sentence about the node. */
+export class BusyError extends Error {}
 
 /** One-byte commands sent over the control pipe to a process that uses virtual time. */
 const CONTROL_CODES = { wake: '.', seed: 's', reload: 'a' } as const;
 
 /** The byte offsets of the fields in a node's clock file, and the file's total size. */
-const CLOCK_FILE = { now: 0, seed: 8, wake: 16, pid: 24, size: 32 } as const;
+const CLOCK_FILE = { now: 0, seed: 8, wake: 16, pid: 24, promptWake: 32, size: 40 } as const;
+
+function environmentFor({ isRealTime = false }: Command, path: string): NodeJS.ProcessEnv {
+  if (isRealTime) return process.env;
+  const options = process.env.NODE_OPTIONS ?? '';
+  return {
+    ...process.env,
+    NODE_OPTIONS: `${options} --v8-pool-size=1 --require ${JSON.stringify(CLOCK)}`.trim(),
+    LINLAB_CLOCK: `${path}.clock`,
+    LINLAB_CLOCK_SCRIPT: clockScript(),
+    PYTHONPATH: [PYTHON, process.env.PYTHONPATH ?? []].flat().join(delimiter),
+    // Make the iteration order of Python sets deterministic.
+    PYTHONHASHSEED: '0',
+    // With one processor, goroutines wait behind a blocked read of stdin while the process looks
+    // idle. With many, there are more threads to inspect.
+    GOMAXPROCS: '2',
+    // Loading extra certificates would dominate Node.js startup time, and nodes communicate only
+    // with linlab.
+    NODE_EXTRA_CA_CERTS: '',
+  };
+}
 
 export class Program {
   /** Milliseconds until the process's next real-time timer, or Infinity if it has none. */
   wakesInMs = Infinity;
+  /** The file that receives stderr. */
+  readonly logPath: string;
   readonly #child: Child;
   readonly #idleDetector: IdleDetector | null;
-  readonly #path: string;
-  readonly #output: number;
+  readonly #output: OutputPipe;
   readonly #clock: number;
   readonly #number = new Float64Array(1);
   readonly #bytes = Buffer.from(this.#number.buffer);
-  #readOffset = 0;
-  #partialLine = '';
+  #goClock: GoClock | null = null;
+  #nowMs = 0;
+  #promptWakes = 0;
   #areFilesClosed = false;
 
   /**
-   * Starts the process in the directory `path`. Its output files are created next to that
+   * Starts the process in the directory `path`. Its other files are created next to that
    * directory. `seed` determines the random numbers used while the program loads. `onExit` is
    * called when the process exits.
    */
-  constructor({ file, args }: Command, path: string, seed: number, onExit: () => void) {
-    this.#path = path;
+  constructor(
+    command: Command,
+    path: string,
+    seed: number,
+    output: OutputPipe,
+    onExit: () => void,
+  ) {
     mkdirSync(path, { recursive: true });
     writeFileSync(`${path}.clock`, new Uint8Array(CLOCK_FILE.size));
     this.#clock = openSync(`${path}.clock`, 'r+');
     this.#write(CLOCK_FILE.seed, seed);
-    this.#output = openSync(`${path}.out`, 'a+');
-    this.#readOffset = fstatSync(this.#output).size;
-    const errors = openSync(`${path}.err`, 'a');
-    const options = process.env.NODE_OPTIONS ?? '';
-    this.#child = new Child(file, args, {
+    this.#output = output;
+    this.logPath = `${path}.err`;
+    const errors = openSync(this.logPath, 'a');
+    this.#child = new Child(command.file, command.args, {
       onExit,
       cwd: path,
-      stdio: ['pipe', this.#output, errors, 'pipe'],
+      stdio: ['pipe', output.writeEnd, errors, 'pipe'],
       detached: true,
-      env: {
-        ...process.env,
-        NODE_OPTIONS: `${options} --v8-pool-size=1 --require ${JSON.stringify(CLOCK)}`.trim(),
-        LINLAB_CLOCK: `${path}.clock`,
-        LINLAB_CLOCK_SCRIPT: clockScript(),
-        PYTHONPATH: [PYTHON, process.env.PYTHONPATH ?? []].flat().join(delimiter),
-        // Make the iteration order of Python sets deterministic.
-        PYTHONHASHSEED: '0',
-        // Loading extra certificates would dominate Node.js startup time, and nodes communicate
-        // only with linlab.
-        NODE_EXTRA_CA_CERTS: '',
-      },
+      env: environmentFor(command, path),
     });
     closeSync(errors);
+    closeSync(output.writeEnd);
     const { pid } = this.#child;
-    this.#idleDetector = pid === null || !canDetectIdle ? null : new IdleDetector(pid);
+    const isDetectable = pid !== null && canDetectIdle && command.isRealTime !== true;
+    this.#idleDetector = isDetectable ? new IdleDetector(pid) : null;
   }
 
   /** The process group ID, or null if the process has exited. */
@@ -126,19 +155,30 @@ export class Program {
     return this.#child.unexpectedExit;
   }
 
-  /**
-   * Reseeds the random number generator that linlab installed, if any. Await `settle()` before
-   * sending the first message.
-   */
-  seed(seed: number): void {
-    this.#write(CLOCK_FILE.seed, seed);
-    this.#sendControl('seed');
+  /** Whether the process loaded linlab's script for Node.js or Python. */
+  get hasPreload(): boolean {
+    return this.#readNumber(CLOCK_FILE.wake) !== 0;
   }
 
-  /** The virtual time of the next timer, or null if the process does not use virtual time. */
-  get alarmMs(): number | null {
-    const ms = this.#readNumber(CLOCK_FILE.wake);
-    return ms === 0 ? null : ms;
+  /**
+   * Prepares the idle process for a run, by seeding its random numbers or taking over its clock.
+   * The wall clock of a Go program shows `epochMs` at virtual time 0. Await `settle()` before
+   * sending the first message.
+   */
+  prepare(seed: number, epochMs: number, nowMs: number): void {
+    this.#write(CLOCK_FILE.seed, seed);
+    this.#sendControl('seed');
+    if (this.#idleDetector === null || this.group === null || this.hasPreload) return;
+    this.#goClock = GoClock.install(this.group, epochMs, nowMs);
+    this.#idleDetector.goPid = this.#goClock?.pid ?? null;
+    this.#nowMs = nowMs;
+  }
+
+  /** The virtual time of the next timer, or Infinity if there is none. */
+  get alarmMs(): number {
+    if (this.#goClock !== null) return this.#nowMs + (this.#idleDetector?.goTimer?.ms ?? Infinity);
+    const promptMs = this.#promptWakes > 0 ? this.#readNumber(CLOCK_FILE.promptWake) : 0;
+    return promptMs || this.#readNumber(CLOCK_FILE.wake) || Infinity;
   }
 
   #readNumber(offset: number): number {
@@ -151,10 +191,23 @@ export class Program {
     writeSync(this.#clock, this.#bytes, 0, 8, offset);
   }
 
+  #setTime(nowMs: number): void {
+    if (this.#goClock === null) return this.#write(CLOCK_FILE.now, nowMs);
+    const timer = this.#idleDetector?.goTimer ?? null;
+    try {
+      this.#goClock.advanceTo(nowMs);
+      if (timer !== null && nowMs !== this.#nowMs) this.#goClock.interrupt(timer.thread);
+    } catch {
+      // The process has exited, which `exitReason` reports.
+    }
+    this.#nowMs = nowMs;
+  }
+
   /** Advances the process's clock to `nowMs` and fires its due timers. */
   wake(nowMs: number): void {
-    this.#write(CLOCK_FILE.now, nowMs);
-    this.#sendControl('wake');
+    this.#setTime(nowMs);
+    this.#promptWakes = Math.max(0, this.#promptWakes - 1);
+    if (this.#goClock === null) this.#sendControl('wake');
   }
 
   #sendControl(command: keyof typeof CONTROL_CODES): void {
@@ -168,59 +221,65 @@ export class Program {
   reload(seed: number): void {
     this.#write(CLOCK_FILE.now, 0);
     this.#write(CLOCK_FILE.seed, seed);
-    for (const extension of ['.out', '.err']) truncateSync(this.#path + extension);
-    this.#readOffset = 0;
-    this.#partialLine = '';
+    truncateSync(this.logPath);
+    this.#output.discard();
     this.#sendControl('reload');
   }
 
   writeLine(line: string, nowMs: number): void {
-    this.#write(CLOCK_FILE.now, nowMs);
+    this.#setTime(nowMs);
+    this.#promptWakes += PROMPT_WAKES;
     this.#child.process.stdin?.write(`${line}\n`);
   }
 
-  /** Returns the complete lines printed since the previous call. */
-  readLines(): string[] {
-    const { size } = fstatSync(this.#output);
-    if (size === this.#readOffset) return [];
-    const bytes = Buffer.alloc(size - this.#readOffset);
-    this.#readOffset += readSync(this.#output, bytes, 0, bytes.length, this.#readOffset);
-    const lines = (this.#partialLine + bytes.toString('utf8')).split('\n');
-    this.#partialLine = lines.pop() ?? '';
-    return lines;
+  /** Returns the complete lines that `settle` and `poll` have read since the previous call. */
+  takeLines(): string[] {
+    return this.#output.takeLines();
   }
 
   /**
-   * Waits until the process is idle or has exited. Throws a HostError if it stays busy for too
-   * long.
+   * Reads the output of a process that runs in real time, and returns whether there was any.
+   * `inspects` also updates `wakesInMs`.
    */
+  poll(inspects: boolean): boolean {
+    if (inspects && this.#idleDetector !== null)
+      this.wakesInMs = this.#pollIdle(this.#idleDetector) ?? 0;
+    const bytes = this.#output.read();
+    if (bytes >= PIPE_BYTES_MIN) this.wakesInMs = 0;
+    return bytes > 0;
+  }
+
+  /** Waits until the process is idle or has exited. Throws a BusyError if that takes too long. */
   async settle(): Promise<void> {
     if (this.#idleDetector === null) return this.#untilSilent();
     const startMs = performance.now();
     let lastYieldMs = startMs;
     while (this.group !== null) {
       const ms = this.#pollIdle(this.#idleDetector);
-      if (ms !== null && this.#child.process.stdin?.writableLength === 0) {
+      const hasInput = this.#child.process.stdin?.writableLength !== 0;
+      const wasFull = this.#output.read() >= PIPE_BYTES_MIN;
+      if (ms !== null && !hasInput && !wasFull) {
         this.wakesInMs = ms;
         return;
       }
-      sleepSync(pollIntervalMs(performance.now() - startMs));
+      if (!wasFull) sleepSync(pollIntervalMs(performance.now() - startMs));
       const nowMs = performance.now();
-      if (nowMs - startMs > BUSY_MS_MAX) throw this.#busyError();
-      if (nowMs - lastYieldMs < BLOCKING_MS_MAX) continue;
+      if (this.#output.pendingBytes > OUTPUT_BYTES_MAX)
+        throw new BusyError('keeps printing messages without a pause. Check it for a loop');
+      if (nowMs - startMs > BUSY_MS_MAX)
+        throw new BusyError(
+          `has been busy for ${String(BUSY_MS_MAX / 1000)} s. Check it for an infinite loop, or use --real-time if it polls on purpose`,
+        );
+      if (!hasInput && nowMs - lastYieldMs < BLOCKING_MS_MAX) continue;
       await yieldToEventLoop();
       lastYieldMs = performance.now();
     }
-  }
-
-  #busyError(): HostError {
-    const text = `a node has been busy for ${String(BUSY_MS_MAX / 1000)} s without becoming idle. Check it for an infinite loop`;
-    return new HostError('timeout', text);
+    this.#output.read();
   }
 
   #pollIdle(detector: IdleDetector): number | null {
     try {
-      return detector.idleForMs(this.#readNumber(CLOCK_FILE.pid));
+      return detector.idleForMs(this.#goClock?.pid ?? this.#readNumber(CLOCK_FILE.pid));
     } catch {
       // The process is exiting, and its exit event will arrive shortly.
       return null;
@@ -228,20 +287,15 @@ export class Program {
   }
 
   async #untilSilent(): Promise<void> {
-    let { size } = fstatSync(this.#output);
-    for (
-      let sinceMs = performance.now();
-      performance.now() - sinceMs < SILENT_MS;
-      await yieldToEventLoop()
-    ) {
+    // A process without virtual time may wake at any moment, so the run must follow real time.
+    this.wakesInMs = this.hasPreload ? Infinity : 0;
+    this.#output.read();
+    let sinceMs = performance.now();
+    while (this.wakesInMs > 0 && performance.now() - sinceMs < SILENT_MS) {
       sleepSync(POLL_MS_MIN);
-      const currentSize = fstatSync(this.#output).size;
-      if (currentSize !== size) sinceMs = performance.now();
-      size = currentSize;
+      await yieldToEventLoop();
+      if (this.#output.read() > 0) sinceMs = performance.now();
     }
-    // A process that does not use virtual time may wake at any time, so the run must follow real
-    // time.
-    this.wakesInMs = this.alarmMs === null ? 0 : Infinity;
   }
 
   pause(): Promise<void> {
@@ -259,14 +313,8 @@ export class Program {
     if (this.#areFilesClosed) return;
     this.#areFilesClosed = true;
     this.#idleDetector?.close();
-    closeSync(this.#output);
+    this.#goClock?.close();
+    this.#output.close();
     closeSync(this.#clock);
-  }
-
-  /** Formats the last lines of stderr for an error message. */
-  describeStderr(): string {
-    const text = lastLinesOf(readFileSync(`${this.#path}.err`, 'utf8'));
-    if (text === '') return 'stderr was empty';
-    return `last lines of stderr:\n${text}`;
   }
 }

@@ -1,31 +1,32 @@
 // The event queue of a run, ordered by virtual time. Events due at the same time run in the order
 // they were added.
 
-export type Action = () => Promise<void> | void;
-
-interface Entry {
-  readonly atMs: number;
-  readonly action: Action;
-}
+export type Action = () => unknown;
 
 export class Scheduler {
   nowMs = 0;
-  readonly #entries: Entry[] = [];
+  /** The times at which events are due, latest first. */
+  readonly #times: number[] = [];
+  readonly #queues = new Map<number, { readonly actions: Action[]; taken: number }>();
 
   /** The virtual time of the next event, or Infinity if the queue is empty. */
   get nextMs(): number {
-    return this.#entries[0]?.atMs ?? Infinity;
+    return this.#times.at(-1) ?? Infinity;
   }
 
   add(afterMs: number, action: Action): void {
     const atMs = this.nowMs + afterMs;
-    let index = this.#entries.length;
-    while (index > 0 && (this.#entries[index - 1]?.atMs ?? 0) > atMs) index--;
-    this.#entries.splice(index, 0, { atMs, action });
+    if (this.#queues.get(atMs)?.actions.push(action) !== undefined) return;
+    this.#queues.set(atMs, { actions: [action], taken: 0 });
+    this.#times.splice(this.#times.findLastIndex((ms) => ms > atMs) + 1, 0, atMs);
   }
 
   /** Removes the next event and returns its action. */
   take(): Action | undefined {
-    return this.#entries.shift()?.action;
+    const queue = this.#queues.get(this.nextMs);
+    if (queue === undefined) return undefined;
+    const action = queue.actions[queue.taken++];
+    if (queue.taken === queue.actions.length) this.#queues.delete(this.#times.pop() ?? 0);
+    return action;
   }
 }

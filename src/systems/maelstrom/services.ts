@@ -2,6 +2,7 @@
 // a timestamp oracle. Their random choices derive from the scenario's seed, so runs are
 // reproducible.
 
+import { canonicalJson, formatJson } from './json.ts';
 import type { Body } from './message.ts';
 
 /** Returns a random integer in [0, limit). */
@@ -28,95 +29,34 @@ export const ERROR = {
 
 const error = (code: number, text: string): Body => ({ type: 'error', code, text });
 
-type Entries = ReadonlyMap<string, unknown>;
-
 interface RequestResult {
-  readonly entries: Entries;
   readonly body: Body;
+  /** The key's new value, if the request changes it. */
+  readonly written?: { readonly value: unknown };
 }
 
-const isJsonEqual = (first: unknown, second: unknown): boolean =>
-  JSON.stringify(first) === JSON.stringify(second);
-
-/** Applies a request to a key-value state and returns the new state and the response. */
-function perform(entries: Entries, body: Body): RequestResult {
-  const { type, value, from, to } = body;
-  const key = JSON.stringify(body.key);
-  const reject = (code: number, text: string): RequestResult => ({
-    entries,
-    body: error(code, text),
-  });
-  const write = (newValue: unknown, responseType: string): RequestResult => ({
-    entries: new Map(entries).set(key, newValue),
-    body: { type: responseType },
-  });
-  switch (type) {
-    case 'read':
-      if (!entries.has(key)) return reject(ERROR.noKey, 'key does not exist');
-      return { entries, body: { type: 'read_ok', value: entries.get(key) } };
-    case 'write':
-      return write(value, 'write_ok');
-    case 'cas':
-      if (!entries.has(key)) {
-        if (body.create_if_not_exists === true) return write(to, 'cas_ok');
-        return reject(ERROR.noKey, 'key does not exist');
-      }
-      if (isJsonEqual(entries.get(key), from)) return write(to, 'cas_ok');
-      return reject(
-        ERROR.precondition,
-        `expected ${JSON.stringify(from)}, but had ${JSON.stringify(entries.get(key))}`,
-      );
-    default:
-      return reject(ERROR.notSupported, `there is no ${type}`);
-  }
+/** Applies a request to the value of its key, which is undefined if the key does not exist. */
+function perform(current: unknown, request: Body): RequestResult {
+  const { type, value = null, from, to = null } = request;
+  const missing = { body: error(ERROR.noKey, 'key does not exist') };
+  if (type === 'write') return { body: { type: 'write_ok' }, written: { value } };
+  if (type === 'read')
+    return current === undefined ? missing : { body: { type: 'read_ok', value: current } };
+  if (type !== 'cas') return { body: error(ERROR.notSupported, `there is no ${String(type)}`) };
+  if (current === undefined && request.create_if_not_exists !== true) return missing;
+  if (current === undefined || canonicalJson(current) === canonicalJson(from))
+    return { body: { type: 'cas_ok' }, written: { value: to } };
+  const text = `current value ${formatJson(current)} is not ${formatJson(from)}`;
+  return { body: error(ERROR.precondition, text) };
 }
 
 class LinearizableStore implements Service {
-  #entries: Entries = new Map();
+  readonly #values = new Map<string, unknown>();
 
   handle(_: string, request: Body): Body {
-    const { entries, body } = perform(this.#entries, request);
-    this.#entries = entries;
-    return body;
-  }
-}
-
-/** The number of recent states that stale reads can observe. */
-const STATES_KEPT = 32;
-
-/**
- * A sequentially consistent store. A read may observe any recent state that is at least as new as
- * the last state its client observed.
- */
-class SequentialStore implements Service {
-  readonly #randomInt: RandomInt;
-  #states: Entries[] = [new Map()];
-  /** The version number of the oldest retained state. */
-  #oldestVersion = 0;
-  readonly #versionByClient = new Map<string, number>();
-
-  constructor(randomInt: RandomInt) {
-    this.#randomInt = randomInt;
-  }
-
-  handle(client: string, request: Body): Body {
-    const newest = this.#oldestVersion + this.#states.length - 1;
-    const oldest = Math.max(this.#oldestVersion, this.#versionByClient.get(client) ?? 0);
-    const version = oldest + this.#randomInt(newest - oldest + 1);
-    const snapshot = this.#states[version - this.#oldestVersion] ?? new Map<string, unknown>();
-    const read = perform(snapshot, request);
-    if (read.entries === snapshot) {
-      this.#versionByClient.set(client, version);
-      return read.body;
-    }
-    // Writes always apply to the newest state.
-    const { entries, body } = perform(this.#states.at(-1) ?? new Map(), request);
-    this.#states.push(entries);
-    if (this.#states.length > STATES_KEPT) {
-      this.#states.shift();
-      this.#oldestVersion++;
-    }
-    this.#versionByClient.set(client, this.#oldestVersion + this.#states.length - 1);
+    const key = canonicalJson(request.key);
+    const { body, written } = perform(this.#values.get(key), request);
+    if (written !== undefined) this.#values.set(key, written.value);
     return body;
   }
 }
@@ -126,38 +66,62 @@ interface TimestampedValue {
   readonly time: number;
 }
 
-/** A store with two replicas that synchronize at random times. The latest write wins a conflict. */
-class LastWriteWinsStore implements Service {
+/** The number of recent states that stale reads can observe. */
+const STATES_KEPT = 32;
+
+/**
+ * A sequentially consistent store. A request that changes nothing may observe any recent state that
+ * is at least as new as the last state its client observed.
+ */
+class SequentialStore implements Service {
   readonly #randomInt: RandomInt;
-  readonly #copies = [
-    new Map<string, TimestampedValue>(),
-    new Map<string, TimestampedValue>(),
-  ] as const;
+  /** The recent values of each key, oldest first. */
+  readonly #versions = new Map<string, readonly TimestampedValue[]>();
+  readonly #timeByClient = new Map<string, number>();
   #time = 0;
 
   constructor(randomInt: RandomInt) {
     this.#randomInt = randomInt;
   }
 
+  handle(client: string, request: Body): Body {
+    const key = canonicalJson(request.key);
+    const versions = this.#versions.get(key) ?? [];
+    const oldest = Math.max(this.#time - STATES_KEPT + 1, this.#timeByClient.get(client) ?? 0);
+    const observed = oldest + this.#randomInt(this.#time - oldest + 1);
+    const stale = perform(versions.findLast(({ time }) => time <= observed)?.value, request);
+    if (stale.written === undefined) {
+      this.#timeByClient.set(client, observed);
+      return stale.body;
+    }
+    // Writes always apply to the newest state.
+    const { body, written } = perform(versions.at(-1)?.value, request);
+    this.#timeByClient.set(client, ++this.#time);
+    if (written !== undefined)
+      this.#versions.set(key, [...versions.slice(-STATES_KEPT), { ...written, time: this.#time }]);
+    return body;
+  }
+}
+
+/** A store with two replicas that synchronize at random times. The latest write wins a conflict. */
+class LastWriteWinsStore implements Service {
+  readonly #randomInt: RandomInt;
+  readonly #synchronized = new Map<string, unknown>();
+  /** The writes since the last synchronization, oldest first. */
+  readonly #recent: { replica: number; key: string; value: unknown }[] = [];
+
+  constructor(randomInt: RandomInt) {
+    this.#randomInt = randomInt;
+  }
+
   handle(_: string, request: Body): Body {
-    const [first, second] = this.#copies;
-    if (this.#randomInt(2) === 0) {
-      for (const [from, to] of [
-        [first, second],
-        [second, first],
-      ] as const) {
-        for (const [key, entry] of from) {
-          if (entry.time > (to.get(key)?.time ?? 0)) to.set(key, entry);
-        }
-      }
-    }
-    const copy = this.#randomInt(2) === 0 ? first : second;
-    const before: Entries = new Map([...copy].map(([key, { value }]) => [key, value]));
-    const { entries, body } = perform(before, request);
-    if (entries !== before) {
-      const key = JSON.stringify(request.key);
-      copy.set(key, { value: entries.get(key), time: ++this.#time });
-    }
+    if (this.#randomInt(2) === 0)
+      for (const { key, value } of this.#recent.splice(0)) this.#synchronized.set(key, value);
+    const [replica, key] = [this.#randomInt(2), canonicalJson(request.key)];
+    const local = this.#recent.findLast((write) => write.replica === replica && write.key === key);
+    const current = local === undefined ? this.#synchronized.get(key) : local.value;
+    const { body, written } = perform(current, request);
+    if (written !== undefined) this.#recent.push({ replica, key, ...written });
     return body;
   }
 }
@@ -166,7 +130,7 @@ class TimestampOracle implements Service {
   #last = 0;
 
   handle(_: string, { type }: Body): Body {
-    if (type !== 'ts') return error(ERROR.notSupported, `there is no ${type}`);
+    if (type !== 'ts') return error(ERROR.notSupported, `there is no ${String(type)}`);
     return { type: 'ts_ok', ts: this.#last++ };
   }
 }

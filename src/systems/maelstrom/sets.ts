@@ -1,11 +1,13 @@
 // The broadcast and g-set workloads. Every acknowledged value must eventually reach every node.
 
-import type { Operation } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { CompletedOperation } from './history.ts';
 import { completedOperations, possiblyAppliedOperations } from './history.ts';
+import { formatJson } from './json.ts';
 import { createWorkloadOperations } from './operations.ts';
+import type { Settings } from './settings.ts';
 import { acceptAllModel } from './simple.ts';
+import { topologyOf } from './topology.ts';
 import type { RunHistory, Workload } from './workload.ts';
 
 /** The operation and field names that a set workload uses in its messages. */
@@ -17,53 +19,74 @@ interface SetProtocol {
   readonly elements: string;
 }
 
-const toJson = (value: unknown): string => JSON.stringify(value);
+const elementsIn = ({ output }: CompletedOperation): readonly unknown[] => output as unknown[];
 
-const elementsIn = ({ output }: CompletedOperation): readonly string[] =>
-  (output as readonly unknown[]).map(toJson);
-
-/** Finds the first read that returns a value that no client added. */
-function findUnexpectedValue(
+/** Maps each value to the first response that shows it: an acknowledgment or a read. */
+function firstEvidence(
   run: RunHistory,
   { addKind, element }: SetProtocol,
-): CustomViolation | null {
-  const addedValues = new Set(
-    possiblyAppliedOperations(run, addKind).map((input) => toJson(input[element])),
+): Map<unknown, CompletedOperation> {
+  const evidence = new Map(
+    completedOperations(run, addKind).map((add) => [add.input[element], add]),
   );
   for (const read of completedOperations(run, 'read')) {
-    const value = elementsIn(read).find((candidate) => !addedValues.has(candidate));
-    if (value === undefined) continue;
-    const sentence = `${read.node} returned ${value}, which no client had sent.`;
-    return { anomaly: 'invented-value', sentence, core: [read.index] };
+    for (const value of elementsIn(read))
+      if ((read.return ?? 0) < (evidence.get(value)?.return ?? Infinity)) evidence.set(value, read);
+  }
+  return evidence;
+}
+
+/** Finds a value that no client added, or a known value that is missing from a final read. */
+function findViolation(run: RunHistory, protocol: SetProtocol): CustomViolation | null {
+  const additions = new Map(
+    possiblyAppliedOperations(run, protocol.addKind).map((add) => [
+      add.input[protocol.element],
+      add,
+    ]),
+  );
+  const evidence = firstEvidence(run, protocol);
+  for (const [value, { node, index }] of evidence) {
+    if (additions.has(value)) continue;
+    const sentence = `${node} returned ${formatJson(value)}, which no client had sent.`;
+    return { anomaly: 'invented-value', sentence, core: [index] };
+  }
+  const reads = completedOperations(run, 'read');
+  for (const finalRead of reads.filter(({ process }) => run.isFinalReader(process))) {
+    const finalValues = new Set(elementsIn(finalRead));
+    for (const [value, first] of evidence) {
+      if (finalValues.has(value)) continue;
+      const addition = additions.get(value) ?? first;
+      const source = addition.return === null ? first : addition;
+      const hadValue = reads.some(
+        (read) => read.node === finalRead.node && elementsIn(read).includes(value),
+      );
+      const verb = source === addition ? 'acknowledged' : 'returned';
+      const problem = hadValue ? 'lost it' : 'never returned it';
+      const sentence = `Value ${formatJson(value)} was ${verb} by ${source.node}, but ${finalRead.node} ${problem}.`;
+      const core = [...new Set([addition.index, source.index, finalRead.index])];
+      return { anomaly: 'lost-value', sentence, core };
+    }
   }
   return null;
 }
 
-/** Finds the first value that was acknowledged or read but is missing from a node's final read. */
-function findLostValue(run: RunHistory, { addKind, element }: SetProtocol): CustomViolation | null {
-  const reads = completedOperations(run, 'read');
-  const acknowledged = completedOperations(run, addKind).map((addition) => {
-    const value = toJson(addition.input[element]);
-    return { value, evidenceIndex: addition.index, why: `was acknowledged by ${addition.node}` };
-  });
-  const returned = reads.flatMap((read) =>
-    elementsIn(read).map((value) => {
-      return { value, evidenceIndex: read.index, why: `was returned by ${read.node}` };
-    }),
-  );
-  for (const finalRead of reads.filter(({ process }) => run.isFinalReader(process))) {
-    const finalValues = new Set(elementsIn(finalRead));
-    const missing = [...acknowledged, ...returned].find(({ value }) => !finalValues.has(value));
-    if (missing === undefined) continue;
-    const { value, why, evidenceIndex } = missing;
-    const hadValue = reads.some(
-      (read) => read.node === finalRead.node && elementsIn(read).includes(value),
-    );
-    const problem = hadValue ? 'lost it' : 'never returned it';
-    const sentence = `Value ${value} ${why}, but ${finalRead.node} ${problem}.`;
-    return { anomaly: 'lost-value', sentence, core: [evidenceIndex, finalRead.index] };
+/**
+ * Returns Jepsen's stable latency of each value: the time from its first evidence to the invocation
+ * of the last read that misses it.
+ */
+function stableLatencies(run: RunHistory, protocol: SetProtocol): number[] {
+  const timeOf = (event: number | null): number => run.history[event ?? -1]?.time ?? 0;
+  const stable = firstEvidence(run, protocol);
+  const latencies: number[] = [];
+  for (const read of completedOperations(run, 'read').toReversed()) {
+    const values = new Set(elementsIn(read));
+    for (const [value, first] of stable) {
+      if (values.has(value)) continue;
+      latencies.push(Math.max(0, timeOf(read.call) - timeOf(first.return)));
+      stable.delete(value);
+    }
   }
-  return null;
+  return [...latencies, ...Array.from(stable, () => 0)];
 }
 
 function setWorkload(protocol: SetProtocol): Workload {
@@ -75,40 +98,24 @@ function setWorkload(protocol: SetProtocol): Workload {
       { [addKind]: (_, nth) => ({ [element]: nth }), read: () => ({}) },
       ['read'],
     ),
-    request: ({ kind, ...args }: Operation) => ({ type: kind, ...args }),
+    request: ({ kind, ...args }) => ({ type: kind, ...args }),
     parseReply({ kind }, reply) {
       if (kind === addKind) return null;
-      const values = reply[elements];
+      // Maelstrom accepts null for an empty list, which is how Go encodes one.
+      const values = reply[elements] === null ? [] : reply[elements];
       return Array.isArray(values) ? values : undefined;
     },
+    isEventual: true,
     finalReads: () => [{ kind: 'read' }],
-    findViolation: (run) => findUnexpectedValue(run, protocol) ?? findLostValue(run, protocol),
+    findViolation: (run) => findViolation(run, protocol),
+    stableLatencies: (run) => stableLatencies(run, protocol),
+    toJepsen: (operation, output) => [operation.kind, operation[element] ?? output],
   };
-}
-
-/**
- * Builds Maelstrom's default topology: a square grid in which each node has at most four neighbors.
- */
-function gridTopology(nodes: readonly string[]): Readonly<Record<string, readonly string[]>> {
-  const side = Math.ceil(Math.sqrt(nodes.length));
-  return Object.fromEntries(
-    nodes.map((node, index) => {
-      const isFirst = index % side === 0;
-      const isLast = index % side === side - 1;
-      const neighbors = [
-        index + side,
-        index - side,
-        isLast ? -1 : index + 1,
-        isFirst ? -1 : index - 1,
-      ];
-      return [node, neighbors.flatMap((neighbor) => nodes[neighbor] ?? [])];
-    }),
-  );
 }
 
 export const gSet = setWorkload({ addKind: 'add', element: 'element', elements: 'value' });
 
-export const broadcast: Workload = {
+export const broadcast = ({ topology }: Settings): Workload => ({
   ...setWorkload({ addKind: 'broadcast', element: 'message', elements: 'messages' }),
-  setupMessage: (nodes) => ({ type: 'topology', topology: gridTopology(nodes) }),
-};
+  setupMessage: (nodes) => ({ type: 'topology', topology: topologyOf(topology, nodes) }),
+});

@@ -5,6 +5,7 @@ import { ILLEGAL, UNKNOWN } from 'linlab/porcupine';
 import type { AnyModel } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import { completedOperations } from './history.ts';
+import { canonicalJson } from './json.ts';
 import { createWorkloadOperations } from './operations.ts';
 import type { RunHistory, Workload } from './workload.ts';
 
@@ -24,6 +25,7 @@ export const echo: Workload = {
   }),
   request: ({ echo: text }) => ({ type: 'echo', echo: text }),
   parseReply: (_, reply) => reply.echo,
+  toJepsen: ({ echo: text }, output) => ['echo', output ?? text],
   finalReads: () => [],
 };
 
@@ -40,7 +42,7 @@ function findDuplicateId(run: RunHistory): CustomViolation | null {
   const positionById = new Map<string, number>();
   const operations = completedOperations(run, 'generate');
   for (const [position, { output, node }] of operations.entries()) {
-    const id = JSON.stringify(output);
+    const id = canonicalJson(output);
     const previous = operations[positionById.get(id) ?? position];
     positionById.set(id, position);
     if (previous === undefined || previous === operations[position]) continue;
@@ -60,6 +62,7 @@ export const uniqueIds: Workload = {
   operations: createWorkloadOperations({ generate: () => ({}) }),
   request: () => ({ type: 'generate' }),
   parseReply: (_, reply) => reply.id,
+  toJepsen: (_, output) => ['generate', output],
   finalReads: () => [],
   findViolation: findDuplicateId,
 };

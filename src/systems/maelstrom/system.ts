@@ -1,5 +1,5 @@
 // Wraps nodes that implement the Maelstrom protocol as a system under test. linlab delivers every
-// message and gives Node.js and Python programs virtual time, which makes their runs reproducible.
+// message and gives Node.js, Python and Go programs virtual time.
 
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Operation } from '../../lab/run/operations.ts';
@@ -7,6 +7,7 @@ import { isLinearizable } from '../../lab/run/check-run.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import { DEFAULT_SHRINK_HOOKS } from '../../lab/shrink/hooks.ts';
 import { createInterpreter } from './cases.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FAULT_KIND_BY_NEMESIS } from './faults.ts';
@@ -70,7 +71,8 @@ class RunningNodes implements RunningSystem {
 
   async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
     assertSupported(this.#definition, scenario);
-    const { nodes, workload } = this.#definition;
+    const { names, workload } = this.#definition;
+    const nodes = names.length;
     const confirmedHash = this.#confirmedHashes.get(scenario);
     // A failure in reused processes must be confirmed in new ones. If a failure is expected, start
     // with new processes to save that second run.
@@ -97,9 +99,9 @@ class RunningNodes implements RunningSystem {
     scenario: Scenario,
     options: RunOptions,
   ): Promise<RunOutcome> {
-    const run = new Run(this.#definition, sandboxes, scenario);
+    const run = new Run(this.#definition, sandboxes, scenario, options);
     try {
-      return await run.execute(options);
+      return await run.execute();
     } finally {
       await this.#pool.release(sandboxes, run.isComplete);
     }
@@ -112,10 +114,11 @@ class RunningNodes implements RunningSystem {
 }
 
 export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTest {
-  const { name, workload, nodes, nemeses, latencyMs } = definition;
+  const { name, workload, names, nemeses, settings } = definition;
   const { operations, model } = workload;
   const noise = [
-    ...(latencyMs === 0 ? [] : (['delayMsMax'] as const)),
+    // Extra delays would change the latency that the user chose, and could cause timeouts.
+    ...((settings.latencyMs ?? settings.availability) === null ? (['delayMsMax'] as const) : []),
     ...(nemeses.includes('drop') ? (['dropPerMille'] as const) : []),
     ...(nemeses.includes('duplicate') ? (['duplicatePerMille'] as const) : []),
   ];
@@ -128,14 +131,16 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     ...propertyOf(workload),
     operations,
     noise,
-    nodes,
+    nodes: names.length,
+    version: 2,
     shrinkRunsMax: SHRINK_RUNS_MAX,
+    shrinking: () => Promise.resolve({ ...DEFAULT_SHRINK_HOOKS, hasFixedSize: true }),
     faults: nemeses.flatMap((nemesis) => FAULT_KIND_BY_NEMESIS[nemesis] ?? []),
     cases: () =>
       Promise.resolve({
         interpret: createInterpreter(
           { operations, noise, failoverMs: 0, triggers: [{ event: 'answers' }] },
-          latencyMs,
+          definition,
         ),
         features: () => [],
       }),

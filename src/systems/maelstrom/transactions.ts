@@ -1,10 +1,14 @@
 // The txn-list-append and txn-rw-register workloads, which run multi-key transactions.
 
-import type { IsolationLevel, MicroOperation } from 'linlab/porcupine';
-import { ISOLATION_LEVELS, UNKNOWN } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine';
+import { UNKNOWN } from 'linlab/porcupine';
+import { hashToUnitInterval } from '../../base/hash.ts';
 import type { AnyModel, Operation } from '../../lab/run/operations.ts';
 import { findAnomalies, toViolation } from '../transactions/check.ts';
+import { formatJson } from './json.ts';
+import { KeyPool, keyGroups } from './keys.ts';
 import { createWorkloadOperations } from './operations.ts';
+import type { Settings } from './settings.ts';
 import { acceptAllModel } from './simple.ts';
 import type { Workload } from './workload.ts';
 
@@ -13,85 +17,107 @@ import type { Workload } from './workload.ts';
  */
 type Step = readonly [action: string, key: number, value: unknown];
 
-const KEYS = [0, 1, 2] as const;
-
 const stepsOf = ({ txn }: Operation): readonly Step[] => txn as readonly Step[];
 const isRead = ([action]: Step): boolean => action === 'r';
-const toJson = (value: unknown): string => JSON.stringify(value);
-
-const READ_ALL = { kind: 'read', txn: KEYS.map((key): Step => ['r', key, null]) };
 
 const model: AnyModel = {
   ...acceptAllModel,
   describeOperation: (input, output) =>
     (output === UNKNOWN ? stepsOf(input) : (output as readonly Step[]))
-      .map(([action, key, value]) => `${action} ${String(key)} ${toJson(value)}`)
+      .map(([action, key, value]) => `${action} ${String(key)} ${formatJson(value)}`)
       .join(', '),
 };
 
-/** Converts an empty list to null, because nodes may return either for a missing key. */
+/**
+ * Converts the ways in which nodes report a missing key to null. Maelstrom also accepts 0, which a
+ * Go map returns for one. No transaction writes 0.
+ */
 const normalizeRead = (value: unknown): unknown =>
-  Array.isArray(value) && value.length === 0 ? null : (value ?? null);
+  value === 0 || (Array.isArray(value) && value.length === 0) ? null : (value ?? null);
 
-function transactionWorkload(writeAction: string, isolation: IsolationLevel): Workload {
-  const write = (key: number, value: number): Step => [writeAction, key % KEYS.length, value];
-  return {
-    model,
-    property: isolation,
-    operations: createWorkloadOperations(
-      {
-        read: () => ({ txn: READ_ALL.txn }),
-        // Each value is written only once. If both writes go to the same key, the state between
-        // them must not be visible.
-        txn: (seed, nth) => ({
-          txn: [
-            // Write skew needs a read of a key that the transaction does not write.
-            ['r', (seed >>> 8) % KEYS.length, null],
-            write(seed, 2 * nth),
-            write(seed + (seed >> 4), 2 * nth + 1),
-          ],
-        }),
-      },
-      ['read'],
-    ),
-    request: ({ txn }) => ({ type: 'txn', txn }),
-    parseReply(operation, { txn }) {
-      const requestSteps = stepsOf(operation);
-      if (!Array.isArray(txn) || txn.length !== requestSteps.length) return undefined;
-      const responseSteps = txn as readonly Step[];
-      const isSame = requestSteps.every(
-        ([action, key, value], nth) =>
-          responseSteps[nth]?.[0] === action &&
-          responseSteps[nth][1] === key &&
-          (action === 'r' || toJson(responseSteps[nth][2]) === toJson(value)),
-      );
-      if (!isSame) return undefined;
-      return responseSteps.map((step) =>
-        isRead(step) ? [step[0], step[1], normalizeRead(step[2])] : step,
-      );
-    },
-    finalReads: () => [READ_ALL],
-    needsImmediateReads: true,
-    findViolation({ history }) {
-      const anomalies = findAnomalies(history, {
-        isolation,
-        requestedSteps: (operation) => stepsOf(operation) as readonly MicroOperation[],
-        completedSteps: (output) => output as readonly MicroOperation[],
-      });
-      if (typeof anomalies === 'string')
-        return { anomaly: 'malformed-read', sentence: `${anomalies}.`, core: [] };
-      return anomalies[0] === undefined ? null : toViolation(history, anomalies[0]);
-    },
-  };
+function parseReply(operation: Operation, txn: unknown): readonly Step[] | undefined {
+  const requestSteps = stepsOf(operation);
+  if (!Array.isArray(txn) || txn.length !== requestSteps.length) return undefined;
+  const responseSteps = txn as readonly Step[];
+  const isSame = requestSteps.every(
+    ([action, key, value], nth) =>
+      responseSteps[nth]?.[0] === action &&
+      responseSteps[nth][1] === key &&
+      (action === 'r' || responseSteps[nth][2] === value),
+  );
+  if (!isSame) return undefined;
+  return responseSteps.map((step) =>
+    isRead(step) ? [step[0], step[1], normalizeRead(step[2])] : step,
+  );
 }
 
-const variantsOf = (writeAction: string): Readonly<Record<string, Workload>> =>
-  Object.fromEntries(
-    ISOLATION_LEVELS.map((level) => [level, transactionWorkload(writeAction, level)]),
-  );
-
-/** The variants of each workload, keyed by the name of its consistency model. */
-export const TRANSACTION_WORKLOADS = {
-  'txn-list-append': variantsOf('append'),
-  'txn-rw-register': variantsOf('w'),
-} as const;
+export function transactionWorkload(writeAction: string, settings: Settings): Workload {
+  const { isolation: levels, transactionStepsMax: stepsMax, writesPerKeyMax } = settings;
+  const keyCount = settings.keyCount ?? 3;
+  /** Generates any sequence of steps. A transaction that `writes` has at least one write. */
+  const generate = (seed: number, nth: number, writes: boolean): { txn: Step[] } => {
+    let draws = 0;
+    const below = (limit: number): number => Math.floor(hashToUnitInterval(seed, ++draws) * limit);
+    // Most anomalies need several steps, so longer transactions are more likely.
+    const length = 1 + Math.max(below(stepsMax), below(stepsMax));
+    const certainWrite = below(length);
+    const txn = Array.from({ length }, (_, index): Step => {
+      const isWrite = writes && (index === certainWrite || below(3) === 0);
+      // Each value is written only once, so that every read identifies its writer.
+      return [
+        isWrite ? writeAction : 'r',
+        below(keyCount),
+        isWrite ? nth * stepsMax + index + 1 : null,
+      ];
+    });
+    return { txn };
+  };
+  return {
+    model,
+    property: levels.join(' and '),
+    operations: {
+      ...createWorkloadOperations(
+        {
+          read: (seed, nth) => generate(seed, nth, false),
+          txn: (seed, nth) => generate(seed, nth, true),
+        },
+        ['read'],
+      ),
+      simpler: (operation) =>
+        stepsOf(operation)
+          .map((_, index, steps) => ({ ...operation, txn: steps.toSpliced(index, 1) }))
+          .filter(({ txn }) => txn.length > 0),
+    },
+    assignKeys() {
+      const pool = new KeyPool(keyCount, writesPerKeyMax);
+      return (operation) => ({
+        ...operation,
+        txn: stepsOf(operation).map((step) => step.with(1, pool.use(step[1], !isRead(step)))),
+      });
+    },
+    request: ({ txn }) => ({ type: 'txn', txn }),
+    parseReply: (operation, { txn }) => parseReply(operation, txn),
+    finalReads: (invoked) =>
+      keyGroups(
+        invoked.flatMap((operation) => stepsOf(operation).map(([, key]) => key)),
+        stepsMax,
+      ).map((keys) => ({ kind: 'read', txn: keys.map((key) => ['r', key, null]) })),
+    findViolation({ history }) {
+      for (const isolation of levels) {
+        const anomalies = findAnomalies(history, {
+          isolation,
+          requestedSteps: (operation) => stepsOf(operation) as readonly MicroOperation[],
+          completedSteps: (output) => output as readonly MicroOperation[],
+        });
+        if (typeof anomalies === 'string')
+          return { anomaly: 'malformed-read', sentence: `${anomalies}.`, core: [] };
+        if (anomalies[0] !== undefined) return toViolation(history, anomalies[0]);
+      }
+      return null;
+    },
+    toJepsen: (operation, output = stepsOf(operation)) => [
+      'txn',
+      (output as readonly Step[]).map((step) => step.with(0, `:${step[0]}`)),
+    ],
+  };
+}

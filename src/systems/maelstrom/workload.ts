@@ -14,6 +14,16 @@ export interface RunHistory {
   readonly nodeOf: (process: number) => string;
   /** Returns whether a client process performs final reads, after all faults are healed. */
   readonly isFinalReader: (process: number) => boolean;
+  /** Whether every node has answered all its final reads. */
+  readonly hasFinalReads: boolean;
+}
+
+/** The memory of a client whose requests depend on earlier responses. */
+export interface ClientState {
+  /** Converts a planned operation to the one that the client invokes. */
+  prepare(planned: Operation): Operation;
+  /** Records a result. Returns true if repeating the planned operation may return more. */
+  observe(operation: Operation, output: unknown): boolean;
 }
 
 export interface Workload {
@@ -42,8 +52,23 @@ export interface Workload {
    * null.
    */
   readonly findViolation?: (run: RunHistory) => CustomViolation | null;
-  /** Whether the first final reads count. Otherwise they are repeated while the nodes converge. */
-  readonly needsImmediateReads?: boolean;
+  /** Whether the nodes get time to converge before the final reads. Default: `false`. */
+  readonly isEventual?: boolean;
+  /** The timeout of a request. Default: 5 seconds. */
+  readonly timeoutMs?: number;
+  /** Returns a function that gives each generated operation its keys, in the planned order. */
+  readonly assignKeys?: () => (operation: Operation) => Operation;
+  readonly newClient?: () => ClientState;
+  /** Returns how many milliseconds each value took to appear in all reads. */
+  readonly stableLatencies?: (run: RunHistory) => number[];
+  /**
+   * Returns `:f` and `:value` of a Jepsen history entry. `output` is undefined unless the entry is
+   * a successful response.
+   */
+  readonly toJepsen: (
+    operation: Operation,
+    output: unknown,
+  ) => readonly [f: string, value: unknown];
   /** Builds a message that each node receives before the clients start. */
   readonly setupMessage?: (nodes: readonly string[]) => Body;
 }

@@ -47,6 +47,23 @@ export interface ClientHost {
   isReadOnly?(operation: Operation): boolean;
 }
 
+export function lanesOf({ clients, replicas }: Pick<Scenario, 'clients' | 'replicas'>): Lane[] {
+  const stride = processStride(clients);
+  let process = 0;
+  return clients.flatMap(({ operations: planned, firstReplica, pipeline = 1 }, client) => {
+    // The lanes of one client share its operations.
+    const operations = planned.values();
+    const node = firstReplica ?? client % replicas;
+    return Array.from({ length: pipeline }, () => ({
+      client,
+      node,
+      firstProcess: process++,
+      stride,
+      operations,
+    }));
+  });
+}
+
 export class ClientDriver {
   readonly history: ClientEvent[] = [];
   /** The node that responded to each operation, in invocation order. */
@@ -60,22 +77,8 @@ export class ClientDriver {
   }
 
   /** Starts the scenario's clients. Resolves when all their operations have ended. */
-  run({ clients, replicas }: Pick<Scenario, 'clients' | 'replicas'>): Promise<void> {
-    const stride = processStride(clients);
-    let process = 0;
-    const lanes = clients.flatMap(({ operations: planned, firstReplica, pipeline = 1 }, client) => {
-      // The lanes of one client share its operations.
-      const operations = planned.values();
-      const node = firstReplica ?? client % replicas;
-      return Array.from({ length: pipeline }, () => ({
-        client,
-        node,
-        firstProcess: process++,
-        stride,
-        operations,
-      }));
-    });
-    return this.runLanes(lanes);
+  run(scenario: Pick<Scenario, 'clients' | 'replicas'>): Promise<void> {
+    return this.runLanes(lanesOf(scenario));
   }
 
   async runLanes(lanes: readonly Lane[]): Promise<void> {

@@ -3,7 +3,7 @@ import { checkSystem, DEFAULT_LIMITS, fresh, runCampaign } from 'linlab';
 import { expect, it } from 'vitest';
 import { newGenerator, generateScenario } from '../../../src/lab/generate/generate.ts';
 import type { Operation, Operations } from '../../../src/lab/run/operations.ts';
-import { WORKLOADS } from '../../../src/systems/maelstrom/workloads.ts';
+import { workloadNamed } from '../../systems/maelstrom/nodes.ts';
 import { key, MapStore, mapSystem, requestFor } from '../campaign/map-system.ts';
 
 /** Returns the operations of each of the first cases of a campaign. */
@@ -39,7 +39,7 @@ it('finds a compare-and-set that stores nothing, and passes a correct one', asyn
 
 it.each([
   ['defineSystem', mapSystem({ operations }).operations],
-  ['lin-kv', WORKLOADS['lin-kv']?.operations],
+  ['lin-kv', workloadNamed('lin-kv').operations],
 ])(
   'over a third of the cas operations generated for %s expect a value that is written to their key',
   (_, source) => {
@@ -72,23 +72,4 @@ it('keeps generating new argument values in a long campaign', () => {
     .flat()
     .map(({ amount }) => amount);
   expect(new Set(amounts).size).toBeGreaterThan(1000);
-});
-
-it('generates no negative Kafka offsets', () => {
-  const generated = generate(WORKLOADS['kafka']?.operations, 10).flat();
-  const used = generated.flatMap(
-    ({ offsets = {} }) => Object.values(offsets as object) as number[],
-  );
-  expect(new Set(used)).toEqual(new Set([0, 1, 2, 3]));
-});
-
-it('generates transactions that read a key without writing it', () => {
-  const generated = generate(WORKLOADS['txn-rw-register']?.operations, 5).flat();
-  const writesReadKey = generated
-    .filter(({ kind }) => kind === 'txn')
-    .map(({ txn }) => {
-      const [read, ...written] = (txn as readonly (readonly unknown[])[]).map((step) => step[1]);
-      return written.includes(read);
-    });
-  expect(new Set(writesReadKey)).toEqual(new Set([true, false]));
 });

@@ -8,6 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describeLog } from '../../../src/systems/maelstrom/node-log.ts';
+import { createPipeSource } from '../../../src/systems/maelstrom/output-pipe.ts';
 import { Program, yieldToEventLoop } from '../../../src/systems/maelstrom/program.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
@@ -21,6 +23,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const openPipe = createPipeSource(folder);
+
 describe.each([
   { name: 'Node', file: process.execPath, args: [outfile], skip: false },
   { name: 'Python', file: 'python3', args: [join(fixtures, 'probes.py')], skip: missing('python') },
@@ -33,16 +37,16 @@ describe.each([
   });
 
   it.skipIf(skip)('all clock probes pass under the virtual clock of a Maelstrom node', async () => {
-    const program = new Program({ file, args }, join(folder, name), 1, () => undefined);
+    const program = new Program({ file, args }, join(folder, name), 1, openPipe(), () => undefined);
     onTestFinished(() => program.kill());
     let lines: string[] = [];
     while (lines.length === 0 && program.exitReason === null) {
       await program.settle();
-      lines = program.readLines();
-      const alarmMs = program.alarmMs ?? Infinity;
+      lines = program.takeLines();
+      const { alarmMs } = program;
       if (alarmMs < Infinity) program.wake(alarmMs);
       else await yieldToEventLoop();
     }
-    expect(lines, program.describeStderr()).toEqual(['[]']);
+    expect(lines, describeLog(program.logPath)).toEqual(['[]']);
   });
 });

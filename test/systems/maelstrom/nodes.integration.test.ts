@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { operationsOf } from 'linlab/porcupine';
 import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
@@ -106,7 +107,7 @@ it.each([
   ['reloads a node in the same process', [], true],
   ['starts a new process for a node that holds a port', ['--server'], false],
 ])('process reuse between runs: %s', async (_, args, reusesProcess) => {
-  const system = fixtureSystem('pids.mjs', { workload: 'unique-ids', nodeCount: 1, args });
+  const system = fixtureSystem('pids.mjs', { workload: 'unique-ids', nodes: 1, args });
   const running = await system.start('sim');
   try {
     const caseAt = await casesOf(system);
@@ -126,7 +127,7 @@ it.each([
 });
 
 it('replays a saved failure in new processes', async () => {
-  const system = fixtureSystem('pids.mjs', { workload: 'unique-ids', nodeCount: 1 });
+  const system = fixtureSystem('pids.mjs', { workload: 'unique-ids', nodes: 1 });
   const running = await system.start('sim');
   try {
     const scenario = (await casesOf(system))(0);
@@ -150,7 +151,7 @@ it('replays a saved failure in new processes', async () => {
 });
 
 it('state left in a reused process does not cause a false violation', async () => {
-  const system = fixtureSystem('leaky-state.cjs', { nodeCount: 1 });
+  const system = fixtureSystem('leaky-state.cjs', { nodes: 1 });
   const running = await system.start('sim');
   try {
     expect(await firstFailure(running, await casesOf(system), runs(60))).toBeNull();
@@ -162,7 +163,7 @@ it('state left in a reused process does not cause a false violation', async () =
 it.skipIf(missing('python'))(
   'Python nodes use virtual time for sleeps, timers, queues, select and busy loops',
   async () => {
-    const system = fixtureSystem('waits.py', { workload: 'echo', nodeCount: 1 });
+    const system = fixtureSystem('waits.py', { workload: 'echo', nodes: 1 });
     const running = await system.start('sim');
     try {
       const scenario = (await casesOf(system))(0);
@@ -196,6 +197,55 @@ it.for<[string, string[]]>([
   },
 );
 
+it.skipIf(missing('python'))(
+  'a Python node that polls stdin gets every message promptly, with its 64-bit integers intact',
+  async () => {
+    const flags = { rate: '100', concurrency: '4n', 'time-limit': '2' };
+    const system = fixtureSystem('polls.py', { workload: 'unique-ids', nodes: 2, flags });
+    const running = await system.start('sim');
+    try {
+      const outcome = await running.execute((await casesOf(system))(0));
+      expect(checkRun(outcome).verdict).toBe('linearizable');
+      const { history } = outcome;
+      const latencies = operationsOf(history).map(
+        (operation) =>
+          (history[operation.return ?? -1]?.time ?? Infinity) -
+          (history[operation.call]?.time ?? 0),
+      );
+      // An operation takes eight messages of one virtual millisecond each.
+      expect(Math.max(...latencies)).toBeLessThan(25);
+      expect(outcome.artifacts?.files['history.edn']).toContain(':value 4611686018427387905}');
+    } finally {
+      await running.stop();
+    }
+  },
+);
+
+it('a saved scenario of version 1 replays without the mean latency of later versions', async () => {
+  const system = fixtureSystem('txn.cjs', {
+    workload: 'txn-rw-register',
+    flags: { latency: '300' },
+  });
+  const running = await system.start('sim');
+  try {
+    const scenario = (await casesOf(system))(1);
+    const durationIn = async (protocolVersion: number) => {
+      const expected = {
+        system: '',
+        verdict: 'linearizable',
+        signature: null,
+        traceHash: '',
+        protocolVersion,
+      } as const;
+      const { messages = [] } = await running.execute({ ...scenario, expected }, { trace: true });
+      return Math.max(...messages.map(({ sentMs, arrivals }) => (arrivals[0]?.atMs ?? 0) - sentMs));
+    };
+    expect([await durationIn(1), await durationIn(2)]).toEqual([1, 300]);
+  } finally {
+    await running.stop();
+  }
+});
+
 function writeScript(text: string, mode = 0o755): string {
   const file = join(mkdtempSync(join(tmpdir(), 'linlab-test-')), 'node');
   writeFileSync(file, text);
@@ -223,7 +273,7 @@ it.each([
   ['#!/bin/sh\necho no such table >&2; exit 3\n', /exited with exit code 3[^]*no such table/],
   ['#!/bin/sh\nread line; echo hello; sleep 100\n', /not a JSON object: hello/],
   ['#!/bin/sh\nread line; echo \'{"src":"n0"}\'; sleep 100\n', /has no `dest`/],
-  ['#!/no/such/program\n', /exited at startup/],
+  ['#!/no/such/program\n', /exited at startup.*check the interpreter/],
 ])('explains why the node script %j fails to start', async (text, message) => {
   await expect(fixtureSystem('', { bin: writeScript(text) }).start('sim')).rejects.toThrow(message);
 });
@@ -240,7 +290,7 @@ it.each([
   const sendInitOk = `echo '{"src":"n0","dest":"c99998","body":{"type":"init_ok","in_reply_to":1}}'`;
   const system = fixtureSystem('', {
     bin: writeScript(`#!/bin/sh\nread line; ${sendInitOk}; read line; ${action}; sleep 100\n`),
-    nodeCount: 1,
+    nodes: 1,
   });
   const running = await system.start('sim');
   try {

@@ -13,7 +13,8 @@ import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system
 import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { MaelstromOptions } from '../../../src/systems/maelstrom/command-line.ts';
-import { systemFromOptions } from '../../../src/systems/maelstrom/command-line.ts';
+import { definitionOf } from '../../../src/systems/maelstrom/command-line.ts';
+import { maelstromSystem } from '../../../src/systems/maelstrom/system.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
 export const lacksInterpreter = (file: string): boolean =>
@@ -21,13 +22,16 @@ export const lacksInterpreter = (file: string): boolean =>
 
 export const NODES_DIRECTORY = `${import.meta.dirname}/nodes`;
 
-export function fixtureSystem(
+const DEFAULTS = { workload: 'lin-kv', nodes: 3, nemesis: [], flags: {}, args: [] };
+
+export const fixtureSystem = (
   file: string,
   overrides: Partial<MaelstromOptions> = {},
-): SystemUnderTest {
-  const defaults = { workload: 'lin-kv', nodeCount: 3, nemesis: [], latency: null, args: [] };
-  return systemFromOptions({ ...defaults, bin: `./${file}`, ...overrides }, NODES_DIRECTORY);
-}
+): SystemUnderTest =>
+  maelstromSystem(definitionOf({ ...DEFAULTS, bin: `./${file}`, ...overrides }, NODES_DIRECTORY));
+
+export const workloadNamed = (workload: string, flags: MaelstromOptions['flags'] = {}) =>
+  definitionOf({ ...DEFAULTS, bin: 'node', workload, flags }, NODES_DIRECTORY).workload;
 
 export async function casesOf(
   system: SystemUnderTest,

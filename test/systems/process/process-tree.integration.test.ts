@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { describeLog } from '../../../src/systems/maelstrom/node-log.ts';
+import { createPipeSource } from '../../../src/systems/maelstrom/output-pipe.ts';
 import { Program as MaelstromProgram } from '../../../src/systems/maelstrom/program.ts';
 import { Watchdog } from '../../../src/platform/watchdog.ts';
 import { readProc } from '../../../src/platform/proc.ts';
@@ -61,8 +63,14 @@ describe.skipIf(missing('proc', 'util-linux'))('a process tree', () => {
     const folder = mkdtempSync(join(tmpdir(), 'linlab-tree-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const command = { file: 'sh', args: ['-c', `timeout 60 ${SERVER} >&2; true`] };
-    const program = new MaelstromProgram(command, join(folder, 'node'), 1, () => undefined);
-    const pid = () => Number(/\d+$/.exec(program.describeStderr())?.[0]);
+    const program = new MaelstromProgram(
+      command,
+      join(folder, 'node'),
+      1,
+      createPipeSource(folder)(),
+      () => undefined,
+    );
+    const pid = () => Number(/\d+$/.exec(describeLog(program.logPath))?.[0]);
     try {
       await expect.poll(pid).toBeGreaterThan(0);
       await program.pause();

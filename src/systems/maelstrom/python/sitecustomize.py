@@ -41,14 +41,16 @@ def install(path):
     def now_ms():
         return read(0)
 
-    # Each alarm is a tuple of deadline, creation order and callback.
+    # Each alarm is a tuple of deadline, creation order, callback and rounded deadline.
     guard = _thread.allocate_lock()
     alarms = []
     count = 0
 
     def publish_next_deadline():
-        due = alarms[0][0] if alarms else float("inf")
-        os.pwrite(clock, struct.pack("=d", due), 16)
+        # linlab uses the exact deadline only just after it has delivered a message.
+        never = float("inf")
+        os.pwrite(clock, struct.pack("=d", min((alarm[3] for alarm in alarms), default=never)), 16)
+        os.pwrite(clock, struct.pack("=d", alarms[0][0] if alarms else never), 32)
 
     def set_alarm(seconds, fire):
         nonlocal count
@@ -56,7 +58,8 @@ def install(path):
             count += 1
             # Start from the last reading, so that the clock shows the full duration when the alarm fires.
             from_ms = max(now_ms(), last_read_ms)
-            alarm = (math.ceil(from_ms + max(seconds * 1000, WAIT_MS_MIN)), count, fire)
+            due_ms = math.ceil(from_ms + seconds * 1000)
+            alarm = (due_ms, count, fire, max(due_ms, math.ceil(from_ms + WAIT_MS_MIN)))
             alarms.append(alarm)
             alarms.sort(key=lambda item: item[:2])
             publish_next_deadline()
@@ -303,6 +306,35 @@ def install(path):
         replace(select, poll=poller(select.poll, 1000, select.POLLIN))
     if hasattr(select, "epoll"):
         replace(select, epoll=poller(select.epoll, 1, select.EPOLLIN))
+
+    # A buffer that holds two messages hides the second one from `select`. Messages arrive in bursts
+    # under virtual time, so each read of stdin takes at most one line.
+    import _socket
+    import io
+
+    class LineReader(io.RawIOBase):
+        def __init__(self):
+            self._socket = _socket.socket(fileno=os.dup(0))
+
+        def fileno(self):
+            return 0
+
+        def readable(self):
+            return True
+
+        def readinto(self, buffer):
+            try:
+                available = self._socket.recv(len(buffer), _socket.MSG_PEEK)
+            except BlockingIOError:
+                return None
+            return self._socket.recv_into(buffer, available.find(b"\n") + 1 or len(available))
+
+    try:
+        reader = io.BufferedReader(LineReader())
+        sys.stdin = io.TextIOWrapper(reader, sys.stdin.encoding, sys.stdin.errors)
+    except OSError:
+        # A wrapper script replaced linlab's socket with a pipe.
+        pass
 
     # Seeded randomness.
     import random

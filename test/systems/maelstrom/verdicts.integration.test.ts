@@ -1,0 +1,111 @@
+// Runs `linlab maelstrom` on nodes that Maelstrom accepts and on nodes that it would reject.
+
+import { afterAll, expect, it } from 'vitest';
+import { runInProcess } from '../../../checker/test/cli/run.ts';
+import { createCliHarness } from '../../cli/cli-harness.ts';
+import { NODES_DIRECTORY } from './nodes.ts';
+
+const cli = createCliHarness();
+afterAll(cli.clear);
+
+let count = 0;
+async function test(mode: string, flags: string) {
+  const out = `out-${String(count++)}`;
+  const bin = ['--bin', `${NODES_DIRECTORY}/modes.cjs`, '--seed', '1', '--out', out];
+  const result = await cli.run('maelstrom', 'test', ...bin, ...flags.split(' '), '--', mode);
+  return { ...result, out, campaign: () => JSON.parse(cli.read(`${out}/campaign.json`)) };
+}
+
+it.each([
+  ['service-in-init', '-w echo'],
+  ['slow', '-w echo'],
+  ['aborts-sleep', '-w echo'],
+  ['needs-pipe', '-w echo --nodes n1'],
+  ['large-messages', '-w echo --node-count 1 --rate 1'],
+  ['reorders-fields', '-w echo'],
+  ['zero-for-missing-key', '-w txn-rw-register --node-count 1'],
+  ['impatient-reads', '-w g-counter'],
+  ['untyped', '-w broadcast'],
+  ['strict-log', '-w kafka --node-count 1 --concurrency 2n --rate 50'],
+  ['sends-once', '-w broadcast --latency 50 --latency-dist exponential --topology line'],
+  [
+    'snapshot-isolation',
+    '-w txn-list-append --node-count 1 --concurrency 8 --rate 100 --consistency-models snapshot-isolation,read-committed',
+  ],
+  ['ids-from-first-node', '-w unique-ids --nemesis partition --availability 0.05'],
+])('the correct node %s passes with %s', async (mode, flags) => {
+  const { code, stdout } = await test(mode, `${flags} --cases 4`);
+  expect(code, stdout).toBe(0);
+});
+
+it.each([
+  ['ids-wrap', '-w unique-ids --node-count 1', 1, /Issued the same ID twice/],
+  [
+    'ids-from-first-node',
+    '-w unique-ids --nemesis partition --availability total',
+    1,
+    /--availability is total.*\n +1 operation, 1 fault/,
+  ],
+  [
+    'ids-from-first-node',
+    '-w unique-ids --nemesis partition --rate 20 --availability 0.999',
+    1,
+    /--availability is 0.999/,
+  ],
+  ['gives-up', '-w broadcast --node-count 2 --nemesis partition --test-count 0', 1, /Lost a value/],
+  ['ignores-topology', '-w broadcast', 1, /n0 did not respond to `topology`/],
+  ['stale-counter', '-w g-counter', 1, /Returned an incorrect sum/],
+  ['later-pages-skip', '-w kafka --node-count 1', 1, /Lost a value: n0 acknowledged message/],
+  ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],
+  ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
+  ['one-node-never-reads', '-w broadcast', 2, /n1 did not answer the final read \(error 13/],
+])('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
+  const { code, stdout } = await test(mode, `${flags} --cases 12`);
+  expect(stdout).toMatch(message);
+  expect(code).toBe(exitCode);
+});
+
+it('names a node that floods the network and shows its log', async () => {
+  const { code, stdout } = await test('floods', '-w broadcast --cases 1');
+  expect(stdout).toMatch(/n\d floods the network: .* `share` messages[^]*sharing again/);
+  expect(code).toBe(2);
+});
+
+it('measures the full test on 12 nodes, and writes its history and logs', async () => {
+  const flags = '-w broadcast --node-count 12 --rate 50 --latency 100 --cases 1';
+  const { code, stdout, out, campaign } = await test('sends-once', flags);
+  expect(code, stdout).toBe(0);
+  const { measurements } = campaign();
+  const history = cli.read(`${out}/history.edn`).trim().split('\n');
+  const broadcasts = history.filter((line) => /:invoke.*:f :broadcast/.test(line)).length;
+  expect(measurements.operations).toBe(history.length / 2);
+  expect(Math.abs(measurements.operations - 50 * 20)).toBeLessThan(80);
+  expect(measurements['messagesPerOperation.servers']).toBeCloseTo(
+    (11 * broadcasts) / measurements.operations,
+  );
+  expect(measurements['stableLatencyMs.max']).toBeGreaterThan(95);
+  expect(measurements['stableLatencyMs.max']).toBeLessThanOrEqual(100);
+  expect(stdout).toMatch(/stable latency: median \d+ ms/);
+  expect(cli.read(`${out}/report.html`)).toContain('Messages per operation');
+  expect(cli.read(`${out}/node-logs/n11.log`)).toBe('');
+  const checked = await runInProcess(['check', `${cli.folder}/${out}/history.edn`, '--eventual']);
+  expect(checked.code, checked.stdout + checked.stderr).toBe(0);
+});
+
+it('applies the nemesis of the published command that spells the flag with an en dash', async () => {
+  const { code, stderr } = await test('sends-once', '-w broadcast --cases 1 –-nemesis partition');
+  expect(stderr).toContain('--nemesis partition -- sends-once');
+  expect(code).toBe(1);
+});
+
+it.each([
+  ['--rate fast', '--rate must be a number from 0'],
+  ['--concurrency 2x', '--concurrency must be a whole number'],
+  ['--availability 90', '--availability must be a number from 0 to 1'],
+  ['--topology gird', 'did you mean grid?'],
+  ['--nodes a,c1', 'do not start with "c"'],
+])('rejects %s', async (flags, message) => {
+  const { code, stderr } = await test('slow', flags);
+  expect(stderr).toContain(message);
+  expect(code).toBe(254);
+});
