@@ -26,6 +26,7 @@ export class Tap {
   readonly #socket: net.Socket;
   readonly #replacements = new Replacements();
   readonly #writes: Buffer[] = [];
+  #onWritten = (): void => undefined;
 
   constructor(socket: net.Socket, listener: TapListener) {
     this.#socket = socket;
@@ -66,7 +67,7 @@ export class Tap {
 
   #writeNext(): void {
     const [bytes] = this.#writes;
-    if (bytes === undefined || this.#socket.destroyed) return;
+    if (bytes === undefined || this.#socket.destroyed) return this.#onWritten();
     nativeWrite.call(this.#socket, bytes, 'buffer' as BufferEncoding, (error) => {
       if (error) this.#socket.destroy(error);
       this.#writes.shift();
@@ -74,7 +75,20 @@ export class Tap {
     });
   }
 
+  /** Restores the socket. The application's next write waits for the writes that are in progress. */
   remove(): void {
     this.#replacements.undo();
+    if (this.#writes.length === 0) return;
+    const [socket, holds] = [this.#socket as Required<net.Socket>, new Replacements()];
+    let resume = (): void => undefined;
+    for (const name of ['_write', '_writev'] as const) {
+      holds.replace(socket, name, () => (...args: unknown[]) => {
+        resume = () => Reflect.apply(socket[name], socket, args) as void;
+      });
+    }
+    this.#onWritten = () => {
+      holds.undo();
+      resume();
+    };
   }
 }
