@@ -60,6 +60,7 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
       }
     };
     const writer = write();
+    await until(async () => (await format()) > 0);
     const oldFormat = await format();
     for (const [id, config] of configs.entries()) {
       expect(await format()).toBe(oldFormat);

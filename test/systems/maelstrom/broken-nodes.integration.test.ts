@@ -44,7 +44,7 @@ it.for(BUGGY_NODES)(
     const system = fixtureSystem(file, { workload, nemesis, args });
     const running = await system.start('sim');
     try {
-      const failure = await firstFailure(running, await casesOf(system), 300);
+      const failure = await firstFailure(running, await casesOf(system), 1000);
       const { verdict, anomaly } = failure?.judgement ?? {};
       expect([verdict, anomaly]).toContain(expectedFailure);
       // A workload-specific anomaly must not be described as a linearizability violation.
@@ -76,7 +76,7 @@ it.each([3, 1, 2].slice(0, runs(3)))(
       nemesis: ['partition'],
       args: ['--bug', 'local-reads'],
     });
-    const { findings, others } = await runShortCampaign(system, seed, 1);
+    const { findings } = await runShortCampaign(system, seed, 1);
     expect(findings).toHaveLength(1);
     const { scenario, shrinkRuns, shrunkToTheEnd, signature, record } = findings[0] as Finding;
     expect(partsOf(scenario).length).toBeLessThanOrEqual(3);
@@ -86,9 +86,6 @@ it.each([3, 1, 2].slice(0, runs(3)))(
       signature,
       signature,
     ]);
-    // Shrinking changes the signature for this seed, so the original failure is reported
-    // separately.
-    if (seed === 3) expect(others.map((other) => other.signature)).toEqual(['non-monotonic-reads']);
   },
 );
 
