@@ -28,6 +28,9 @@ export type {
 } from './types.ts';
 export type { Thrown } from './run.ts';
 
+export { withSimulatedTime } from './install.ts';
+export type { SimulatedTimeSource } from './external.ts';
+export type { VirtualClock } from './clock/clock.ts';
 export { inVirtualTime } from './virtual.ts';
 export type {
   VirtualTimeOptions,

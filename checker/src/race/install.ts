@@ -5,7 +5,8 @@
 
 import { replaceRandomness } from './seeded-random.ts';
 import { Replacements } from './replacements.ts';
-import { replaceTime } from './time.ts';
+import type { SimulatedTimeSource } from './external.ts';
+import { replaceTime, replaceTimeWith } from './time.ts';
 import { currentWorld } from './world.ts';
 
 /** The global key of the test queue, which all copies of this package in a process share. */
@@ -20,9 +21,34 @@ interface QueueHolder {
  * randomness installed.
  */
 export function runExclusively<T>(run: () => Promise<T>): Promise<T> {
+  return enqueue(() => runWithReplacements(run));
+}
+
+/**
+ * Calls `run` while Node's timers, clocks and random numbers come from `source`. This is the basis
+ * for a simulator with its own event loop. Only one simulation runs at a time, and others wait.
+ */
+export function withSimulatedTime<T>(
+  source: SimulatedTimeSource,
+  run: () => Promise<T>,
+): Promise<T> {
+  return enqueue(async () => {
+    const replacements = new Replacements();
+    replaceTimeWith(replacements, source);
+    replaceRandomness(replacements);
+    replacements.publish();
+    try {
+      return await run();
+    } finally {
+      replacements.undo();
+    }
+  });
+}
+
+function enqueue<T>(run: () => Promise<T>): Promise<T> {
   const shared = globalThis as QueueHolder;
   const previous = shared[QUEUE] ?? Promise.resolve();
-  const result = previous.then(() => runWithReplacements(run));
+  const result = previous.then(run);
   shared[QUEUE] = result.catch(() => undefined);
   return result;
 }

@@ -4,25 +4,35 @@
  */
 
 import crypto from 'node:crypto';
+import { external } from './external.ts';
 import type { Replacements } from './replacements.ts';
-import type { World } from './world.ts';
 import { currentWorld } from './world.ts';
 
 const BYTE = 256;
 
 type WebCrypto = typeof globalThis.crypto;
 
+interface Generator {
+  draw(): number;
+}
+
+function externalGenerator(): Generator | undefined {
+  const draw = external.source?.random();
+  return draw === undefined ? undefined : { draw };
+}
+
 /** A service keeps data between runs, so repeated UUIDs and tokens would collide there. */
-function seededWorld(): World | undefined {
+function seededWorld(): Generator | undefined {
+  if (external.source !== null) return externalGenerator();
   const world = currentWorld();
   return world?.services === null ? world : undefined;
 }
 
-function fill(world: World, bytes: Uint8Array): void {
+function fill(world: Generator, bytes: Uint8Array): void {
   for (let index = 0; index < bytes.length; index++) bytes[index] = Math.floor(world.draw() * BYTE);
 }
 
-function uuid(world: World): `${string}-${string}-${string}-${string}-${string}` {
+function uuid(world: Generator): `${string}-${string}-${string}-${string}-${string}` {
   const bytes = Buffer.alloc(16);
   fill(world, bytes);
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40; // version 4
@@ -59,7 +69,11 @@ function replaceWebCrypto(replacements: Replacements): void {
 }
 
 export function replaceRandomness(replacements: Replacements): void {
-  replacements.replace(Math, 'random', (original) => () => currentWorld()?.draw() ?? original());
+  replacements.replace(
+    Math,
+    'random',
+    (original) => () => (externalGenerator() ?? currentWorld())?.draw() ?? original(),
+  );
   replaceWebCrypto(replacements);
   replacements.replace(crypto, 'randomUUID', (original) => (options) => {
     const world = seededWorld();

@@ -7,6 +7,8 @@ import { adoptNativeTimers } from './clock/adopt.ts';
 import type { Alarm, CurrentClock, VirtualClock } from './clock/clock.ts';
 import { replaceReadings } from './clock/readings.ts';
 import { replaceTimers } from './clock/timers.ts';
+import type { SimulatedTimeSource } from './external.ts';
+import { external } from './external.ts';
 import { realNow } from './real-calls.ts';
 import { Replacements } from './replacements.ts';
 import type { PendingEvent } from './pending-event.ts';
@@ -107,6 +109,7 @@ const clocks = new WeakMap<World, WorldClock>();
 let isRacing = false;
 
 function currentClock(): VirtualClock | undefined {
+  if (external.source !== null) return external.source.clock();
   const world = isRacing ? currentWorld() : undefined;
   if (world === undefined) return undefined;
   if (!clocks.has(world)) clocks.set(world, new WorldClock(world));
@@ -131,4 +134,12 @@ export function replaceTime(replacements: Replacements): void {
   replacements.onUndo(adoptNativeTimers(currentTimerClock));
   isRacing = true;
   replacements.onUndo(() => (isRacing = false));
+}
+
+/** Takes the time from `source` until `replacements` is undone. */
+export function replaceTimeWith(replacements: Replacements, source: SimulatedTimeSource): void {
+  replaceTimers(replacements, currentClock);
+  replaceReadings(replacements, currentClock);
+  external.source = source;
+  replacements.onUndo(() => (external.source = null));
 }

@@ -13,6 +13,7 @@ export interface Alarm {
   readonly fire: () => void;
 }
 
+/** The time and the timers of one simulated process. */
 export interface VirtualClock {
   /** The Unix time at which the simulation starts, in milliseconds. */
   readonly epochMs: number;
