@@ -126,7 +126,7 @@ const allow = {
   'src/systems/[^/]+[.]ts': [
     CHECKER_API,
     'checker/src/race/index.ts',
-    'src/(base|lab|systems/(shared|object|process|transactions))',
+    'src/(base|lab|systems/(shared|object|process|simulated|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],
   'src/systems/transactions': [
@@ -142,6 +142,10 @@ const allow = {
   'src/systems/process': [
     CHECKER_API,
     'src/(base|platform|lab|doctor/programs|systems/(shared|definition))',
+  ],
+  'src/systems/simulated': [
+    'checker/src/race/index.ts',
+    'src/(base|platform|lab|systems/(shared|process|object/watchdog))',
   ],
   'src/systems/maelstrom': [
     'checker/src/(|race/|text/)index.ts',

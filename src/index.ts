@@ -64,6 +64,8 @@ export {
   /** @deprecated Use `findSystem`. */
   findSystem as systemNamed,
 } from './systems/kvpaxos/testing/registry.ts';
+export { importClient } from './systems/node-system.ts';
+export type { NodeProgramOptions } from './systems/process/definition.ts';
 export {
   maelstromSystem,
   /** @deprecated Use `maelstromSystem`. */

@@ -57,9 +57,13 @@ export const findingSchema = z.strictObject({
     .optional()
     .describe('False if shrinking was skipped or ran out of budget. Absent in older files.'),
   confirmed: z
-    .strictObject({ zeromq: z.boolean().nullable() })
+    .strictObject({
+      zeromq: z.boolean().nullable(),
+      live: z.boolean().nullable().optional(),
+      liveError: z.string().optional(),
+    })
     .describe(
-      'Whether the shrunk scenario gave the same result over real sockets, or null if the zeromq host failed.',
+      'Whether the shrunk scenario gave the same result over real sockets (`zeromq`) or on real processes (`live`), or null if that host failed. `liveError` gives the reason.',
     ),
   rate: rateSchema.optional(),
   parting: divergenceSchema,

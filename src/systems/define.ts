@@ -10,7 +10,7 @@ import { OBJECT_FAULTS } from './object/definition.ts';
 import { createObjectSystem } from './object/system.ts';
 import { createOperations } from './operations.ts';
 import type { ProcessDefinition, ProcessNode, TargetNode } from './process/definition.ts';
-import { processSystem } from './process/system.ts';
+import { serverSystem } from './node-system.ts';
 import { warnUnknownOptions } from '../lab/run/warnings.ts';
 import { misspellingHints, OBJECT_OPTIONS, PROCESS_OPTIONS } from './options.ts';
 import { declareChecks } from './shared/checks.ts';
@@ -41,15 +41,16 @@ function validateDefinition(definition: Definition<OperationGenerators>): void {
       `\`model\` must be a model, but is ${formatValue(model)}. Import one from linlab/porcupine, such as kvModel, or pass an object with \`init\` and \`step\``,
     );
   }
-  const { open, command } = definition as Partial<Record<'open' | 'command', unknown>>;
-  if (typeof open !== 'function' && command === undefined) {
+  const { open } = definition as Partial<Record<'open', unknown>>;
+  const isServer: boolean = isProgram(definition);
+  if (typeof open !== 'function' && !isServer) {
     fail(
-      '`open` or `command` is required. Use `command` to start a server, or `open` to create an object: ({ slow }) => new Cache(slow(new Database()))',
+      '`open` or `command` is required. Use `command` to start a server, `node` to run a Node.js program, or `open` to create an object: ({ slow }) => new Cache(slow(new Database()))',
     );
   }
   const { faults = [] } = definition as Partial<Record<'faults', readonly ObjectFault[]>>;
   const unsupportedFault = faults.find((fault) => !OBJECT_FAULTS.includes(fault));
-  if (command === undefined && unsupportedFault !== undefined) {
+  if (!isServer && unsupportedFault !== undefined) {
     fail(
       `\`faults\` contains ${JSON.stringify(unsupportedFault)}, but an in-process object supports only crash and pause`,
     );
@@ -150,7 +151,7 @@ export type ProgramDefinition<A extends OperationGenerators> = Omit<
 function isProgram(
   definition: Definition<OperationGenerators>,
 ): definition is ServerDefinition<OperationGenerators> {
-  return 'command' in definition && definition.command !== undefined;
+  return (Reflect.get(definition, 'command') ?? Reflect.get(definition, 'node')) !== undefined;
 }
 
 /**
@@ -177,7 +178,7 @@ export function defineSystem<
 /**
  * Defines a system under test for a server or cluster. `command` starts each node as a process, and
  * `perform` sends an operation to a node. The nodes run in real time, so failures may not replay
- * exactly.
+ * exactly. With `node` in place of `command`, Node.js programs run in the simulator and replay exactly.
  */
 export function defineSystem<
   const A extends OperationGenerators,
@@ -209,7 +210,7 @@ function createSystem(
   const owner = `defineSystem(${JSON.stringify(name)})`;
   if (isProgram(definition)) {
     warnUnknownOptions(`${owner} for a program`, definition, PROCESS_OPTIONS);
-    return processSystem({ ...definition, ...common });
+    return serverSystem({ ...definition, ...common });
   }
   warnUnknownOptions(`${owner} for an object`, definition, OBJECT_OPTIONS);
   return createObjectSystem(

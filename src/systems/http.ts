@@ -12,7 +12,7 @@ import type { HttpOperation } from './process/http/request.ts';
 import { placeholdersOf, validateOperation } from './process/http/request.ts';
 import { performHttpOperation, validateAnswers } from './process/http/response.ts';
 import type { ProcessDefinition } from './process/definition.ts';
-import { processSystem } from './process/system.ts';
+import { serverSystem } from './node-system.ts';
 import type { BasicCallbacks } from './define.ts';
 
 export type { HttpOperation };
@@ -101,7 +101,7 @@ export function httpSystem(definition: HttpServerDefinition): SystemUnderTest {
   const generators = Object.entries(operations).map(
     ([kind, endpoint]) => [kind, argumentsOf(endpoint)] as const,
   );
-  return processSystem({
+  return serverSystem({
     ...definition,
     model,
     operations: createOperations(Object.fromEntries(generators), model),

@@ -30,6 +30,7 @@ export const OBJECT_OPTIONS: readonly string[] = Object.keys({
 export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   ...COMMON,
   command: true,
+  node: true,
   perform: true,
   faults: true,
   nodes: true,

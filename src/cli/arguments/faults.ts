@@ -50,7 +50,7 @@ export async function chooseFaults(
   if (names === undefined && system.impossible === undefined) return {};
   const requested =
     names === undefined ? faultsOn(system, host) : resolveFaultNames(system, host, names);
-  const leftOut = (await system.impossible?.(requested)) ?? [];
+  const leftOut = (await system.impossible?.(requested, host)) ?? [];
   const [first] = leftOut;
   if (names !== undefined && first !== undefined) {
     throw new CliError('arguments', first.why, '--faults');

@@ -38,11 +38,12 @@ function addInit(program: Command, context: Context): void {
     .addArgument(
       new Argument(
         '<kind>',
-        'template: an in-process object (object), a server (http, postgres), a cluster (redis, etcd) or a Maelstrom node (maelstrom)',
+        'template: an in-process object (object), a server (http, postgres), a simulated Node.js cluster (cluster), a real cluster (redis, etcd) or a Maelstrom node (maelstrom)',
       ).choices([
         'object',
         'service',
         'http',
+        'cluster',
         'redis',
         'redis-failover',
         'redis-lock',

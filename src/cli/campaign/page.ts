@@ -4,7 +4,7 @@ import type { RunRecord } from '../../lab/run/record.ts';
 import type { CampaignSummary, ReportedFinding } from '../../report/report.ts';
 import { renderCampaignReport } from '../../builtin/reports.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
-import type { CampaignOutput } from '../../schemas/output.ts';
+import type { FindingOutput, CampaignOutput } from '../../schemas/output.ts';
 import type { Io } from '../io/io.ts';
 import { formatReplayCommand } from '../output/replay-command.ts';
 import { findingReport } from '../output/report-parts.ts';
@@ -30,8 +30,11 @@ export interface CampaignPage {
  * Converts the result of replaying a finding over ZeroMQ to report data. Null means that the replay
  * gave no result, so the entry is omitted.
  */
-function toConfirmations(zeromq: boolean | null): { zeromq?: boolean } {
-  return zeromq === null ? {} : { zeromq };
+function toConfirmations({
+  zeromq,
+  live,
+}: FindingOutput['confirmed']): Record<string, boolean | null> {
+  return { ...(zeromq === null ? {} : { zeromq }), ...(live === undefined ? {} : { live }) };
 }
 
 export interface CampaignReportData {
@@ -52,7 +55,7 @@ export function buildReportData(io: Io, page: CampaignPage): CampaignReportData 
     return { ...report, extra: { ...report.extra, command } };
   });
   const confirmed = campaign.findings.map((finding) => {
-    return { ...finding, confirmed: toConfirmations(finding.confirmed.zeromq) };
+    return { ...finding, confirmed: toConfirmations(finding.confirmed) };
   });
   const countsField = counts === null ? {} : { counts };
   const unknowns = (campaign.unknowns ?? []).map((unknown) => ({

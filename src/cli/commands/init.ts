@@ -55,6 +55,12 @@ export const TEMPLATES = {
     description: 'an HTTP server that loses writes when it is killed',
     flags: '--cases 30 --findings 1',
   },
+  cluster: {
+    file: 'cluster.ts',
+    extraFiles: ['cluster-server.mjs'],
+    description: 'a replicated Node.js server over ZeroMQ, which runs unchanged in the simulator',
+    flags: '--findings 1',
+  },
   redis: {
     file: 'redis.ts',
     extraFiles: [],

@@ -123,7 +123,15 @@ type Confirmation = Pick<Finding, 'confirmed' | 'rate'> & {
   readonly scenario: { readonly format: string };
 };
 
-export function describeConfirmed({ confirmed, rate, scenario }: Confirmation): string {
+export function describeConfirmed(finding: Confirmation): string {
+  const { live, liveError } = finding.confirmed;
+  if (live === undefined) return describeReplay(finding);
+  const note =
+    live === null ? 'could not be tried on' : live ? 'confirmed on' : 'not reproduced on';
+  return `${describeReplay(finding)}; ${note} real processes${liveError === undefined ? '' : ` (${liveError.split('\n')[0] ?? ''}; try --host live)`}`;
+}
+
+function describeReplay({ confirmed, rate, scenario }: Confirmation): string {
   if (rate?.runs === 0) return 'seen once, reproduction rate not measured';
   if (rate !== null) return `reproduced in ${describeRate(rate)}`;
   switch (confirmed.zeromq) {

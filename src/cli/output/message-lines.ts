@@ -1,6 +1,7 @@
 // Formats the messages that linlab relayed between the nodes of a black-box system, one per line.
 
 import { printable } from 'linlab/porcupine';
+import { withNodeNames } from '../../lab/narrative/names.ts';
 import type { Arrival, RecordedMessage } from '../../lab/run/recorded-message.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 
@@ -17,19 +18,25 @@ const LOSS_REASONS = {
 const describeArrival = ({ atMs, lost }: Arrival): string =>
   lost === undefined ? `${String(atMs)} ms` : LOSS_REASONS[lost];
 
-function formatMessage({ from, to, type, content, sentMs, arrivals }: RecordedMessage): string {
+function formatMessage(
+  record: RunRecord,
+  { from, to, type, content, sentMs, arrivals }: RecordedMessage,
+): string {
   const preview = content.length > CONTENT_MAX ? `${content.slice(0, CONTENT_MAX)}…` : content;
   const delivery = arrivals.length === 0 ? 'lost' : arrivals.map(describeArrival).join(' and ');
   const sentAt = `${String(sentMs)} ms`.padStart(9);
-  return printable(`${sentAt}  ${from} → ${to}  ${`${type} ${preview}`.trimEnd()}  (${delivery})`);
+  return printable(
+    `${sentAt}  ${withNodeNames(record, `${from} → ${to}`)}  ${`${type} ${preview}`.trimEnd()}  (${delivery})`,
+  );
 }
 
-export function messageLines({ messages = [] }: RunRecord): string[] {
+export function messageLines(record: RunRecord): string[] {
+  const { messages = [] } = record;
   if (messages.length === 0) return [];
   const rest = messages.length - MESSAGES_MAX;
   return [
     'Messages (arrival times in parentheses):',
-    ...messages.slice(0, MESSAGES_MAX).map(formatMessage),
+    ...messages.slice(0, MESSAGES_MAX).map((message) => formatMessage(record, message)),
     ...(rest > 0 ? [`  … and ${String(rest)} more; use --report FILE to see all messages`] : []),
   ];
 }

@@ -344,7 +344,8 @@ async function startResources(
 ): Promise<CampaignResources> {
   const { system, host, seed, guarantees, statesMax } = request;
   const running = await system.start(host);
-  const needsSimulator = host !== 'sim' && system.hosts.includes('sim');
+  const needsSimulator =
+    host !== 'sim' && system.hosts.includes('sim') && !isRealTime(system, host);
   const sim = needsSimulator ? await system.start('sim') : running;
   let zeromq: RunningSystem | null = host === 'zeromq' ? running : null;
   const confirm: Confirm = async (scenario) => {

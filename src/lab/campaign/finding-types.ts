@@ -22,9 +22,14 @@ export interface Finding {
   readonly shrunkToTheEnd: boolean;
   /**
    * Whether the shrunk scenario produced the same trace over ZeroMQ. Null if the host failed or
-   * confirmation was skipped.
+   * confirmation was skipped. For simulated servers, `live` tells whether it also failed on real
+   * processes. If they could not run, `live` is null and `liveError` gives the reason.
    */
-  readonly confirmed: { readonly zeromq: boolean | null };
+  readonly confirmed: {
+    readonly zeromq: boolean | null;
+    readonly live?: boolean | null | undefined;
+    readonly liveError?: string | undefined;
+  };
   /** The failure rate of a flaky finding. Null if the scenario is deterministic. */
   readonly rate: Rate | null;
   /**

@@ -19,6 +19,7 @@ import type { ShrinkResult } from '../shrink/shrink.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
+import { confirmLive } from './confirm-live.ts';
 import type { FlakyFailure } from './flaky-finding.ts';
 import { buildFlakyFinding, buildLiveFinding } from './flaky-finding.ts';
 import { shrinkSlowFailure } from './slow-finding.ts';
@@ -247,6 +248,14 @@ async function examineOne(
   return { finding, slipped };
 }
 
+async function withLiveConfirmation(examination: Examination, finding: Finding): Promise<Finding> {
+  const { system, signal } = examination;
+  if (system.isServer !== true) return finding;
+  examination.onPhase('repeating');
+  const live = await confirmLive(system, finding, examination, signal);
+  return { ...finding, confirmed: { ...finding.confirmed, ...live } };
+}
+
 /**
  * Shrinks and confirms a failing case and any other failures found while shrinking it, up to
  * `findingsMax`.
@@ -280,7 +289,7 @@ export async function examineFailure(examination: Examination): Promise<Examinat
       !isFound(signature);
     const { finding, slipped } = await examineOne(examination, next, acceptsSignature);
     if (finding === null) others.set(targetSignature, other);
-    else findings.set(finding.signature, finding);
+    else findings.set(finding.signature, await withLiveConfirmation(examination, finding));
     if (finding !== null && finding.signature !== targetSignature) queue.push(next);
     for (const [signature, scenario] of slipped) queue.push({ signature, scenario, drawn: null });
   }

@@ -168,7 +168,7 @@ export function generateCase(
   index: number,
   plan: Plan | null = null,
 ): GeneratedCase {
-  const { replicas, faults, hasSockets = false } = generator.settings;
+  const { replicas, faults, hasSockets = false, asked } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const { arm, strategy, draft } = plan ?? defaultPlan(generator, seed, index);
   return {
@@ -178,7 +178,7 @@ export function generateCase(
     arm,
     interpret(candidate) {
       const scenario = interpreter(candidate, { replicas, faults, strategy, index });
-      return hasSockets ? withConnectionModes(scenario) : scenario;
+      return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;
     },
   };
 }

@@ -342,6 +342,9 @@ function strategyNoise(
   return noise === null || strategy === 'pos' ? noise : { ...noise, pattern: strategy };
 }
 
+/** Background delays must stay far below the timeouts of servers. The `delay` fault exceeds them. */
+const SERVER_DELAY_MS_MAX = 10;
+
 function randomScenario(
   workload: WorkloadSettings,
   generated: Draft,
@@ -374,6 +377,7 @@ function randomScenario(
         : fault,
     )
     .sort((left, right) => left.atMs - right.atMs);
+  const noise = strategyNoise(strategy, draft.knobs, workload.noise);
   const polling = isRealTime
     ? readers(
         operationGenerators(operations, draft, false, draft.operations.length).read,
@@ -388,6 +392,9 @@ function randomScenario(
     seed: draft.seed,
     clients: [...clientPlans(draft, operations), ...polling],
     faults,
-    noise: strategyNoise(strategy, draft.knobs, workload.noise),
+    noise:
+      noise && isRealTime
+        ? { ...noise, delayMsMax: Math.min(noise.delayMsMax, SERVER_DELAY_MS_MAX) }
+        : noise,
   };
 }

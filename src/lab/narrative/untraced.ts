@@ -77,9 +77,11 @@ function leaderEvents(record: NarratedRun): RunEvent[] {
   });
 }
 
-const failureEvents = ({ failures }: NarratedRun): RunEvent[] =>
+const failureEvents = ({ failures, nodeNames }: NarratedRun): RunEvent[] =>
   failures.flatMap(({ kind, atMs, detail }) =>
-    kind === 'invariant' ? { kind: 'other', atMs, text: detail, isFailure: true } : [],
+    kind === 'invariant' || (kind === 'crash' && nodeNames !== undefined)
+      ? { kind: 'other', atMs, text: detail, isFailure: true }
+      : [],
   );
 
 /**

@@ -232,14 +232,15 @@ function checkRunHistory(
 }
 
 /**
- * Renames a permanent stale read on real servers. The signature stays, because timing decides whether
+ * Renames a permanent stale read on servers. The signature stays, because timing decides whether
  * a later write hides the loss, and both outcomes belong to one finding.
  */
 function nameLostWrite(
-  { history, traceHash }: CheckableOutcome,
+  { history, traceHash, nodeNames }: CheckableOutcome,
   result: RunCheckResult,
 ): RunCheckResult {
-  if (traceHash !== null || result.anomaly !== 'stale-read' || !isWriteLost(history, result.core))
+  const hasServers = traceHash === null || nodeNames !== undefined;
+  if (!hasServers || result.anomaly !== 'stale-read' || !isWriteLost(history, result.core))
     return result;
   return {
     ...result,
@@ -311,7 +312,7 @@ export type CheckableOutcome = Pick<
   RunOutcome,
   'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'witness' | 'complaint'
 > &
-  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property'>>;
+  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property' | 'nodeNames'>>;
 
 /**
  * Returns the reason why a run without a violation still cannot count as a pass, or null if it can.

@@ -55,7 +55,10 @@ export interface SystemUnderTest {
    * Probes this machine before a campaign and returns the fault kinds that cannot be injected on
    * it.
    */
-  readonly impossible?: (kinds: readonly FaultKind[]) => Promise<readonly UnavailableFault[]>;
+  readonly impossible?: (
+    kinds: readonly FaultKind[],
+    host?: HostName,
+  ) => Promise<readonly UnavailableFault[]>;
   /** The operations that clients can invoke. Default: key-value operations. */
   readonly operations?: Operations;
   /**
@@ -72,6 +75,11 @@ export interface SystemUnderTest {
   readonly property?: string;
   /** A fixed number of nodes. Default: the number of replicas that the campaign requests. */
   readonly nodes?: number;
+  /**
+   * Whether the `sim` host runs servers, which get the same kind of cases as real processes.
+   * Default: `false`.
+   */
+  readonly isServer?: boolean;
   /** The time to replace a failed leader, in milliseconds. Default: `0`. */
   readonly failoverMs?: number;
   /**
@@ -192,12 +200,12 @@ export async function generatorSettingsFor(
   const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
   const { triggers, progressWithinMs, roleNodes } = system;
   const workloadOptions = {
-    noise,
+    noise: isRealTime(system, host) ? [] : noise,
     failoverMs,
     triggers,
     progressWithinMs,
     roleNodes,
-    isRealTime: isRealTime(system, host),
+    isRealTime: isRealTime(system, host) || system.isServer === true,
   };
   const workloadSettings =
     operations === undefined ? {} : { asked: { operations, ...workloadOptions } };

@@ -64,7 +64,8 @@ export function keepTimes(
   plan.operations.forEach((planned, position) => {
     const span = spans[position];
     if (!kept.has(position)) return;
-    const afterMs = span === undefined ? planned.afterMs : Math.max(0, span.fromMs - idleSinceMs);
+    const afterMs =
+      span === undefined ? planned.afterMs : Math.max(0, Math.round(span.fromMs - idleSinceMs));
     const { after: _after, ...withoutTrigger } = planned;
     operations.push({ ...withoutTrigger, afterMs });
     idleSinceMs = span?.toMs ?? idleSinceMs;

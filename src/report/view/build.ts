@@ -45,6 +45,8 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
     if (entry.phase === 'begin') starts.set(entry.fault, entry);
     else endTimes.set(entry.fault, entry.atMs);
   }
+  // If a run did not observe the leader, a fault on the leader hit a node that linlab guessed.
+  const hasLeader = record.nodeNames === undefined || record.leaders !== undefined;
   return record.scenario.faults.map((fault, id) => {
     const affectedReplica = starts.get(id)?.replica ?? null;
     // If a fault waits for an event, its start time is unknown without a trace.
@@ -53,7 +55,7 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
     const fromMs = starts.get(id)?.atMs ?? fault.atMs;
     const plannedEndMs = fromMs + fault.forMs;
     const actualEndMs = entries === null ? plannedEndMs : (endTimes.get(id) ?? healMs ?? endMs);
-    const { label, sentence } = showFault(record.plugin, fault, affectedReplica);
+    const { label, sentence } = showFault(record.plugin, fault, affectedReplica, hasLeader);
     return {
       id,
       kind: fault.kind,

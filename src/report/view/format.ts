@@ -130,9 +130,13 @@ export function showFault(
   wording: Wording,
   fault: Fault,
   affectedReplica: number | null,
+  hasLeader = true,
 ): { label: string; sentence: string } {
   const target = targetOf(fault);
-  const targetName = target === null ? '' : formatTarget(target, affectedReplica);
+  const targetName =
+    target === null
+      ? ''
+      : formatTarget(hasLeader ? target : (affectedReplica ?? target), affectedReplica);
   const label =
     faultDescriptorOf(wording, fault).label?.(fault, targetName) ?? `${fault.kind}: ${targetName}`;
   return { label, sentence: describeFaultInFull(wording, fault, targetName) };

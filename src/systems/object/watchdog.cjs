@@ -20,12 +20,12 @@ const STEPS_MAX = 1000;
 /**
  * Triggers Node's uncaught-exception cleanup, which clears its stack of active callbacks.
  * Terminated callbacks never report their completion, so Node would otherwise abort. The main
- * thread restores normal error handling afterward.
+ * thread restores normal error handling afterward. A simulated module has its own `globalThis`.
  */
 const FORGET_CALLBACKS = `(({ process }) => {
   process.setUncaughtExceptionCaptureCallback(() => undefined);
   process._fatalException(new Error('an endless loop was stopped'));
-})(globalThis)`;
+})(Function('return this')())`;
 
 /**
  * Returns the CPU time of the process. Wall-clock time would cause false alarms on an overloaded or
@@ -64,11 +64,11 @@ setInterval(() => {
  */
 function resolveLocation({ url, sourceMapURL = '' }, { lineNumber, columnNumber = 0 }) {
   const [, map] = /^data:application\/json.*;base64,(.*)$/s.exec(sourceMapURL) ?? [];
-  if (map === undefined) return { file: url, line: lineNumber + 1 };
+  if (map === undefined) return { file: url, line: lineNumber + 1, column: columnNumber + 1 };
   const payload = JSON.parse(Buffer.from(map, 'base64').toString());
   const entry = new SourceMap(payload).findEntry(lineNumber, columnNumber);
   const { originalSource = url, originalLine = lineNumber } = entry;
-  return { file: new URL(originalSource, url).href, line: originalLine + 1 };
+  return { file: new URL(originalSource, url).href, line: originalLine + 1, column: 1 };
 }
 
 /**

@@ -29,6 +29,7 @@ interface Frame {
   readonly name: string;
   readonly file: string;
   readonly line: number;
+  readonly column: number;
 }
 
 /**
@@ -81,6 +82,19 @@ function describeLoopLocation(frames: readonly Frame[]): string {
 /** Thrown when the watchdog has terminated code that never yielded to the event loop. */
 export class Endless extends Error {
   override readonly name = 'Endless';
+  /** The stack of the stopped code, in the format of an error's stack. */
+  readonly loopStack: string;
+
+  constructor(frames: readonly Frame[]) {
+    super(`loops forever${describeLoopLocation(frames)}`);
+    this.loopStack = frames
+      .filter(({ file }) => file.startsWith('file:'))
+      .map(
+        ({ name, file, line, column }) =>
+          `    at ${name || '<anonymous>'} (${fileURLToPath(file)}:${String(line)}:${String(column)})`,
+      )
+      .join('\n');
+  }
 }
 
 /**
@@ -97,7 +111,7 @@ export async function runWithWatchdog<T>(
   const stops = Atomics.load(counts, STOPS);
   const isStopped = (): boolean => Atomics.load(counts, STOPS) !== stops;
   const stopped = new Promise<never>((_, reject) => {
-    onStopped = (frames) => reject(new Endless(`loops forever${describeLoopLocation(frames)}`));
+    onStopped = (frames) => reject(new Endless(frames));
   });
   // Start after the microtask queue has drained. Otherwise, terminating a loop would also discard
   // the caller's pending promise callbacks.

@@ -23,8 +23,8 @@ import { types } from 'node:util';
  */
 const FINAL_READ_TIMEOUT_MS = 10_000;
 
-/** The delay before a client retries after every node has rejected its operation. */
-const RETRY_DELAY_MS = 10;
+/** The delay before a client retries grows by `step` each time that every node rejects its operation. */
+const RETRY_DELAY_MS = { step: 10, max: 50 } as const;
 
 /**
  * Returns whether the connection was refused, which means that no part of the operation was sent.
@@ -119,7 +119,9 @@ export class ProcessClients implements ClientHost {
           return { type: 'info', note: formatError(error) };
         if (isRefusal(error) && error.name === 'Aborted')
           return { type: 'fail', note: formatError(error) };
-        if (attempt % size === size - 1) await sleep(RETRY_DELAY_MS);
+        const rounds = (attempt + 1) / size;
+        if (Number.isInteger(rounds))
+          await sleep(Math.min(rounds * RETRY_DELAY_MS.step, RETRY_DELAY_MS.max));
         if (signal.aborted || cluster.describeUnexpectedExit() !== null)
           return {
             type: 'fail',

@@ -1,9 +1,7 @@
 // Starts and stops the server processes of a system, each with its own directory and ports. A
 // cluster serves many runs and cleans up all its processes, even after an error.
 
-import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, mkdirSync } from 'node:fs';
 import type { RunLog } from '../../lab/run/log.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type {
@@ -16,23 +14,12 @@ import type {
 import { FAILOVER_MS } from './definition.ts';
 import { withCallbackTimeout, PROBE_TIMEOUT_MS, sleep } from './timeouts.ts';
 import type { NodeProcesses } from './socket-owners.ts';
-import { hasForeignListener } from './socket-owners.ts';
-import { Clock } from './clock.ts';
 import type { Disks } from './disks.ts';
-import { fallbackFolder } from './faketime.ts';
-import { Watchdog } from '../../platform/watchdog.ts';
-import { ProxyNetwork } from './proxy-network.ts';
-import { linkFolder } from './mount-namespace.ts';
-import { NamespaceNetwork } from './namespaces/network.ts';
 import type { Network } from './network.ts';
-import type { ClaimedPorts } from '../../platform/ports.ts';
-import { claimPorts } from '../../platform/ports.ts';
-import type { Preparation } from './preparation.ts';
-import { prepareFaults } from './preparation.ts';
-import { Program } from './program.ts';
-import type { NodeRole } from './roles.ts';
-import { commandFor, nodeRolesOf } from './roles.ts';
-import { verifyClockIsRead, whyNotReady } from './readiness.ts';
+import type { NodeProgram, Platform, RunningNode } from './platform.ts';
+import { whyNotReady } from './readiness.ts';
+import { openRealPlatform } from './real-platform.ts';
+import { nodeRolesOf } from './roles.ts';
 
 const READY_WITHIN_MS = 20_000;
 const POLL_INTERVAL_MS = 10;
@@ -41,27 +28,13 @@ const LEADER_WITHIN_MS = 5000;
 
 const TEARDOWN_WITHIN_MS = 10_000;
 
-export interface RunningNode extends NodeRole {
-  readonly address: NodeAddress;
-  readonly dir: string;
-  readonly program: Program;
-  /** Null unless the cluster was prepared for clock faults. */
-  readonly clock: Clock | null;
-  /**
-   * True if the node's port is served by a process that does not descend from the node's command.
-   * linlab cannot kill or pause such a server.
-   */
-  hasForeignServer: boolean;
-}
-
 const labelOf = ({ role, name, address }: RunningNode): string =>
   role === null ? String(address.id) : name;
 
 export class Cluster {
   readonly nodes: readonly RunningNode[];
   readonly #definition: ProcessDefinition;
-  readonly #claimedPorts: ClaimedPorts;
-  readonly #watchdog: Watchdog;
+  readonly #platform: Platform;
   /** The network between the nodes, where network faults are injected. */
   readonly network: Network;
   /** The nodes' private disks. Null unless the cluster was prepared for disk faults. */
@@ -77,45 +50,31 @@ export class Cluster {
   /** The ID of the node that has index 0 in the scenario. */
   #firstNodeId = 0;
 
-  private constructor(
-    definition: ProcessDefinition,
-    claimedPorts: ClaimedPorts,
-    directory: string,
-    watchdog: Watchdog,
-    { faketime, disks, prefix }: Preparation,
-  ) {
+  private constructor(definition: ProcessDefinition, platform: Platform) {
     this.#definition = definition;
-    this.#claimedPorts = claimedPorts;
-    this.#watchdog = watchdog;
-    this.disks = disks;
+    this.#platform = platform;
+    this.disks = platform.disks;
     const { nodes = 1, ports: names = ['port'] } = definition;
     const roles = nodeRolesOf(definition);
     this.mainCount = nodes;
     const layout = {
       size: roles.length,
       names,
-      ports: claimedPorts.ports,
+      ports: platform.ports,
       scenarioIndexOf: (id: number) => this.#scenarioIndexOf(id),
     };
-    this.network =
-      definition.network === 'namespaces'
-        ? new NamespaceNetwork(layout, disks?.pid ?? null)
-        : new ProxyNetwork(layout, () => this.#runningNodes());
-    const { addresses } = this.network;
+    const network = (this.network = platform.createNetwork(layout, () => this.#runningNodes()));
     this.nodes = roles.map((role, id) => {
-      const address = addresses[id] as NodeAddress;
-      const dir = disks ? linkFolder(disks, address.id) : join(directory, `n${String(address.id)}`);
-      const clock = faketime && new Clock(join(faketime.folder, `clock${String(address.id)}`));
-      const environment = { ...faketime?.environment, ...clock?.environment };
-      const program = new Program({
-        command: () => commandFor(role, this.#withPeers({ address, dir })),
-        cwd: definition.cwd,
-        environment,
-        commandPrefix: [...this.network.commandPrefix(id), ...prefix],
+      const address = network.addresses[id] as NodeAddress;
+      const parts = platform.createNode({
+        id,
+        role,
+        network,
+        describe: (dir) => this.#withPeers({ address, dir }),
         onChange: () => this.#onChange(id),
         onLine: (line) => this.onLine?.(this.#scenarioIndexOf(id), line),
       });
-      return { ...role, address, dir, program, clock, hasForeignServer: false };
+      return { ...role, ...parts, address, hasForeignServer: false };
     });
   }
 
@@ -127,26 +86,20 @@ export class Cluster {
     definition: ProcessDefinition,
     prepared: ReadonlySet<PreparedFault> = new Set(),
   ): Promise<Cluster> {
-    const { ports = ['port'], cwd, name, roles = {} } = definition;
-    const nodes = nodeRolesOf(definition).length;
+    const { cwd, name } = definition;
     if (cwd && !existsSync(cwd)) {
       throw new HostError(
         'process-died',
         `${name}: \`cwd\` must be an existing directory, but is ${cwd}`,
       );
     }
-    const portCount = nodes * ports.length;
-    const claimedPorts = await claimPorts(nodes === 1 ? portCount : 2 * portCount);
-    const directory = mkdtempSync(join(tmpdir(), 'linlab-process-'));
-    const watchdog = new Watchdog(directory, fallbackFolder(directory));
-    const preparation = await prepareFaults(prepared, directory, definition).catch(
-      async (error: unknown) => {
-        await watchdog.finish();
-        await claimedPorts.release();
-        throw error;
-      },
-    );
-    const cluster = new Cluster(definition, claimedPorts, directory, watchdog, preparation);
+    return Cluster.startOn(definition, await openRealPlatform(definition, prepared));
+  }
+
+  /** Like `start`, on the given platform. */
+  static async startOn(definition: ProcessDefinition, platform: Platform): Promise<Cluster> {
+    const { roles = {} } = definition;
+    const cluster = new Cluster(definition, platform);
     try {
       await cluster.network.open();
       for (const role of [...Object.keys(roles), null]) {
@@ -155,15 +108,7 @@ export class Cluster {
         await Promise.all(group.map((node) => cluster.untilReady(node)));
       }
       await cluster.#runSetup();
-      await Promise.all(
-        cluster.nodes.map((node) => verifyClockIsRead(definition, cluster.context, node)),
-      );
-      for (const node of cluster.nodes) {
-        node.hasForeignServer = await hasForeignListener(
-          node.program.tree?.scan() ?? [],
-          node.address.port,
-        );
-      }
+      await platform.verify(cluster.nodes, cluster.context);
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -216,10 +161,7 @@ export class Cluster {
   #onChange(id: number): void {
     if (this.nodes[id]?.program.group === null) this.network.ended?.(id);
     else this.network.started?.(id);
-    this.#watchdog.track(
-      this.#runningNodes().map(({ group }) => group),
-      this.nodes.map(({ program }) => program.tag),
-    );
+    this.#platform.track(this.#runningNodes().map(({ group }) => group));
   }
 
   /** Creates a node's data directory if necessary and starts its process. */
@@ -266,9 +208,10 @@ export class Cluster {
     throw this.#startupError('timeout', text, program);
   }
 
-  #startupError(code: string, summary: string, program: Program): HostError {
-    const advice =
-      'Try running the command manually. It must stay in the foreground and listen on the host and port that linlab assigns.';
+  #startupError(code: string, summary: string, program: NodeProgram): HostError {
+    const advice = /EADDRINUSE|already in use/i.test(program.output)
+      ? 'A node must listen on its own `port` or `ports`. The addresses in `nodes` may be proxies, even for the node itself.'
+      : this.#platform.startupAdvice;
     return new HostError(
       code,
       `${summary}\ncommand: ${program.commandLine}\n${program.lastLines()}\n${advice}`,
@@ -430,10 +373,9 @@ export class Cluster {
     );
     for (const { clock } of this.nodes) clock?.close();
     await Promise.all(this.nodes.map(({ program }) => program.dispose()));
-    this.#watchdog.track([]);
+    this.#platform.track([]);
     await this.disks?.unmount();
     await this.network.close();
-    await this.#watchdog.finish();
-    await this.#claimedPorts.release();
+    await this.#platform.release();
   }
 }

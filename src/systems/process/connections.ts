@@ -3,7 +3,7 @@
 import { isRefusal } from '../definition.ts';
 import type { ConnectedNode, NodeAddress, ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
-import type { Program } from './program.ts';
+import type { NodeProgram } from './platform.ts';
 import { rejectOnAbort, withCallbackTimeout } from './timeouts.ts';
 import { types } from 'node:util';
 
@@ -13,7 +13,7 @@ const CLOSE_WITHIN_MS = 1000;
 
 export interface Endpoint {
   readonly address: NodeAddress;
-  readonly program: Program;
+  readonly program: NodeProgram;
 }
 
 interface Connection {

@@ -63,8 +63,30 @@ export interface NodeState<State> {
   readonly previous: State | undefined;
 }
 
+/** A Node.js program that runs unchanged both in the simulator and as a real process. */
+export interface NodeProgramOptions {
+  /** The main file: CommonJS, an ES module or TypeScript. A path is relative to `cwd`. */
+  readonly entry: string | URL;
+  /**
+   * The program's arguments. A function is called at every start, and may read and write files in
+   * the node's directory. Default: none.
+   */
+  readonly args?:
+    | readonly (string | number)[]
+    | ((node: ClusterNode) => readonly (string | number)[]);
+  /** Environment variables to add to those of linlab. Default: none. */
+  readonly env?:
+    | Readonly<Record<string, string | number>>
+    | ((node: ClusterNode) => Readonly<Record<string, string | number>>);
+  /**
+   * Whether some simulated cases split and merge the chunks of TCP connections, as real networks
+   * can. Default: `true`.
+   */
+  readonly splitsChunks?: boolean;
+}
+
 /** Supporting nodes, such as the database of a service. Clients do not contact them. */
-export interface Role extends Pick<ProcessDefinition, 'command' | 'ready'> {
+export interface Role extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
   /** The number of nodes with this role. Default: `1`. */
   readonly nodes?: number;
 }
@@ -160,7 +182,12 @@ export interface ProcessDefinition<
    * ports are substituted, as are `{db.port}` and so on for the first node of a role `db`. A function returns a shell command or an argument array. It is called at
    * every start, and may write configuration files to the node's directory.
    */
-  readonly command: string | ((node: ClusterNode) => string | readonly string[]);
+  readonly command?: string | ((node: ClusterNode) => string | readonly string[]);
+  /**
+   * The Node.js program of a node, in place of `command`. The system can then also run in the
+   * simulator.
+   */
+  readonly node?: NodeProgramOptions;
   /**
    * How network faults are injected. `proxies` interrupts and delays TCP connections. `namespaces`
    * gives each node its own IP address and drops packets of any protocol, which requires nftables

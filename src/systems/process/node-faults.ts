@@ -1,6 +1,7 @@
 // Crashes, pauses and restarts one node.
 
-import type { Cluster, RunningNode } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { RunningNode } from './platform.ts';
 import { sleep } from './timeouts.ts';
 
 const RESTART_DELAY_MS = 200;

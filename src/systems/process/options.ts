@@ -27,6 +27,10 @@ const DURATION: Rule = [
 
 const RULES: Partial<Record<keyof ProcessDefinition, Rule>> = {
   command: ['a shell command or a function', (value) => isText(value) || isFunction(value)],
+  node: [
+    "an object such as { entry: './server.js', args: ({ port }) => [port] }",
+    (value) => isText(Object(value).entry) || Object(value).entry instanceof URL,
+  ],
   perform: FUNCTION,
   nodes: ['a positive integer', isCount],
   ports: [
@@ -63,7 +67,13 @@ const RULES: Partial<Record<keyof ProcessDefinition, Rule>> = {
   ],
 };
 
-function validate(owner: string, values: object, required: readonly string[]): void {
+function validate(owner: string, values: object, otherRequired: readonly string[]): void {
+  const { node, command } = Object(values) as Partial<ProcessDefinition>;
+  if (node !== undefined && command !== undefined)
+    throw new TypeError(`${owner}: \`node\` replaces \`command\`. Remove one of them`);
+  if (node !== undefined)
+    warnUnknownOptions(`${owner}: node`, Object(node), ['entry', 'args', 'env', 'splitsChunks']);
+  const required = [node === undefined ? 'command' : 'node', ...otherRequired];
   for (const [option, [expected, isValid]] of Object.entries(RULES)) {
     const value: unknown = Reflect.get(Object(values), option);
     if ((value === undefined && !required.includes(option)) || isValid(value)) continue;
@@ -74,7 +84,7 @@ function validate(owner: string, values: object, required: readonly string[]): v
 /** Throws a TypeError for the first option that has an invalid value. */
 export function validateOptions(definition: ProcessDefinition): void {
   const { name, role: mainRole = 'n', roles = {} } = definition;
-  validate(name, definition, ['command', 'perform']);
+  validate(name, definition, ['perform']);
   for (const { command } of [definition, ...Object.values(roles)]) {
     const placeholders =
       typeof command === 'string' ? command.matchAll(/\{(\w+)\.(?:port|host|url)\}/g) : [];
@@ -87,8 +97,8 @@ export function validateOptions(definition: ProcessDefinition): void {
   }
   for (const [role, options] of Object.entries(roles)) {
     const owner = `${name}: roles.${role}`;
-    validate(owner, options, ['command']);
-    warnUnknownOptions(owner, options, ['command', 'ready', 'nodes']);
+    validate(owner, options, []);
+    warnUnknownOptions(owner, options, ['command', 'node', 'ready', 'nodes']);
     if (role === mainRole)
       throw new TypeError(`${owner} has the same name as \`role\`. Rename one of them`);
   }

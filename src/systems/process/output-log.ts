@@ -21,7 +21,10 @@ export class OutputLog {
 
   readonly #onLine: ((line: string) => void) | undefined;
 
-  constructor(onLine?: (line: string) => void) {
+  readonly #now: () => number;
+
+  constructor(onLine?: (line: string) => void, now = (): number => performance.now()) {
+    this.#now = now;
     this.#onLine = onLine;
   }
 
@@ -30,7 +33,7 @@ export class OutputLog {
       .split(/\r?\n/)
       .reverse();
     this.#partialLines.set(stream, last.slice(0, LINE_MAX));
-    const atMs = performance.now();
+    const atMs = this.#now();
     for (const line of completeLines.reverse()) {
       const plain = stripVTControlCharacters(line).trimEnd();
       this.#onLine?.(plain);

@@ -1,9 +1,10 @@
 // Expands the roles of a definition into one entry for each node, and builds their commands.
 
-import type { ClusterNode, ProcessDefinition, Role } from './definition.ts';
+import type { ClusterNode, ProcessDefinition } from './definition.ts';
+import { commandOf, launchOf } from './node-program.ts';
 import { encodeForShell, fillTemplate } from './template.ts';
 
-export interface NodeRole extends Pick<Role, 'command' | 'ready'> {
+export interface NodeRole extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
   /** The key in `roles`, or null for a node that serves clients. */
   readonly role: string | null;
   /** The name in reports, such as `n1` or `db0`. */
@@ -13,11 +14,15 @@ export interface NodeRole extends Pick<Role, 'command' | 'ready'> {
 /** Returns the role of each node by ID. The nodes that serve clients come first. */
 export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   const { role: mainName = 'n', roles = {} } = definition;
-  const expand = (role: string | null, { nodes = 1, command, ready }: Role): NodeRole[] =>
+  const expand = (
+    role: string | null,
+    { nodes = 1, command, node, ready }: Partial<ProcessDefinition>,
+  ): NodeRole[] =>
     Array.from({ length: nodes }, (_, nth) => ({
       role,
       name: `${role ?? mainName}${String(nth)}`,
-      command,
+      ...(command === undefined ? {} : { command }),
+      ...(node === undefined ? {} : { node }),
       ...(ready === undefined ? {} : { ready }),
     }));
   return [
@@ -26,7 +31,12 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   ];
 }
 
-export function commandFor({ command }: NodeRole, node: ClusterNode): string | readonly string[] {
+export function commandFor(
+  { command = '', node: program }: NodeRole,
+  node: ClusterNode,
+  cwd?: string,
+): string | readonly string[] {
+  if (program !== undefined) return commandOf(launchOf(program, node, cwd));
   if (typeof command !== 'string') return command(node);
   const { ports, url, host, port, id, dir, roles } = node;
   const ofRoles = Object.entries(roles).flatMap(([role, [first]]) => {

@@ -2,6 +2,8 @@
 
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { HostError } from '../../lab/run/system.ts';
+import { checkSpans } from '../../lab/scenario/span.ts';
 import { processStride } from '../../lab/scenario/size.ts';
 import { formatOperationCall } from '../definition.ts';
 import { ClientDriver, RunClock } from '../shared/clients.ts';
@@ -19,6 +21,25 @@ import { OPERATION_TIMEOUT_MS } from './timeouts.ts';
 
 /** Failed final reads are retried, because some systems briefly return errors after a leader change. */
 const FINAL_READ_RETRY_MS = 3000;
+
+/** Throws a HostError if a scenario uses a feature that process systems do not support. */
+export function assertSupported({ clients, overrides }: Scenario): void {
+  if (clients.some(({ operations }) => operations.some(({ after }) => after !== undefined))) {
+    throw new HostError(
+      'unsupported',
+      'process systems do not support event-triggered operations. Remove `after` from the operation',
+    );
+  }
+  checkSpans({ clients }, (path, expected) => {
+    throw new HostError('unsupported', `${path.map(String).join('.')}: expected ${expected}`);
+  });
+  if (overrides.length > 0) {
+    throw new HostError(
+      'unsupported',
+      'process systems cannot control individual messages. Remove `overrides` from the scenario',
+    );
+  }
+}
 
 /** Opens each client's first connection before the run starts, so that no fault can prevent it. */
 async function connectClients(
@@ -41,12 +62,14 @@ async function connectClients(
 async function checkRecovery(
   { operations, timeoutMs = OPERATION_TIMEOUT_MS }: ProcessDefinition,
   scenario: Scenario,
-  nodes: number,
+  cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
   const untilMs = clients.nowMs() + (progressWithinMs ?? FINAL_READ_RETRY_MS);
-  const options = { nodes, shouldRetry: () => clients.nowMs() < untilMs };
+  const shouldRetry = (): boolean =>
+    clients.nowMs() < untilMs && cluster.describeUnexpectedExit() === null;
+  const options = { nodes: cluster.mainCount, shouldRetry };
   if (progressWithinMs !== null) clients.probeTimeoutMs = timeoutMs;
   const failure = await runProbes(
     driver,
@@ -57,6 +80,9 @@ async function checkRecovery(
   // The writes come last, because they would hide a lost write from the reads.
   return runProbes(driver, progressWritesFor(operations), options);
 }
+
+const describeFailedRead = ({ node, note }: ProbeFailure, cluster: Cluster): string =>
+  `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}`;
 
 function livenessFailure(
   { node, operation, note }: ProbeFailure,
@@ -69,18 +95,20 @@ function livenessFailure(
   return { kind: 'liveness', atMs, detail };
 }
 
-/** `prefix` is prepended to every key. */
+/** `prefix` is prepended to every key. `onStart` is called at the run's time 0. */
 export async function runScenario(
   definition: ProcessDefinition,
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
+  onStart?: () => void,
 ): Promise<RunOutcome> {
   const plannedFaults = requireSupportedFaults(scenario.faults);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
   cluster.clearLog();
+  onStart?.();
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const onResponse = (): void => triggers.record({ event: 'answers' }, clock.nowMs());
   const clients = new ProcessClients({
@@ -104,7 +132,7 @@ export async function runScenario(
   await injection;
   const failed =
     faults.firstError === null
-      ? await checkRecovery(definition, scenario, cluster.mainCount, [clients, driver])
+      ? await checkRecovery(definition, scenario, cluster, [clients, driver])
       : null;
   const failedAtMs = clock.nowMs();
   await observer.stop();
@@ -114,10 +142,7 @@ export async function runScenario(
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided =
-    hostProblem ??
-    (failed &&
-      `the final read on node ${String(cluster.nodeAt(failed.node).address.id)} failed: ${failed.note}`);
+  const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster));
   const failures = [
     observer.monitor.failure,
     isStalled ? livenessFailure(failed, scenario, cluster, failedAtMs) : null,

@@ -5,7 +5,6 @@ import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { UnavailableFault, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { checkSpans } from '../../lab/scenario/span.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
@@ -16,7 +15,7 @@ import { declareChecks } from '../shared/checks.ts';
 import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
 import { triggersFor } from '../shared/triggers.ts';
 import { nodeRolesOf } from './roles.ts';
-import { runScenario } from './run.ts';
+import { assertSupported, runScenario } from './run.ts';
 
 /**
  * The processes are replaced after this many runs, so that a verdict does not depend on
@@ -151,25 +150,6 @@ class RunningProcesses implements RunningSystem {
 
 const faultsNeedingPreparation = (kinds: readonly FaultKind[]): readonly PreparedFault[] =>
   PREPARED_FAULTS.filter((kind) => kinds.includes(kind));
-
-/** Throws a HostError if a scenario uses a feature that process systems do not support. */
-function assertSupported({ clients, overrides }: Scenario): void {
-  if (clients.some(({ operations }) => operations.some(({ after }) => after !== undefined))) {
-    throw new HostError(
-      'unsupported',
-      'process systems do not support event-triggered operations. Remove `after` from the operation',
-    );
-  }
-  checkSpans({ clients }, (path, expected) => {
-    throw new HostError('unsupported', `${path.map(String).join('.')}: expected ${expected}`);
-  });
-  if (overrides.length > 0) {
-    throw new HostError(
-      'unsupported',
-      'process systems cannot control individual messages. Remove `overrides` from the scenario',
-    );
-  }
-}
 
 /**
  * Returns the faults that can be injected into a system. Network faults need several nodes, and

@@ -1,16 +1,22 @@
 // Enforces time limits on the callbacks in a user's system definition.
 
+/** An operation may be retried thousands of times with one signal, which should get one listener. */
+const aborts = new WeakMap<AbortSignal, Promise<never>>();
+
 /**
  * Returns a promise that rejects when the signal aborts. This enforces timeouts on adapters that
  * ignore their signal.
  */
 export function rejectOnAbort(signal: AbortSignal): Promise<never> {
+  const known = aborts.get(signal);
+  if (known !== undefined) return known;
   const abort = new Promise<never>((_, reject) => {
     if (signal.aborted) reject(signal.reason as Error);
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
   // Prevent an unhandled rejection if the signal aborts after the operation has ended.
   abort.catch(() => undefined);
+  aborts.set(signal, abort);
   return abort;
 }
 

@@ -1,0 +1,44 @@
+// Repeats a failure from the simulator on real processes.
+
+import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
+import { sessionMapping } from '../run/guarantees.ts';
+import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
+import { HostError } from '../run/system.ts';
+import { withRecordedOrder } from '../shrink/order.ts';
+import type { TargetFailure } from '../shrink/state.ts';
+import type { Finding } from './finding-types.ts';
+
+/** The runs alternate between the scenario's delays and the order of events in the simulator. */
+const LIVE_RUNS = 4;
+
+/** Finds out whether a run on the `live` host fails in the same way. */
+export async function confirmLive(
+  system: SystemUnderTest,
+  { scenario, record, signature }: Finding,
+  { guarantees, statesMax }: Omit<TargetFailure, 'signature'>,
+  signal: AbortSignal,
+): Promise<Omit<Finding['confirmed'], 'zeromq'>> {
+  const ordered = withRecordedOrder(scenario, {
+    history: record.history,
+    faultPeriods: record.faultPeriods ?? [],
+  });
+  let running: RunningSystem | null = null;
+  try {
+    running = await system.start('live');
+    for (let nth = 0; nth < LIVE_RUNS; nth++) {
+      if (signal.aborted) return { live: null, liveError: 'the campaign was interrupted' };
+      const outcome = await running.execute(nth % 2 === 0 ? scenario : (ordered ?? scenario));
+      const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+      if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
+      // Real processes that exit have no verdict, because linlab cannot tell why they did.
+      if (signature === 'crash' && /\bexited\b/.test(outcome.undecided ?? ''))
+        return { live: true };
+    }
+    return { live: false };
+  } catch (error) {
+    if (error instanceof HostError) return { live: null, liveError: error.message };
+    throw error;
+  } finally {
+    await running?.stop();
+  }
+}

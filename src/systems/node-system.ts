@@ -1,0 +1,74 @@
+// Adds the `sim` host to a system whose nodes are Node.js programs.
+
+import { pathToFileURL } from 'node:url';
+import type { SystemUnderTest } from '../lab/run/system.ts';
+import { HostError } from '../lab/run/system.ts';
+import { DEFAULT_SHRINK_HOOKS } from '../lab/shrink/hooks.ts';
+import type { ProcessDefinition } from './process/definition.ts';
+import { PROCESS_FAULTS } from './process/definition.ts';
+import { nodeRolesOf } from './process/roles.ts';
+import { processSystem } from './process/system.ts';
+
+/** Each run starts a whole cluster, which takes tens of milliseconds. */
+const SHRINK_RUNS_MAX = 500;
+
+/** Null until the simulator is needed. It is loaded late, because it brings a compiler. */
+let importSimulated: ((specifier: string, parent: string | URL) => Promise<unknown> | null) | null =
+  null;
+
+/** Creates the system of a server definition. It can be simulated if all its nodes use `node`. */
+export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
+  const live = processSystem(definition);
+  if (nodeRolesOf(definition).some(({ node }) => node === undefined)) return live;
+  let needsNamespaces = false;
+  return {
+    ...live,
+    hosts: ['sim', 'live'],
+    isServer: true,
+    noise: ['delayMsMax'],
+    otherFaults: PROCESS_FAULTS,
+    shrinkRunsMax: SHRINK_RUNS_MAX,
+    shrinking: () => Promise.resolve({ ...DEFAULT_SHRINK_HOOKS, hasFixedSize: true }),
+    impossible: async (kinds, hostName) =>
+      hostName === 'sim' ? [] : ((await live.impossible?.(kinds)) ?? []),
+    async start(hostName) {
+      if (hostName !== 'sim' && needsNamespaces)
+        throw new HostError(
+          'unsupported',
+          "real processes exchange UDP datagrams only with `network: 'namespaces'`",
+        );
+      if (hostName !== 'sim') return live.start(hostName);
+      const { startSimulated, importIntoSimulation } = await import('./simulated/host.ts');
+      importSimulated = importIntoSimulation;
+      return startSimulated(
+        definition,
+        () => (needsNamespaces = definition.network !== 'namespaces'),
+      );
+    },
+  };
+}
+
+/**
+ * Imports a client library for the callbacks of a system with `node`. In the simulator, the library
+ * is loaded again for each run, and uses the simulated ZeroMQ. On real processes, this is an ordinary
+ * import. Call it inside a callback, such as `connect`.
+ *
+ * @param specifier A package name or a relative path.
+ * @param parent The file that `specifier` is resolved from, usually `import.meta.url`.
+ * @example
+ * ```ts
+ * const zeromq = await importClient<typeof import('zeromq')>('zeromq', import.meta.url);
+ * ```
+ */
+export async function importClient<Exports = Record<string, unknown>>(
+  specifier: string,
+  parent: string | URL,
+): Promise<Exports> {
+  const simulated = importSimulated?.(specifier, parent) ?? null;
+  if (simulated !== null) return (await simulated) as Exports;
+  const { resolve } = await import('import-meta-resolve');
+  const parentUrl = String(parent).startsWith('file:')
+    ? String(parent)
+    : pathToFileURL(String(parent)).href;
+  return (await import(resolve(specifier, parentUrl))) as Exports;
+}

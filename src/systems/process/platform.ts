@@ -1,0 +1,60 @@
+// The interface between a cluster and what it runs on: real processes or the simulator.
+
+import type { Faults } from '../../lab/faults/fault.ts';
+import type { ClusterNode, NodeAddress } from './definition.ts';
+import type { Disks } from './disks.ts';
+import type { ClusterLayout, Network } from './network.ts';
+import type { Program } from './program.ts';
+import type { NodeRole } from './roles.ts';
+import type { NodeProcesses } from './socket-owners.ts';
+
+export type NodeProgram = Omit<Program, 'tag'>;
+
+export interface NodeClock {
+  /** Starts a fault. The returned function ends it, and returns whether the fault had an effect. */
+  injectFault(fault: Faults['clock']): () => boolean;
+  close(): void;
+}
+
+export interface NodeSettings {
+  readonly id: number;
+  readonly role: NodeRole;
+  readonly network: Network;
+  /** Returns the argument of the role's `command` or `node` callbacks. */
+  readonly describe: (dir: string) => ClusterNode;
+  /** Called when the program starts or ends. */
+  readonly onChange: () => void;
+  readonly onLine: (line: string) => void;
+}
+
+export interface NodeParts {
+  readonly dir: string;
+  readonly program: NodeProgram;
+  /** Null unless the platform was prepared for clock faults. */
+  readonly clock: NodeClock | null;
+}
+
+export interface RunningNode extends NodeRole, NodeParts {
+  readonly address: NodeAddress;
+  /**
+   * True if the node's port is served by a process that does not descend from the node's command.
+   * linlab cannot kill or pause such a server.
+   */
+  hasForeignServer: boolean;
+}
+
+export interface Platform {
+  readonly ports: readonly number[];
+  /** Null unless the platform was prepared for disk faults. */
+  readonly disks: Disks | null;
+  /** Tells the user what to check if a node does not start. */
+  readonly startupAdvice: string;
+  createNetwork(layout: ClusterLayout, runningNodes: () => NodeProcesses[]): Network;
+  createNode(settings: NodeSettings): NodeParts;
+  /** Checks that faults can reach the nodes, which have just started. `context` is the result of `setup`. */
+  verify(nodes: readonly RunningNode[], context: unknown): Promise<void>;
+  /** Records the process groups to kill if linlab itself is killed. */
+  track(groups: readonly number[]): void;
+  /** Releases the ports and files. All programs must have ended. */
+  release(): Promise<void>;
+}

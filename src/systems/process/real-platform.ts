@@ -1,0 +1,80 @@
+// Provides a cluster with real processes, ports and directories, and cleans them up.
+
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { claimPorts } from '../../platform/ports.ts';
+import { Watchdog } from '../../platform/watchdog.ts';
+import { Clock } from './clock.ts';
+import type { PreparedFault, ProcessDefinition } from './definition.ts';
+import { fallbackFolder } from './faketime.ts';
+import { linkFolder } from './mount-namespace.ts';
+import { NamespaceNetwork } from './namespaces/network.ts';
+import type { Platform } from './platform.ts';
+import { prepareFaults } from './preparation.ts';
+import { Program } from './program.ts';
+import { ProxyNetwork } from './proxy-network.ts';
+import { verifyClockIsRead } from './readiness.ts';
+import { commandFor, nodeRolesOf } from './roles.ts';
+import { hasForeignListener } from './socket-owners.ts';
+
+/** Prepares for processes that support the faults in `prepared`. Rejects with a HostError. */
+export async function openRealPlatform(
+  definition: ProcessDefinition,
+  prepared: ReadonlySet<PreparedFault>,
+): Promise<Platform> {
+  const { ports = ['port'], cwd } = definition;
+  const nodeCount = nodeRolesOf(definition).length;
+  const claimed = await claimPorts((nodeCount === 1 ? 1 : 2) * nodeCount * ports.length);
+  const directory = mkdtempSync(join(tmpdir(), 'linlab-process-'));
+  const watchdog = new Watchdog(directory, fallbackFolder(directory));
+  const release = async (): Promise<void> => {
+    await watchdog.finish();
+    await claimed.release();
+  };
+  const { faketime, disks, prefix } = await prepareFaults(prepared, directory, definition).catch(
+    async (error: unknown) => {
+      await release();
+      throw error;
+    },
+  );
+  const [tags, clocks] = [[] as number[], [] as (Clock | null)[]];
+  return {
+    ports: claimed.ports,
+    disks,
+    release,
+    startupAdvice:
+      'Try running the command manually. It must stay in the foreground and listen on the host and port that linlab assigns.',
+    createNetwork: (layout, runningNodes) =>
+      definition.network === 'namespaces'
+        ? new NamespaceNetwork(layout, disks?.pid ?? null)
+        : new ProxyNetwork(layout, runningNodes),
+    createNode({ id, role, network, describe, onChange, onLine }) {
+      const dir = disks ? linkFolder(disks, id) : join(directory, `n${String(id)}`);
+      const clock = faketime && new Clock(join(faketime.folder, `clock${String(id)}`));
+      const program = new Program({
+        command: () => commandFor(role, describe(dir), cwd),
+        environment: { ...faketime?.environment, ...clock?.environment },
+        commandPrefix: [...network.commandPrefix(id), ...prefix],
+        cwd,
+        onChange,
+        onLine,
+      });
+      [tags[id], clocks[id]] = [program.tag, clock];
+      return { dir, program, clock };
+    },
+    async verify(nodes, context) {
+      await Promise.all(
+        nodes.map((node, id) =>
+          verifyClockIsRead(definition, context, { ...node, clock: clocks[id] ?? null }),
+        ),
+      );
+      for (const node of nodes)
+        node.hasForeignServer = await hasForeignListener(
+          node.program.tree?.scan() ?? [],
+          node.address.port,
+        );
+    },
+    track: (groups) => watchdog.track(groups, tags),
+  };
+}

@@ -1,0 +1,200 @@
+// One end of a simulated TCP connection. Data arrives in order. A partition holds it back or resets
+// the connection, and a dropped packet is retransmitted after a timeout.
+
+import { describeMessage } from './describe-message.ts';
+import type { Address, SimulatedNetwork } from './network.ts';
+import { LOOPBACK, networkOf } from './network.ts';
+import type { SimulatedProcess } from './process.ts';
+
+/** Bytes, the frames of one ZeroMQ message, the end of the stream, or a reset. */
+export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset';
+
+/** The handler of a listening socket. It runs in the process that listens. */
+export type Accept = (connection: Connection) => void;
+
+/** Linux retransmits after this timeout. Its backoff is left out, so that a link recovers with the fault. */
+const RETRANSMIT_MS = 200;
+
+/** The shares of writes that are split in two, and that are merged with the previous one. */
+const SPLIT_SHARE = 0.1;
+const MERGE_SHARE = 0.5;
+const SPLIT_GAP_MS = 0.3;
+
+interface Packet {
+  /** A function is a step of the handshake, which runs when the packet arrives. */
+  content: Segment | (() => void);
+  /** When the packet arrives or, if it was dropped, when it is sent again. */
+  atMs: number;
+  isDropped: boolean;
+  readonly onArrival: (((lost?: 'partition' | 'crash') => void) | null)[];
+}
+
+export class Connection {
+  readonly process: SimulatedProcess;
+  readonly localPort: number | string;
+  readonly remotePort: number | string;
+  readonly remoteMachine: number;
+  /** Called in this end's process. Segments that arrive after `close` are discarded. */
+  onSegment: (segment: Segment) => void = () => undefined;
+  isClosed = false;
+  /** Whether the connection was opened to the loopback address, and not to a node's own address. */
+  isLoopback = true;
+  readonly #network: SimulatedNetwork;
+  #peer: Connection | null = null;
+  /** The packets on their way to the peer, oldest first. */
+  readonly #packets: Packet[] = [];
+  #isHeld = false;
+
+  private constructor(
+    process: SimulatedProcess,
+    localPort: number | string,
+    remoteMachine: number,
+    remotePort: number | string,
+  ) {
+    [this.process, this.#network] = [process, networkOf(process)];
+    [this.localPort, this.remoteMachine, this.remotePort] = [localPort, remoteMachine, remotePort];
+    process.resources.add(this);
+    this.#network.watchers.add(this.#onPartitionChange);
+  }
+
+  /** Connects to a listening socket. `onResult` is called in `process`, unless the connection was closed. */
+  static dial(
+    process: SimulatedProcess,
+    host: string,
+    address: Address,
+    onResult: (isAccepted: boolean) => void,
+  ): Connection {
+    const [network, { world }] = [networkOf(process), process];
+    const machine = network.route(process, host, address);
+    const client = new Connection(process, network.ephemeralPort(), machine, address.port);
+    client.isLoopback = network.resolveHost(host) === LOOPBACK;
+    const report = (isAccepted: boolean, afterMs: number): void =>
+      void world.schedule(world.nowMs + afterMs, process, () => {
+        if (client.isClosed) return;
+        if (!isAccepted) client.close();
+        onResult(isAccepted);
+      });
+    client.#enqueue(() => {
+      const listener = network.listenerAt<Accept>(machine, address);
+      const isReset = [
+        network.cutOf(process.machine.id, machine),
+        network.cutOf(machine, process.machine.id),
+      ].includes('reset');
+      if (client.isClosed) return;
+      if (listener === undefined || isReset)
+        return report(false, network.travel(machine, process.machine.id).ms);
+      const server = new Connection(
+        listener.process,
+        address.port,
+        process.machine.id,
+        client.localPort,
+      );
+      [client.#peer, server.#peer, server.isLoopback] = [server, client, client.isLoopback];
+      server.#enqueue(() => report(true, 0));
+      world.schedule(world.nowMs, listener.process, () => listener.handler(server));
+    });
+    return client;
+  }
+
+  send(segment: Segment): void {
+    if (this.isClosed || this.#peer === null) return;
+    if (typeof segment === 'string') return this.#enqueue(segment);
+    const isBytes = Buffer.isBuffer(segment);
+    const parts = isBytes ? [segment] : segment;
+    for (const part of parts) this.process.world.traceBytes(part);
+    const onArrival = this.#network.record(this.process.machine.id, this.remoteMachine, () =>
+      describeMessage(parts, isBytes ? 'TCP' : 'ZeroMQ'),
+    );
+    if (!isBytes || !this.#network.splitsChunks) return this.#enqueue(segment, onArrival);
+    const random = this.#network.randomOf(this.process.machine.id, this.remoteMachine);
+    const last = this.#packets.at(-1);
+    if (last !== undefined && Buffer.isBuffer(last.content) && random() < MERGE_SHARE) {
+      last.content = Buffer.concat([last.content, segment]);
+      last.onArrival.push(onArrival);
+      return;
+    }
+    const at = random() < SPLIT_SHARE ? Math.floor(random() * segment.length) : 0;
+    if (at > 0) this.#enqueue(segment.subarray(0, at));
+    this.#enqueue(segment.subarray(at), onArrival, at > 0 ? SPLIT_GAP_MS : 0);
+  }
+
+  #enqueue(
+    content: Packet['content'],
+    onArrival: Packet['onArrival'][number] = null,
+    gapMs = 0,
+  ): void {
+    const packet = { content, onArrival: [onArrival], ...this.#transmit() };
+    packet.atMs = Math.max(packet.atMs, (this.#packets.at(-1)?.atMs ?? 0) + gapMs);
+    if (this.#packets.push(packet) === 1) this.#scheduleNext();
+  }
+
+  #transmit(): Pick<Packet, 'atMs' | 'isDropped'> {
+    const { ms, isDropped } = this.#network.travel(this.process.machine.id, this.remoteMachine);
+    return { atMs: this.process.world.nowMs + (isDropped ? RETRANSMIT_MS : ms), isDropped };
+  }
+
+  #scheduleNext(): void {
+    const [next] = this.#packets;
+    if (next !== undefined) this.process.world.schedule(next.atMs, null, () => this.#arrive(next));
+    else if (this.isClosed) this.#network.watchers.delete(this.#onPartitionChange);
+  }
+
+  #arrive(packet: Packet): void {
+    if (this.#packets[0] !== packet) return;
+    if (packet.isDropped) {
+      Object.assign(packet, this.#transmit());
+      return this.#scheduleNext();
+    }
+    const { content, onArrival } = packet;
+    const cut = this.#network.cutOf(this.process.machine.id, this.remoteMachine);
+    if (cut === 'hold') {
+      this.#isHeld = true;
+      for (const held of this.#packets) for (const record of held.onArrival) record?.('partition');
+      return;
+    }
+    this.#packets.shift();
+    const peer = this.#peer;
+    if (typeof content === 'function') content();
+    else if (peer?.isClosed === false) peer.#receive(content);
+    // A closed socket answers data with a reset.
+    else if (peer !== null && typeof content !== 'string') peer.#enqueue('reset');
+    for (const record of onArrival) record?.(peer?.process.isDead === true ? 'crash' : undefined);
+    this.#scheduleNext();
+  }
+
+  #receive(segment: Segment): void {
+    const { world } = this.process;
+    world.schedule(world.nowMs, this.process, () => {
+      if (this.isClosed) return;
+      if (segment === 'reset') this.close(null);
+      this.onSegment(segment);
+    });
+  }
+
+  readonly #onPartitionChange = (): void => {
+    const [own, remote] = [this.process.machine.id, this.remoteMachine];
+    const isReset = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)].includes(
+      'reset',
+    );
+    if (isReset && this.#peer !== null) {
+      for (const { onArrival } of this.#packets.splice(0))
+        for (const record of onArrival) record?.('partition');
+      this.#peer = null;
+      this.#receive('reset');
+    } else if (!this.#isHeld) return;
+    this.#isHeld = false;
+    this.#scheduleNext();
+  };
+
+  /** Closes this end. `last` is the segment that the peer receives after the pending data. */
+  close(last: 'end' | 'reset' | null = 'end'): void {
+    if (last !== null) this.send(last);
+    this.isClosed = true;
+    this.process.resources.delete(this);
+    if (this.#packets.length === 0) this.#network.watchers.delete(this.#onPartitionChange);
+  }
+
+  abandon(): void {
+    this.close();
+  }
+}

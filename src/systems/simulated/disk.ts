@@ -1,0 +1,167 @@
+// The simulated disks. Each node's data directory is a disk of its own, which faults affect. All
+// other paths are on one shared disk, which shows the real files and keeps every change in memory.
+
+import { lstatSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
+import { posix } from 'node:path';
+import type { Inode } from '../process/power/tree.ts';
+import { FILE_TYPE, InodeTree } from '../process/power/tree.ts';
+import { fileError } from './errors.ts';
+import { outside } from './world.ts';
+
+const SYMLINKS_MAX = 40;
+
+/** The contents of these directories differ between runs. */
+const VOLATILE = /^\/(?:proc|sys)(?:\/|$)/;
+
+export interface OpenFile {
+  readonly disk: Disk;
+  readonly inode: Inode;
+  readonly flags: number;
+  position: number;
+}
+
+/** A directory entry. `inode` is undefined if the entry does not exist. */
+export interface Place {
+  readonly disk: Disk;
+  readonly directory: Inode;
+  readonly name: string;
+  readonly inode: Inode | undefined;
+  /** The path without symbolic links. */
+  readonly path: string;
+}
+
+export const typeOf = ({ mode }: Inode): number => mode & FILE_TYPE.mask;
+export const isDirectory = (inode: Inode): boolean => typeOf(inode) === FILE_TYPE.directory;
+
+export class Disk {
+  readonly tree = new InodeTree();
+  isFull = false;
+  /** Whether a program was refused space, or asked for the free space, while the disk was full. */
+  wasFullNoticed = false;
+  readonly #mounts = new Map<Inode, Disk>();
+  /** The real path of each imported directory, and the names that were already looked up in it. */
+  readonly #realDirectories = new Map<
+    Inode,
+    { readonly path: string; readonly names: Set<string> }
+  >();
+  /** The imported files whose contents have not been read yet. */
+  readonly #unread = new Map<Inode, string>();
+
+  /** Creates the shared disk. */
+  static overlay(): Disk {
+    const disk = new Disk();
+    disk.#realDirectories.set(disk.tree.root, { path: '/', names: new Set() });
+    return disk;
+  }
+
+  /** Makes another disk appear at a path, whose parent directories are created. */
+  mount(path: string, disk: Disk): void {
+    let directory = this.tree.root;
+    for (const name of path.split('/').slice(1)) {
+      const inode =
+        directory.entries.get(name) ?? this.tree.createInode(FILE_TYPE.directory | 0o755, 0, 0);
+      if (!directory.entries.has(name)) this.tree.setEntry(directory, name, inode);
+      directory = inode;
+    }
+    this.#mounts.set(directory, disk);
+  }
+
+  /** Throws ENOSPC if the disk is full. */
+  requireSpace(syscall: string, path?: string): void {
+    this.wasFullNoticed ||= this.isFull;
+    if (this.isFull) throw fileError('ENOSPC', syscall, path);
+  }
+
+  #child(directory: Inode, name: string): Inode | undefined {
+    const real = this.#realDirectories.get(directory);
+    if (real !== undefined && !real.names.has(name)) {
+      real.names.add(name);
+      if (!directory.entries.has(name)) this.#import(directory, name, posix.join(real.path, name));
+    }
+    return directory.entries.get(name);
+  }
+
+  #import(directory: Inode, name: string, path: string): void {
+    const stats = VOLATILE.test(path)
+      ? undefined
+      : outside(() => tryOr(undefined, () => lstatSync(path)));
+    if (stats === undefined) return;
+    const isOrdinary = stats.isDirectory() || stats.isFile() || stats.isSymbolicLink();
+    if (!isOrdinary && path !== '/dev/null') return;
+    const inode = this.tree.createInode(isOrdinary ? stats.mode : FILE_TYPE.file | 0o666, 0, 0);
+    this.tree.setEntry(directory, name, inode);
+    if (stats.isDirectory()) this.#realDirectories.set(inode, { path, names: new Set() });
+    else if (stats.isSymbolicLink())
+      inode.content.write(0, Buffer.from(outside(() => readlinkSync(path))));
+    else if (isOrdinary) {
+      inode.content.size = stats.size;
+      this.#unread.set(inode, path);
+    }
+  }
+
+  /** Reads the contents of an imported file, if that has not happened yet. */
+  load(inode: Inode): void {
+    const path = this.#unread.get(inode);
+    if (path === undefined) return;
+    inode.content.write(
+      0,
+      outside(() => readFileSync(path)),
+    );
+    this.#unread.delete(inode);
+  }
+
+  /** Returns the sorted names in a directory. */
+  list(directory: Inode): string[] {
+    const real = this.#realDirectories.get(directory);
+    for (const name of real === undefined ? [] : outside(() => readdirSync(real.path)))
+      this.#child(directory, name);
+    return [...directory.entries.keys()].sort();
+  }
+
+  /**
+   * Finds the entry at an absolute path. Throws if a parent is missing. `shown` is the path for
+   * error messages.
+   */
+  locate(path: string, syscall: string, shown: string, followsLast = true, links = 0): Place {
+    const names = path.split('/').filter((name) => name !== '');
+    const { root } = this.tree;
+    let place: Place = { disk: this, directory: root, name: '', inode: root, path: '/' };
+    for (const [depth, name] of names.entries()) {
+      const { disk, inode: directory } = place;
+      if (directory === undefined) throw fileError('ENOENT', syscall, shown);
+      if (!isDirectory(directory)) throw fileError('ENOTDIR', syscall, shown);
+      const inode = disk.#child(directory, name);
+      if (
+        inode !== undefined &&
+        typeOf(inode) === FILE_TYPE.link &&
+        (followsLast || depth < names.length - 1)
+      ) {
+        if (links >= SYMLINKS_MAX) throw fileError('ELOOP', syscall, shown);
+        const target = posix.resolve(
+          place.path,
+          inode.content.read(0, Infinity).toString(),
+          ...names.slice(depth + 1),
+        );
+        return this.locate(target, syscall, shown, followsLast, links + 1);
+      }
+      const mounted = inode === undefined ? undefined : disk.#mounts.get(inode);
+      const own = place.path === '/' ? `/${name}` : `${place.path}/${name}`;
+      place = {
+        disk: mounted ?? disk,
+        directory,
+        name,
+        inode: mounted?.tree.root ?? inode,
+        path: own,
+      };
+    }
+    return place;
+  }
+}
+
+export function tryOr<T>(fallback: T, action: () => T): T {
+  try {
+    return action();
+  } catch {
+    return fallback;
+  }
+}

@@ -1,0 +1,213 @@
+// The `sim` host of a system whose nodes are Node.js programs. Each run starts a new cluster. The
+// clients, faults and checks are those of real processes, and run inside the simulation.
+
+import { relative } from 'node:path';
+import { hashHex, mixString } from '../../base/hash.ts';
+import { NO_REPLICA } from '../../lab/run/observations.ts';
+import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import type { RunningSystem } from '../../lab/run/system.ts';
+import { HostError } from '../../lab/run/system.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { startWatchdog } from '../object/watchdog.ts';
+import { Cluster } from '../process/cluster.ts';
+import type { ProcessDefinition } from '../process/definition.ts';
+import { nodeRolesOf } from '../process/roles.ts';
+import { assertSupported, runScenario } from '../process/run.ts';
+import { mapStack } from './compile.ts';
+import { tryOr } from './disk.ts';
+import { SimulatedPlatform } from './platform.ts';
+import type { Environment } from './process.ts';
+import { ENDLESS_LOOP } from './program.ts';
+import { simulate } from './simulate.ts';
+
+export { importIntoSimulation } from './simulate.ts';
+
+/** The default step limit, which takes about ten seconds. */
+const STEPS_MAX = 1_000_000;
+
+const EMPTY_SCENARIO: Scenario = {
+  format: 'linlab/scenario@1',
+  replicas: 1,
+  seed: 0,
+  noise: null,
+  progressWithinMs: null,
+  clients: [],
+  faults: [],
+  overrides: [],
+};
+
+const EMPTY_OUTCOME: RunOutcome = {
+  history: [],
+  failures: [],
+  traceHash: null,
+  steps: 0,
+  virtualMs: 0,
+  marks: new Map(),
+  reigns: null,
+  faultsBegun: 0,
+  faultPeriods: [],
+  states: null,
+  trace: null,
+  deviations: null,
+};
+
+const FRAMES_MAX = 6;
+const CONTEXT_CHARACTERS = 30;
+
+/** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */
+function describeCallers(stack: string): string {
+  const frames = [...stack.matchAll(/^\s+at (?:(.*) \()?(.*:\d+):\d+\)?$/gm)].slice(0, FRAMES_MAX);
+  const calls = frames.map(
+    ([, name = 'a function', place = '']) =>
+      `${name.replace(/.*<anonymous>/, 'a function')} (${relative(process.cwd(), place)})`,
+  );
+  return calls.length === 0 ? '' : ` in ${calls.join(', called by ')}`;
+}
+
+/** Describes the first entry in which the journals of two runs differ. */
+function describeDifference(first: readonly string[], second: readonly string[]): string {
+  const index = first.findIndex((entry, at) => entry !== second[at]);
+  if (index < 0) return "the clients' results differ";
+  const [one = '', other = ''] = [first[index], second[index]];
+  const start = Math.max(
+    0,
+    [...one].findIndex((character, at) => character !== other[at]) - CONTEXT_CHARACTERS,
+  );
+  const excerpt = (entry: string): string =>
+    entry.replace(/(?<= sent )[^]*/, (_, offset: number) =>
+      JSON.stringify(entry.slice(Math.max(offset, start)).slice(0, 2 * CONTEXT_CHARACTERS)),
+    );
+  return `in one run, ${excerpt(one)}; in the other, ${excerpt(other) || 'nothing more happened'}`;
+}
+
+class SimulatedRun {
+  /** The journal of the run's world, if it has one. */
+  readonly journal: string[] = [];
+  carriesUdp = false;
+  readonly #definition: ProcessDefinition;
+  readonly #scenario: Scenario;
+  readonly #options: RunOptions;
+  #platform: SimulatedPlatform | null = null;
+  #uncaughtError: string | null = null;
+  #hasStarted = false;
+
+  constructor(definition: ProcessDefinition, scenario: Scenario, options: RunOptions) {
+    [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
+  }
+
+  async #main(environment: Environment): Promise<RunOutcome> {
+    this.#platform = new SimulatedPlatform(environment, this.#definition, this.#scenario);
+    const cluster = await Cluster.startOn(this.#definition, this.#platform);
+    await cluster.renumberFromLeader();
+    const onStart = (): void => {
+      this.#hasStarted = true;
+      const messages = this.#options.trace === true ? [] : null;
+      Object.assign(this.#platform?.network ?? {}, {
+        startedMs: environment.world.nowMs,
+        messages,
+      });
+    };
+    const outcome = await runScenario(this.#definition, cluster, this.#scenario, '', onStart);
+    // A node that fails to restart, although no fault is active, is not excused either.
+    for (const [node, { crashStack: stack, exitReason }] of this.#platform.programs.entries())
+      if (stack !== null && exitReason !== null)
+        this.#platform.crash ??= { node, atMs: environment.world.nowMs, stack };
+    await cluster.stop();
+    return outcome;
+  }
+
+  #crashFailure(): RunFailure[] {
+    const { crash = null, network = null } = this.#platform ?? {};
+    if (crash === null) return [];
+    const { name = '' } = nodeRolesOf(this.#definition)[crash.node] ?? {};
+    const [cause = ''] = crash.stack.split('\n');
+    const verb = cause === ENDLESS_LOOP ? 'loops forever' : `threw ${cause}`;
+    const atMs = this.#hasStarted
+      ? Math.max(0, Math.round(crash.atMs - (network?.startedMs ?? 0)))
+      : 0;
+    return [
+      {
+        kind: 'crash',
+        replica: NO_REPLICA,
+        atMs,
+        step: 0,
+        detail: `${name} ${verb}${describeCallers(crash.stack)}`,
+      },
+    ];
+  }
+
+  /** A `trial` is the first start, in which a crash is a mistake in the definition. */
+  async execute(purpose: 'trial' | 'audit' | 'comparison' | 'case'): Promise<RunOutcome> {
+    const { name, cwd, model } = this.#definition;
+    const { stepsMax = STEPS_MAX } = this.#options;
+    const [isTrial, audits] = [purpose === 'trial', purpose === 'trial' || purpose === 'audit'];
+    const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
+    const onUncaught = (error: unknown): void => void (this.#uncaughtError ??= String(error));
+    const { environment, result } = await simulate(
+      { seed: this.#scenario.seed, cwd, stepsMax, audits, journal, onUncaught },
+      (inside) => this.#main(inside),
+    );
+    const [{ world }, network] = [environment, this.#platform?.network ?? null];
+    this.carriesUdp = network?.carriesUdp === true;
+    if (world.refusal === null) tryOr(undefined, () => network?.refuseStrayPorts());
+    if (world.refusal !== null)
+      throw new HostError(
+        'unsupported',
+        `${name}: ${world.refusal.message}. Use --host live${describeCallers(mapStack(world.refusal.stack ?? '')).replace(' in', ', or avoid the call in')}`,
+      );
+    const crashes = this.#crashFailure();
+    if (result?.status === 'rejected' && (isTrial || crashes.length === 0)) {
+      const reason: unknown = result.reason;
+      throw reason instanceof HostError
+        ? reason
+        : new HostError('setup', `${name}: ${String(reason)}`, reason);
+    }
+    if (result === null && !world.isCutShort)
+      throw new HostError(
+        'unsupported',
+        `${name}: a callback waits for something outside the simulation. Use --host live`,
+      );
+    const outcome = result?.status === 'fulfilled' ? result.value : EMPTY_OUTCOME;
+    mixString(world.hash, JSON.stringify(outcome.history));
+    return {
+      ...outcome,
+      model,
+      failures: [...crashes, ...outcome.failures],
+      traceHash: hashHex(world.hash),
+      steps: world.steps,
+      ...(result === null ? { isCutShort: true } : {}),
+      ...(network === null || network.messages === null ? {} : { messages: network.messages }),
+      ...(this.#uncaughtError === null ? {} : { uncaughtError: this.#uncaughtError }),
+    };
+  }
+}
+
+/**
+ * Starts the cluster once, so that a program that cannot be simulated is reported before any case.
+ * `onUdp` is called after each run in which the nodes exchange datagrams.
+ */
+export async function startSimulated(
+  definition: ProcessDefinition,
+  onUdp: () => void,
+): Promise<RunningSystem> {
+  startWatchdog();
+  await new SimulatedRun(definition, EMPTY_SCENARIO, {}).execute('trial');
+  let isFirstCase = true;
+  return {
+    stop: () => Promise.resolve(),
+    async execute(scenario, options = {}) {
+      assertSupported(scenario);
+      const first = new SimulatedRun(definition, scenario, options);
+      const outcome = await first.execute(isFirstCase ? 'audit' : 'case');
+      if (first.carriesUdp) onUdp();
+      if (!isFirstCase) return outcome;
+      isFirstCase = false;
+      const second = new SimulatedRun(definition, scenario, options);
+      if ((await second.execute('comparison')).traceHash === outcome.traceHash) return outcome;
+      const difference = describeDifference(first.journal, second.journal);
+      const remedy =
+        'Check the adapter for state that outlives a run, and load client libraries with importClient()';
+      return { ...outcome, undecided: `two runs of this case differ: ${difference}. ${remedy}` };
+    },
+  };
+}

@@ -1,0 +1,114 @@
+// Provides a cluster with simulated processes, disks, clocks and a network in place of real ones.
+
+import type { Faults } from '../../lab/faults/fault.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import type { ProcessDefinition } from '../process/definition.ts';
+import type { Disks } from '../process/disks.ts';
+import type { ClusterLayout, Network } from '../process/network.ts';
+import { launchOf } from '../process/node-program.ts';
+import type { NodeClock, NodeParts, NodeSettings, Platform } from '../process/platform.ts';
+import { nodeRolesOf } from '../process/roles.ts';
+import { Disk } from './disk.ts';
+import { SimulatedNetwork } from './network.ts';
+import type { Environment, Machine } from './process.ts';
+import { SimulatedProgram } from './program.ts';
+
+const FIRST_PORT = 7000;
+
+/** Some programs derive further ports by adding to the one that they were given. */
+const PORT_SPACING = 10;
+
+export interface Crash {
+  readonly node: number;
+  readonly atMs: number;
+  readonly stack: string;
+}
+
+function clockOf({ world }: Environment, { skews }: Machine): NodeClock {
+  return {
+    injectFault({ byMs, drifts, forMs }: Faults['clock']) {
+      const startMs = world.nowMs;
+      const skew = (): number =>
+        drifts === true
+          ? Math.round(byMs * Math.min(1, (world.nowMs - startMs) / Math.max(1, forMs)))
+          : byMs;
+      skews.add(skew);
+      return () => skews.delete(skew);
+    },
+    close: () => undefined,
+  };
+}
+
+function disksOf({ world, machines }: Environment): Disks {
+  const change = (id: number, action: (disk: Disk) => void): Promise<void> =>
+    Promise.resolve(action((machines[id] as Machine).disk));
+  return {
+    pid: 0,
+    folderOf: (id) => `/linlab/${machines[id]?.name ?? ''}`,
+    fill: (id) =>
+      change(id, (disk) => Object.assign(disk, { isFull: true, wasFullNoticed: false })),
+    free: (id) => change(id, (disk) => (disk.isFull = false)),
+    wasFullNoticed: (id) => Promise.resolve(machines[id]?.disk.wasFullNoticed === true),
+    cutPower(id) {
+      const random = world.randomFor('power');
+      return change(id, ({ tree }) => tree.cutPower((limit) => Math.floor(random() * limit)));
+    },
+    unmount: () => Promise.resolve(),
+  };
+}
+
+export class SimulatedPlatform implements Platform {
+  readonly ports: readonly number[];
+  readonly disks: Disks;
+  readonly startupAdvice =
+    'The node must listen on the port that linlab assigns. To find out whether it also fails as a real process, use --host live.';
+  readonly programs: SimulatedProgram[] = [];
+  /** Null until the cluster has created it. */
+  network: SimulatedNetwork | null = null;
+  /** The first uncaught exception of a node that no fault excuses. */
+  crash: Crash | null = null;
+  readonly #environment: Environment;
+  readonly #definition: ProcessDefinition;
+  readonly #scenario: Scenario;
+
+  constructor(environment: Environment, definition: ProcessDefinition, scenario: Scenario) {
+    [this.#environment, this.#definition, this.#scenario] = [environment, definition, scenario];
+    const roles = nodeRolesOf(definition);
+    const length = roles.length * (definition.ports?.length ?? 1);
+    this.ports = Array.from({ length }, (_, nth) => FIRST_PORT + PORT_SPACING * nth);
+    this.disks = disksOf(environment);
+    for (const [id, { name }] of roles.entries()) {
+      const disk = new Disk();
+      environment.machines.push({ id, name, disk, skews: new Set(), starts: 0 });
+      environment.sharedDisk.mount(this.disks.folderOf(id), disk);
+    }
+  }
+
+  createNetwork(layout: ClusterLayout): Network {
+    const maySplit = this.#definition.node?.splitsChunks !== false;
+    return (this.network = new SimulatedNetwork(
+      this.#environment,
+      layout,
+      this.#scenario,
+      maySplit,
+    ));
+  }
+
+  createNode({ id, role, describe, onChange, onLine }: NodeSettings): NodeParts {
+    const [environment, dir] = [this.#environment, this.disks.folderOf(id)];
+    const machine = environment.machines[id] as Machine;
+    const program = new SimulatedProgram(environment, machine, {
+      launch: () =>
+        launchOf(role.node as NonNullable<typeof role.node>, describe(dir), environment.cwd),
+      onCrash: (stack) => (this.crash ??= { node: id, atMs: environment.world.nowMs, stack }),
+      onChange,
+      onLine,
+    });
+    this.programs.push(program);
+    return { dir, program, clock: clockOf(environment, machine) };
+  }
+
+  verify = (): Promise<void> => Promise.resolve();
+  track = (): void => undefined;
+  release = (): Promise<void> => Promise.resolve();
+}

@@ -1,0 +1,165 @@
+// One simulated process: its clock, its random numbers and the resources that end with it.
+
+import { AsyncResource } from 'node:async_hooks';
+import http from 'node:http';
+import type { VirtualClock } from 'linlab/porcupine/race';
+import type { Disk, OpenFile } from './disk.ts';
+import type { Actor, Event, World } from './world.ts';
+import { runningActor } from './world.ts';
+
+/** A fixed date keeps replays exact. */
+const EPOCH_MS = Date.UTC(2025, 0, 1);
+
+/**
+ * An immediate takes about as long as a real one, so that polling ends. A very long chain is polling
+ * and not work, so its immediates take longer, to save steps.
+ */
+const IMMEDIATE_MS = { short: 0.005, long: 1 } as const;
+const SHORT_IMMEDIATES = 50_000;
+
+/** Beyond this many clock reads in one event, each read advances time, so that busy waits end. */
+const FREE_READS = 5000;
+const READ_MS = 0.01;
+
+/** The node ID of the machine on which the clients and the adapter's callbacks run. */
+export const CLIENT_MACHINE = -1;
+
+/** The state of a node that survives its process. */
+export interface Machine {
+  readonly id: number;
+  readonly name: string;
+  readonly disk: Disk;
+  /** The functions that return the current offset of each active clock fault. */
+  readonly skews: Set<() => number>;
+  starts: number;
+}
+
+/** The parts of a run that all processes share. */
+export interface Environment {
+  readonly world: World;
+  readonly cwd: string;
+  /** The environment variables that every node inherits. */
+  readonly variables: NodeJS.ProcessEnv;
+  readonly sharedDisk: Disk;
+  /** The machines of the nodes, by ID. */
+  readonly machines: Machine[];
+}
+
+export class SimulatedProcess implements Actor, VirtualClock {
+  /** The value of `performance.now()` at the start. Libraries treat a timestamp of 0 as missing. */
+  static readonly UPTIME_MS = 50;
+  readonly pid: number;
+  readonly world: World;
+  readonly environment: Environment;
+  readonly machine: Machine;
+  isDead = false;
+  deferred: Event[] | null = null;
+  readonly uptimeMs: number = SimulatedProcess.UPTIME_MS;
+  readonly timersById: VirtualClock['timersById'] = new Map();
+  /** The sequence behind `Math.random` and `crypto`. */
+  readonly random: () => number;
+  /** The sequence behind the timing of I/O, which the program's own draws do not shift. */
+  readonly jitter: () => number;
+  /** The sockets and servers that are closed when the process ends. */
+  readonly resources = new Set<{ abandon(): void }>();
+  readonly files = new Map<number, OpenFile>();
+  openedFiles = 0;
+  /** Writes to stdout or stderr. */
+  print: (descriptor: number, text: string) => void = () => undefined;
+  /** Ends the process because of an error that it cannot handle. */
+  crash: (error: unknown) => void = () => undefined;
+  cwd: string;
+  /** Null if the process uses the real `process.argv`. */
+  argv: string[] | null = null;
+  /** Handles an error that the program did not catch. */
+  onUncaught: (error: unknown, rejection?: Promise<unknown>) => void = () => undefined;
+  #agent: http.Agent | null = null;
+  readonly #startedMs: number;
+  #reads = 0;
+  #nanoReads = 0n;
+  #chainLength = 0;
+
+  constructor(environment: Environment, machine: Machine) {
+    [this.environment, this.machine] = [environment, machine];
+    [this.world, this.cwd] = [environment.world, environment.cwd];
+    this.pid = this.world.newPid();
+    const name = `${machine.name} ${String(machine.starts++)}`;
+    this.random = this.world.randomFor(`${name} random`);
+    this.jitter = this.world.randomFor(`${name} jitter`);
+    this.#startedMs = Math.floor(this.world.nowMs);
+  }
+
+  get epochMs(): number {
+    let ms = EPOCH_MS + this.#startedMs;
+    for (const skew of this.machine.skews) ms += skew();
+    return ms;
+  }
+
+  enter(): void {
+    [this.#reads, this.#chainLength] = [0, 0];
+    // A shared pool would hand the connections of one process to another.
+    http.globalAgent = this.#agent ??= new http.Agent({
+      keepAlive: true,
+      scheduling: 'lifo',
+      timeout: 5000,
+    });
+  }
+
+  now(): number {
+    return this.world.nowMs - this.#startedMs;
+  }
+
+  read(): number {
+    if (++this.#reads > FREE_READS) this.world.nowMs += READ_MS;
+    return this.now();
+  }
+
+  readNanos(): bigint {
+    return BigInt(Math.round(this.read() * 1e6)) + this.#nanoReads++;
+  }
+
+  schedule({ kind, dueMs, fire }: Parameters<VirtualClock['schedule']>[0]): () => void {
+    const length = this.#chainLength + 1;
+    const event =
+      kind === 'immediate'
+        ? this.world.schedule(
+            this.world.nowMs + IMMEDIATE_MS[length > SHORT_IMMEDIATES ? 'long' : 'short'],
+            this,
+            () => {
+              this.#chainLength = length;
+              fire();
+            },
+          )
+        : this.world.schedule(this.#startedMs + dueMs, this, fire);
+    return () => void (event.run = null);
+  }
+
+  /** Calls `action` in this process after `ms`, with the caller's `AsyncLocalStorage` stores. */
+  after(ms: number, action: () => void): Event {
+    const context = new AsyncResource('SimulatedEvent');
+    return this.world.schedule(this.world.nowMs + ms, this, () => context.runInAsyncScope(action));
+  }
+
+  /** Ends the process at once. The operating system closes its sockets and keeps its writes. */
+  kill(): void {
+    if (this.isDead) return;
+    for (const resource of this.resources) resource.abandon();
+    this.isDead = true;
+  }
+}
+
+/** The process whose code is running, or null outside a simulation. */
+export const currentProcess = (): SimulatedProcess | null =>
+  runningActor() as SimulatedProcess | null;
+
+/**
+ * Ends the run because the current process used something that cannot be simulated. The run records
+ * the reason, because the program may catch the error.
+ */
+export function refuse(what: string, caller = currentProcess()): never {
+  const user = caller?.machine.id === CLIENT_MACHINE ? 'the adapter' : caller?.machine.name;
+  const text = `${user ?? 'the program'} uses ${what}, which linlab cannot simulate`;
+  const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED' });
+  if (caller !== null) caller.world.refusal ??= error;
+  throw error;
+}

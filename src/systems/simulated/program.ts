@@ -1,0 +1,148 @@
+// The program of one simulated node, which can be killed, paused and restarted.
+
+import { inspect } from 'node:util';
+import { shellQuote } from '../../base/shell.ts';
+import { lastLinesOf } from '../../platform/group.ts';
+import { Endless } from '../object/watchdog.ts';
+import type { NodeLaunch } from '../process/node-program.ts';
+import { OutputLog } from '../process/output-log.ts';
+import type { NodeProgram } from '../process/platform.ts';
+import { mapStack } from './compile.ts';
+import { EXIT, createGlobals } from './globals.ts';
+import { ModuleLoader } from './modules.ts';
+import type { Environment, Machine } from './process.ts';
+import { SimulatedProcess } from './process.ts';
+
+/** A process takes up to this long to start, so that the nodes' timers are not in step. */
+const STARTUP_MS = 20;
+
+const OUTPUT_MAX = 64_000;
+const STACK_LINES = 10;
+
+/** The first line of the stack of a program that the watchdog stopped. */
+export const ENDLESS_LOOP = 'linlab stopped an endless loop';
+
+export interface SimulatedProgramOptions {
+  readonly launch: () => NodeLaunch;
+  readonly onChange: () => void;
+  readonly onLine: (line: string) => void;
+  /** Called with the stack if the program ends with an uncaught exception that no fault excuses. */
+  readonly onCrash: (stack: string) => void;
+}
+
+export class SimulatedProgram implements NodeProgram {
+  readonly tree = null;
+  readonly outputLog: OutputLog;
+  output = '';
+  commandLine = '';
+  exitReason: string | null = null;
+  mayExit = false;
+  isStarting = false;
+  /** The stack of the uncaught exception that ended the last start, or null. */
+  crashStack: string | null = null;
+  readonly #environment: Environment;
+  readonly #machine: Machine;
+  readonly #options: SimulatedProgramOptions;
+  #process: SimulatedProcess | null = null;
+
+  constructor(environment: Environment, machine: Machine, options: SimulatedProgramOptions) {
+    [this.#environment, this.#machine, this.#options] = [environment, machine, options];
+    this.outputLog = new OutputLog(
+      options.onLine,
+      () => environment.world.nowMs + SimulatedProcess.UPTIME_MS,
+    );
+  }
+
+  get group(): number | null {
+    return this.#process?.isDead === false ? this.#process.pid : null;
+  }
+
+  start(): void {
+    const { entry, args, env } = this.#options.launch();
+    const owner = (this.#process = new SimulatedProcess(this.#environment, this.#machine));
+    owner.argv = [process.execPath, entry, ...args];
+    this.commandLine = ['node', entry, ...args].map(shellQuote).join(' ');
+    [this.output, this.exitReason, this.crashStack] = ['', null, null];
+    const streams = [{}, {}, {}];
+    owner.print = (descriptor, text) => {
+      if (owner.isDead) return;
+      this.output = (this.output + text).slice(-OUTPUT_MAX);
+      this.outputLog.append(streams[descriptor] ?? this, text);
+    };
+    const onExit = (code: number): void => this.#onExit(owner, `with exit code ${String(code)}`);
+    const globals = createGlobals(owner, {
+      argv: owner.argv,
+      env: { ...this.#environment.variables, ...env },
+      onExit,
+    });
+    const events: NodeJS.EventEmitter = globals.process;
+    owner.onUncaught = (error, rejection) => {
+      if (error === EXIT || owner.isDead) return;
+      try {
+        if (rejection !== undefined && events.emit('unhandledRejection', error, rejection)) return;
+        if (
+          events.emit(
+            'uncaughtException',
+            error,
+            rejection === undefined ? 'uncaughtException' : 'unhandledRejection',
+          )
+        )
+          return;
+      } catch (thrown) {
+        return thrown === EXIT ? undefined : this.crash(thrown);
+      }
+      this.crash(error);
+    };
+    owner.crash = (error) => this.crash(error);
+    this.#environment.world.schedule(owner.world.nowMs + owner.jitter() * STARTUP_MS, owner, () =>
+      new ModuleLoader(owner, globals, entry).start(),
+    );
+    this.#options.onChange();
+  }
+
+  /** Ends the process because of an error. */
+  crash(error: unknown): void {
+    const owner = this.#process;
+    if (owner === null || owner.isDead) return;
+    const { stack } =
+      error instanceof Endless
+        ? { stack: `${ENDLESS_LOOP}\n${error.loopStack}` }
+        : (Object(error) as { stack?: unknown });
+    this.crashStack = mapStack(typeof stack === 'string' ? stack : inspect(error));
+    owner.print(2, `${this.crashStack}\n`);
+    if (!this.mayExit && !this.isStarting) this.#options.onCrash(this.crashStack);
+    this.#onExit(owner, 'with exit code 1');
+  }
+
+  #onExit(owner: SimulatedProcess, reason: string): void {
+    if (owner.isDead) return;
+    owner.kill();
+    if (!this.mayExit) this.exitReason = reason;
+    this.#options.onChange();
+  }
+
+  kill(): Promise<void> {
+    this.#process?.kill();
+    this.#options.onChange();
+    return Promise.resolve();
+  }
+
+  dispose(): Promise<void> {
+    return this.kill();
+  }
+
+  pause(): Promise<void> {
+    if (this.#process !== null) this.#process.deferred ??= [];
+    return Promise.resolve();
+  }
+
+  resume(): void {
+    if (this.#process !== null) this.#environment.world.resume(this.#process);
+  }
+
+  lastLines(): string {
+    // The start of a long stack says more than its end.
+    const text = lastLinesOf(this.crashStack?.split('\n', STACK_LINES).join('\n') ?? this.output);
+    return text === '' ? 'the process printed no output' : `last lines of output:\n${text}`;
+  }
+}

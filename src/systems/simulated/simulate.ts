@@ -1,0 +1,105 @@
+// Runs code as the first process of a new simulation, and cleans up afterward.
+
+import http from 'node:http';
+import { resolve } from 'node:path';
+import { withSimulatedTime } from 'linlab/porcupine/race';
+import { Endless, runWithWatchdog } from '../object/watchdog.ts';
+import { Disk } from './disk.ts';
+import { auditRealWork, captureUncaughtErrors, installReplacements } from './install.ts';
+import { ModuleLoader } from './modules.ts';
+import type { Environment } from './process.ts';
+import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
+import { World } from './world.ts';
+
+export interface SimulationOptions {
+  readonly seed: number;
+  readonly cwd: string | undefined;
+  readonly stepsMax: number;
+  /** Whether to look for real I/O that escaped the simulation. */
+  readonly audits: boolean;
+  /** Receives a description of every event, unless it is null. */
+  readonly journal: string[] | null;
+  /** Called with an error that the first process did not catch. */
+  readonly onUncaught: (error: unknown) => void;
+}
+
+export interface Simulation<T> {
+  readonly environment: Environment;
+  /** Null if `main` did not finish, because of a refusal, the step limit or a wait that never ends. */
+  readonly result: PromiseSettledResult<T> | null;
+}
+
+const loaders = new WeakMap<SimulatedProcess, ModuleLoader>();
+
+/** Loads a module into the current simulated process. Returns null outside a simulation. */
+export function importIntoSimulation(
+  specifier: string,
+  parent: string | URL,
+): Promise<unknown> | null {
+  const owner = currentProcess();
+  if (owner === null) return null;
+  const loader =
+    loaders.get(owner) ?? new ModuleLoader(owner, { process, console, global: globalThis }, null);
+  loaders.set(owner, loader);
+  return loader.import(specifier, parent);
+}
+
+/** Runs the world to its end. A node that loops forever is stopped, as if it had thrown an error. */
+async function runToEnd(world: World, onBatchEnd: () => void): Promise<void> {
+  for (;;) {
+    try {
+      return await runWithWatchdog((isStopped) => world.run(isStopped, onBatchEnd));
+    } catch (error) {
+      const looping = world.lastActor as SimulatedProcess | null;
+      if (!(error instanceof Endless) || looping === null) throw error;
+      world.recover(() => looping.crash(error));
+    }
+  }
+}
+
+export function simulate<T>(
+  { seed, cwd = '.', stepsMax, audits, journal, onUncaught }: SimulationOptions,
+  main: (environment: Environment) => Promise<T>,
+): Promise<Simulation<T>> {
+  installReplacements();
+  const source = {
+    clock: () => currentProcess() ?? undefined,
+    random: () => currentProcess()?.random,
+  };
+  return withSimulatedTime(source, async () => {
+    const world = new World(seed, stepsMax);
+    world.journal = journal;
+    const sharedDisk = Disk.overlay();
+    const environment: Environment = {
+      world,
+      cwd: resolve(cwd),
+      variables: { ...process.env },
+      sharedDisk,
+      machines: [],
+    };
+    const first = new SimulatedProcess(environment, {
+      id: CLIENT_MACHINE,
+      name: 'clients',
+      disk: sharedDisk,
+      skews: new Set(),
+      starts: 0,
+    });
+    let result: PromiseSettledResult<T> | null = null;
+    const finish = (settled: PromiseSettledResult<T>): void =>
+      void ([result, world.isOver] = [settled, true]);
+    first.cwd = process.cwd();
+    first.onUncaught = onUncaught;
+    first.crash = (reason) => finish({ status: 'rejected', reason });
+    world.schedule(0, first, () => {
+      main(environment).then((value) => finish({ status: 'fulfilled', value }), first.crash);
+    });
+    const { globalAgent } = http;
+    const undo = [captureUncaughtErrors(), ...(audits ? [auditRealWork()] : [])];
+    try {
+      await runToEnd(world, () => (http.globalAgent = globalAgent));
+    } finally {
+      for (const action of [...undo, ...world.cleanups]) action();
+    }
+    return { environment, result };
+  });
+}

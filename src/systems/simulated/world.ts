@@ -1,0 +1,219 @@
+// The event loop of a simulated cluster. Each event belongs to one process, and runs in its own real
+// immediate. Node.js empties its tick and promise queues after every immediate, so a plain variable
+// is enough to tell whose code is running.
+
+import { setImmediate } from 'node:timers';
+import { hashInt, hashToUnitInterval, mix, mixBytes, mixString, newHash } from '../../base/hash.ts';
+
+/** Captured before virtual time replaces the timer functions. */
+const setRealImmediate = setImmediate;
+
+/** Immediates are queued in batches, because a turn of the real event loop costs more than a step. */
+const BATCH_SIZE = 128;
+
+const JOURNAL_BYTES = 1000;
+
+/** The part of a process that the event loop needs. */
+export interface Actor {
+  readonly pid: number;
+  readonly machine: { readonly name: string };
+  isDead: boolean;
+  /** The events that came due during a pause, in order. Null unless the process is paused. */
+  deferred: Event[] | null;
+  /** Called before each of the actor's events. */
+  enter(): void;
+  onUncaught(error: unknown): void;
+}
+
+export interface Event {
+  readonly atMs: number;
+  readonly order: number;
+  /** Null for an event of the network itself, which no crash or pause affects. */
+  readonly actor: Actor | null;
+  /** Null once the event is canceled. */
+  run: (() => void) | null;
+}
+
+const isBefore = (a: Event, b: Event): boolean =>
+  a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
+
+let running: Actor | null = null;
+
+/** The process whose code is running, or null outside a simulation. */
+export const runningActor = (): Actor | null => running;
+
+/** Calls `action` with the real clock, file system and network. */
+export function outside<T>(action: () => T): T {
+  const actor = running;
+  running = null;
+  try {
+    return action();
+  } finally {
+    running = actor;
+  }
+}
+
+export class World {
+  nowMs = 0;
+  steps = 0;
+  readonly hash = newHash();
+  /** Describes every event and transmission, so that two runs can be compared. Null if not needed. */
+  journal: string[] | null = null;
+  /** Describes the first thing that a program did which cannot be simulated. */
+  refusal: Error | null = null;
+  isOver = false;
+  /** The process of the most recent event. */
+  lastActor: Actor | null = null;
+  /** Functions that release what Node.js would otherwise keep after the run. */
+  readonly cleanups: (() => void)[] = [];
+  readonly #seed: number;
+  readonly #stepsMax: number;
+  readonly #heap: Event[] = [];
+  #order = 0;
+  #pids = 100;
+  /** Identifies the current call of `run`, so that the immediates of an earlier call do nothing. */
+  #generation = 0;
+  #skipsStep = false;
+
+  constructor(seed: number, stepsMax: number) {
+    this.#seed = seed;
+    this.#stepsMax = stepsMax;
+  }
+
+  get isCutShort(): boolean {
+    return this.steps >= this.#stepsMax;
+  }
+
+  newPid(): number {
+    return ++this.#pids;
+  }
+
+  /**
+   * Returns a generator of numbers in [0, 1). Each name has its own sequence, so that removing one
+   * operation from a scenario disturbs little else.
+   */
+  randomFor(name: string): () => number {
+    const hash = newHash();
+    mix(hash, this.#seed);
+    mixString(hash, name);
+    const key = hashInt(hash);
+    let draws = 0;
+    return () => hashToUnitInterval(key, ++draws);
+  }
+
+  /** Adds bytes that a process sends to the trace. */
+  traceBytes(bytes: Buffer): void {
+    mixBytes(this.hash, bytes);
+    if (this.journal !== null)
+      this.#note(this.lastActor, `sent ${bytes.toString('latin1', 0, JOURNAL_BYTES)}`);
+  }
+
+  #note(actor: Actor | null, text: string): void {
+    this.journal?.push(
+      `at ${this.nowMs.toFixed(3)} ms ${actor?.machine.name ?? 'the network'} ${text}`,
+    );
+  }
+
+  schedule(atMs: number, actor: Actor | null, run: (() => void) | null): Event {
+    const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order++, actor, run };
+    this.#push(event);
+    return event;
+  }
+
+  /** Ends a pause. The deferred events keep their original times, and therefore run first. */
+  resume(actor: Actor): void {
+    for (const event of actor.deferred ?? []) this.#push(event);
+    actor.deferred = null;
+  }
+
+  #push(event: Event): void {
+    const heap = this.#heap;
+    let at = heap.length;
+    while (at > 0 && isBefore(event, heap[(at - 1) >> 1] as Event)) {
+      heap[at] = heap[(at - 1) >> 1] as Event;
+      at = (at - 1) >> 1;
+    }
+    heap[at] = event;
+  }
+
+  #pop(): Event | undefined {
+    const heap = this.#heap;
+    const [first, last] = [heap[0], heap.pop()];
+    if (last === undefined || heap.length === 0) return first;
+    let at = 0;
+    for (let child = 1; child < heap.length; child = 2 * at + 1) {
+      if (child + 1 < heap.length && isBefore(heap[child + 1] as Event, heap[child] as Event))
+        child++;
+      if (!isBefore(heap[child] as Event, last)) break;
+      heap[at] = heap[child] as Event;
+      at = child;
+    }
+    heap[at] = last;
+    return first;
+  }
+
+  /** Runs the next event. Returns false if the run has ended. */
+  #step(): boolean {
+    while (!this.isOver && this.refusal === null && !this.isCutShort) {
+      const event = this.#pop();
+      if (event === undefined) break;
+      const { atMs, actor, run } = event;
+      if (run === null || actor?.isDead === true) continue;
+      if (actor?.deferred?.push(event) !== undefined) continue;
+      this.nowMs = Math.max(this.nowMs, atMs);
+      this.steps++;
+      mix(this.hash, Math.round(this.nowMs * 1000) + (actor?.pid ?? 0));
+      if (this.journal !== null) this.#note(actor, 'ran a callback');
+      running = this.lastActor = actor;
+      try {
+        actor?.enter();
+        run();
+      } catch (error) {
+        if (actor === null) throw error;
+        actor.onUncaught(error);
+      }
+      return true;
+    }
+    return false;
+  }
+
+  /** Makes `action` the next event of the process whose code the watchdog has just stopped. */
+  recover(action: () => void): void {
+    running = null;
+    this.#push({ atMs: -Infinity, order: 0, actor: this.lastActor, run: action });
+  }
+
+  /** After an uncaught exception, Node.js runs the remaining ticks only after the next immediate. */
+  finishTicksFirst(): void {
+    this.#skipsStep = true;
+  }
+
+  /**
+   * Runs events until the run ends or `isStopped` returns true. After the watchdog has stopped an
+   * endless loop, call it again to continue. `onBatchEnd` runs before other code gets the thread.
+   */
+  run(isStopped: () => boolean, onBatchEnd: () => void): Promise<void> {
+    const generation = ++this.#generation;
+    return new Promise((resolve) => {
+      let [left, continues] = [0, true];
+      // Node's queue of immediates breaks if the watchdog stops an immediate, but a tick is safe.
+      const step = (): void => void (continues = this.#step());
+      const turn = (): void => {
+        if (generation !== this.#generation) return;
+        if (isStopped()) [continues, running] = [false, null];
+        else if (this.#skipsStep) this.#skipsStep = false;
+        else if (continues && left > 1) process.nextTick(step);
+        // The last immediate of a batch runs no event, so that no process stays current after it.
+        if (--left > 0) return;
+        running = null;
+        onBatchEnd();
+        if (continues) fill();
+        else resolve();
+      };
+      const fill = (): void => {
+        for (; left < BATCH_SIZE; left++) setRealImmediate(turn);
+      };
+      fill();
+    });
+  }
+}

@@ -1,0 +1,57 @@
+// Runs the other options of server definitions in the simulator.
+
+import { expect, it } from 'vitest';
+import type { SystemUnderTest } from '../../../src/index.ts';
+import { httpSystem, runCampaign } from '../../../src/index.ts';
+import { appState, appSystem } from '../process/app.ts';
+
+const STORE = new URL('../../../examples/store-server.mjs', import.meta.url);
+
+async function anomaliesOf(system: SystemUnderTest): Promise<string[]> {
+  const { findings, verdicts } = await runCampaign({
+    system,
+    seed: 1,
+    casesMax: 15,
+    findingsMax: 1,
+    shrink: false,
+  });
+  expect(verdicts.unknown).toBe(0);
+  return findings.map(({ anomaly }) => anomaly);
+}
+
+it.each([
+  [[], 1],
+  [['--synced'], 0],
+])('httpSystem with the flags %j has %i findings under power loss', async (flags, count) => {
+  const system = httpSystem({
+    name: 'store',
+    node: { entry: STORE, args: ({ port, dir }) => [port, dir, ...flags] },
+    operations: {
+      get: { request: 'GET /{key}', answers: { 200: '{body}', 404: null } },
+      put: { request: 'PUT /{key}', body: '{value}', answers: { 204: null } },
+    },
+    faults: ['tear'],
+  });
+  expect(await anomaliesOf(system)).toHaveLength(count);
+});
+
+it.each([
+  ['forget', ['invariant:the count never falls']],
+  ['', []],
+])('an invariant on nodes with a database and the bug "%s" finds %j', async (bug, anomalies) => {
+  const system = appSystem('', {
+    command: undefined as never,
+    node: {
+      entry: new URL('../process/fixtures/app.mjs', import.meta.url),
+      args: ({ port, dir, roles }) => [port, dir, roles['db']?.[0]?.url ?? '', bug],
+    },
+    roles: { db: { node: { entry: STORE, args: ({ port, dir }) => [port, dir, '--synced'] } } },
+    faults: ['crash'],
+    state: appState,
+    invariants: {
+      'the count never falls': (nodes) =>
+        nodes.every(({ state, previous = state }) => state.writes >= previous.writes),
+    },
+  });
+  expect(await anomaliesOf(system)).toEqual(anomalies);
+});
