@@ -255,7 +255,10 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await page.context().close();
   });
 
-  it('expands a campaign finding when a deep link points into its run', async () => {
+  it.each([
+    ['#finding-2', '.plot .operation'],
+    ['#run=1&op=3', '.plot .selected[data-item="op=3"]'],
+  ])('expands and draws the campaign finding that %s points to', async (fragment, selector) => {
     pages.errors.length = 0;
     const runRecord = simulateRecord(STALE_READ, 'local-reads');
     const shrunk = { operations: 4, faults: 1, overrides: 0, replicas: 3, clients: 2 };
@@ -277,10 +280,10 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
         [findingReport, findingReport],
         REPORT_OPTIONS,
       ),
-      '#run=1&op=3',
+      fragment,
     );
-    await expect.poll(() => page.locator('details.finding[open]').count()).toBe(2);
-    expect(await page.locator('#run-1 .plot .selected').getAttribute('data-item')).toBe('op=3');
+    await page.locator(`#finding-2[open] ${selector}`).first().waitFor({ state: 'attached' });
+    expect(await page.locator('details.finding[open]').count()).toBe(2);
     expect(pages.errors).toEqual([]);
     await page.context().close();
   });

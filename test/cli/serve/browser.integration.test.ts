@@ -4,7 +4,7 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { closePages, sharedChromium } from '../../report/chromium.ts';
 import { createCliHarness } from '../cli-harness.ts';
@@ -40,6 +40,11 @@ async function open(path: string, options: BrowserContextOptions = {}): Promise<
   });
   await page.goto(server.url + path);
   return page;
+}
+
+/** Clicks a link or submit button and waits for the next page, which `click` alone does not do. */
+async function follow(control: Locator): Promise<void> {
+  await Promise.all([control.page().waitForEvent('load'), control.click()]);
 }
 
 /** Polls with a long timeout, because pages update asynchronously and the machine may be busy. */
@@ -127,7 +132,7 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     const page = await open('');
     await page.getByLabel('Compare sound').check();
     await page.getByLabel('Compare no-dedup').check();
-    await page.getByRole('button', { name: 'Compare two' }).click();
+    await follow(page.getByRole('button', { name: 'Compare two' }));
     const report = page.frameLocator('iframe.result');
     const headline = /^Only kvpaxos:no-dedup fails, with \d+ findings?\.$/;
     await eventually(() => report.locator('h1').textContent()).toMatch(headline);
@@ -159,21 +164,21 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
   it('filters campaigns with JavaScript disabled', async () => {
     const page = await open('', { javaScriptEnabled: false });
     await page.getByLabel('System').selectOption('kvpaxos:no-dedup');
-    await page.getByRole('button', { name: 'Filter' }).click();
+    await follow(page.getByRole('button', { name: 'Filter' }));
     expect(await campaignNames(page)).toEqual(['no-dedup']);
     await page.close();
   });
 
   it('opens a campaign, its files and its report', async () => {
     const page = await open('');
-    await page.getByRole('link', { name: 'no-dedup' }).click();
+    await follow(page.getByRole('link', { name: 'no-dedup' }));
     expect(await page.locator('h1').textContent()).toMatch(/failed in \d+ of 20 cases/);
     await page.getByText('Files', { exact: false }).click();
-    await page.getByRole('link', { name: 'summary.md' }).click();
+    await follow(page.getByRole('link', { name: 'summary.md' }));
     const summary = readFileSync(reportsPath('no-dedup/summary.md'), 'utf8');
     expect(await page.locator('pre').textContent()).toBe(summary);
     await page.goBack();
-    await page.getByRole('link', { name: 'Open the report' }).click();
+    await follow(page.getByRole('link', { name: 'Open the report' }));
     const finding = page.locator('details.finding').first();
     await finding.locator('.stage').first().focus();
     await page.keyboard.press('ArrowRight');
@@ -181,11 +186,11 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     await page.close();
   });
 
-  it('links each finding to its expanded section in the report', async () => {
+  it('links a finding to its section in the report', async () => {
     const page = await open('campaign?name=no-dedup');
-    await page.getByRole('link', { name: 'What happened' }).first().click();
+    await follow(page.getByRole('link', { name: 'What happened' }).first());
     const openFinding = page.locator('details.finding[open]');
-    await eventually(() => openFinding.count()).toBe(1);
+    expect(await openFinding.count()).toBe(1);
     expect(new URL(page.url()).hash).toBe(`#${String(await openFinding.getAttribute('id'))}`);
     expect(await openFinding.locator('.plot .operation').count()).toBeGreaterThan(0);
     await page.close();
@@ -233,7 +238,7 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
 
   it('replays a finding and embeds its report', async () => {
     const page = await open('campaign?name=no-dedup');
-    await page.getByRole('button', { name: 'Replay duplicated-append' }).click();
+    await follow(page.getByRole('button', { name: 'Replay duplicated-append' }));
     expect(await page.locator('h1').textContent()).toContain(FINDING_FILE);
     const report = page.frameLocator('iframe.result');
     await eventually(() => report.locator('h1').textContent()).toBe(
@@ -255,7 +260,7 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
       await report.getByRole('button', { name: `Save as ${kind}` }).click();
       expect(statSync(await (await download).path()).size).toBeGreaterThan(10_000);
     }
-    await page.getByRole('link', { name: 'Open the full report' }).click();
+    await follow(page.getByRole('link', { name: 'Open the full report' }));
     expect(await page.locator('h1').textContent()).toContain('executed an append twice');
     await page.close();
   });
@@ -268,8 +273,8 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
       text.replace('kvpaxos:no-dedup', 'never-ends'),
     );
     const page = await open('campaign?name=endless');
-    await page.getByRole('button', { name: 'Replay duplicated-append' }).click();
-    await page.getByRole('button', { name: 'Cancel' }).click();
+    await follow(page.getByRole('button', { name: 'Replay duplicated-append' }));
+    await follow(page.getByRole('button', { name: 'Cancel' }));
     expect(await page.locator('h1').textContent()).toBe('The replay was cancelled.');
     await page.close();
   });
@@ -277,11 +282,11 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
   it('deletes a campaign only after confirmation', async () => {
     copyCampaign('old');
     const page = await open('campaign?name=old');
-    await page.getByRole('link', { name: 'Delete…' }).click();
-    await page.getByRole('link', { name: 'Cancel' }).click();
+    await follow(page.getByRole('link', { name: 'Delete…' }));
+    await follow(page.getByRole('link', { name: 'Cancel' }));
     expect(existsSync(reportsPath('old/campaign.json'))).toBe(true);
-    await page.getByRole('link', { name: 'Delete…' }).click();
-    await page.getByRole('button', { name: 'Delete the campaign' }).click();
+    await follow(page.getByRole('link', { name: 'Delete…' }));
+    await follow(page.getByRole('button', { name: 'Delete the campaign' }));
     expect(page.url()).toBe(server.url);
     expect(await campaignNames(page)).not.toContain('old');
     expect(existsSync(reportsPath('old'))).toBe(false);
@@ -346,7 +351,7 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
         .then(() => { document.title = told.join(', '); });`;
     writeFileSync(reportsPath('evil/report.html'), `<body><script>${script}</script>`);
     const page = await open('campaign?name=evil');
-    await page.getByRole('link', { name: 'Open the report' }).click();
+    await follow(page.getByRole('link', { name: 'Open the report' }));
     await eventually(() => page.title()).toBe('null, no cookies, sent?, not fetched');
     expect(page.url()).toContain('report.html');
     expect(existsSync(reportsPath('no-dedup/campaign.json'))).toBe(true);
