@@ -1,4 +1,4 @@
-// Produces what Maelstrom leaves after a test: its statistics, `history.edn` and the nodes' logs.
+// Produces Maelstrom's output for a test: the statistics, `history.edn` and the nodes' logs.
 
 import type { RunArtifacts } from '../../lab/run/outcome.ts';
 import type { Operation } from '../../lab/run/operations.ts';

@@ -95,7 +95,7 @@ export class Run {
     });
     const durationMs = loadDurationMs(this.#scenario, this.#definition);
     this.#clients.start(this.#scenario, scheduler.nowMs + durationMs);
-    // A test with --rate 0 shows what the nodes do on their own.
+    // With --rate 0 there are no client requests, but the nodes still run for the full duration.
     if (this.#scenario.name === FULL_TEST && this.#definition.settings.rate === 0)
       await cluster.runFor(durationMs);
     for (let events = FIRST_CHECK_EVENTS; ; events *= 2) {

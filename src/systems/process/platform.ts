@@ -1,4 +1,4 @@
-// The interface between a cluster and what it runs on: real processes or the simulator.
+// The interface between a cluster and its platform: real processes or the simulator.
 
 import type { Faults } from '../../lab/faults/fault.ts';
 import type { ClusterNode, NodeAddress } from './definition.ts';

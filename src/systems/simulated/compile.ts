@@ -77,7 +77,7 @@ function packageTypeOf(directory: string): unknown {
 
 /**
  * esbuild cannot convert a top-level `await` to CommonJS. Each one is therefore replaced with syntax
- * that esbuild keeps and that nobody writes, and is restored afterward.
+ * that esbuild preserves and that real programs do not use. The `await` is restored afterward.
  */
 const HIDDEN_AWAIT = 'typeof void typeof ';
 const HIDDEN_FOR_AWAIT = '__forAwait: for';

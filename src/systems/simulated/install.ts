@@ -105,7 +105,7 @@ function replaceBackgroundWork(): void {
   });
 }
 
-/** Removes what Node.js would keep from every run, and what differs between runs. */
+/** Replaces Node.js state that would outlive a run or differ between runs. */
 function replaceSharedState(): void {
   patch(AbortSignal, {
     any(_, signals: Iterable<AbortSignal>) {

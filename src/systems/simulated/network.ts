@@ -181,7 +181,7 @@ export class SimulatedNetwork implements Network {
     return from !== to && from !== CLIENT_MACHINE && to !== CLIENT_MACHINE;
   }
 
-  /** Returns what a partition does to traffic from one machine to another, or null if none cuts it. */
+  /** Returns the mode of the partition that blocks traffic in this direction, or null if none does. */
   cutOf(from: number, to: number): 'hold' | 'reset' | null {
     if (this.#partitions.size === 0 || !this.#isBetweenNodes(from, to)) return null;
     const { scenarioIndexOf } = this.#layout;

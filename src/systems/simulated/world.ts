@@ -64,7 +64,7 @@ export class World {
   isOver = false;
   /** The process of the most recent event. */
   lastActor: Actor | null = null;
-  /** Functions that release what Node.js would otherwise keep after the run. */
+  /** Functions that release resources that Node.js would otherwise retain after the run. */
   readonly cleanups: (() => void)[] = [];
   readonly #seed: number;
   readonly #stepsMax: number;

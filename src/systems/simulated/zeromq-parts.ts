@@ -26,7 +26,7 @@ const DEFAULTS: Readonly<Record<number, number>> = {
   [OPTION.sendTimeout]: -1,
 };
 
-/** Options that change what is delivered, and that the simulator does not implement. */
+/** Options that affect message delivery and that the simulator does not implement. */
 const REFUSED: Readonly<Record<number, string>> = {
   44: 'authentication',
   45: 'authentication',

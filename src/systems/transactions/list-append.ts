@@ -57,8 +57,8 @@ const resultsOf = (output: unknown): readonly MicroOperation[] =>
   Array.isArray(output) ? output : ((output as SqlResult | null)?.steps ?? []);
 
 /**
- * Returns the remedy if `perform` returned something else than the steps with their results. A read of
- * null is refused, because it cannot be told from a step that was returned unchanged.
+ * Returns the remedy if `perform` did not return the steps with their results. A read of null is
+ * refused, because it is indistinguishable from a step that was returned unchanged.
  */
 function findResultProblem(operation: Operation, output: unknown): string | undefined {
   const [steps, results] = [stepsOf(operation), resultsOf(output)];
