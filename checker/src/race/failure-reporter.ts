@@ -22,6 +22,7 @@ import type { Run } from './run.ts';
 import type { Runner } from './runner.ts';
 import { TimedOutError } from './runner.ts';
 import { failureFilePath, saveFailure } from './saved-failures.ts';
+import { UnstableResultError } from './sequential-model.ts';
 import type { Services } from './services/services.ts';
 import { UnrecoverableError } from './services/services.ts';
 import { StalledError } from './services/wait.ts';
@@ -35,6 +36,13 @@ export const REAL_REPEATS = 5;
 const SHRINK_MS = { min: 1_000, max: 3_000 } as const;
 /** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
 const TEST_MS = 4_000;
+
+/**
+ * A result that depends on chance may be equal in two executions. Before a violation is reported,
+ * its expected results are sampled this many more times. A time limit here would let a slow machine
+ * cause a false alarm.
+ */
+const SAMPLES = 10;
 
 export class FailureReporter {
   /** The file in which a failure is saved, or null. */
@@ -156,7 +164,8 @@ export class FailureReporter {
       }
       const minimal = await this.#shrink(confirmed);
       return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
-    } catch {
+    } catch (error) {
+      if (error instanceof UnstableResultError) throw error;
       // A problem with another schedule must not hide a failure that has been confirmed.
       return confirmed;
     }
@@ -167,7 +176,16 @@ export class FailureReporter {
     services.patience = 'long';
     const traced = await services.withSourceLines(() => this.#repeat(failure));
     services.patience = 'auto';
-    return traced && { ...traced, run: { ...traced.run, plan: failure.run.plan } };
+    if (traced === null || !(await this.#persists(traced))) return null;
+    return { ...traced, run: { ...traced.run, plan: failure.run.plan } };
+  }
+
+  /** Returns whether a failure remains after its expected results have been sampled again. */
+  async #persists({ run, fault }: FailedRun): Promise<boolean> {
+    if (fault.kind !== 'violation' || this.#runner.sequentialModel === null) return true;
+    for (let round = 1; round <= SAMPLES; round++)
+      if ((await this.#runner.recheck(run, round)) === null) return false;
+    return true;
   }
 
   async #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {

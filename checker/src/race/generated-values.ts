@@ -81,6 +81,8 @@ const isScalar = (value: unknown): boolean => ['string', 'number', 'bigint'].inc
 const isNumeric = (value: unknown): boolean =>
   isScalar(value) && /^-?\d+(\.\d+)?$/.test(String(value));
 
+const LETTERS_AND_DIGITS = /^(?=\D*\d)(?=\d*[a-z])[a-z\d]+$/i;
+
 /** Splits a value with exactly one positive integer, such as 17 or "/orders/17", into that integer and the rest. */
 function splitId(value: unknown): readonly [id: string, rest: string] | null {
   const [, before, id, after] =
@@ -105,6 +107,8 @@ export class GeneratedValues {
   readonly #fixedTimes = new Set<string>();
   /** The expected values that have been seen to differ between identical executions. */
   readonly #varying = new Set<unknown>();
+  /** The path and length of each string of letters and digits, such as a random token. */
+  readonly #tokenShapes = new Set<string>();
   readonly #startMs = Date.now();
   #virtualMs = 0;
 
@@ -117,6 +121,8 @@ export class GeneratedValues {
   observe([method, output]: Outcome, world: World): void {
     this.#virtualMs = Math.max(this.#virtualMs, world.nowMs);
     for (const [path, value] of pairsOf(method, output, output)) {
+      if (typeof value === 'string' && LETTERS_AND_DIGITS.test(value))
+        this.#tokenShapes.add(`${path} ${value.length}`);
       const [id] = splitId(value) ?? [];
       if (id === undefined || this.#isSerial.get(path) === false) continue;
       const owners = world.generatedIds.get(id);
@@ -159,7 +165,7 @@ export class GeneratedValues {
     for (const [path, left, right] of this.#mismatches(first, second)) {
       let isGenerated =
         typeof left === 'string' && typeof right === 'string' && haveSameShape(left, right);
-      if (isNumeric(left) && isNumeric(right) && !/^0\d/.test(String(left)))
+      if (this.#isNumber(path, left) && this.#isNumber(path, right) && !/^0\d/.test(String(left)))
         isGenerated = REFERENCE_FIELD.test(path);
       else if (isGenerated && !this.#learned.has(path)) {
         // A generated string changes every time, while state that survives `reset` stops changing.
@@ -199,7 +205,7 @@ export class GeneratedValues {
     const [a, b] = [splitId(expected), splitId(actual)];
     const isId =
       this.#isSerial.get(path) === true ||
-      (isNumeric(expected) && (isLearned || ID_FIELD.test(path)));
+      (this.#isNumber(path, expected) && (isLearned || ID_FIELD.test(path)));
     if (isId && a !== null && a[1] === b?.[1]) return true;
     return (
       isLearned &&
@@ -207,6 +213,12 @@ export class GeneratedValues {
       this.#varying.has(expected) &&
       haveSameShape(expected, String(actual))
     );
+  }
+
+  /** A random token that has only digits by chance is not a number. */
+  #isNumber(path: string, value: unknown): boolean {
+    const isToken = typeof value === 'string' && this.#tokenShapes.has(`${path} ${value.length}`);
+    return isNumeric(value) && !isToken;
   }
 
   #isSameTime(left: unknown, right: unknown): boolean {

@@ -173,18 +173,25 @@ export class Runner {
     const run = await this.#execute(plan, schedule);
     const fault = await this.check(run);
     const model = this.sequentialModel;
-    if (fault?.kind === 'violation' && this.services !== null && model !== null) {
-      // The results may differ only in values that are not yet known to be generated.
-      const pauseMs = Math.max(REPETITION_PAUSE_MS, run.trace.at(-1)?.atMs ?? 0);
-      await model.withRepetitions(pauseMs, () => this.check(run));
-      return { run, fault: await this.check(run) };
-    }
+    if (fault?.kind === 'violation' && this.services !== null && model !== null)
+      return { run, fault: await this.recheck(run, 0) };
     const facts = this.knownFacts.size;
     if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
     // The model may have cached results from before a discovery about a dependency.
     this.#modelFacts = facts;
     model?.clearCache('outdated');
     return { run, fault: await this.check(run) };
+  }
+
+  /**
+   * Checks a run with services again, after repeating the sequential calls whose results contradict
+   * it. The results may differ only in values that are not yet known to be generated. Each `round`
+   * repeats the calls once more.
+   */
+  async recheck(run: Run, round: number): Promise<CheckedRun['fault']> {
+    const pauseMs = Math.max(REPETITION_PAUSE_MS, run.trace.at(-1)?.atMs ?? 0);
+    await this.sequentialModel?.withRepetitions({ round, pauseMs }, () => this.check(run));
+    return this.check(run);
   }
 
   async check(run: Run): Promise<CheckedRun['fault']> {

@@ -35,8 +35,8 @@ export interface ModelState {
   result?: CallResult;
   /** With services: the results of all calls, from the execution that produced `result`. */
   outcomes?: readonly Outcome[];
-  /** With services: whether the sequence was repeated to find its generated values. */
-  isRepeated?: boolean;
+  /** With services: the last round in which the sequence was repeated to find its generated values. */
+  repeatedRound?: number;
   /** With services: the results that the calls had in the run that is being checked. */
   readonly actual?: readonly Outcome[];
 }

@@ -57,6 +57,15 @@ export class NondeterminismError extends Error {
   }
 }
 
+/** Thrown when sequential calls to a service differ in a value that is not a generated ID or time. */
+export class UnstableResultError extends TypeError {}
+
+/** A sequence is repeated once in each round, with pauses of `pauseMs` between its calls. */
+interface Repetition {
+  readonly round: number;
+  readonly pauseMs: number;
+}
+
 /**
  * A model that executes calls sequentially on instances of `subject`. If `isTimed` is true,
  * the instance may read the clock, which shows each call's invocation time. The object under test
@@ -74,7 +83,7 @@ export class SequentialModel {
   #hasCheckedForIo = false;
   /** Most objects never read the clock, so call times join the cache key only after a read. */
   #readsClock = false;
-  #repetitionPauseMs: number | null = null;
+  #repetition: Repetition | null = null;
 
   constructor(subject: ObjectFactory, isTimed: boolean) {
     this.#subject = subject;
@@ -122,15 +131,15 @@ export class SequentialModel {
   }
 
   /**
-   * Calls `check`. Meanwhile, a sequence whose result differs from the run's is repeated, with pauses
-   * of `pauseMs`, to find the values that a service generates.
+   * Calls `check`. Meanwhile, a sequence whose result differs from the run's is repeated, to find
+   * the values that a service generates.
    */
-  async withRepetitions<T>(pauseMs: number, check: () => Promise<T>): Promise<T> {
-    this.#repetitionPauseMs = pauseMs;
+  async withRepetitions<T>(repetition: Repetition, check: () => Promise<T>): Promise<T> {
+    this.#repetition = repetition;
     try {
       return await check();
     } finally {
-      this.#repetitionPauseMs = null;
+      this.#repetition = null;
     }
   }
 
@@ -179,24 +188,24 @@ export class SequentialModel {
     const isKnown = (_: unknown, index: number): boolean => actual[index]?.[1] !== UNKNOWN;
     if (values.matches((next.outcomes ?? []).filter(isKnown), actual.filter(isKnown)))
       return { ...next, actual };
-    const pauseMs = this.#repetitionPauseMs;
-    if (pauseMs === null || next.isRepeated === true) return ILLEGAL;
-    throw new UncachedSequence(() => this.#repeat(values, next, actual, pauseMs));
+    const repetition = this.#repetition;
+    if (repetition === null || (next.repeatedRound ?? -1) >= repetition.round) return ILLEGAL;
+    throw new UncachedSequence(() => this.#repeat(values, next, actual, repetition));
   }
 
   async #repeat(
     values: GeneratedValues,
     state: ModelState,
     actual: readonly Outcome[],
-    pauseMs: number,
+    { round, pauseMs }: Repetition,
   ): Promise<void> {
     const timing = this.#isTimed ? 'recorded' : pauseMs;
     const execute = async (seed: number): Promise<readonly Outcome[]> =>
-      (await new SequenceRunner(this.#subject, timing, seed).runTo(state)).outcomes;
+      (await new SequenceRunner(this.#subject, timing, seed + 2 * round).runTo(state)).outcomes;
     const difference = await values.learn(state.outcomes ?? [], actual, execute);
-    state.isRepeated = true;
+    state.repeatedRound = round;
     if (difference === null) return;
-    throw new TypeError(
+    throw new UnstableResultError(
       `race: the same calls have different results even without concurrency: ${difference}. Check that \`reset\` restores all state, including caches in memory. If the value depends on time or chance, leave it out of the result, or check the data with \`invariant\`.`,
     );
   }

@@ -1,0 +1,66 @@
+/** Tests results that depend on chance. Scripted values stand in for unlucky random ones. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { race } from '../../../src/race/index.ts';
+import { messageOf } from '../message-of.ts';
+import { PASSED, SEARCH } from './search.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'race-generated-'));
+const file = join(directory, 'counter');
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Tests a method that receives the number of the execution, and a number that is unique to the call. */
+function search(op: (execution: number, call: number) => unknown) {
+  let [execution, call] = [0, 0];
+  return messageOf(
+    race({
+      ...SEARCH,
+      services: [directory],
+      reset: () => (execution++, writeFileSync(file, '0')),
+      object: () => ({ op: () => readFile(file).then(() => op(execution, call++)) }),
+      calls: { op: [] },
+    }),
+  );
+}
+
+async function increment() {
+  const count = Number(await readFile(file, 'utf8')) + 1;
+  await writeFile(file, String(count));
+  return count;
+}
+
+/** Returns a unique token of 8 characters, which contains a letter only in every third execution. */
+const token = (execution: number, call: number) =>
+  `${execution % 3 === 1 ? 'c' : '7'}${1_000_000 + call}`;
+
+describe('race with results that depend on chance', () => {
+  it.each(['id', 'code'])('passes tokens in `%s` that sometimes have only digits', async (name) => {
+    expect(await search((...counts) => ({ [name]: token(...counts) }))).toBe(PASSED);
+  });
+
+  it('finds a lost update next to such a token', async () => {
+    expect(await search(async (...counts) => [token(...counts), await increment()])).toMatch(
+      /^not linearizable[^]*Expected \["\w{8}",2\], but got \["\w{8}",1\]/,
+    );
+  });
+
+  it('names a counter in a string that `reset` does not restore', async () => {
+    expect(await search((_, call) => ({ total: String(10_000_000 + call) }))).toMatch(
+      /op\.total is '\d+' in one execution.*`reset` restores/,
+    );
+  });
+
+  it.each([3, 4, 5, 6, 7, 8])(
+    'names a field, and reports no race, if the field differs in 1 of %i executions',
+    async (period) => {
+      for (let phase = 0; phase < period; phase++)
+        expect(await search((execution) => ({ isSampled: execution % period === phase }))).toMatch(
+          /op\.isSampled is \w+ in one execution|^race: .*inconclusive/,
+        );
+    },
+  );
+});
