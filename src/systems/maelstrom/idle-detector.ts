@@ -1,7 +1,7 @@
 // Detects when a process and all its descendants are idle, meaning that every thread is blocked in
 // the kernel. Linux exposes each thread's current system call and its timeout in /proc.
 
-import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, existsSync, opendirSync, openSync, readdirSync, readSync } from 'node:fs';
 
 /**
  * The numbers of the blocking system calls on one architecture, and the positions of their timeout
@@ -151,6 +151,22 @@ function threadsOrEmpty(threads: () => Thread[]): Thread[] {
   }
 }
 
+/**
+ * The kernel lists threads in the order in which they started. `readdirSync` would sort their IDs as
+ * text, and a numeric order would be wrong too, because IDs wrap around.
+ */
+function threadIdsInStartOrder(pid: number): string[] {
+  const directory = opendirSync(`/proc/${String(pid)}/task`);
+  try {
+    const ids: string[] = [];
+    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync())
+      ids.push(entry.name);
+    return ids;
+  } finally {
+    directory.closeSync();
+  }
+}
+
 /** Inspects the threads of a process and its descendants to determine whether all are blocked. */
 export class IdleDetector {
   /** The Go process whose clock linlab controls, if any. */
@@ -217,8 +233,7 @@ export class IdleDetector {
     }
     const count = Number(readStatFields(this.#thread(pid, String(pid)).state)[THREADS]);
     if (count !== this.#goThreads.length) {
-      const ids = readdirSync(`/proc/${String(pid)}/task`);
-      this.#goThreads = ids.map((id) => this.#thread(pid, id));
+      this.#goThreads = threadIdsInStartOrder(pid).map((id) => this.#thread(pid, id));
       return null;
     }
     // The kernel updates a thread's run time when it blocks. If no run time changed, all threads

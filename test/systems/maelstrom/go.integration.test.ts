@@ -1,8 +1,10 @@
 // Tests a compiled Go node, which gets virtual time without any change.
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { linlabFromSources } from '../../cli/child-processes.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { NODES_DIRECTORY, casesOf, fixtureSystem } from './nodes.ts';
@@ -36,6 +38,22 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
   ])('passes with %s', async (flags) => {
     const { code, stdout } = await test(flags);
     expect(code, stdout).toBe(0);
+  });
+
+  it.skipIf(missing('pid-namespaces'))('passes if its thread IDs cross a power of ten', () => {
+    // The wrapper chooses the next IDs of the PID namespace that `unshare` creates.
+    const wrapper = join(cli.folder, 'wrapper.sh');
+    const script = `#!/bin/sh\necho 9998 > /proc/sys/kernel/ns_last_pid && exec '${bin}'\n`;
+    writeFileSync(wrapper, script, { mode: 0o755 });
+    const { status, stdout, stderr } = spawnSync(
+      'unshare',
+      [
+        ...['-Urpf', '--mount-proc', process.execPath, ...linlabFromSources('maelstrom')],
+        ...'--bin ./wrapper.sh -w unique-ids --node-count 1 --cases 1 --seed 1'.split(' '),
+      ],
+      { cwd: cli.folder, encoding: 'utf8' },
+    );
+    expect(status, stdout + stderr).toBe(0);
   });
 
   it('passes in real time, and prints its log on request', async () => {
