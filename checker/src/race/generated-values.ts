@@ -215,7 +215,7 @@ export class GeneratedValues {
     );
   }
 
-  /** A random token that has only digits by chance is not a number. */
+  /** Returns false for a random token that happens to contain only digits. */
   #isNumber(path: string, value: unknown): boolean {
     const isToken = typeof value === 'string' && this.#tokenShapes.has(`${path} ${value.length}`);
     return isNumeric(value) && !isToken;
