@@ -116,9 +116,11 @@ const repetitionsFor = (host: HostName): number =>
 const BUDGET = { runsMax: 1000, msMax: 60_000 };
 const REAL_TIME_BUDGET = { runsMax: 60, msMax: 180_000 };
 
-/** The maximum number of attempts to reproduce a failure with tracing enabled, for the report. */
-const TRACE_ATTEMPTS_MAX = 200;
-const TRACE_ATTEMPTS_AFTER_INTERRUPT = 3;
+/**
+ * The limits on the attempts to reproduce a failure with tracing enabled, for the report. The time
+ * limit applies only after `min` attempts, because the shrunk scenario is lost if none succeeds.
+ */
+const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 };
 
 /** Shrinks the first scenario that reproduces the failure. Returns null if none does. */
 async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkResult | null> {
@@ -157,8 +159,10 @@ async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkR
 async function traceFailure(failure: FlakyFailure, scenario: Scenario): Promise<RunRecord | null> {
   const { system, host, running, signature, guarantees, statesMax } = failure;
   const environment = { system: system.name, host, protocolVersion: versionOf(system) };
-  for (let runs = 0; runs < TRACE_ATTEMPTS_MAX; runs++) {
-    if (failure.signal.aborted && runs >= TRACE_ATTEMPTS_AFTER_INTERRUPT) break;
+  const deadlineMs = performance.now() + TRACE_ATTEMPTS.ms;
+  for (let runs = 0; runs < TRACE_ATTEMPTS.max; runs++) {
+    if (failure.signal.aborted && runs >= TRACE_ATTEMPTS.afterInterrupt) break;
+    if (performance.now() > deadlineMs && runs >= TRACE_ATTEMPTS.min) break;
     try {
       const outcome = await running.execute(scenario, { trace: true });
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
