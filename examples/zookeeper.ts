@@ -52,6 +52,10 @@ export const system = defineSystem({
   },
   async connect({ host, port, signal }) {
     const client = zookeeper.createClient(`${host}:${port}`, { retries: 0, spinDelay: 200 });
+    // The library throws if the response to its handshake arrives after `close`.
+    const manager = Reflect.get(client, 'connectionManager');
+    const receive = manager.onSocketData.bind(manager);
+    manager.onSocketData = (data: Buffer) => signal.aborted || receive(data);
     signal.addEventListener('abort', () => client.close());
     client.connect();
     await once(client, 'connected', { signal });
