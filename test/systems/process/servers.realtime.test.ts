@@ -51,13 +51,16 @@ const put = (afterMs: number, value: string) => ({
   afterMs,
 });
 
-/** The isolated leader accepts one write, and its successor accepts another. */
+/**
+ * The isolated leader accepts one write, and its successor accepts another. The partition outlasts a
+ * split vote, after which Sentinel waits 4 s before the next election.
+ */
 const TWO_WRITES = scenario(
   [
-    [put(200, '1'), get(2200)],
-    [put(1700, '2'), get(600)],
+    [put(200, '1'), get(7500)],
+    [put(7000, '2'), get(600)],
   ],
-  [isolate],
+  [{ ...isolate, forMs: 8000 }],
 );
 
 /** A client reads from the isolated leader after its successor has accepted a write. */
