@@ -81,7 +81,8 @@ const isScalar = (value: unknown): boolean => ['string', 'number', 'bigint'].inc
 const isNumeric = (value: unknown): boolean =>
   isScalar(value) && /^-?\d+(\.\d+)?$/.test(String(value));
 
-const LETTERS_AND_DIGITS = /^(?=\D*\d)(?=\d*[a-z])[a-z\d]+$/i;
+/** Matches a mix of letters and digits, or digits with a leading zero. */
+const TOKEN = /^(?=\D*\d)(?=\d*[a-z]|0\d)[a-z\d]+$/i;
 
 /** Splits a value with exactly one positive integer, such as 17 or "/orders/17", into that integer and the rest. */
 function splitId(value: unknown): readonly [id: string, rest: string] | null {
@@ -107,7 +108,7 @@ export class GeneratedValues {
   readonly #fixedTimes = new Set<string>();
   /** The expected values that have been seen to differ between identical executions. */
   readonly #varying = new Set<unknown>();
-  /** The path and length of each string of letters and digits, such as a random token. */
+  /** The path and length of each string that matches `TOKEN`. */
   readonly #tokenShapes = new Set<string>();
   readonly #startMs = Date.now();
   #virtualMs = 0;
@@ -121,7 +122,7 @@ export class GeneratedValues {
   observe([method, output]: Outcome, world: World): void {
     this.#virtualMs = Math.max(this.#virtualMs, world.nowMs);
     for (const [path, value] of pairsOf(method, output, output)) {
-      if (typeof value === 'string' && LETTERS_AND_DIGITS.test(value))
+      if (typeof value === 'string' && TOKEN.test(value))
         this.#tokenShapes.add(`${path} ${value.length}`);
       const [id] = splitId(value) ?? [];
       if (id === undefined || this.#isSerial.get(path) === false) continue;
@@ -165,7 +166,7 @@ export class GeneratedValues {
     for (const [path, left, right] of this.#mismatches(first, second)) {
       let isGenerated =
         typeof left === 'string' && typeof right === 'string' && haveSameShape(left, right);
-      if (this.#isNumber(path, left) && this.#isNumber(path, right) && !/^0\d/.test(String(left)))
+      if (this.#isNumber(path, left) && this.#isNumber(path, right))
         isGenerated = REFERENCE_FIELD.test(path);
       else if (isGenerated && !this.#learned.has(path)) {
         // A generated string changes every time, while state that survives `reset` stops changing.
@@ -215,7 +216,7 @@ export class GeneratedValues {
     );
   }
 
-  /** Returns false for a random token that happens to contain only digits. */
+  /** Returns false for a random token that happens to look like a number. */
   #isNumber(path: string, value: unknown): boolean {
     const isToken = typeof value === 'string' && this.#tokenShapes.has(`${path} ${value.length}`);
     return isNumeric(value) && !isToken;

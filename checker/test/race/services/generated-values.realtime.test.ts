@@ -42,6 +42,11 @@ describe('race with results that depend on chance', () => {
     expect(await search((...counts) => ({ [name]: token(...counts) }))).toBe(PASSED);
   });
 
+  it.each(['id', 'code'])('passes codes in `%s` that sometimes start with a zero', async (name) => {
+    const code = (execution: number, call: number) => token(execution, call).replace('c', '0');
+    expect(await search((...counts) => ({ [name]: code(...counts) }))).toBe(PASSED);
+  });
+
   it('finds a lost update next to such a token', async () => {
     expect(await search(async (...counts) => [token(...counts), await increment()])).toMatch(
       /^not linearizable[^]*Expected \["\w{8}",2\], but got \["\w{8}",1\]/,
