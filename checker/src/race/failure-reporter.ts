@@ -42,7 +42,7 @@ const TEST_MS = 4_000;
  * its expected results are sampled this many more times. A time limit here would let a slow machine
  * cause a false alarm.
  */
-const SAMPLES = 10;
+const SAMPLES = 30;
 
 export class FailureReporter {
   /** The file in which a failure is saved, or null. */
