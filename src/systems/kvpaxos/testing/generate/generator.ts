@@ -1,5 +1,6 @@
 // Creates case generators for kvpaxos without requiring a system instance.
 
+import { newDice } from '../../../../lab/generate/dice.ts';
 import type { DraftLimits } from '../../../../lab/generate/draft.ts';
 import type { Generator, GeneratorSettings } from '../../../../lab/generate/generate.ts';
 import { newGenerator as newCaseGenerator } from '../../../../lab/generate/generate.ts';
@@ -8,6 +9,7 @@ import type { GenerationHooks } from '../../../../lab/generate/interpreter-types
 import { features } from './features.ts';
 import { interpret, interpretWithSpecialCases } from './interpret.ts';
 import { CLUSTER_KNOBS_MAX } from './knobs.ts';
+import { withOperatorActions } from './operator-actions.ts';
 
 /**
  * The case generator used to benchmark mutants. It omits swarm features and
@@ -20,7 +22,12 @@ export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTE
  */
 export const EXTENDED_STORE_CASES: GenerationHooks = {
   ...STORE_CASES,
-  interpret: interpretWithSpecialCases,
+  interpret: (draft, context) =>
+    withOperatorActions(
+      interpretWithSpecialCases(draft, context),
+      context,
+      newDice(draft.seed, 0x09e2),
+    ),
 };
 
 /**

@@ -1,8 +1,9 @@
 // Swarm testing (Groce et al., ISSTA 2012) of the store's features. Each case enables a random subset
 // of features and draws a random subset of the size limits small, so that a short run reaches them.
 
-import { hashToUnitInterval, mixInt } from '../../../../base/hash.ts';
 import type { LinkFault } from '../../../../lab/faults/fault.ts';
+import type { Dice } from '../../../../lab/generate/dice.ts';
+import { newDice } from '../../../../lab/generate/dice.ts';
 import { REPLICAS_MAX } from '../../../../lab/scenario/cluster-size.ts';
 import type { ClusterPlan } from '../../../../lab/scenario/scenario.ts';
 import type { Settings } from '../../protocol/settings.ts';
@@ -75,22 +76,6 @@ const FAULTY_MESSAGES = [
 
 const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
 
-interface Dice {
-  readonly random: () => number;
-  readonly chance: (share: number) => boolean;
-  readonly oneOf: <T>(...choices: readonly T[]) => T;
-}
-
-function newDice(seed: number): Dice {
-  let draws = 0;
-  const random = (): number => hashToUnitInterval(mixInt(seed, 0x5a17), draws++);
-  return {
-    random,
-    chance: (share) => random() < share,
-    oneOf: <T>(...choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T,
-  };
-}
-
 function drawMessageFault({ random, chance, oneOf }: Dice): LinkFault {
   const [atMs, perMille] = [Math.floor(random() * 300), oneOf(250, 500)];
   const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
@@ -100,7 +85,7 @@ function drawMessageFault({ random, chance, oneOf }: Dice): LinkFault {
 
 /** Returns the features of the case with this seed. `size` is the number of replicas. */
 export function drawSwarm(seed: number, size: number): Swarm {
-  const dice = newDice(seed);
+  const dice = newDice(seed, 0x5a17);
   const { random, chance, oneOf } = dice;
   const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
   const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
