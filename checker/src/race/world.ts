@@ -199,6 +199,8 @@ export class World {
   /** A method that saved a mutable instance which several calls had loaded without a copy. */
   sharedRow: string | null = null;
   services: RealServices | null = null;
+  /** Whether events fire as soon as they are ready, so that real requests overlap in their servers. */
+  isConcurrent = false;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
   /** For each value of an auto-increment column, the calls that have received it. */
