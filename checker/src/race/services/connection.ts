@@ -8,7 +8,7 @@ import { drainMicrotasks } from '../event-loop.ts';
 import type { RequestFault } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
 import { outsideSimulation } from '../world.ts';
-import type { Host, Origin } from './host.ts';
+import type { Host, Message, Origin } from './host.ts';
 import { refusal } from './host.ts';
 import { Link } from './link.ts';
 import type { ServerSettings } from './options.ts';
@@ -189,6 +189,7 @@ export class Connection {
       origin,
       () => [request.describe(), ...notes],
       execute,
+      { content: request.content },
     );
   }
 
@@ -216,12 +217,17 @@ export class Connection {
       );
     }
     const ids = host.world?.generatedIds;
-    for (const id of response.generatedIds ?? [])
+    for (const { id } of response.generatedIds ?? [])
       ids?.set(id, (ids.get(id) ?? new Set<string>()).add(origin.owner));
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)
-      this.#respond('answer', request, origin, response.describe, () =>
-        this.#tap.deliver(response.bytes),
+      this.#respond(
+        'answer',
+        request,
+        origin,
+        response.describe,
+        () => this.#tap.deliver(response.bytes),
+        response.generatedIds,
       );
     if (this.#link.reader.hasEnded) this.#deliverEnd();
     next();
@@ -286,6 +292,7 @@ export class Connection {
     origin: Origin,
     describe: () => string,
     deliver: () => void,
+    generatedIds?: Message['generatedIds'],
   ): void {
     this.#responses.add((next) => {
       if (this.isClosed) return;
@@ -303,6 +310,7 @@ export class Connection {
           origin,
           () => [`⇒ ${describe()}`],
           fire,
+          { generatedIds },
         );
     });
   }
@@ -313,12 +321,14 @@ export class Connection {
     origin: Origin,
     describe: () => readonly string[],
     fire: (fault: RequestFault | null) => void,
+    details: Pick<Message, 'content' | 'generatedIds'>,
   ): void {
     const { host, settings: service } = this.#context;
     let withdraw = (): void => {};
     const entry = (): void => withdraw();
     this.#withdrawals.add(entry);
     withdraw = host.offer({
+      ...details,
       service,
       kind,
       label,

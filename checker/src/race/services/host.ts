@@ -2,6 +2,7 @@
 
 import type { EventSpec, World } from '../world.ts';
 import type { ServiceSettings } from './options.ts';
+import type { Content, GeneratedId } from './protocols/protocol.ts';
 
 /** The call and the asynchronous context in which the application made a request. */
 export interface Origin {
@@ -17,6 +18,8 @@ export interface Origin {
 export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   readonly service: ServiceSettings;
   readonly origin: Origin;
+  readonly content?: Content | undefined;
+  readonly generatedIds?: readonly GeneratedId[] | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */
   describe(): readonly string[];
 }

@@ -22,6 +22,10 @@ export class Server implements ConnectionContext {
   readonly host: Host;
   readonly settings: ServerSettings;
   readonly connections = new Set<Connection>();
+  /** Describes each limit of the scheduling that the race has reached. */
+  readonly limits = new Set<string>();
+  /** The number of socket writes by code that is not part of the test. */
+  otherRequests = 0;
   monitor: Monitor | null = null;
   readonly #bySocket = new WeakMap<Socket, Connection>();
   #addresses: readonly string[] = [];

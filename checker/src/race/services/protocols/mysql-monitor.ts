@@ -2,7 +2,7 @@
 
 import { createHash, publicEncrypt } from 'node:crypto';
 import type { Client, Monitor } from './protocol.ts';
-import { checked, credentialsOf } from './protocol.ts';
+import { checked, credentialsOf, decodePart } from './protocol.ts';
 import { Fields } from './reader.ts';
 
 export const COMMAND = {
@@ -34,6 +34,8 @@ function encodePacket(sequence: number, ...parts: (string | Buffer)[]): Buffer {
 }
 
 export const encodeQuery = (sql: string): Buffer => encodePacket(0, Buffer.of(COMMAND.query), sql);
+
+export const quoteName = (name = ''): string => `\`${name.replaceAll('`', '``')}\``;
 
 const xor = (bytes: Buffer, mask: Buffer): Buffer =>
   Buffer.from(bytes.map((byte, index) => byte ^ (mask[index % mask.length] ?? 0)));
@@ -111,7 +113,13 @@ export async function createMysqlMonitor(client: Client, url: URL): Promise<Moni
     console.warn(
       `race: the database user lacks ${isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema'}, so lock waits are guessed. Grant it for faster runs.`,
     );
+  await client.query(encodeQuery('set session lock_wait_timeout = 1'));
   return {
+    async read([sql = '']) {
+      // `reset` may have created the database since the login.
+      await client.query(encodeQuery(`use ${quoteName(decodePart(url.pathname.slice(1)))}`));
+      return (await query(encodeQuery(sql))).rows ?? [];
+    },
     async inspect(ids, quietMs) {
       const { rows = [] } = await query(encodeQuery('show processlist'));
       const rowLockWaits = await findRowLockWaits(client, isMariadb);

@@ -1,13 +1,13 @@
 /** The client/server protocol of MySQL and MariaDB. */
 
-import { COMMAND, createMysqlMonitor, encodeQuery } from './mysql-monitor.ts';
+import { COMMAND, createMysqlMonitor, encodeQuery, quoteName } from './mysql-monitor.ts';
 import { readBinaryValues, readLength, readText } from './mysql-values.ts';
 import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
 import { HANDSHAKE, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
-import { SqlResult, formatStatement, sqlRequest } from './sql.ts';
+import { SqlResult, formatStatement, guessIdSource, sqlRequest } from './sql.ts';
 
 interface Statement {
   readonly text: string;
@@ -47,11 +47,16 @@ const readError = (packet: Buffer): string =>
 
 function readColumn(packet: Buffer): Column {
   const fields = new Fields(packet);
-  const name = String(Array.from({ length: 5 }, () => readText(fields))[4]);
+  const [, schema, , table, name = '', column] = Array.from({ length: 6 }, () =>
+    String(readText(fields)),
+  );
   // MariaDB may insert a field before the fixed-length part.
   const info = packet.subarray(-6);
-  const isGenerated = (info.readUInt16LE(1) & AUTO_INCREMENT_FLAG) !== 0 || name === 'id';
-  return { name, type: info.readUInt8(), isGenerated };
+  const idSource =
+    (info.readUInt16LE(1) & AUTO_INCREMENT_FLAG) === 0
+      ? guessIdSource(name)
+      : { table: `${quoteName(schema)}.${quoteName(table)}`, column: quoteName(column) };
+  return { name, type: info.readUInt8(), idSource };
 }
 
 class MysqlCodec implements Codec<MysqlRequest> {
@@ -176,7 +181,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
     const isEof = packet.length === EOF_LENGTH;
     const [changed, insertId] = isEof ? [0, 0] : [readLength(fields), readLength(fields)];
     this.#status = isEof ? packet.readUInt16LE(3) : fields.take(2).readUInt16LE();
-    if (insertId > 0) result.addGeneratedId(String(insertId));
+    if (insertId > 0) result.addGeneratedId({ id: String(insertId), table: '', column: '' });
     result.complete(hasRows ? 'no rows' : changed === 0 ? 'OK' : `OK, ${changed} affected`);
   }
 

@@ -89,6 +89,8 @@ export async function createPostgresMonitor(client: Client, url: URL): Promise<M
         ]),
       );
     },
+    read: async ([sql]) =>
+      (await query(encodeQuery(`set local lock_timeout = '200ms'; ${sql}`))).rows ?? [],
     unblock: (id) => query(encodeQuery(`select pg_cancel_backend(${id})`)),
   };
 }

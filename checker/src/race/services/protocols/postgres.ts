@@ -1,12 +1,21 @@
 /** PostgreSQL's frontend/backend protocol, version 3. */
 
 import { createPostgresMonitor, encodeMessage, encodeQuery } from './postgres-monitor.ts';
-import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
+import type {
+  Cell,
+  Codec,
+  IdSource,
+  Protocol,
+  Query,
+  Request,
+  Response,
+  Session,
+} from './protocol.ts';
 import { HANDSHAKE } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
-import { SqlResult, formatStatement, sqlRequest } from './sql.ts';
+import { SqlResult, formatStatement, guessIdSource, sqlRequest } from './sql.ts';
 
 interface Statement {
   readonly text: string;
@@ -39,7 +48,8 @@ const INTEGER_TYPES = [20, 21, 23];
  */
 const IDENTIFY = `select pg_backend_pid(), current_setting('deadlock_timeout'),
   case current_setting('is_superuser') when 'on' then set_config('deadlock_timeout', '1ms', false) end,
-  (select string_agg(attrelid || '.' || attnum, ' ') from pg_attribute
+  (select json_object_agg(attrelid || '.' || attnum,
+      json_build_object('table', attrelid::regclass::text, 'column', quote_ident(attname))) from pg_attribute
     left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
     where attrelid >= 16384 and (attidentity <> '' or adbin::text like '%:funcid 1574 %'))`;
 
@@ -80,7 +90,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
   readonly #statements = new Map<string, Statement>();
   readonly #portals = new Map<string, Portal>();
   /** The serial and identity columns, as "table.column" numbers. */
-  #generatedColumns = new Set<string>();
+  #generatedColumns: Readonly<Record<string, IdSource>> = {};
   #isInTransaction = false;
   /** After an error in an extended query, the server ignores all messages until Sync. */
   #isSkipping = false;
@@ -109,6 +119,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
       return {
         ...sqlRequest(executed[0]?.statement.text ?? '', describe),
         ...(executed.length === 0 && { kind: 'silent' }),
+        content: { sql: executed.map(({ statement }) => statement.text).join('\n;') },
         ending: type,
         steps,
         hasResponse: () => type !== 'H' || (steps.length > 0 && !this.#isSkipping),
@@ -193,15 +204,15 @@ class PostgresCodec implements Codec<PostgresRequest> {
     statement.columns = readList(fields, () => {
       const [name, info] = [fields.string(), fields.take(18)];
       const source = `${info.readUInt32BE()}.${info.readInt16BE(4)}`;
-      const isGenerated = this.#generatedColumns.has(source) || /^(id|nextval)$/.test(name);
-      return { name, type: info.readUInt32BE(6), isGenerated };
+      const idSource = this.#generatedColumns[source] ?? guessIdSource(name);
+      return { name, type: info.readUInt32BE(6), idSource };
     });
   }
 
   async identify(query: Query): Promise<Session | null> {
     const [pid, timeout, lowered, columns] = (await query(encodeQuery(IDENTIFY))).rows?.[0] ?? [];
     if (pid === undefined) return null;
-    this.#generatedColumns = new Set(columns?.split(' '));
+    this.#generatedColumns = JSON.parse(columns ?? '{}') as Record<string, IdSource>;
     const prepared = await query(encodeQuery('select name, statement from pg_prepared_statements'));
     for (const [name, text] of prepared.rows ?? []) {
       this.#statements.set(String(name), { text: String(text), columns: [] });

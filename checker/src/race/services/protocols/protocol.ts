@@ -3,6 +3,19 @@
 import type { World } from '../../world.ts';
 import type { Parser, Reader } from './reader.ts';
 
+/** The full text of a request's statements, or its Redis commands as Latin-1 words. */
+export type Content =
+  | { readonly sql: string }
+  | { readonly commands: readonly (readonly string[])[]; readonly database: string };
+
+/** Both names are quoted for SQL. `table` is empty if the server does not name an auto-increment column. */
+export interface IdSource {
+  readonly table: string;
+  readonly column: string;
+}
+
+export type GeneratedId = IdSource & { readonly id: string };
+
 export interface Request {
   /**
    * Only `scheduled` requests are events of a run. The others, such as logging in or preparing a
@@ -12,6 +25,7 @@ export interface Request {
   /** Names the event in replay strings. It contains neither whitespace nor parameters. */
   readonly label: string;
   describe(): string;
+  readonly content?: Content;
   /** Default: true. It is called when the request is sent. */
   hasResponse?(): boolean;
   /** For a blocking command: its timeout, and the same command without a timeout. */
@@ -29,7 +43,7 @@ export interface Response {
   readonly rows?: readonly (readonly Cell[])[];
   readonly error?: string | undefined;
   /** The values of auto-increment columns. */
-  readonly generatedIds?: readonly string[];
+  readonly generatedIds?: readonly GeneratedId[];
 }
 
 export type Received<T> = T & { readonly bytes: Buffer };
@@ -67,6 +81,10 @@ export interface Monitor<R extends Request = Request> {
   inspect(ids: readonly number[], quietMs: number): Promise<SessionStates>;
   /** Makes a blocked request fail, or makes its own timeout expire. */
   unblock(id: number, reason: 'error' | 'timeout'): Promise<unknown>;
+  /** Runs one read-only SQL statement or Redis command. A Redis reply is flattened into one row. */
+  read(words: readonly string[], database?: string): Promise<readonly (readonly Cell[])[]>;
+  /** Returns whether a key expires in the virtual time of the current run. */
+  ownsExpiry?(database: string, key: string): boolean;
   /** Is called before a scheduled request is sent. `execute` sends it and awaits the response. */
   around?<T>(request: R, world: World, notes: string[], execute: () => Promise<T>): Promise<T>;
   finishRun?(world: World): Promise<void>;

@@ -6,7 +6,7 @@
 
 import { realNow } from '../../real-calls.ts';
 import type { World } from '../../world.ts';
-import type { Client, Monitor, Query, Request, SessionStates } from './protocol.ts';
+import type { Cell, Client, Monitor, Query, Request, SessionStates } from './protocol.ts';
 import { checked, credentialsOf } from './protocol.ts';
 
 export interface RedisRequest extends Request {
@@ -61,6 +61,20 @@ class RedisMonitor implements Monitor<RedisRequest> {
 
   unblock(id: number, reason: 'error' | 'timeout'): Promise<unknown> {
     return this.command('client', 'unblock', String(id), reason);
+  }
+
+  async read(
+    words: readonly string[],
+    database = this.#database,
+  ): Promise<readonly (readonly Cell[])[]> {
+    const selected =
+      database === this.#database ? null : this.command('select', (this.#database = database));
+    const [{ rows = [] }] = await Promise.all([this.#query(encodeCommand(...words)), selected]);
+    return rows;
+  }
+
+  ownsExpiry(database: string, key: string): boolean {
+    return this.#keys.has(`${database} ${key}`);
   }
 
   async around<T>(

@@ -1,6 +1,6 @@
 /** The Redis protocol, RESP2 and RESP3. Strings are decoded as Latin-1, which preserves any bytes. */
 
-import type { Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
+import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
 import { HANDSHAKE, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import type { RedisRequest } from './redis-monitor.ts';
@@ -30,6 +30,9 @@ function* readValue(reader: Reader): Parser<Value> {
   // Attributes precede the value that they describe.
   return type === '|' ? yield* readValue(reader) : items;
 }
+
+const flatten = (value: Value): Cell[] =>
+  value === null || typeof value === 'string' ? [value] : value.flatMap(flatten);
 
 function formatValue(value: Value): string {
   if (value === null) return 'nil';
@@ -95,6 +98,12 @@ class RedisCodec implements Codec<RedisRequest> {
       // Drivers send a script with EVAL the first time, and with EVALSHA afterwards.
       label: name.replace('evalsha', 'eval').replaceAll(/\W/g, '_'),
       describe: () => commands.map(formatCommand).join('; '),
+      content: {
+        commands,
+        get database() {
+          return base.database();
+        },
+      },
       ...(!isSilent && {
         keys: [...new Set(commands.flatMap(expiringKeysOf))],
         numbers: commands.flat().map(Number).filter(Number.isFinite),
@@ -111,7 +120,7 @@ class RedisCodec implements Codec<RedisRequest> {
     const error = '-!'.includes(type) ? toUtf8(String(value)) : undefined;
     return {
       isNotification: request === null || (isPush && topic !== request.name),
-      rows: [[typeof value === 'string' ? value : null]],
+      rows: [flatten(value)],
       error,
       describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),
     };

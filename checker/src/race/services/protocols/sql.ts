@@ -1,12 +1,12 @@
 /** Names and describes SQL statements and their results, for both SQL protocols. */
 
-import type { Cell, Request, Response } from './protocol.ts';
+import type { Cell, GeneratedId, IdSource, Request, Response } from './protocol.ts';
 
 export interface Column {
   readonly name: string;
   /** The protocol's code for the column's type. */
   readonly type: number;
-  readonly isGenerated: boolean;
+  readonly idSource: IdSource | undefined;
 }
 
 /** Drivers send these statements once for each connection, or to test a connection. */
@@ -14,12 +14,21 @@ const DRIVER_STATEMENT = /\bpg_type\b|^\s*(select (version\(\)|1)[\s;]*$|show\s)
 
 const ROWS_SHOWN = 3;
 
+/** Recognizes a column of IDs by its name alone. */
+export const guessIdSource = (name: string): IdSource | undefined =>
+  /^(id|nextval)$/.test(name) ? { table: '', column: name === 'id' ? name : '' } : undefined;
+
 export function sqlRequest(text: string, describe: () => string): Request {
   const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
   const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
   const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
   const label = (table === undefined ? verb : `${verb}.${table}`).toLowerCase();
-  return { kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled', label, describe };
+  return {
+    kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled',
+    label,
+    describe,
+    content: { sql: text },
+  };
 }
 
 const formatCell = (cell: Cell): string =>
@@ -33,7 +42,7 @@ export function formatStatement(text: string, parameters: readonly Cell[]): stri
 /** Collects the results of one request, which may contain several statements. */
 export class SqlResult {
   readonly #rows: (readonly Cell[])[] = [];
-  readonly #generatedIds: string[] = [];
+  readonly #generatedIds: GeneratedId[] = [];
   readonly #summaries: string[] = [];
   #shownRows: string[] = [];
   #rowCount = 0;
@@ -41,14 +50,16 @@ export class SqlResult {
 
   addRow(columns: readonly Column[], cells: readonly Cell[]): void {
     this.#rows.push(cells);
-    for (const [index, cell] of cells.entries())
-      if (cell !== null && columns[index]?.isGenerated === true) this.addGeneratedId(cell);
+    for (const [index, id] of cells.entries()) {
+      const source = columns[index]?.idSource;
+      if (id !== null && source !== undefined) this.addGeneratedId({ ...source, id });
+    }
     if (this.#rowCount++ >= ROWS_SHOWN) return;
     const fields = cells.map((cell, index) => `${columns[index]?.name}: ${formatCell(cell)}`);
     this.#shownRows.push(`{${fields.join(', ')}}`);
   }
 
-  addGeneratedId(id: string): void {
+  addGeneratedId(id: GeneratedId): void {
     this.#generatedIds.push(id);
   }
 
