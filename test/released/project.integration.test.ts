@@ -18,7 +18,7 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
   const cwd = unpack(release, 'project', cli.folder);
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(ROOT, join(cwd, 'node_modules/linlab'));
-  for (const name of ['fast-check', 'porcupine-ts']) {
+  for (const name of ['fast-check', 'porcupine-ts', 'zeromq']) {
     symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
   }
   const linlab = (args: readonly string[]) => cli.runWith({ cwd, env: process.env }, ...args);
@@ -31,7 +31,12 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
   for (const recorded of readTranscript(cwd)) {
     const { program, args } = recorded;
     it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
-      expectSameResult(recorded, await (program === 'linlab' ? linlab : checker)(args));
+      const result = await (program === 'linlab' ? linlab : checker)(args);
+      expectSameResult(recorded, result);
+      // This compares the trace hash too, unless the system's behavior version has changed.
+      if (recorded.outputs[0]?.['matchesExpected'] === true) {
+        expect(JSON.parse(result.stdout)).toMatchObject({ matchesExpected: true });
+      }
     });
   }
 

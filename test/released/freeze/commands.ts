@@ -1,4 +1,4 @@
-// Usage: node --import tsx commands.ts CHECKOUT OUT
+// Usage: node --import tsx -C @linlab/source commands.ts CHECKOUT OUT
 // Writes the commands, arguments and flags of a built checkout to OUT/commands.json.
 
 import { writeFileSync } from 'node:fs';
@@ -9,9 +9,9 @@ import type { newProgram } from '../../../src/cli/main.ts';
 import type { newStoreProgram } from '../../../src/cli/store/program.ts';
 
 const [checkout = '', out = ''] = process.argv.slice(2);
-const cli = resolve(checkout, 'dist/cli');
-const linlab = (await import(join(cli, 'main.js'))) as { newProgram: typeof newProgram };
-const kvpaxos = (await import(join(cli, 'store/program.js'))) as {
+const cli = resolve(checkout, 'src/cli');
+const linlab = (await import(join(cli, 'main.ts'))) as { newProgram: typeof newProgram };
+const kvpaxos = (await import(join(cli, 'store/program.ts'))) as {
   newStoreProgram: typeof newStoreProgram;
 };
 // No command runs, so a stub context is enough.

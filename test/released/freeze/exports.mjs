@@ -38,6 +38,9 @@ function noteUse(type, isMade) {
   }
 }
 
+/** The signatures being walked. A generic method that returns its own interface expands without end. */
+const enclosing = new Set();
+
 function walk(type, isMade) {
   noteUse(type, isMade);
   const key = `${String(type.id)} ${String(isMade)}`;
@@ -49,10 +52,13 @@ function walk(type, isMade) {
     for (const argument of checker.getTypeArguments(type)) walk(argument, isMade);
   }
   for (const signature of [...type.getCallSignatures(), ...type.getConstructSignatures()]) {
+    if (enclosing.has(signature.declaration)) continue;
+    enclosing.add(signature.declaration);
     for (const parameter of signature.getParameters()) {
       walk(checker.getTypeOfSymbol(parameter), !isMade);
     }
     walk(signature.getReturnType(), isMade);
+    enclosing.delete(signature.declaration);
   }
   if (type.symbol !== undefined && !isProjectSymbol(type.symbol)) return;
   for (const property of checker.getPropertiesOfType(type)) {

@@ -3,9 +3,19 @@
 mkdir -p project/node_modules
 cd project
 ln -s "$checkout" node_modules/linlab
-ln -s "$checkout"/node_modules/{fast-check,porcupine-ts} node_modules
+ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq,pg,ioredis} node_modules
 echo '{ "type": "module" }' >package.json
 cp "$out"/../programs/{race,object-system,http-system}.ts "$checkout/checker/examples/stale-read.edn" .
+cp "$checkout/examples/cluster.ts" cluster-system.ts
+cp "$checkout/examples/cluster-server.mjs" "$out/../programs/services.ts" .
+cat >write-skew.edn <<'EDN'
+{:process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
+{:process 1, :type :invoke, :f :txn, :value [[:r 2 nil] [:append 1 1]]}
+{:process 0, :type :ok, :f :txn, :value [[:r 1 []] [:append 2 1]]}
+{:process 1, :type :ok, :f :txn, :value [[:r 2 []] [:append 1 1]]}
+{:process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:r 2 nil]]}
+{:process 0, :type :ok, :f :txn, :value [[:r 1 [1]] [:r 2 [1]]]}
+EDN
 cat >node.mjs <<'NODE'
 #!/usr/bin/env node
 import { createInterface } from 'node:readline';
@@ -17,16 +27,17 @@ for await (const line of createInterface({ input: process.stdin })) {
 NODE
 chmod +x node.mjs
 
-for kind in object http; do
+for kind in object http cluster; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
 found "$checkout/node_modules/.bin/tsx" -e \
   "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
+"$checkout/node_modules/.bin/tsx" "$here/services.ts"
 cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json} .
 
 transcript=$PWD/transcript.jsonl
-for kind in object http maelstrom; do
+for kind in object http cluster maelstrom; do
   system=$([ $kind = maelstrom ] || echo "--system ./$kind-system.ts")
   record linlab replay $kind/findings/*.json $system --json
   record linlab recheck $kind/runs/*.run.json --json
@@ -40,8 +51,12 @@ for format in lin-hist jepsen-edn linlab; do
 done
 record porcupine-ts convert stale-read.edn --to linlab --out converted.json --json
 record porcupine-ts page race-failures/cache.json --json
+for level in snapshot-isolation serializable; do
+  record porcupine-ts check write-skew.edn --isolation $level --json
+done
+record porcupine-ts page service-failures/postgres.json --json
 record porcupine-ts models --json
 record porcupine-ts check --nonsense --json
 find . -name '*.html' -delete
-rm -r node_modules converted.json
+rm -r node_modules converted.json services.ts
 cd ..

@@ -1,0 +1,32 @@
+// Checks that the race failures that past releases saved for real services still reproduce.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { missing } from '../setup/prerequisites.ts';
+import { raceCounter } from './0.3.0/programs/services.ts';
+import { newFolder, releasesWith, unpack } from './releases.ts';
+import { SERVICES } from './services.ts';
+
+const folders = releasesWith('project')
+  .map((release) => join(unpack(release, 'project', newFolder()), 'service-failures'))
+  .filter(existsSync);
+const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
+
+for (const { name, start } of SERVICES) {
+  it.skipIf(name !== 'files' && missing(name))(
+    `a saved race failure with ${name} reproduces without a search`,
+    async () => {
+      expect.hasAssertions();
+      const server = await start();
+      onTestFinished(() => server.stop());
+      for (const keep of folders) {
+        const saved = readFileSync(join(keep, `${name}.json`), 'utf8');
+        const { again: replay } = JSON.parse(saved) as { again: string };
+        for (const options of [{ replay, keep: false } as const, { keep, runs: 0 }]) {
+          await expect(raceCounter(name, server.url, options)).rejects.toMatchObject(failure);
+        }
+      }
+    },
+  );
+}

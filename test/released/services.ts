@@ -1,0 +1,18 @@
+// Starts the services that the saved race failures of a release use.
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestServer } from '../../checker/test/race/services/servers.ts';
+import { startPostgres, startRedis } from '../../checker/test/race/services/servers.ts';
+
+async function createDirectory(): Promise<TestServer> {
+  const url = await mkdtemp(join(tmpdir(), 'linlab-released-'));
+  return { url, stop: () => rm(url, { recursive: true }) };
+}
+
+export const SERVICES = [
+  { name: 'postgres', start: startPostgres },
+  { name: 'redis', start: startRedis },
+  { name: 'files', start: createDirectory },
+] as const;
