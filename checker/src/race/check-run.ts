@@ -88,7 +88,9 @@ function checkHistory<S, I>(
   // Most runs need no search, because the order in which the calls returned is a valid
   // linearization.
   if (verifyWitness(model, operations, sortByReturn(operations)) === undefined) return null;
-  return checkOperations(model, operations).verdict === 'violation' ? { kind: 'violation' } : null;
+  const { verdict } = checkOperations(model, operations);
+  if (verdict === 'unknown') throw new UndecidedError();
+  return verdict === 'violation' ? { kind: 'violation' } : null;
 }
 
 export const sortByReturn = (operations: Operations<unknown>): readonly number[] =>

@@ -33,6 +33,8 @@ export class ExhaustiveScheduler {
   #depth = 0;
   /** Whether the current run is equivalent to an interleaving that was already explored. */
   isRepeated = false;
+  /** Whether a run lacked an event that the same choices produced in an earlier run. */
+  hasDiverged = false;
 
   readonly schedule: Schedule = {
     next: (ready) => ({ turn: this.#next(ready) }),
@@ -65,7 +67,9 @@ export class ExhaustiveScheduler {
       return first(ready);
     }
     this.#depth++;
-    return ready.find(({ name }) => name === node.chosen.name) ?? first(ready);
+    const chosen = ready.find(({ name }) => name === node.chosen.name);
+    this.hasDiverged ||= chosen === undefined;
+    return chosen ?? first(ready);
   }
 
   #extendPath(ready: readonly PendingEvent[]): Node | null {

@@ -13,6 +13,7 @@ import {
   UNRECOVERABLE_HINT,
   serviceHints,
 } from './hints.ts';
+import { describeLimits } from './limits.ts';
 import type { AnyRaceOptions } from './options.ts';
 import { realNow } from './real-calls.ts';
 import { RealWorkError, detectRealIo } from './real-io.ts';
@@ -136,6 +137,9 @@ export class FailureReporter {
     );
     const replay = redact(calls) === calls ? serializePlan(run.plan) : null;
     const notes = [...(services === null ? [] : serviceHints(summary, run)), ...remarks];
+    const limits = [...run.limitsReached].filter((limit) => limit !== 'schedule');
+    if (this.#runner.limits.reached.has('shrinking')) limits.push('shrinking');
+    if (limits.length > 0) notes.push(`Limits reached: ${describeLimits(limits).join('; ')}.`);
     const report = { headline: redact(summary), diagram, replay, seed, notes, file: null };
     const unsaved = createRaceError(report);
     if (file === null || replay === null) return unsaved;
@@ -206,12 +210,13 @@ export class FailureReporter {
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
         realMsMax: Math.max(SHRINK_MS.min, Math.min(SHRINK_MS.max, remainingMs)),
+        onLimit: () => runner.limits.reached.add('shrinking'),
       },
       original,
     );
-    if (minimal.fault.kind !== 'endless') return minimal;
+    if (minimal.run.limitsReached.size === 0) return minimal;
     const { fault } = await runner.attempt(minimal.run.plan);
-    return fault?.kind === 'endless' ? minimal : original;
+    return fault?.kind === minimal.fault.kind ? minimal : original;
   }
 
   /**

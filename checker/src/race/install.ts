@@ -3,6 +3,7 @@
  * under test is affected by these replacements.
  */
 
+import { suspendFakeTimers } from './fake-timers.ts';
 import { replaceRandomness } from './seeded-random.ts';
 import { Replacements } from './replacements.ts';
 import type { SimulatedTimeSource } from './external.ts';
@@ -56,6 +57,7 @@ function enqueue<T>(run: () => Promise<T>): Promise<T> {
 async function runWithReplacements<T>(run: () => Promise<T>): Promise<T> {
   const replacements = new Replacements();
   const restoreListeners = captureRejections();
+  suspendFakeTimers(replacements);
   replaceTime(replacements);
   replaceRandomness(replacements);
   replacements.publish();

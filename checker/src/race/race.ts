@@ -3,6 +3,7 @@
  * schedules. The first failing run is shrunk and thrown as an error.
  */
 
+import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
 import { InconclusiveError } from './evidence.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
@@ -10,8 +11,10 @@ import { FailureReporter, REAL_REPEATS } from './failure-reporter.ts';
 import { CaseGenerator } from './generate.ts';
 import { describeIncompleteSearch } from './hints.ts';
 import { runExclusively } from './install.ts';
+import { DEFAULT_STEP_LIMITS, describeLimits } from './limits.ts';
 import { ignoredOptions, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
+import type { Schedule } from './pending-event.ts';
 import type { Plan } from './plan.ts';
 import { planCalls, generateRenamedPlans } from './plan.ts';
 import { parsePlan } from './replay-string.ts';
@@ -139,7 +142,7 @@ class Search {
     const { evidence } = this.#runner.evidence;
     const gaps = isReplay && evidence.completed > 0 ? [] : this.#runner.evidence.gaps();
     const { minRuns } = this.#budget;
-    if (!isReplay && !result.complete && result.runs < minRuns)
+    if (!isReplay && !this.#test.exhaustive && result.runs < minRuns)
       gaps.push(
         `${result.runs} runs are too few to find a race. Set \`runs\` to at least ${minRuns}.`,
       );
@@ -154,10 +157,15 @@ class Search {
     const runs = `${result.runs} ${result.runs === 1 ? 'run' : 'runs'}`;
     const paths = this.#runner.generatedValues?.learnedPaths ?? [];
     const generated = paths.length === 0 ? '' : `; generated values in ${paths.join(', ')}`;
+    const limits = describeLimits(this.#runner.limits.reached);
+    const reached = limits.map((limit) => `; ${limit}`).join('');
     process.stderr.write(
-      `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}\n`,
+      `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n`,
     );
-    return Object.defineProperty(result, 'evidence', { value: evidence });
+    return Object.defineProperties(result, {
+      evidence: { value: evidence },
+      limits: { value: limits },
+    });
   }
 
   async #searchRandomly(): Promise<RaceResult> {
@@ -182,12 +190,12 @@ class Search {
         this.#runner.seed + runCount,
         CASE_BATCH_SIZE,
       )) {
-        const attempt = await this.#runner.attempt(
-          plan,
+        const attempt = await this.#attempt(plan, () =>
           this.#runner.randomSchedule(this.#runner.seed + runCount, runCount % 3 === 2),
         );
         await this.#record(attempt, ++runCount);
         if ((runCount < runs && !isOutOfTime()) || needsEvidence()) continue;
+        if (runCount < runs) this.#runner.limits.reached.add('time');
         if (runCount < Math.min(runs, this.#budget.recommendedRuns))
           this.#runner.evidence.recordTimeLimit(runCount);
         return { runs: runCount, complete: false };
@@ -207,20 +215,33 @@ class Search {
       calls === null
         ? await this.#cases.generate(size, this.#runner.seed, EXHAUSTIVE_CASE_COUNT)
         : [{ calls, last: await this.#cases.finalCalls(calls, this.#runner.seed), order: [] }];
-    const { knownFacts } = this.#runner;
+    const { knownFacts, limits } = this.#runner;
     let runs = 0;
     for (const plan of plans) {
-      for (let scheduler = new ExhaustiveScheduler(); ;) {
+      for (let scheduler = new ExhaustiveScheduler(), isFirst = true; ;) {
         if (runs >= runsMax) throw new Error(describeIncompleteSearch(runs));
-        const facts = knownFacts.size;
-        await this.#record(await this.#runner.attempt(plan, scheduler.schedule), ++runs);
-        // A newly discovered fact about a dependency changes the events of the case, so the
-        // enumeration restarts.
-        if (knownFacts.size !== facts) scheduler = new ExhaustiveScheduler();
+        const [facts, steps] = [knownFacts.size, limits.steps];
+        const attempt = await this.#runner.attempt(plan, scheduler.schedule);
+        await this.#record(attempt, ++runs);
+        // Only the first run shows how many steps a case needs. Later ones prolong its retry loops.
+        limits.adapt(attempt.run.limitsReached, isFirst);
+        // A new limit, or a new fact about a dependency, changes the events of the case.
+        isFirst = knownFacts.size !== facts || limits.steps !== steps;
+        if (!isFirst && scheduler.hasDiverged) limits.reached.add('divergence');
+        if (isFirst) scheduler = new ExhaustiveScheduler();
         else if (!scheduler.advance()) break;
       }
     }
-    return { runs, complete: true };
+    return { runs, complete: [...limits.reached].every((limit) => limit === 'saved failure') };
+  }
+
+  /** Runs a plan, and repeats it if it passes at a step limit that can be raised. */
+  async #attempt(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
+    for (;;) {
+      const attempt = await this.#runner.attempt(plan, createSchedule?.());
+      if (attempt.fault !== null || !this.#runner.limits.adapt(attempt.run.limitsReached, true))
+        return attempt;
+    }
   }
 
   /** Reports a failed run, or counts a passed one as evidence. */
@@ -243,11 +264,11 @@ class Search {
     await this.#record(replayed, null);
     this.#runner.limitDelays();
     const deadlineMs = replayed.run.isReal ? performance.now() + SAVED_FAILURE_MS : Infinity;
-    for (let seed = 0; seed < SAVED_FAILURE_SCHEDULES && performance.now() < deadlineMs; seed++)
-      await this.#record(
-        await this.#runner.attempt(plan, this.#runner.randomSchedule(seed, seed % 3 === 2)),
-        null,
-      );
+    for (let seed = 0; seed < SAVED_FAILURE_SCHEDULES; seed++) {
+      if (performance.now() > deadlineMs) return void this.#runner.limits.reached.add('saved failure');
+      const createSchedule = (): Schedule => this.#runner.randomSchedule(seed, seed % 3 === 2);
+      await this.#record(await this.#attempt(plan, createSchedule), null);
+    }
   }
 
   /**
@@ -255,8 +276,13 @@ class Search {
    * longer match an event, or for all steps if `variesAll` is true.
    */
   async #replay(plan: Plan, variesAll: boolean): Promise<CheckedRun> {
-    const exact = await this.#runner.attempt(plan);
+    const exact = await this.#attempt(plan);
     if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
+    const { setupSteps, trace } = exact.run;
+    if (setupSteps > 0 && trace.length > DEFAULT_STEP_LIMITS.schedule) {
+      const attempt = await this.#runner.attemptWithOldLimit(plan, setupSteps);
+      if (attempt.fault !== null) return attempt;
+    }
     const events = exact.run.plan.order;
     const steps = plan.order.filter(
       (step) => variesAll || !events.some(({ name }) => name === step.name),

@@ -4,6 +4,7 @@
  * scheduler then lets the others continue. A wrong guess only makes the calls overlap for real.
  */
 
+import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 
 // Captured before a test runner or a race replaces them.

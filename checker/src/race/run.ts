@@ -8,17 +8,18 @@ import type { HistoryEvent } from '../index.ts';
 import type { GeneratedValues } from './generated-values.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
+import type { Limit, Limits } from './limits.ts';
 import type { Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, argumentsOf, clientsOf, formatCall } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
 import { describeServerError, toPlainResult } from './service-results.ts';
-import { SETTLING_STEPS, STEPS_MAX, drain, runOption, settle } from './settle.ts';
+import { drain, finishBackground, runCalls, runOption } from './settle.ts';
 import type { KnownFacts, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
 import type { Schedule, Step, PendingEvent } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
 import { isThenable, unwrap } from './values.ts';
-import { ExecutedStep, World, currentWorld, untilIdle } from './world.ts';
+import { ExecutedStep, World, currentWorld } from './world.ts';
 
 /** The output recorded for a call that throws. `throws` is the error converted to a string. */
 export interface Thrown {
@@ -39,6 +40,7 @@ export interface ObjectFactory {
   readonly prepare?: ((world: World, slow: Slow) => Promise<unknown>) | undefined;
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
+  readonly limits?: Limits;
   /** Null unless the test has services. */
   readonly generatedValues?: GeneratedValues | null;
 }
@@ -69,6 +71,8 @@ export interface Run {
   readonly pendingEvents: readonly PendingEvent[];
   /** False if the run was stopped at the step limit. */
   readonly hasFinished: boolean;
+  readonly limitsReached: ReadonlySet<Limit>;
+  readonly setupSteps: number;
   readonly hasReadClock: boolean;
   readonly hasUsedRandomness: boolean;
   readonly hasSetTimer: boolean;
@@ -87,15 +91,10 @@ export interface Run {
   readonly timedOut: RealCall | null;
 }
 
-export async function execute(
-  subject: Subject,
-  plan: Plan,
-  schedule: Schedule,
-  stepsMax = STEPS_MAX,
-): Promise<Run> {
+export async function execute(subject: Subject, plan: Plan, schedule: Schedule): Promise<Run> {
   for (;;) {
     const world = new World();
-    const run = await executeOnce(subject, plan, schedule, world, stepsMax);
+    const run = await executeOnce(subject, plan, schedule, world);
     if (!world.learned || run.timedOut !== null) return run;
   }
 }
@@ -105,29 +104,22 @@ async function executeOnce(
   plan: Plan,
   schedule: Schedule,
   world: World,
-  stepsMax: number,
 ): Promise<Run> {
   const object = await createObject(subject, world);
   world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
   const clients = new Clients(subject, world, object);
   clients.begin(plan.calls);
-  let hasFinished = await world.run(schedule, () => clients.activeCount === 0, stepsMax);
+  let hasFinished = await runCalls(world, schedule, () => clients.activeCount === 0);
   const isDone = (): boolean => hasFinished && clients.activeCount === 0;
   if (isDone()) world.services?.heal();
   if (isDone() && (plan.last.length > 0 || subject.invariant !== undefined)) {
-    // Background work can race too, so it runs under the test's schedule first. Any remaining work
-    // then finishes in the default order.
-    await world.run(schedule, untilIdle, world.trace.length + SETTLING_STEPS);
-    await settle(world);
+    await finishBackground(world, schedule);
     clients.begin(plan.last);
-    hasFinished = await world.run(
-      defaultSchedule,
-      () => clients.activeCount === 0,
-      world.trace.length + stepsMax,
-    );
+    hasFinished = await runCalls(world, defaultSchedule, () => clients.activeCount === 0);
   }
   // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
-  if (world.isReal && clients.activeCount === 0) await drain(world);
+  if (world.isReal && clients.activeCount === 0 && !(await drain(world)))
+    world.limitsReached.add('background');
   clients.hasEnded = true;
   const { isReal, realCalls, faults } = world;
   // The invariant and the end of a run with services add steps that are not part of the report.
@@ -148,6 +140,8 @@ async function executeOnce(
     invariantError,
     pendingEvents,
     hasFinished,
+    limitsReached: new Set(world.limitsReached),
+    setupSteps: world.setupSteps,
     hasReadClock,
     hasUsedRandomness,
     hasSetTimer,
@@ -207,14 +201,16 @@ export const hasNewestObject = (world: World): boolean => world === newestWorld;
  * finishes.
  */
 export async function createObject(
-  { prepare, make, knownFacts }: ObjectFactory,
+  { prepare, make, knownFacts, limits }: ObjectFactory,
   world: World,
 ): Promise<object> {
   newestWorld = world;
+  if (limits !== undefined) world.stepLimits = limits.steps;
   const slow = createSlow(world, knownFacts);
   if (prepare !== undefined) await prepare(world, slow);
   const outcome = await runOption(world, 'object', () => make(slow));
   if (outcome.status === 'rejected') throw outcome.reason;
+  world.setupSteps = world.trace.length;
   const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);

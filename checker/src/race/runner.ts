@@ -5,6 +5,8 @@ import { UndecidedError, checkRun, findHang } from './check-run.ts';
 import { snapshot } from './copy.ts';
 import { EvidenceTracker } from './evidence.ts';
 import { GeneratedValues } from './generated-values.ts';
+import type { Limit } from './limits.ts';
+import { DEFAULT_STEP_LIMITS, Limits } from './limits.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './pending-event.ts';
 import type { Call, Plan } from './plan.ts';
@@ -16,7 +18,6 @@ import { createRandomSchedule, withDelayLimit } from './schedules.ts';
 import { NondeterminismError, SequentialModel } from './sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
-import { STEPS_MAX } from './settle.ts';
 import type { CheckedRun, FailedRun } from './shrink.ts';
 import { requireMethods } from './validate.ts';
 
@@ -25,11 +26,6 @@ const DEFAULT_MAX_DELAY_MS = 60_000;
 const SERVICE_MAX_DELAY_MS = 100;
 /** A repeated sequence pauses at least this long, so that results which depend on time differ. */
 const REPETITION_PAUSE_MS = 10;
-/**
- * A run that reaches the step limit is retried with this multiple of the limit before it is
- * reported as a livelock.
- */
-const LIVELOCK_STEP_FACTOR = 20;
 
 /** The model of a test that checks only an invariant. */
 const ANY_RESULT: Oracle<unknown, unknown>['model'] = {
@@ -52,6 +48,7 @@ export class Runner {
   readonly seed: number;
   readonly methods: readonly string[];
   readonly knownFacts = new Set<string>();
+  readonly limits = new Limits();
   readonly services: Services | null;
   readonly generatedValues: GeneratedValues | null;
   readonly evidence: EvidenceTracker;
@@ -64,6 +61,8 @@ export class Runner {
   readonly #lateMs: number | undefined;
   /** The number of facts about dependencies that were known when the model was last reset. */
   #modelFacts = 0;
+  /** The step limits under which the model has cached its results. */
+  #modelLimits = this.limits.steps;
   /** The limit on message delays. Unset while a saved failure is replayed exactly. */
   #delayLimitMs: number | undefined;
   /** Message delays are injected only after the code under test has read the clock. */
@@ -102,6 +101,7 @@ export class Runner {
           : (world, slow) => services.beginRun(world, slow, () => reset?.()),
       make: requireMethods('object', test.object, this.methods),
       knownFacts: this.knownFacts,
+      limits: this.limits,
       generatedValues: this.generatedValues,
     };
     this.#subject = {
@@ -153,22 +153,40 @@ export class Runner {
     return createRandomSchedule(seed, this.#hasReadClock ? longestMs : 0, overlapsRequests);
   }
 
+  /** Executes and checks a plan. A failure at a step limit must also occur with a higher limit. */
   async attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
     const attempt = await this.attemptOnce(plan, schedule);
-    if (attempt.fault?.kind !== 'endless') return attempt;
-    const longer = await this.#execute(
-      attempt.run.plan,
-      undefined,
-      STEPS_MAX * LIVELOCK_STEP_FACTOR,
-    );
-    const fault = await this.check(longer);
-    return fault?.kind === 'endless' ? attempt : { run: longer, fault };
+    if (attempt.fault === null) return attempt;
+    const { limits } = this;
+    const { steps } = limits;
+    const reachedBy = ({ run }: CheckedRun): Limit[] => [
+      ...run.limitsReached,
+      ...(this.sequentialModel?.limitsReached ?? []),
+    ];
+    // First come, first served is a valid schedule, so that limit cannot cause a false alarm.
+    const suspects = limits.raisable(reachedBy(attempt)).filter((limit) => limit !== 'schedule');
+    if (suspects.length === 0) return attempt;
+    limits.raise(suspects);
+    const longer = await this.attempt(attempt.run.plan);
+    const exceeded = suspects.filter((limit) => reachedBy(longer).includes(limit));
+    for (const limit of exceeded) limits.reached.add(limit);
+    if (longer.fault?.kind !== attempt.fault.kind || exceeded.length < suspects.length)
+      return longer;
+    limits.steps = steps;
+    return attempt;
   }
 
-  /**
-   * Executes and checks a plan with the normal step limit. An `endless` failure is provisional,
-   * because the run might finish with more steps.
-   */
+  /** Before version 0.4, the steps of `object` counted toward the limit of a replayed schedule. */
+  async attemptWithOldLimit(plan: Plan, setupSteps: number): Promise<CheckedRun> {
+    const { steps } = this.limits;
+    const schedule = Math.max(0, DEFAULT_STEP_LIMITS.schedule - setupSteps);
+    this.limits.steps = { ...steps, schedule };
+    const attempt = await this.attempt(plan);
+    if (attempt.fault === null) this.limits.steps = steps;
+    return attempt;
+  }
+
+  /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
     const run = await this.#execute(plan, schedule);
     const fault = await this.check(run);
@@ -195,11 +213,14 @@ export class Runner {
   }
 
   async check(run: Run): Promise<CheckedRun['fault']> {
+    if (this.#modelLimits !== this.limits.steps) this.sequentialModel?.clearCache('outdated');
+    this.#modelLimits = this.limits.steps;
     try {
       return await checkRun(this.oracle, run);
     } catch (error) {
       if (error instanceof UndecidedError) {
         this.evidence.markUndecided(run);
+        this.limits.reached.add('orders');
         return null;
       }
       if (!(error instanceof NondeterminismError)) throw error;
@@ -210,15 +231,11 @@ export class Runner {
     }
   }
 
-  async #execute(
-    plan: Plan,
-    schedule = createReplaySchedule(plan.order),
-    stepsMax?: number,
-  ): Promise<Run> {
+  async #execute(plan: Plan, schedule = createReplaySchedule(plan.order)): Promise<Run> {
     const limitMs = this.#delayLimitMs;
     const limited =
       limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
-    const run = await execute(this.#subject, plan, limited, stepsMax);
+    const run = await execute(this.#subject, plan, limited);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };
     if (run.timedOut === null || this.#test.allowInconclusive === true) return run;

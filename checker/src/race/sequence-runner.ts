@@ -6,14 +6,8 @@ import { FINAL_CLIENT } from './plan.ts';
 import { toComparable } from './results.ts';
 import type { Invocation, ObjectFactory } from './run.ts';
 import { invokeMethod, hasNewestObject, createObject, toThrown } from './run.ts';
-import { settle } from './settle.ts';
+import { finishBackground, runCalls } from './settle.ts';
 import { World } from './world.ts';
-
-/**
- * The step limit for one sequential call. A call that is still polling at this limit counts as
- * blocked.
- */
-const STEPS_MAX = 500;
 
 /**
  * Returns whether this is a `then` call, which runs after all clients and their background work
@@ -92,7 +86,8 @@ export class SequenceRunner {
       throw new Error(
         'porcupine-ts: internal error: the initial model state has no call to execute',
       );
-    if (isFinalCall(lastCall) && !isFinalCall(parent?.lastCall ?? null)) await settle(world);
+    if (isFinalCall(lastCall) && !isFinalCall(parent?.lastCall ?? null))
+      await finishBackground(world);
     const {
       id,
       call: [method],
@@ -112,11 +107,7 @@ export class SequenceRunner {
       this.#subject.generatedValues?.observe([method, output], world);
     };
     void world.inside(world.services === null ? '' : id, call);
-    await world.run(
-      defaultSchedule,
-      () => sequence.result !== 'waits',
-      world.trace.length + STEPS_MAX,
-    );
+    await runCalls(world, defaultSchedule, () => sequence.result !== 'waits');
     return { ...sequence };
   }
 

@@ -8,6 +8,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../index.ts';
 import type { Model } from '../index.ts';
 import type { GeneratedValues, Outcome } from './generated-values.ts';
+import type { Limit } from './limits.ts';
 import type { Call } from './plan.ts';
 import { formatCall } from './plan.ts';
 import type { Invocation, ObjectFactory } from './run.ts';
@@ -73,6 +74,8 @@ interface Repetition {
  * unknown.
  */
 export class SequentialModel {
+  /** The limits that the cached sequences have reached. */
+  readonly limitsReached = new Set<Limit>();
   readonly #subject: ObjectFactory;
   readonly #isTimed: boolean;
   readonly #runner: SequenceRunner;
@@ -126,6 +129,7 @@ export class SequentialModel {
    */
   clearCache(reason: 'too many' | 'suspicion' | 'outdated'): void {
     if (reason === 'too many' && this.#nextId - this.#root.id <= MAX_CACHED_SEQUENCES) return;
+    this.limitsReached.clear();
     this.#isSuspicious = reason === 'suspicion';
     this.#root = this.#createState(null, null);
   }
@@ -150,6 +154,7 @@ export class SequentialModel {
   async #learn(state: ModelState): Promise<void> {
     const subject = this.#subject;
     const { result, world, outcomes } = await this.#runner.runTo(state);
+    for (const limit of world.limitsReached) this.limitsReached.add(limit);
     const isSimulated = world.services === null;
     if (result === 'waits' && isSimulated && !this.#hasCheckedForIo) {
       // A call may legitimately block until another call is made. Waiting for real I/O looks the
@@ -241,7 +246,7 @@ function keyOf(call: Call): string {
     const isSimple = call.every((value) => typeof value === 'string' || Number.isInteger(value));
     key = isSimple
       ? JSON.stringify(call)
-      : inspect(call, { depth: 20, maxArrayLength: null, maxStringLength: null });
+      : inspect(call, { depth: null, maxArrayLength: null, maxStringLength: null });
     keys.set(call, key);
   }
   return key;

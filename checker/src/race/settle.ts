@@ -1,6 +1,7 @@
 /** Runs the work of a run that no client makes: background work, the `object` factory and `invariant`. */
 
 import { sleepRealTime } from './event-loop.ts';
+import type { Schedule } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
 import type { World } from './world.ts';
 import { SETUP_OWNER, untilIdle } from './world.ts';
@@ -8,18 +9,40 @@ import { SETUP_OWNER, untilIdle } from './world.ts';
 /** The default maximum number of scheduling steps in a run. */
 export const STEPS_MAX = 500;
 
-/** The number of steps that background work may take before the final calls start. */
-export const SETTLING_STEPS = 100;
+/** The step limit of `object` and `invariant`. Each request takes two steps. */
+const OPTION_STEPS_MAX = 50_000;
 
 /** The approximate real time that the `object` factory may take. */
 const SETUP_TIMEOUT_MS = 4_000;
 
-/** Runs background work in the default order until it finishes or reaches the step limit. */
-export const settle = (world: World): Promise<boolean> =>
-  world.run(defaultSchedule, untilIdle, world.trace.length + SETTLING_STEPS);
+/** Runs events until the calls are done. Returns false at the step limit. */
+export async function runCalls(
+  world: World,
+  schedule: Schedule,
+  isDone: () => boolean,
+): Promise<boolean> {
+  const steps = world.stepLimits.schedule + world.stepLimits.calls;
+  const hasFinished = await world.run(schedule, isDone, world.trace.length + steps);
+  if (!hasFinished) world.limitsReached.add('calls');
+  return hasFinished;
+}
+
+/** Runs background work until it finishes. Returns false at the step limit. */
+export const settle = (world: World, schedule = defaultSchedule): Promise<boolean> =>
+  world.run(schedule, untilIdle, world.trace.length + world.stepLimits.background);
+
+/**
+ * Runs the background work that precedes the final checks. It can race too, so it runs under
+ * `schedule` first. Any remaining work then finishes in the default order.
+ */
+export async function finishBackground(world: World, schedule = defaultSchedule): Promise<void> {
+  if (await settle(world, schedule)) return;
+  world.limitsReached.add('background');
+  await settle(world);
+}
 
 /** Delivers all pending messages, but fires no timer. Returns false at the step limit. */
-export function drain(world: World, stepsMax = SETTLING_STEPS): Promise<boolean> {
+export function drain(world: World, stepsMax = world.stepLimits.background): Promise<boolean> {
   const isDrained = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
   return world.run(defaultSchedule, isDrained, world.trace.length + stepsMax);
 }
@@ -38,8 +61,7 @@ export async function runOption(
       (value) => (outcome = { status: 'fulfilled', value }),
       (reason: unknown) => (outcome = { status: 'rejected', reason }),
     );
-  // A database needs two steps for each statement, and a schema may have many.
-  const stepsMax = world.trace.length + STEPS_MAX * (world.services === null ? 1 : 100);
+  const stepsMax = world.trace.length + OPTION_STEPS_MAX;
   await world.run(defaultSchedule, isSettled, stepsMax);
   // The function may do real I/O, such as opening a file.
   for (let ms = 1; !isSettled() && ms < SETUP_TIMEOUT_MS; ms *= 2) {
@@ -47,6 +69,8 @@ export async function runOption(
     await world.run(defaultSchedule, isSettled, stepsMax);
   }
   if (outcome === undefined)
-    throw new TypeError(`race: the promise returned by \`${name}\` did not settle in time`);
+    throw new TypeError(
+      `race: the promise returned by \`${name}\` did not settle in time. The limits are ${OPTION_STEPS_MAX} steps and ${SETUP_TIMEOUT_MS} ms of unscheduled I/O.`,
+    );
   return outcome;
 }

@@ -34,6 +34,8 @@ export interface ShrinkContext {
   randomSchedule(seed: number): Schedule;
   /** The time limit for shrinking a run with real I/O, in milliseconds. */
   readonly realMsMax: number;
+  /** Is called if shrinking stops at its time or step limit. */
+  onLimit(): void;
 }
 
 /**
@@ -58,8 +60,10 @@ export async function shrink(context: ShrinkContext, original: FailedRun): Promi
     await shrinker.simplifySchedule();
     await shrinker.simplifyArguments();
   }
+  const isCutShort = shrinker.isBudgetExhausted;
   await shrinker.renumber();
   await shrinker.removeRedundantSteps();
+  if (isCutShort) context.onLimit();
   return shrinker.best;
 }
 

@@ -207,4 +207,6 @@ export interface RaceResult {
   readonly complete: boolean;
   /** Totals over all runs. The property is not enumerable, so equality assertions ignore it. */
   readonly evidence?: Evidence;
+  /** Describes each internal limit that cut the search short. The property is not enumerable. */
+  readonly limits?: readonly string[];
 }

@@ -5,6 +5,8 @@
 
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { runOutsideMicrotasks, sleepRealTime, drainMicrotasks } from './event-loop.ts';
+import type { Limit, StepLimits } from './limits.ts';
+import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { RealCall } from './real-calls.ts';
 import { RealCalls } from './real-calls.ts';
 import type {
@@ -16,14 +18,8 @@ import type {
   PendingEvent,
   TurnKind,
 } from './pending-event.ts';
-import { first } from './pending-event.ts';
+import { defaultSchedule, first } from './pending-event.ts';
 import { isThenable, thenableKind } from './values.ts';
-
-/**
- * After this many steps, events run first come, first served, so that a retrying call is not
- * starved forever.
- */
-const FAIR_AFTER_STEPS = 150;
 
 /** The maximum number of consecutive waits for real I/O before a pending event gets to run. */
 const REAL_ROUNDS_MAX = 1_000;
@@ -201,10 +197,16 @@ export class World {
   services: RealServices | null = null;
   /** Whether events fire as soon as they are ready, so that real requests overlap in their servers. */
   isConcurrent = false;
+  /** Whether a run with services waits for its timers instead of skipping time. */
+  isRealTime = false;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
   /** For each value of an auto-increment column, the calls that have received it. */
   readonly generatedIds = new Map<string, Set<string>>();
+  stepLimits: StepLimits = DEFAULT_STEP_LIMITS;
+  /** The number of steps that created the object. They do not count toward the step limits. */
+  setupSteps = 0;
+  readonly limitsReached = new Set<Limit>();
   #pending: PendingEvent[] = [];
   #randomCount = 0;
   #clockReads = 0;
@@ -327,6 +329,9 @@ export class World {
    * reaches `stepsMax` steps first.
    */
   async run(schedule: Schedule, isOver: () => boolean, stepsMax: number): Promise<boolean> {
+    const isDefault = schedule === defaultSchedule;
+    const fairFromStep =
+      this.setupSteps + (isDefault ? DEFAULT_STEP_LIMITS : this.stepLimits).schedule;
     for (;;) {
       await drainMicrotasks();
       if (this.isReal) await this.#waitForRealIo(isOver);
@@ -335,7 +340,8 @@ export class World {
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
-      const forcesFairness = schedule.isFair !== true && this.trace.length >= FAIR_AFTER_STEPS;
+      const forcesFairness = schedule.isFair !== true && this.trace.length >= fairFromStep;
+      if (forcesFairness && !isDefault && ready.length > 1) this.limitsReached.add('schedule');
       const choice = forcesFairness ? chooseEarliest(ready) : schedule.next(ready, this.nowMs);
       if (choice.turn.kind === 'timer')
         await runOutsideMicrotasks(() => this.#executeStep(choice, null));
@@ -444,6 +450,7 @@ export class World {
       }
       await drainMicrotasks();
     }
+    this.limitsReached.add('real work');
   }
 }
 

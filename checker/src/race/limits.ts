@@ -1,0 +1,72 @@
+/**
+ * The internal limits of a race. A step limit starts low, so that endless work is cheap, and is raised
+ * when finite work needs more. A limit that still cuts work short appears in the result.
+ */
+
+const LOW_STEPS = {
+  /** After this many steps, events run first come, first served, so that no call is starved. */
+  schedule: 150,
+  /** The further steps after which a call that is still running counts as blocked. */
+  calls: 350,
+  /** The steps that background work may take in each of its two phases. */
+  background: 100,
+} as const;
+
+const RAISE_FACTOR = 20;
+
+export type StepLimit = keyof typeof LOW_STEPS;
+export type StepLimits = Readonly<Record<StepLimit, number>>;
+
+export const DEFAULT_STEP_LIMITS: StepLimits = LOW_STEPS;
+
+const DESCRIPTIONS = {
+  schedule: 'the late steps of long runs were not reordered',
+  calls: 'a call was still running at the step limit',
+  background: 'background work was still running at the step limit',
+  orders: 'some runs had too many overlapping calls to check',
+  divergence: 'the same schedule led to different events, so interleavings were left out',
+  'real work': 'the scheduler stopped waiting for real work that never paused',
+  time: 'the default time limit ended the search',
+  'saved failure': 'the saved failure ran under fewer than 200 schedules',
+  shrinking: 'shrinking stopped early',
+} as const;
+
+export type Limit = keyof typeof DESCRIPTIONS;
+
+export const describeLimits = (limits: Iterable<Limit>): string[] =>
+  [...limits].map((limit) => DESCRIPTIONS[limit]);
+
+const isStepLimit = (limit: Limit): limit is StepLimit => limit in LOW_STEPS;
+
+export class Limits {
+  /** The limits that have cut the search short. */
+  readonly reached = new Set<Limit>();
+  steps: StepLimits = LOW_STEPS;
+
+  /** Returns those of `limits` that can still be raised. */
+  raisable(limits: Iterable<Limit>): StepLimit[] {
+    return [...limits].filter(isStepLimit).filter((each) => this.steps[each] <= LOW_STEPS[each]);
+  }
+
+  raise(limits: readonly StepLimit[]): void {
+    for (const limit of limits)
+      this.steps = { ...this.steps, [limit]: LOW_STEPS[limit] * RAISE_FACTOR };
+  }
+
+  /** Takes the limits that a passed run reached. Returns whether the step limits have changed. */
+  adapt(limits: ReadonlySet<Limit>, mayRaise: boolean): boolean {
+    const before = this.steps;
+    for (const limit of limits) {
+      if (this.reached.has(limit)) continue;
+      const raisable = this.raisable([limit]);
+      if (mayRaise && raisable.length > 0) this.raise(raisable);
+      else {
+        this.reached.add(limit);
+        // Work that also exceeds the raised limit is probably endless.
+        if (isStepLimit(limit) && raisable.length === 0)
+          this.steps = { ...this.steps, [limit]: LOW_STEPS[limit] };
+      }
+    }
+    return this.steps !== before;
+  }
+}
