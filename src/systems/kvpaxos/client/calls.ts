@@ -29,6 +29,7 @@ export interface Call {
   settle: ((outcome: OperationOutcome) => void) | null;
   /** Whether `operation` only fetches the compared values of a commit that has failed. */
   isProbe: boolean;
+  resubmissions: number;
 }
 
 /**
@@ -36,6 +37,8 @@ export interface Call {
  * value before a response could have arrived only delays other requests.
  */
 const RETRY_MS_PER_UNIT = 1000 / (1 << 20);
+
+const RESUBMISSIONS_MAX = 8;
 
 const failure = (reason: string): OperationOutcome => ({ kind: 'fail', reason });
 
@@ -99,7 +102,15 @@ export class Calls {
 
   begin(operation: KvOperation, read: ReadMode, settle: Call['settle']): Call {
     const [request, invokedAtMs] = [this.#host.newRequestId(), this.#host.nowMs()];
-    const call = { request, operation, read, invokedAtMs, settle, isProbe: false };
+    const call = {
+      request,
+      operation,
+      read,
+      invokedAtMs,
+      settle,
+      isProbe: false,
+      resubmissions: 0,
+    };
     if (isWrite(call)) this.#lastWrite = request;
     this.#host.setTimer('deadline', request, this.#options.timing.deadlineMs);
     const mustWait = isWrite(call) ? this.#waiting.size > 0 || !this.#maySendWrite(call) : false;
@@ -282,6 +293,7 @@ export class Calls {
   #resubmit(call: Call): void {
     const commit = asCommit(call.operation);
     if (commit === null || call.settle === null) return;
+    if (++call.resubmissions > RESUBMISSIONS_MAX) return settleCall(call, failure(CONFLICT_LOST));
     call.isProbe = call.request !== this.#lastWrite;
     call.request = this.#host.newRequestId();
     if (call.isProbe) call.operation = asOperation({ kind: 'commit', if: commit.if, set: {} });

@@ -100,7 +100,7 @@ export class Listing extends Stream<ListedPage> {
     else this.#problem = `${name} reported: ${problem}`;
     if (this.#view !== null) return this.backOff(() => this.#attempt());
     this.#replica = this.replicaAfter(this.#replica);
-    this.retryElsewhere(() => this.#attempt());
+    this.retrySoon(() => this.#attempt());
   }
 
   #onPage(page: ViewPage): void {

@@ -71,11 +71,8 @@ interface PendingRequest {
   /** The write's sequence number in its session. Null until the write is first sent. */
   sequence: number | null;
   sentTo: ReplicaId | null;
-  /**
-   * The number of redirects followed since the last retry. Limiting it prevents a busy loop of
-   * redirects.
-   */
-  redirects: number;
+  /** The number of attempts since the retry timer last fired. See `retrySoon`. */
+  quickRetries: number;
   /**
    * True while the request backs off. The retry timer then keeps the current target instead of
    * switching replicas.
@@ -196,7 +193,7 @@ function addRequest(
     read,
     sequence: null,
     sentTo: null,
-    redirects: 0,
+    quickRetries: 0,
     waits: false,
     cancelReason: null,
   };
@@ -286,13 +283,21 @@ function backOff(session: Session, pending: PendingRequest): SessionEffect[] {
   return [{ kind: 'timer', timer: 'retry', request: pending.request, afterMs }];
 }
 
+/**
+ * Retries in reaction to a response or a lost connection. Each attempt can cause more such events,
+ * so a request gets only one immediate retry per replica, and then waits for its timer.
+ */
+function retrySoon(session: Session, pending: PendingRequest): SessionEffect[] {
+  const mayRetryNow = ++pending.quickRetries <= session.replicas;
+  return mayRetryNow ? trySend(session, pending) : backOff(session, pending);
+}
+
 function onRedirect(
   session: Session,
   pending: PendingRequest,
   leader: ReplicaId | null,
 ): SessionEffect[] {
   const from = pending.sentTo ?? session.target;
-  pending.redirects++;
   const isLeaderKnown =
     leader !== null &&
     leader !== from &&
@@ -300,8 +305,7 @@ function onRedirect(
     // A disconnected leader is probably down, and the redirecting replica has not noticed yet.
     !session.disconnected.has(leader);
   if (session.target === from) session.target = isLeaderKnown ? leader : nextReplica(session);
-  if (isLeaderKnown && pending.redirects <= session.replicas) return trySend(session, pending);
-  return backOff(session, pending);
+  return isLeaderKnown ? retrySoon(session, pending) : backOff(session, pending);
 }
 
 /**
@@ -428,7 +432,12 @@ function onTimer(session: Session, timer: SessionTimer, request: number): Sessio
   if (!pending.waits && pending.sentTo === session.target) {
     session.target = nextReplica(session);
   }
-  pending.redirects = 0;
+  // The registration has no deadline of its own, so it ends with the last write that needs it.
+  if (request === REGISTRATION && ![...session.inFlight.values()].some(isWrite)) {
+    session.inFlight.delete(REGISTRATION);
+    return [];
+  }
+  pending.quickRetries = 0;
   return trySend(session, pending);
 }
 
@@ -450,7 +459,7 @@ export function stepSession(session: Session, input: SessionInput): SessionEffec
 
 /**
  * Records that the connection to a replica went up or down. On a disconnect, requests pending at
- * that replica are immediately resent to the next replica. Replicas count as connected by default.
+ * that replica are resent to the next replica. Replicas count as connected by default.
  */
 export function setConnectionState(
   session: Session,
@@ -466,5 +475,5 @@ export function setConnectionState(
   const affected = [...session.inFlight.values()].filter(
     ({ sentTo, waits }) => sentTo === replica && !waits,
   );
-  return affected.flatMap((pending) => trySend(session, pending));
+  return affected.flatMap((pending) => retrySoon(session, pending));
 }

@@ -60,8 +60,8 @@ export abstract class Stream<Value> {
     this.cancel = calls.queries.wait(2 * options.timing.redirectMs, resume);
   }
 
-  /** Retries on another replica at once, but backs off after each round through all replicas. */
-  protected retryElsewhere(retry: () => void): void {
+  /** Retries at once, but backs off after as many attempts as there are connected replicas. */
+  protected retrySoon(retry: () => void): void {
     const { disconnected, replicas } = this.context.calls.session;
     if (++this.#retries < replicas - disconnected.size) return retry();
     this.#retries = 0;

@@ -55,7 +55,7 @@ export class Watch extends Stream<readonly WatchEvent[]> {
   }
 
   protected fetch(): void {
-    const { calls, options } = this.context;
+    const { calls, options, host } = this.context;
     const from = this.#revision;
     const hasTriedAll = this.#failures >= options.replicas;
     if (from === null || (hasTriedAll && this.#isForgotten)) return this.#fetchState(null);
@@ -68,9 +68,10 @@ export class Watch extends Stream<readonly WatchEvent[]> {
     const timeoutMs = isProbe
       ? options.timing.retryMs
       : POLL_TIMEOUT_MS + 2 * options.timing.retryMs;
+    const sentAtMs = host.nowMs();
     this.cancel = calls.queries.send(this.#replica, 'changes', query, timeoutMs, (answer) => {
       if (isProbe && answer === null) this.#missedProbes++;
-      this.#onChanges(answer as ChangesResponse | null);
+      this.#onChanges(answer as ChangesResponse | null, host.nowMs() - sentAtMs);
     });
   }
 
@@ -79,13 +80,14 @@ export class Watch extends Stream<readonly WatchEvent[]> {
     this.#isReplicaAlive = false;
   }
 
-  #onChanges(answer: ChangesResponse | null): void {
+  #onChanges(answer: ChangesResponse | null, waitedMs: number): void {
     if (answer === null || 'problem' in answer) {
       this.#failures++;
       this.#isForgotten ||= answer?.problem === 'forgotten';
       this.#switchReplica();
-      return this.retryElsewhere(() => this.fetch());
+      return this.retrySoon(() => this.fetch());
     }
+    const hasFoundReplica = !this.#isReplicaAlive && answer.isCurrent === true;
     this.#advanceTo(answer.next);
     const events = answer.changes.map(({ slot, changed }): WatchEvent => {
       return { kind: 'change', revision: slot + 1, changes: changed };
@@ -94,7 +96,9 @@ export class Watch extends Stream<readonly WatchEvent[]> {
     if (events.length > 0) return this.finish({ kind: 'ok', value: events });
     // An older replica does not say whether it is partitioned, in which case it sees no changes.
     if (answer.isCurrent !== true) this.#switchReplica();
-    this.fetch();
+    // The rate of polls must not depend on the replica holding them.
+    if (hasFoundReplica || waitedMs >= this.context.options.timing.retryMs) this.fetch();
+    else this.retrySoon(() => this.fetch());
   }
 
   #advanceTo(revision: number): void {

@@ -198,3 +198,54 @@ test('a write fails if the replica refuses to register a session', () => {
   client.reply({ kind: 'refused', reason: 'this key is read-only' });
   expect(client.outcomes).toEqual([{ kind: 'fail', reason: 'this key is read-only' }]);
 });
+
+type ScriptedClient = ReturnType<typeof scriptedClient>;
+
+const STARTS = {
+  get: (client: ScriptedClient) => client.call(GET),
+  registration: (client: ScriptedClient) => client.call(PUT),
+  commit(client: ScriptedClient) {
+    client.call(COMMIT);
+    client.register();
+  },
+  listing: ({ core }: ScriptedClient) =>
+    core.list('here', { range: {}, withValues: true }).next(() => undefined),
+  watch: ({ core }: ScriptedClient) => core.watch('', 0).next(() => undefined),
+};
+
+test.each<[keyof typeof STARTS, object | 'a lost connection']>([
+  ['get', 'a lost connection'],
+  ['get', { kind: 'redirect' }],
+  ['get', { kind: 'busy' }],
+  ['registration', 'a lost connection'],
+  ['commit', 'a lost connection'],
+  ['commit', { kind: 'refused', reason: 'too long' }],
+  ['commit', { kind: 'unchanged', reason: 'over quota' }],
+  ['commit', { kind: 'reply', result: false }],
+  ['listing', 'a lost connection'],
+  ['listing', { problem: 'no leader' }],
+  ['watch', 'a lost connection'],
+  ['watch', { problem: 'behind' }],
+  ['watch', { problem: 'forgotten' }],
+  ['watch', { changes: [], next: 0 }],
+  ['watch', { changes: [], next: 0, isCurrent: true }],
+])('a %s makes few attempts if each one immediately meets %j', (start, event) => {
+  const client = scriptedClient();
+  STARTS[start](client);
+  for (let turn = 0; turn < 300; turn++) {
+    const [from, leader] = [replicaId(turn % 3), (turn + 1) % 3];
+    if (event === 'a lost connection')
+      for (const isUp of [false, true]) client.core.onLink(from, isUp);
+    else if ('kind' in event)
+      client.core.onReply(from, { ...client.last(), leader, ...event } as never);
+    else client.answer(-1, event);
+  }
+  expect(client.sent.length + client.queries.length).toBeLessThanOrEqual(10);
+});
+
+test('a registration is not retried after the last write has timed out', () => {
+  const client = scriptedClient();
+  client.call(PUT);
+  for (let second = 0; second < 5; second++) client.advance(1000);
+  expect(client.sent).toHaveLength(1);
+});
