@@ -17,7 +17,7 @@ import type { ClientHost, ClientOptions } from './host.ts';
 import type { OperationOutcome } from './outcome.ts';
 import { Queries } from './queries.ts';
 import type { Session, SessionEffect, SessionInput, SessionTimer } from './session.ts';
-import { newSession, setConnectionState, stepSession } from './session.ts';
+import { newSession, REGISTRATION, setConnectionState, stepSession } from './session.ts';
 
 export interface Call {
   /** The ID of the current request. It changes if a commit is submitted again. */
@@ -94,10 +94,13 @@ export class Calls {
     return Object.assign(session, { inFlight: new DenseMap(session.inFlight) });
   }
 
+  /** Starts a new session. Only reads may be in flight, because they are safe to repeat in it. */
   #replaceSession(): void {
     const { inFlight, target, disconnected } = this.#session;
-    for (const request of [0, ...inFlight.keys()]) this.#host.cancelTimer('retry', request);
+    for (const request of [REGISTRATION, ...inFlight.keys()])
+      this.#host.cancelTimer('retry', request);
     this.#session = this.#newSession(target, disconnected);
+    for (const read of this.#inFlight.values()) this.#invoke(read);
   }
 
   begin(operation: KvOperation, read: ReadMode, settle: Call['settle']): Call {
@@ -136,8 +139,8 @@ export class Calls {
     const [sent, unsent] = [[...this.#inFlight.values()], [...this.#waiting.values()]];
     for (const { request } of [...sent, ...unsent]) this.#host.cancelTimer('deadline', request);
     const requests = this.#session.inFlight;
-    this.#replaceSession();
     this.#inFlight.clear();
+    this.#replaceSession();
     this.#waiting.clear();
     [this.#inFlightUnits, this.#writesInFlight] = [0, 0];
     for (const call of sent) {
@@ -205,18 +208,16 @@ export class Calls {
 
   /**
    * Replaces a session that may expire soon. A write in an expired session cannot be retried,
-   * because the cluster no longer knows whether an earlier attempt took effect. Only reads are in
-   * flight at this point, and they are safe to repeat.
+   * because the cluster no longer knows whether an earlier attempt took effect.
    */
   #renewIdleSession(): void {
     const nowMs = this.#host.nowMs();
     const { session, inFlight } = this.#session;
     if (session === null) {
-      if (!inFlight.has(0)) this.#activeAtMs = nowMs;
+      if (!inFlight.has(REGISTRATION)) this.#activeAtMs = nowMs;
     } else if (nowMs - this.#activeAtMs >= this.#settings.sessionTtlMs / 2) {
       this.#replaceSession();
       this.#activeAtMs = nowMs;
-      for (const read of this.#inFlight.values()) this.#invoke(read);
     }
   }
 
@@ -233,6 +234,9 @@ export class Calls {
   onTimer(timer: SessionTimer, request: number): void {
     const waiting = this.#waiting.get(request);
     if (waiting !== undefined) this.#failWaiting(waiting, QUEUED_TOO_LONG);
+    // The registration has no deadline of its own, so it ends with the last write that needs it.
+    if (request === REGISTRATION && this.#writesInFlight === 0)
+      this.#session.inFlight.delete(request);
     this.#step({ kind: 'timer', timer, request });
   }
 
@@ -272,6 +276,7 @@ export class Calls {
   #complete(request: number, outcome: OperationOutcome): void {
     const call = this.#inFlight.get(request);
     assert(call !== undefined, 'only an in-flight operation can complete');
+    if (this.#session.isOver && !isWrite(call)) return;
     this.#inFlight.delete(request);
     this.#inFlightUnits -= operationUnits(call.operation);
     this.#host.cancelTimer('retry', request);

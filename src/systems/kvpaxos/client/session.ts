@@ -58,7 +58,7 @@ export type SessionEffect =
   | { readonly kind: 'over'; readonly target?: ReplicaId };
 
 /** The request ID reserved for the session registration. */
-const REGISTRATION = 0;
+export const REGISTRATION = 0;
 
 /** A write that has no effect and returns false. U+FFFF is a Unicode noncharacter. */
 const FAILING_WRITE: KvOperation = { kind: 'cas', key: '\uffff', from: '\uffff', to: '\uffff' };
@@ -335,11 +335,7 @@ function sendHeld(session: Session): SessionEffect[] {
   return effects;
 }
 
-/**
- * Fails a request that the server has permanently rejected. If the request was the latest write,
- * the next write reuses its sequence number. Rejecting an earlier write leaves a gap in the
- * sequence numbers that would block later writes, so the session ends.
- */
+/** Fails a request that a replica has rejected. */
 function onRefused(session: Session, pending: PendingRequest, reason: string): SessionEffect[] {
   if (pending.operation === null) {
     // Without a session, none of the writes has been sent.
@@ -347,24 +343,20 @@ function onRefused(session: Session, pending: PendingRequest, reason: string): S
     const writes = [...session.inFlight.values()].filter(isWrite);
     return writes.flatMap((write) => complete(session, write, { kind: 'fail', reason }));
   }
-  const completed = complete(session, pending, { kind: 'fail', reason });
-  if (pending.sequence === null) return completed;
-  if (pending.sequence < session.lastSequence) {
-    return [...completed, ...end(session, 'an earlier request of the session was refused')];
-  }
-  session.lastSequence--;
-  return [...completed, ...sendHeld(session)];
+  if (pending.sequence !== null) return cancelWrite(session, pending, reason);
+  return complete(session, pending, { kind: 'fail', reason });
 }
 
 /**
- * Cancels a write that the leader has no room for. An earlier attempt may still take effect, so the
- * client sends `FAILING_WRITE` with the same sequence number. The cluster executes only the first of
- * the two, and a result of false proves that the write had no effect.
+ * Cancels a write that a replica has rejected. Another attempt may still take effect, and later
+ * writes wait for its sequence number, so the client sends `FAILING_WRITE` with that number. The
+ * cluster executes only the first of the two, and a result of false proves that the write had no
+ * effect.
  */
 function cancelWrite(session: Session, pending: PendingRequest, reason: string): SessionEffect[] {
   if (pending.sequence === null || pending.cancelReason !== null) return [];
   pending.cancelReason = reason;
-  return trySend(session, pending);
+  return retrySoon(session, pending);
 }
 
 function onResult(session: Session, pending: PendingRequest, output: KvResult): SessionEffect[] {
@@ -431,11 +423,6 @@ function onTimer(session: Session, timer: SessionTimer, request: number): Sessio
   if (timer === 'deadline') return onDeadline(session, pending);
   if (!pending.waits && pending.sentTo === session.target) {
     session.target = nextReplica(session);
-  }
-  // The registration has no deadline of its own, so it ends with the last write that needs it.
-  if (request === REGISTRATION && ![...session.inFlight.values()].some(isWrite)) {
-    session.inFlight.delete(REGISTRATION);
-    return [];
   }
   pending.quickRetries = 0;
   return trySend(session, pending);

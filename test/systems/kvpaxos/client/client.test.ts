@@ -249,3 +249,13 @@ test('a registration is not retried after the last write has timed out', () => {
   for (let second = 0; second < 5; second++) client.advance(1000);
   expect(client.sent).toHaveLength(1);
 });
+
+test('a read continues in the next session when a write ends its session', () => {
+  const client = scriptedClient();
+  client.call(GET);
+  client.call(PUT);
+  client.register();
+  client.reply({ kind: 'expired' });
+  client.result('a');
+  expect(client.outcomes).toMatchObject([{ kind: 'info' }, { kind: 'ok', output: 'a' }]);
+});

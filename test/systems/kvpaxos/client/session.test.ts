@@ -244,11 +244,13 @@ describe('operation outcomes', () => {
     expect(longKeyEffects).toMatchObject([{ kind: 'complete', outcome: { kind: 'fail' } }]);
   });
 
-  test('reports a permanently rejected write as failed', () => {
+  test('reports a rejected write as failed only once no other attempt can take effect', () => {
     const session = registeredSession();
     stepSession(session, invoke(2, put));
     const message: ClientReply = { kind: 'refused', client, request: 2, reason: 'too long' };
-    expect(outcomes(stepSession(session, response(message)))).toEqual([[2, 'fail']]);
+    expect(outcomes(stepSession(session, response(message)))).toEqual([]);
+    const canceled: ClientReply = { kind: 'reply', client, request: 2, result: false };
+    expect(outcomes(stepSession(session, response(canceled)))).toEqual([[2, 'fail']]);
   });
 
   test('ignores a duplicate response to an earlier request', () => {

@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import type { Scenario } from '../../../../src/lab/scenario/scenario.ts';
 import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import type { KvOperation } from '../../../../src/systems/kvpaxos/kv/operation.ts';
+import { asOperation } from '../../../../src/systems/kvpaxos/kv/commit.ts';
 
 test('pipelined calls cause no retry storm when most messages break their connection', () => {
   const text = readFileSync(new URL('fixtures/retry-storm.json', import.meta.url), 'utf8');
@@ -13,4 +15,38 @@ test('pipelined calls cause no retry storm when most messages break their connec
   });
   expect(failures).toEqual([]);
   expect(steps).toBeLessThan(2000);
+});
+
+const QUIET: Scenario = {
+  format: 'linlab/scenario@1',
+  replicas: 3,
+  clients: [],
+  faults: [],
+  noise: null,
+  seed: 1,
+  overrides: [],
+  progressWithinMs: 10_000,
+};
+const PUT: KvOperation = { kind: 'put', key: 'x', value: 'a' };
+const LONG = 'v'.repeat(1000);
+
+test.each<[string, KvOperation, NonNullable<Scenario['cluster']>]>([
+  ['a long value', { ...PUT, value: LONG }, { settings: { valueUnitsMax: 9 } }],
+  ['a long key', { ...PUT, key: LONG }, { settings: { keyUnitsMax: 9 } }],
+  ['the quota', { ...PUT, value: LONG }, { settings: { quotaBytes: 2000 } }],
+  ['an old format', asOperation({ kind: 'commit', if: {}, set: { x: 'b' } }), { software: 2 }],
+])('a write that is refused for %s fails only itself', (_, refused, cluster) => {
+  const operations = [PUT, refused, PUT, refused, PUT].map((operation) => ({
+    afterMs: 0,
+    operation,
+  }));
+  const clients = [{ pipeline: 5, operations }];
+  const { history } = simulate(
+    { ...QUIET, cluster: { ...cluster, fullStack: true }, clients },
+    CORRECT_CODE,
+  );
+  const outcomes = operations.map(
+    (_call, lane) => history.findLast(({ process }) => process === lane)?.type,
+  );
+  expect(outcomes).toEqual(['ok', 'fail', 'ok', 'fail', 'ok']);
 });
