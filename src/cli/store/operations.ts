@@ -93,7 +93,7 @@ async function get(client: KvClient, key: string, read: ReadMode): Promise<Opera
     : { value, text: value, exitCode: EXIT.linearizable };
 }
 
-interface CasFlags extends ConnectionFlags {
+interface CasFlags extends ConnectionFlags, TtlFlags {
   readonly absent?: boolean;
 }
 
@@ -118,8 +118,9 @@ async function cas(
   key: string,
   from: string | null,
   to: string,
+  options: PutOptions,
 ): Promise<OperationResult> {
-  const value = await client.cas(key, from, to);
+  const value = await client.cas(key, from, to, options);
   return value
     ? { value, text: null, remark: 'swapped', exitCode: EXIT.linearizable }
     : {
@@ -202,12 +203,15 @@ export function addOperations(program: Command, context: StoreContext): void {
     'compare-and-swap (KEY FROM TO): set KEY to TO if its value is FROM; otherwise exit with code 1',
   )
     .option('--absent', 'set the key only if it is absent (arguments: KEY TO)')
+    .addOption(ttlFlag())
     .addHelpText(
       'after',
       examples('kvpaxos cas greeting hello goodbye', 'kvpaxos cas --absent greeting hello'),
     )
     .action((key: string, values: string[], flags: CasFlags) => {
       const { from, to } = parseCasValues(values, flags.absent === true);
-      return runOperation(context, flags, (client) => cas(client, key, from, to));
+      return runOperation(context, flags, (client) =>
+        cas(client, key, from, to, ttlOptions(flags)),
+      );
     });
 }

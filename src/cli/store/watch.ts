@@ -30,11 +30,11 @@ async function streamChanges(
 ): Promise<void> {
   const signal = io.listenForInterrupt('');
   const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
-  await withCluster({ io, setExitCode }, connectionFlags, async (connection) => {
+  await withCluster({ io, setExitCode }, connectionFlags, async (connection, timeoutMs) => {
     const options = { signal, ...(after === undefined ? {} : { after }) };
     let count = 0;
     try {
-      for await (const event of clientOver(connection).watch(prefix, options)) {
+      for await (const event of clientOver(connection, timeoutMs).watch(prefix, options)) {
         printData(io, `${formatEvent(event)}\n`);
         if (++count >= limit) return;
       }

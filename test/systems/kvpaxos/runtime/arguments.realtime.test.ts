@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { KvClient } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { connect } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import type { RunningReplica } from '../../../../src/systems/kvpaxos/runtime/start-replica.ts';
@@ -23,6 +23,7 @@ beforeAll(async () => {
     dir,
     voters: [0],
     replicas,
+    settings: { valueUnitsMax: 1000 },
   });
   client = await connect({ endpoints: replica.client });
 });
@@ -47,6 +48,9 @@ it.each<[keyof KvClient, unknown[], string]>([
   ['put', ['a', 'b', { ttl: 5 }], 'cannot have the field ttl; use ttlMs'],
   ['commit', [{ If: { a: 'c' }, set: { a: 'b' } }], 'cannot have the field If; use if'],
   ['commit', [{ set: { a: 'b' } }, { ttlMs: 5 }], 'ttlMs must be a field of the commit'],
+  ['commit', [{ set: { a: 'b' }, ttlMs: 9 }, { ttlMs: 5 }], 'ttlMs must be a field of the commit'],
+  ['append', ['a', 'b', { ttlMs: 5 }], 'append does not support ttlMs'],
+  ['put', ['a', 'b', { if: { a: 'c' } }], 'options cannot have the field if'],
   ['commit', [], 'the commit must be an object'],
   ['commit', [{ a: 'b' }], 'an object with the fields if, set, ttlMs'],
   ['commit', [{ set: new Map([['a', 'b']]) }], 'set must be an object'],
@@ -86,3 +90,35 @@ it.each([undefined, { endpoints: 'tcp://127.0.0.1:1', timeoutMs: -1 }])(
     await expect(connect(options as never)).rejects.toThrow(/must be/);
   },
 );
+
+it('a cas with a TTL makes the key expire only if the comparison holds', async () => {
+  await client.put('held', 'you');
+  expect(await client.cas('held', null, 'me', { ttlMs: 1 })).toBe(false);
+  expect(await client.cas('free', null, 'me', { ttlMs: 1 })).toBe(true);
+  await expect.poll(() => client.get('free'), { timeout: 20_000 }).toBeNull();
+  expect(await client.get('held')).toBe('you');
+});
+
+it('an option that has no effect causes one warning', async () => {
+  const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  onTestFinished(() => emitWarning.mockRestore());
+  const [options, range] = [{ read: 'here', timeoutMs: 5 } as const, { prefix: 'none', limit: 1 }];
+  await Promise.all([
+    client.get('a', options),
+    client.get('b', options),
+    client.entries(range).next(),
+  ]);
+  expect(emitWarning.mock.calls).toEqual([
+    [expect.stringContaining('ignores timeoutMs in the options of get')],
+    [expect.stringContaining('ignores limit in the range')],
+  ]);
+});
+
+it("a value above the cluster's limit fails only its own write", async () => {
+  const writes = [1, 1001, 1].map((length) => client.put('a', 'v'.repeat(length)));
+  expect(await Promise.allSettled(writes)).toMatchObject([
+    { status: 'fulfilled' },
+    { reason: { code: 'fail' } },
+    { status: 'fulfilled' },
+  ]);
+});

@@ -54,7 +54,7 @@ export interface ExpiryOptions {
   readonly ttlMs?: number;
 }
 
-/** Options for `KvClient.put`. */
+/** Options for `KvClient.put` and `KvClient.cas`. */
 export interface PutOptions extends CallOptions, ExpiryOptions {}
 
 /** Options for `KvClient.watch`. */
@@ -106,7 +106,7 @@ export interface KvClient {
    * Compare-and-swap: sets the key to `to` if its current value is `from`, where null means absent.
    * Returns whether the key was set.
    */
-  cas(key: string, from: string | null, to: string, options?: CallOptions): Promise<boolean>;
+  cas(key: string, from: string | null, to: string, options?: PutOptions): Promise<boolean>;
   /**
    * Atomically checks the conditions in `if` and, if they all hold, applies all writes in `set`.
    */

@@ -41,15 +41,29 @@ function checkSpelling(name: string, fields: Fields, known: readonly string[]): 
   }
 }
 
+const warnings = new Set<string>();
+
 /**
- * Rejects an object that has only unknown fields, such as `commit({ key: 'value' })`. Extra fields
- * beside known ones are allowed, as they are by the types.
+ * Warns once about each field that has no effect. It is not an error, because the types allow extra
+ * fields and a program may pass one object to several methods.
  */
+function warnOfIgnored(name: string, fields: Fields, known: readonly string[]): void {
+  for (const field in fields) {
+    if (known.includes(field) || fields[field] === undefined) continue;
+    const warning = `kvpaxos ignores ${field} in ${name}; the supported fields are ${known.join(', ')}`;
+    if (!warnings.has(warning)) process.emitWarning(warning);
+    warnings.add(warning);
+  }
+}
+
+/** Rejects an object that has only unknown fields, such as `commit({ key: 'value' })`. */
 function checkFields(name: string, value: unknown, known: readonly string[]): Fields {
   const fields = checkObject(name, value);
   checkSpelling(name, fields, known);
-  if (Object.keys(fields).length === 0 || known.some((field) => field in fields)) return fields;
-  throw invalid(name, `an object with the fields ${known.join(', ')}`, value);
+  if (Object.keys(fields).length > 0 && !known.some((field) => field in fields))
+    throw invalid(name, `an object with the fields ${known.join(', ')}`, value);
+  warnOfIgnored(name, fields, known);
+  return fields;
 }
 
 export interface CheckedOptions {
@@ -63,13 +77,26 @@ const READ_MODES: readonly unknown[] = ['leader', 'here', 'stale'] satisfies Rea
 const OPTIONS = ['signal', 'read', 'ttlMs', 'after'];
 const NO_OPTIONS: CheckedOptions = {};
 
+const METHOD_OPTIONS = {
+  connect: ['endpoints', 'secretKey', 'timeoutMs', 'signal'],
+  get: ['read', 'signal'],
+  put: ['ttlMs', 'signal'],
+  append: ['signal'],
+  delete: ['signal'],
+  cas: ['ttlMs', 'signal'],
+  commit: ['signal'],
+  entries: ['signal'],
+  watch: ['after', 'signal'],
+};
+
+export type Method = keyof typeof METHOD_OPTIONS;
+
 function checkTtl(ttlMs: unknown): number | undefined {
   if (ttlMs === undefined || typeof ttlMs === 'number') return ttlMs;
   throw invalid('ttlMs', 'a number of milliseconds', ttlMs);
 }
 
-/** Checks the options of any method. */
-export function checkOptions(options: unknown): CheckedOptions {
+export function checkOptions(method: Method, options: unknown): CheckedOptions {
   if (options === undefined || options === null) return NO_OPTIONS;
   if (options instanceof AbortSignal)
     throw invalid('options', 'an object like { signal }', options);
@@ -84,6 +111,11 @@ export function checkOptions(options: unknown): CheckedOptions {
   const revision = after ?? 0;
   if (!Number.isSafeInteger(revision) || (revision as number) < 0)
     throw invalid('after', 'the revision of an event, which is a non-negative integer', after);
+  if (method === 'append' && ttlMs !== undefined)
+    throw new KvError('fail', 'append does not support ttlMs; use put, cas or commit');
+  if (fields['if'] !== undefined)
+    throw new KvError('fail', 'options cannot have the field if; use commit({ if, set })');
+  warnOfIgnored(`the options of ${method}`, fields, METHOD_OPTIONS[method]);
   return fields;
 }
 
@@ -99,7 +131,7 @@ function checkValues(name: string, values: unknown = {}): Values {
 
 export function checkCommit(commit: unknown, options: CheckedOptions): Commit {
   const fields = checkFields('the commit', commit, ['if', 'set', 'ttlMs']);
-  if (options.ttlMs !== undefined && fields['ttlMs'] === undefined)
+  if (options.ttlMs !== undefined && fields['ttlMs'] !== options.ttlMs)
     throw new KvError('fail', 'ttlMs must be a field of the commit, not of its options');
   const ttlMs = checkTtl(fields['ttlMs']);
   return {

@@ -55,7 +55,7 @@ export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS
 export async function connect(options: ConnectOptions): Promise<KvClient> {
   if (typeof options !== 'object' || options === null)
     throw invalid('options', 'an object like { endpoints }', options);
-  const { signal } = checkOptions(options);
+  const { signal } = checkOptions('connect', options);
   const { endpoints, secretKey, timeoutMs = TIMEOUT_MS } = options;
   if (typeof timeoutMs !== 'number' || !(timeoutMs > 0))
     throw invalid('timeoutMs', 'a positive number', timeoutMs);

@@ -7,7 +7,7 @@ import { asOperation, conflictValuesOf } from '../../kv/commit.ts';
 import type { KvOperation, KvResult } from '../../kv/operation.ts';
 import type { Entry } from '../../protocol/queries.ts';
 import type { CommitResult, ConnectOptions, KvClient } from './api.ts';
-import type { CheckedOptions } from './arguments.ts';
+import type { CheckedOptions, Method } from './arguments.ts';
 import {
   checkCommit,
   checkOptions,
@@ -45,6 +45,9 @@ function toCommitResult(result: KvResult): CommitResult {
   return values === null ? { done: true } : { done: false, values };
 }
 
+const keyOf = (key: unknown): string => checkString('the key', key);
+const valueOf = (value: unknown): string => checkString('the value', value);
+
 function putOperation(key: string, value: string, ttlMs: number | undefined): KvOperation {
   if (ttlMs === undefined) return { kind: 'put', key, value };
   return asOperation({ kind: 'commit', if: {}, set: { [key]: value }, ttlMs });
@@ -59,7 +62,7 @@ async function* listEntries(
   range: unknown,
   options: unknown,
 ): AsyncGenerator<Entry, void, undefined> {
-  const { signal } = checkOptions(options);
+  const { signal } = checkOptions('entries', options);
   const listing = client.core.list('here', { range: checkRange(range), withValues: true });
   try {
     for (;;) {
@@ -77,7 +80,7 @@ async function* watchPrefix(
   prefix: unknown,
   options: unknown,
 ): AsyncGenerator<WatchEvent, void, undefined> {
-  const { after, signal } = checkOptions(options);
+  const { after, signal } = checkOptions('watch', options);
   const watch = client.core.watch(checkString('the prefix', prefix), after ?? null);
   for (;;) yield* await client.next(watch, signal);
 }
@@ -91,12 +94,13 @@ export function createClient(
   // A call starts synchronously, so that writes take effect in the order of their calls. It creates
   // only one promise, because promises are a large part of a busy client's overhead.
   const invoke = <Output>(
+    method: Method,
     build: (options: CheckedOptions) => KvOperation,
     convert: (result: KvResult) => Output,
     rawOptions: unknown,
   ): Promise<Output> =>
     new Promise((resolve, reject) => {
-      const options = checkOptions(rawOptions);
+      const options = checkOptions(method, rawOptions);
       const operation = build(options);
       const read = operation.kind === 'get' ? (options.read ?? 'leader') : 'leader';
       client.begin(operation, read, options.signal, (outcome) => {
@@ -104,30 +108,42 @@ export function createClient(
         else reject(toKvError(outcome, options.signal));
       });
     });
-  const keyOf = (key: unknown): string => checkString('the key', key);
-  const valueOf = (value: unknown): string => checkString('the value', value);
   return {
     get: (key, options) =>
-      invoke(() => ({ kind: 'get', key: keyOf(key) }), toValue, ignoringIndex(options)),
+      invoke('get', () => ({ kind: 'get', key: keyOf(key) }), toValue, ignoringIndex(options)),
     put: (key, value, options) =>
-      invoke(({ ttlMs }) => putOperation(keyOf(key), valueOf(value), ttlMs), ignoreResult, options),
+      invoke(
+        'put',
+        ({ ttlMs }) => putOperation(keyOf(key), valueOf(value), ttlMs),
+        ignoreResult,
+        options,
+      ),
     append: (key, value, options) =>
       invoke(
+        'append',
         () => ({ kind: 'append', key: keyOf(key), value: valueOf(value) }),
         ignoreResult,
         options,
       ),
     delete: (key, options) =>
-      invoke(() => ({ kind: 'delete', key: keyOf(key) }), ignoreResult, ignoringIndex(options)),
+      invoke(
+        'delete',
+        () => ({ kind: 'delete', key: keyOf(key) }),
+        ignoreResult,
+        ignoringIndex(options),
+      ),
     cas: (key, expected, value, options) => {
-      const build = (): KvOperation => {
+      const build = ({ ttlMs }: CheckedOptions): KvOperation => {
         const from = checkStringOrNull('the expected value', expected);
-        return { kind: 'cas', key: keyOf(key), from, to: valueOf(value) };
+        const cas = { kind: 'cas', key: keyOf(key), from, to: valueOf(value) } as const;
+        if (ttlMs === undefined) return cas;
+        return asOperation({ kind: 'commit', if: { [key]: from }, set: { [key]: value }, ttlMs });
       };
-      return invoke(build, isTrue, options);
+      return invoke('cas', build, isTrue, options);
     },
     commit: (commit, options) =>
       invoke(
+        'commit',
         (checked) => asOperation(checkCommit(commit, checked)),
         toCommitResult,
         ignoringIndex(options),
