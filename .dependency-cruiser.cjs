@@ -110,7 +110,7 @@ const allow = {
     CHECKER_API,
     'src/(base|platform|lab|doctor/probe|systems/shared)',
     STORE,
-    `${KVPAXOS}/(schemas/scenario|report/narrative/(cluster-descriptions|names))`,
+    `${KVPAXOS}/(schemas/(scenario|settings)|report/narrative/(cluster-descriptions|names))`,
   ],
   'src/systems/kvpaxos/report': [CHECKER_API, 'src/(base|lab|report)', STORE, `${KVPAXOS}/testing`],
   'src/systems/kvpaxos/schemas': [

@@ -27,6 +27,7 @@ import type { Membership } from './faults.ts';
 import { describeWrongDirectory } from './faults.ts';
 import { majority } from '../protocol/configuration.ts';
 import { describeChange, labelChange } from '../report/narrative/cluster-descriptions.ts';
+import { settingsSchema } from '../schemas/settings.ts';
 
 const EXPECTED_VOTERS = 'a list of at least one replica';
 
@@ -258,6 +259,28 @@ const secondStart = defineReplicaFault(
   { tell: (_, targetName) => `a second process tries to open the data directory of ${targetName}` },
 );
 
+const changedSettings = settingsSchema
+  .pick({ reads: true, leaseMs: true, snapshotEverySlots: true, keepSlots: true, chunkEntries: true, sessionTtlMs: true, sessionsMax: true, pipelineMax: true, pendingMax: true, valueUnitsMax: true })
+  .describe("The new values. The other settings in the replica's file stay as they are.");
+
+const changeSettings: FaultDescriptor<'change-settings'> = {
+  ...defineReplicaFault(
+    'change-settings',
+    16,
+    'A crash after which the replica restarts with other settings in its configuration file.',
+    {
+      fields: { settings: changedSettings },
+      isWorseCrash: true,
+      state: 'down',
+      tell: ({ settings }, targetName) => {
+        const values = Object.entries(settings).map(([name, value]) => `${name}: ${String(value)}`);
+        return `${targetName} goes down for a change of its settings (${values.join(', ')})`;
+      },
+    },
+  ),
+  draw: (draft, frame) => ({ target: generateTarget(draft, frame), settings: {} }),
+};
+
 export const STORE_FAULTS = {
   partition,
   crash,
@@ -280,6 +303,7 @@ export const STORE_FAULTS = {
   ...otherFaults,
   'wrong-folder': wrongDirectory,
   'second-start': secondStart,
+  'change-settings': changeSettings,
 } as const satisfies FaultDescriptors;
 
 /**

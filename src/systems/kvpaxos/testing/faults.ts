@@ -1,6 +1,7 @@
 // The fault kinds that kvpaxos supports.
 
 import type { FaultKind } from '../../../lab/faults/fault.ts';
+import type { Settings } from '../protocol/settings.ts';
 
 /**
  * A change to the set of voters or to the quorum sizes. Replicas are identified by zero-based
@@ -31,6 +32,11 @@ export const describeWrongDirectory = (owner: DirectoryOwner): string =>
 export const LOCK_STOLEN_DETAIL =
   'is still running, but a second process has opened its data directory';
 
+/** The settings that a `change-settings` fault can change. */
+export type ChangedSettings = Partial<
+  Pick<Settings, 'reads' | 'leaseMs' | 'snapshotEverySlots' | 'keepSlots' | 'chunkEntries' | 'sessionTtlMs' | 'sessionsMax' | 'pipelineMax' | 'pendingMax' | 'valueUnitsMax'>
+>;
+
 declare module '../../../lab/faults/fault.ts' {
   interface Faults {
     /**
@@ -44,6 +50,8 @@ declare module '../../../lab/faults/fault.ts' {
     readonly 'wrong-folder': { readonly of: DirectoryOwner } & ReplicaFaultFields;
     /** Starts a second process on the data directory of a running replica. */
     readonly 'second-start': ReplicaFaultFields;
+    /** A crash after which the replica restarts with these settings in its configuration file. */
+    readonly 'change-settings': { readonly settings: ChangedSettings } & ReplicaFaultFields;
     /** An operator requests a membership change, retrying until it completes or the fault ends. */
     readonly reconfigure: { readonly change: Membership } & FaultTiming;
     /** An operator requests a leadership transfer to replica `to`. */
@@ -60,9 +68,12 @@ export const FOLDER_FAULTS = [
   'second-start',
 ] as const satisfies readonly FaultKind[];
 
+/** The steps of an operator's procedures. They are generated only as part of a procedure. */
+export const OPERATOR_FAULTS = ['change-settings'] as const satisfies readonly FaultKind[];
+
 /**
- * The kvpaxos fault kinds other than `FOLDER_FAULTS`. The package exports this list as
- * `FAULT_KINDS`, and its contents are fixed for backward compatibility.
+ * The kvpaxos fault kinds of version 0.1.0. The package exports this list as `FAULT_KINDS`, and its
+ * contents are fixed for backward compatibility.
  */
 export const FIRST_FAULT_KINDS = [
   'partition',
@@ -82,7 +93,7 @@ export const FIRST_FAULT_KINDS = [
 ] as const satisfies readonly FaultKind[];
 
 /** All kvpaxos fault kinds, in display order. */
-export const FAULT_KINDS = [...FIRST_FAULT_KINDS, ...FOLDER_FAULTS] as const;
+export const FAULT_KINDS = [...FIRST_FAULT_KINDS, ...FOLDER_FAULTS, ...OPERATOR_FAULTS] as const;
 
 export type StoreFaultKind = (typeof FAULT_KINDS)[number];
 
@@ -100,4 +111,5 @@ export const LIVE_FAULTS = [
   'duplicate',
   'reorder',
   ...FOLDER_FAULTS,
+  'change-settings',
 ] as const satisfies readonly FaultKind[];

@@ -12,7 +12,7 @@ import type { Interpret, InterpretContext } from '../../../../lab/generate/inter
 import type { Strategy } from '../../../../lab/generate/strategies.ts';
 import { hasTriggers } from '../../../../lab/generate/strategies.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
-import { FOLDER_FAULTS, LIVE_FAULTS } from '../faults.ts';
+import { FOLDER_FAULTS, LIVE_FAULTS, OPERATOR_FAULTS } from '../faults.ts';
 import { applyCornerCase } from './corner-cases.ts';
 import { clientPlans } from './clients.ts';
 import { generateCluster } from './cluster.ts';
@@ -63,10 +63,10 @@ function quickRestarts({ restartsMs, firstReplica, voters }: Swarm): Fault[] {
  * excluded, unless the user selected the fault kinds explicitly.
  */
 function ordinaryFaultKinds({ faults }: InterpretContext): InterpretContext['faults'] {
-  const isUserSelection = LIVE_FAULTS.some((kind) => !faults.includes(kind));
-  return isUserSelection
-    ? faults
-    : faults.filter((kind) => !FOLDER_FAULTS.some((directoryFault) => directoryFault === kind));
+  const excluded = new Set<string>(OPERATOR_FAULTS);
+  const isUserSelection = LIVE_FAULTS.some((kind) => !excluded.has(kind) && !faults.includes(kind));
+  if (!isUserSelection) for (const kind of FOLDER_FAULTS) excluded.add(kind);
+  return faults.filter((kind) => !excluded.has(kind));
 }
 
 function generateFaults(
@@ -75,7 +75,7 @@ function generateFaults(
   replicas: number,
   specialCase: SpecialCase | null,
 ): Fault[] {
-  if (context.faults.length === 0) return [];
+  if (ordinaryFaultKinds(context).length === 0) return [];
   if (specialCase === 'folders') {
     return generateDirectoryFaults(draft, faultContextOf(draft, context, replicas, STORE_FAULTS));
   }

@@ -3,6 +3,15 @@
 import type { Dice } from '../../../../lab/generate/dice.ts';
 import type { InterpretContext } from '../../../../lab/generate/interpreter-types.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
+import type { Fault } from '../../../../lab/faults/fault.ts';
+import { OPERATOR_FAULTS } from '../faults.ts';
+import { settingsChange } from './settings-change.ts';
+
+type Procedure = (scenario: Scenario, dice: Dice) => Fault[];
+
+const PROCEDURES: Readonly<Record<(typeof OPERATOR_FAULTS)[number], Procedure>> = {
+  'change-settings': settingsChange,
+};
 
 /**
  * Returns the scenario with operator actions of the kinds in `context.faults`. Nothing else draws
@@ -10,8 +19,15 @@ import type { Scenario } from '../../../../lab/scenario/scenario.ts';
  */
 export function withOperatorActions(
   scenario: Scenario,
-  _context: InterpretContext,
-  _dice: Dice,
+  context: InterpretContext,
+  dice: Dice,
 ): Scenario {
-  return scenario;
+  // The fewer fault kinds the user selects, the more cases get each of them.
+  const share = 2 / context.faults.length;
+  const actions = OPERATOR_FAULTS.flatMap((kind) =>
+    context.faults.includes(kind) && dice.chance(share) ? PROCEDURES[kind](scenario, dice) : [],
+  );
+  if (actions.length === 0) return scenario;
+  const faults = [...scenario.faults, ...actions].sort((left, right) => left.atMs - right.atMs);
+  return { ...scenario, faults };
 }

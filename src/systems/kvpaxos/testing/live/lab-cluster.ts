@@ -2,6 +2,7 @@
 // the replicas. All of these are cleaned up even if the run fails.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
@@ -13,6 +14,7 @@ import { LabReplica } from './lab-replica.ts';
 import { Links } from './links.ts';
 import { LAB_FILE_OPTIONS } from './process-main.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
+import type { ChangedSettings } from '../faults.ts';
 
 export interface ReplicaIncident {
   readonly replica: number;
@@ -110,6 +112,13 @@ export class LabCluster {
     await (id < replicas
       ? formatReplica(config, LAB_FILE_OPTIONS)
       : formatLearner(config, LAB_FILE_OPTIONS));
+  }
+
+  /** Edits the configuration file of a stopped replica. */
+  async changeSettings(id: number, changed: ChangedSettings): Promise<void> {
+    const config = JSON.parse(await readFile(this.configFile(id), 'utf8')) as ReplicaConfig;
+    const settings = { ...config.settings, ...changed };
+    await writeFile(this.configFile(id), JSON.stringify({ ...config, settings }));
   }
 
   get terms(): number {

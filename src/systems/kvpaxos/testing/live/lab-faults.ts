@@ -15,6 +15,7 @@ import type { FaultPeriod } from '../../../../lab/run/outcome.ts';
 import { Connection } from '../../runtime/client/connection.ts';
 import type { LabCluster } from './lab-cluster.ts';
 import { startOnWrongDirectory, startSecondProcess } from './directory-faults.ts';
+import { faultDescriptorOf } from '../fault-descriptors.ts';
 
 type LiveFault = Extract<Fault, { readonly kind: (typeof LIVE_FAULTS)[number] }>;
 
@@ -126,6 +127,10 @@ export class LiveFaultInjector {
       case 'crash':
         this.#crash(target);
         return;
+      case 'change-settings':
+        this.#crash(target);
+        this.#enqueue(target, () => this.#cluster.changeSettings(target, fault.settings));
+        return;
       case 'wrong-folder':
         this.#crash(target);
         this.#enqueue(target, () => this.#injectWrongDirectory(target, fault.of));
@@ -157,7 +162,7 @@ export class LiveFaultInjector {
   }
 
   #end(index: number, fault: LiveFault, target: number): void {
-    if (fault.kind === 'crash' || fault.kind === 'wrong-folder') this.#restart(target);
+    if (faultDescriptorOf(fault).state === 'down') this.#restart(target);
     else if (fault.kind === 'pause') this.#resume(target);
     else this.#cluster.links.heal(index);
   }

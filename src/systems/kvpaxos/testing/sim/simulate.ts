@@ -105,11 +105,13 @@ function libraryOf(
 function startReplica(
   actors: Actors,
   plan: ActorPlan,
-  { replica: id, input, software, incarnation, isFullStack }: ScheduledAction & { kind: 'replica' },
+  action: ScheduledAction & { kind: 'replica' },
 ): Replica {
+  const { replica: id, input, software, changedSettings, incarnation, isFullStack } = action;
   if (input.kind !== 'start')
     throw new AssertionError('cannot step a replica that has not started');
-  const { replicas, settings, code } = plan;
+  const { replicas, code } = plan;
+  const settings = { ...plan.settings, ...changedSettings };
   const peers = Array.from({ length: replicas }, (_, peer) => replicaId(peer));
   const replica = newReplica(replicaId(id), peers, code.rules, settings, software);
   actors.replicas[id] = replica;

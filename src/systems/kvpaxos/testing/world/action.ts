@@ -6,6 +6,7 @@ import type { SessionEffect, SessionInput } from '../../client/session.ts';
 import type { Effect, Input } from '../../replica/io.ts';
 import type { LinkEvent } from '../type-extensions.ts';
 import type { FrameId } from './event.ts';
+import type { ChangedSettings } from '../faults.ts';
 
 export type ScheduledAction =
   /** Delivers an input to a replica. A `start` input starts or restarts the replica's process. */
@@ -19,6 +20,8 @@ export type ScheduledAction =
       readonly clockMs: number;
       /** The newest format that the replica supports. Used only when the replica starts. */
       readonly software: Format;
+      /** Overrides of the scenario's settings. Used only when the replica starts. */
+      readonly changedSettings: ChangedSettings | null;
       /**
        * The network message that carries the input, if any. `payloadHash` is the hash of its bytes
        * as sent.

@@ -193,6 +193,14 @@ const FAULT_HANDLERS: {
     },
     end: () => undefined,
   },
+  'change-settings': crashHandler({
+    letter: 'c',
+    afterCrash({ scenario }, node, index) {
+      const fault = scenario.faults[index];
+      if (fault?.kind === 'change-settings')
+        node.changedSettings = { ...node.changedSettings, ...fault.settings };
+    },
+  }),
   reconfigure: operatorFaultHandler,
   transfer: operatorFaultHandler,
   pause: {

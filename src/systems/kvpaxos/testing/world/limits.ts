@@ -14,6 +14,7 @@ import {
 } from '../../protocol/limits.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
+import { strictestSettings } from './strictest-settings.ts';
 
 /** The size of the operations in the final liveness check, in UTF-16 code units. */
 const PROBE_UNITS = 2;
@@ -23,10 +24,10 @@ const PROBE_UNITS = 2;
  * undecided data. The calculation assumes that every request is as large as the scenario's largest
  * request.
  */
-export function limitsOf({ cluster, clients }: Scenario): Settings {
-  const settings = { ...DEFAULT_SETTINGS, ...cluster?.settings };
+export function limitsOf(scenario: Scenario): Settings {
+  const settings = strictestSettings(scenario);
   let largestUnits = PROBE_UNITS;
-  for (const { operations } of clients) {
+  for (const { operations } of scenario.clients) {
     for (const { operation } of operations) {
       if (asStream(operation) === null)
         largestUnits = Math.max(largestUnits, operationUnits(operation));
@@ -50,11 +51,12 @@ export function pagesMax({ clients }: Scenario): number {
 
 /** Returns whether the scenario's limits allow an operation to end with an error without a fault. */
 export function mayFailWhenHealthy(
-  { cluster = {}, clients }: Scenario,
+  scenario: Scenario,
   operation: KvOperation,
   error: 'fail' | 'info',
 ): boolean {
-  const settings = { ...DEFAULT_SETTINGS, ...cluster.settings };
+  const { cluster = {}, clients } = scenario;
+  const settings = strictestSettings(scenario);
   const stream = asStream(operation);
   if (stream !== null) return settings.retainedEntries !== undefined;
   const isInvalid = (candidate: KvOperation): boolean =>

@@ -15,6 +15,7 @@ import type { StoredData } from '../../storage/simulated-contents.ts';
 import type { WorldEvent } from './event.ts';
 import type { HeapEntry } from '../../../../base/heap.ts';
 import type { Endpoint } from './network.ts';
+import type { ChangedSettings } from '../faults.ts';
 
 /** Synced data that a replica has lost and that has not been repaired yet. */
 export type DataLoss =
@@ -78,6 +79,8 @@ export interface Node {
   readonly clockOffsetMs: number;
   /** The newest format that the replica can read. */
   software: Format;
+  /** The operator's changes to the replica's configuration file, if any. */
+  changedSettings: ChangedSettings | null;
   /** The format that the replica currently writes. */
   format: Format;
   /** The configuration that the replica last reported, possibly in an earlier incarnation. */
@@ -127,6 +130,7 @@ export function newNode(id: number, scenario: Scenario): Node {
     clockPerMille: scenario.cluster?.clocksPerMille?.[id] ?? 0,
     clockOffsetMs: scenario.cluster?.clockOffsetsMs?.[id] ?? 0,
     software: scenario.cluster?.software ?? NEWEST_FORMAT,
+    changedSettings: null,
     format: 1,
     configuration: null,
     life: 0,

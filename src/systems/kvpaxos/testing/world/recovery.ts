@@ -1,7 +1,7 @@
 // Derives the time that a cluster is allowed for recovery from its scenario's settings.
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
-import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
+import { strictestSettings } from './strictest-settings.ts';
 import { BASE_DELAY_MS } from './network.ts';
 
 /** Number of consecutive elections, including failed elections, that recovery may take. */
@@ -20,8 +20,9 @@ const CATCH_UP_MS = 4 * BASE_DELAY_MS;
 const RECOVERY_MS_MAX = 1_000_000_000;
 
 /** Returns the time allowed for recovery, which covers elections, lease expiry and catch-up. */
-export function recoveryMs({ cluster, clients }: Scenario): number {
-  const { electionMs, electionJitterMs, leaseMs } = { ...DEFAULT_SETTINGS, ...cluster?.settings };
+export function recoveryMs(scenario: Scenario): number {
+  const { cluster, clients } = scenario;
+  const { electionMs, electionJitterMs, leaseMs } = strictestSettings(scenario);
   const slowestPerMille = Math.min(0, ...(cluster?.clocksPerMille ?? []));
   const localClockMs = ELECTIONS * (electionMs + electionJitterMs) + LEASES * leaseMs;
   const operations = clients.reduce((sum, client) => sum + client.operations.length, 0);

@@ -76,6 +76,7 @@ function replicaAction(
     input,
     clockMs: clockOf(node, world.nowMs),
     software: node.software,
+    changedSettings: node.changedSettings,
     frame: source.frame,
     payloadHash: source.payloadHash,
     checkpoint: world.trace !== null && step % CHECKPOINT_STEPS === 0,
