@@ -183,6 +183,13 @@ module.exports = {
       to: { path: `^${KVPAXOS}/` },
     },
     {
+      name: 'state-machine-without-local-settings',
+      comment: 'Applying a command must depend only on the log.',
+      severity: 'error',
+      from: { path: `^${KVPAXOS}/replica/state-machine[.]ts` },
+      to: { path: `^${KVPAXOS}/(replica/(?!coverage-points|io|replay-guard)|protocol/settings)` },
+    },
+    {
       name: 'store-command-without-the-lab',
       severity: 'error',
       from: { path: '^src/cli/store/' },

@@ -2,7 +2,16 @@
 
 export const FAULT_COLOR_GROUPS = {
   partition: ['partition'],
-  crash: ['crash', 'tear', 'damage', 'wipe', 'disk-full', 'upgrade', 'wrong-folder', 'change-settings'],
+  crash: [
+    'crash',
+    'tear',
+    'damage',
+    'wipe',
+    'disk-full',
+    'upgrade',
+    'wrong-folder',
+    'change-settings',
+  ],
   learn: ['reconfigure', 'transfer', 'second-start'],
   pause: ['pause'],
 } as const;

@@ -44,7 +44,7 @@ function canonicalProgress(clock: Clock, progress: FollowerProgress): unknown {
 }
 
 function canonicalLeader(clock: Clock, leader: Leader): unknown {
-  const { sentAtMs, followers, transferUntilMs, proposals, ...rest } = leader;
+  const { sentAtMs, followers, transferUntilMs, proposals, nextDigestMs: _, ...rest } = leader;
   return [
     rest,
     [...sortedByKey(sentAtMs)].map(([round, thenMs]) => [round, age(clock, thenMs)]),
@@ -86,9 +86,9 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
   // oxfmt-ignore
   const {
     id, peers, rules, settings, software, isWatched, changes, logUnits, lostElections, gathersReads,
-    timeAppliedAtMs, clockCorrectionMs, capacity,
+    timeAppliedAtMs, clockCorrectionMs, capacity, requestedSettings, clusterSettings, replayGuard, awaitedState, comparison,
     acceptor, life, written, durable, waiting, configuration, store, sessions, timeMs, role, leader,
-    heardAtMs, highestRound, lease, boundUntilMs, firstPromiseRecord, log, pending, reads, followerReads, readId,
+    heardAtMs, highestRound, lease, restartedAtMs, firstPromiseRecord, log, pending, reads, followerReads, readId,
     heartbeatRoundBase, proposedSequences, outOfOrder, snapshot, pendingSnapshot, incoming, outgoing, joiners, peerCursor, ...unhandledFields
   } = replica;
   const noUnhandledFields: Record<string, never> = unhandledFields;
@@ -102,7 +102,7 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
     [canonicalRole(clock, role), leader, age(clock, heardAtMs), highestRound],
     [
       canonicalLease(clock, lease),
-      ticksUntil(clock, boundUntilMs),
+      ticksUntil(clock, restartedAtMs + rules.graceAfterRestartMs(clusterSettings.leaseMs)),
       Math.max(0, firstPromiseRecord - durable),
     ],
     [

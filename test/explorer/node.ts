@@ -117,7 +117,8 @@ function handleEffect(draft: Draft, effect: Effect): void {
       draft.inputs.push({ kind: 'snapshot-durable', slot: effect.snapshot.header.slot });
       return;
     case 'send':
-      if (!draft.config.mute.includes(effect.message.kind)) draft.sent.push(effect);
+      if (!draft.config.mute.includes(effect.message.kind))
+        draft.sent.push({ ...effect, message: withoutDigest(effect.message) });
       return;
     case 'reply':
       draft.replies.push(effect.message);
@@ -165,6 +166,13 @@ function sync(draft: Draft): void {
   }
   draft.records = [...draft.records, ...write.records];
   draft.inputs.push({ kind: 'durable', upTo: write.upTo });
+}
+
+/** A state digest affects no decision, so messages that differ only in it are equivalent. */
+function withoutDigest(message: PeerMessage): PeerMessage {
+  if (message.kind !== 'heartbeat') return message;
+  const { state: _, ...rest } = message;
+  return rest;
 }
 
 function drain(draft: Draft): void {

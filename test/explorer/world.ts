@@ -130,7 +130,12 @@ export function initialWorld(context: ExplorerContext): Outcome {
   const { configuration, cache } = context;
   const { voters, requests, budget, tickMs } = configuration;
   const { replicas } = cache.config;
-  const membership = firstConfiguration(replicas.slice(0, voters));
+  const membership = firstConfiguration(
+    replicas.slice(0, voters),
+    undefined,
+    undefined,
+    cache.config.settings,
+  );
   const snapshot = initialSnapshot(membership, requests, Math.floor(tickMs));
   const transitions = replicas.map((id) => {
     const isVoter = id < voters;

@@ -13,6 +13,9 @@ import { pluralize } from '../output/numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
 import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';
+import { ReplayError } from '../../systems/kvpaxos/replica/replay-guard.ts';
+import type { SalvageResult } from '../../systems/kvpaxos/replica/salvage.ts';
+import { LIVE_SETTINGS } from '../../systems/kvpaxos/runtime/config.ts';
 
 /**
  * A restored log starts at the number of microseconds since 1970. No cluster decides a million slots
@@ -36,7 +39,15 @@ async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags)
   }
   requireEmptyDirectory(io, config.dir, 'set dir in the configuration to an empty directory');
   const firstSlot = slotAt(Date.now() * SLOTS_PER_MS);
-  const state = salvage(replicaId(config.replica), contents, firstSlot);
+  const settings = { ...LIVE_SETTINGS, ...config.settings };
+  let state: SalvageResult | null;
+  try {
+    state = salvage(replicaId(config.replica), contents, firstSlot, settings);
+  } catch (error) {
+    throw error instanceof ReplayError
+      ? new CliError('settings', error.message, '--config')
+      : error;
+  }
   if (state === null) {
     const text = `${displayDir} contains no intact state. Use another replica's directory or an older backup`;
     throw new CliError('disk', text, displayDir);

@@ -123,7 +123,8 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
   });
   const errorMessage = live.describeStopReason(stopReason, config.replica);
   if (errorMessage !== null) {
-    const code = stopReason.kind === 'second-beginning' ? EXIT.refused : EXIT.internal;
+    const isRefusal = stopReason.kind === 'second-beginning' || stopReason.kind === 'settings';
+    const code = isRefusal ? EXIT.refused : EXIT.internal;
     throw new CliError(stopReason.kind, errorMessage, null, code);
   }
   if (signal.aborted && signal.reason === 'SIGINT') setExitCode(EXIT.interrupted);

@@ -13,6 +13,7 @@ import type { Io } from '../io/io.ts';
 import { print, printJson } from '../io/io.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
+import type { ClusterSettings } from '../../systems/kvpaxos/protocol/cluster-settings.ts';
 
 /** A replica that does not respond within this time is shown as unreachable. */
 const STATUS_TIMEOUT_MS = 1000;
@@ -59,10 +60,26 @@ function findLeader(statuses: Iterable<ReplicaStatus | null>): number | null {
   return null;
 }
 
+/** Returns a line for each setting that is not in effect, and one if the replica has diverged. */
+function describeProblems(status: ReplicaStatus): string[] {
+  const { replica, pendingSettings = {}, configuration, comparison } = status;
+  const lines = Object.entries(pendingSettings).map(([name, value]) => {
+    const current = configuration?.settings?.[name as keyof ClusterSettings];
+    return `replica ${String(replica)} requests ${name}: ${String(value)}, but ${String(current)} is in effect until all voters agree`;
+  });
+  if (comparison?.matches !== false) return lines;
+  return [
+    ...lines,
+    `DIVERGED: replicas ${String(replica)} and ${String(comparison.leader)} have different states at log position ${String(comparison.slot)}; see "Repair a diverged replica" in the runbook`,
+  ];
+}
+
+/** Prints the status and returns whether the cluster is healthy. */
 async function showStatus(io: Io, connection: ClusterConnection, json: boolean): Promise<boolean> {
   const { cluster, replicas } = connection.hello;
   const statuses = await connection.statuses(STATUS_TIMEOUT_MS);
   const leader = findLeader(statuses.values());
+  const reachable = [...statuses.values()].filter((status) => status !== null);
   if (json) {
     const all = replicas.map(({ id, client }) => ({
       id,
@@ -80,8 +97,9 @@ async function showStatus(io: Io, connection: ClusterConnection, json: boolean):
     );
     print(io, describeVoters([...statuses.values()]));
     print(io, formatTable([COLUMNS, ...rows]));
+    for (const line of reachable.flatMap(describeProblems)) print(io, line);
   }
-  return leader !== null;
+  return leader !== null && reachable.every(({ comparison }) => comparison?.matches !== false);
 }
 
 async function applyChange(
@@ -151,15 +169,15 @@ function addMember(program: Command, context: StoreContext): void {
 export function addStatus(program: Command, context: StoreContext): void {
   addConnectionOptions(program.command('status'))
     .description(
-      "show the leader, the voters and each replica's progress; exit code 1 if there is no leader",
+      "show the leader, the voters and each replica's progress; exit code 1 if there is no leader or replicas have diverged",
     )
     .addHelpText('after', examples('kvpaxos status'))
     .action(async (flags: ConnectionFlags) => {
       const { io, setExitCode } = context;
-      const hasLeader = await withCluster(context, flags, (connection) =>
+      const isHealthy = await withCluster(context, flags, (connection) =>
         showStatus(io, connection, flags.json === true),
       );
-      setExitCode(hasLeader ? EXIT.linearizable : EXIT.violation);
+      setExitCode(isHealthy ? EXIT.linearizable : EXIT.violation);
     });
   addMember(program, context);
   addConnectionOptions(

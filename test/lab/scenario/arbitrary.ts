@@ -170,7 +170,12 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       of: fc.oneof(replica, fc.constant('another-cluster' as const)),
       ...timed,
     }),
-    plainObject({ kind: fc.constant('change-settings' as const), target: replica, settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }), ...timed }),
+    plainObject({
+      kind: fc.constant('change-settings' as const),
+      target: replica,
+      settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }),
+      ...timed,
+    }),
     plainObject({ kind: fc.constant('second-start' as const), target: replica, ...timed }),
     plainObject({
       kind: fc.constant('reconfigure' as const),

@@ -14,6 +14,7 @@ import type { WaitingClient } from './waiting-client.ts';
 import { selectCommand } from './choose.ts';
 import type { Log } from './log.ts';
 import type { Rules } from './rules.ts';
+import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 
 /**
  * A replica in the pre-vote phase, which checks that it could win an election before it uses
@@ -62,6 +63,8 @@ export interface FollowerProgress {
    * batches are waiting to be retransmitted.
    */
   repeatedUpTo: Slot | null;
+  /** The settings in the voter's file, if it has reported that other ones are in effect. */
+  requested: ClusterSettings | null;
 }
 
 export interface Leader {
@@ -90,6 +93,8 @@ export interface Leader {
   /** The send time of each heartbeat round that can still be acknowledged. */
   readonly sentAtMs: Map<number, number>;
   readonly followers: Map<ReplicaId, FollowerProgress>;
+  /** The time from which a heartbeat carries the next state digest. */
+  nextDigestMs: number;
   /** Set when the leader gives up its lease for the rest of the term. */
   isLeaseGivenUp: boolean;
   /**
@@ -215,6 +220,7 @@ export function newLeader(
     round: 0,
     sentAtMs: new Map(),
     followers: new Map(),
+    nextDigestMs: 0,
     isLeaseGivenUp: false,
     transferUntilMs: null,
   };

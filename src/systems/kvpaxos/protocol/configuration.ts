@@ -3,6 +3,10 @@
 // follow Howard, Malkhi and Spiegelman, Flexible Paxos (2016).
 
 import type { ReplicaId } from './ids.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
+import { clusterSettingsOf, sameSettings } from './cluster-settings.ts';
+import type { Settings } from './settings.ts';
+import { DEFAULT_SETTINGS } from './settings.ts';
 
 /**
  * One acceptor. A replica whose disk is lost or untrustworthy rejoins as a different acceptor with
@@ -18,18 +22,22 @@ export interface Member {
 }
 
 /**
- * The version of the wire and disk format. Format 1 uses fixed-width integers, and formats 2 and 3
- * use variable-length integers. Format 3 adds multi-key commits.
+ * The version of the wire and disk format. Format 1 uses fixed-width integers, and later formats
+ * use variable-length integers. Format 3 adds multi-key commits. Format 4 adds replicated settings
+ * and state digests.
  */
-export type Format = 1 | 2 | 3;
+export type Format = 1 | 2 | 3 | 4;
 
 /** The newest format that this code reads and writes. */
-export const NEWEST_FORMAT: Format = 3;
+export const NEWEST_FORMAT: Format = 4;
 
 /** The first format in which the log can hold multi-key commits. */
 export const COMMIT_FORMAT: Format = 3;
 
-/** The voters, quorum sizes and format of a kvpaxos cluster. */
+/** The first format in which replicas agree on their settings and compare their states. */
+export const SETTINGS_FORMAT: Format = 4;
+
+/** The voters, quorum sizes, format and settings of a kvpaxos cluster. */
 export interface Configuration {
   /** The configuration's sequence number, starting at 0. */
   readonly number: number;
@@ -41,6 +49,8 @@ export interface Configuration {
   readonly phase2: number;
   /** The format that all replicas write. Every voter can read it. */
   readonly format: Format;
+  /** The settings that govern the slots of this configuration. Omitted before format 4. */
+  readonly settings?: ClusterSettings;
 }
 
 /** Returns the smallest number that is more than half of `voters`. */
@@ -56,6 +66,7 @@ export function firstConfiguration(
   voters: readonly ReplicaId[],
   quorums?: { readonly phase1: number; readonly phase2: number },
   format: Format = NEWEST_FORMAT,
+  settings: Settings = DEFAULT_SETTINGS,
 ): Configuration {
   const size = majority(voters.length);
   return {
@@ -64,7 +75,13 @@ export function firstConfiguration(
     phase1: quorums?.phase1 ?? size,
     phase2: quorums?.phase2 ?? size,
     format,
+    ...(format >= SETTINGS_FORMAT && { settings: clusterSettingsOf(settings) }),
   };
+}
+
+/** Returns the configuration in a form that versions without format 4 can write to a backup. */
+export function withoutSettings({ settings, ...configuration }: Configuration): Configuration {
+  return settings === undefined ? configuration : { ...configuration, format: COMMIT_FORMAT };
 }
 
 export function voterOf(configuration: Configuration, replica: ReplicaId): Member | undefined {
@@ -107,6 +124,7 @@ export function sameConfiguration(left: Configuration, right: Configuration): bo
     left.phase1 === right.phase1 &&
     left.phase2 === right.phase2 &&
     left.format === right.format &&
+    sameSettings(left.settings, right.settings) &&
     left.voters.length === right.voters.length &&
     left.voters.every((voter, index) => {
       const other = right.voters[index];

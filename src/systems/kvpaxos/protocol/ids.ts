@@ -33,3 +33,6 @@ export const VIEW_CLIENT = clientId(CLIENT_ID_MAX + 1);
 
 /** The client ID of dummy commands, whose timestamps advance log time so that keys expire. */
 export const CLOCK_CLIENT = clientId(CLIENT_ID_MAX + 2);
+
+/** From format 4 on, a command of `CLOCK_CLIENT` with this request ID renews every session. */
+export const RENEW_SESSIONS = 1;

@@ -40,7 +40,7 @@ export const RETAINED_LOG_UNITS = 1 << 23;
  * Scales a limit in proportion to the `batchUnits` setting, so that short test runs can reach the
  * limit.
  */
-export function scaleLimit(units: number, { batchUnits }: Settings): number {
+export function scaleLimit(units: number, { batchUnits }: Pick<Settings, 'batchUnits'>): number {
   return batchUnits === undefined ? units : (units / BATCH_UNITS) * batchUnits;
 }
 

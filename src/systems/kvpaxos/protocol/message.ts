@@ -7,6 +7,7 @@ import type { Command } from './command.ts';
 import type { Change, Format } from './configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from './ids.ts';
 import type { SnapshotChunk, SnapshotHeader } from './snapshot.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
 
 /** A command that was accepted for a slot in a given ballot. */
 export interface Accepted {
@@ -28,6 +29,12 @@ export interface Entry {
   readonly command: Command;
 }
 
+/** The digest of a replica's state after it has applied all slots below `slot`. */
+export interface StateDigest {
+  readonly slot: Slot;
+  readonly digest: number;
+}
+
 export type PeerMessage =
   /**
    * Pre-vote request: checks whether the receiver would promise this ballot. It keeps a candidate
@@ -44,6 +51,8 @@ export type PeerMessage =
       readonly fromSlot: Slot;
       /** The ballot of a leader that gave up its lease in favor of the sender, or null. */
       readonly revokes: Ballot | null;
+      /** The duration of leases in the sender's configuration, if it has any. Since format 4. */
+      readonly leaseMs?: number;
     }
   /** Phase 1b: reports all of the sender's acceptances from `fromSlot` onward. */
   | {
@@ -84,6 +93,10 @@ export type PeerMessage =
       readonly ballot: Ballot;
       readonly round: number;
       readonly decidedUpTo: Slot;
+      /** The duration of the lease that the sender requests, if any. Since format 4. */
+      readonly leaseMs?: number;
+      /** The sender's state, for the receiver to compare with its own. Since format 4. */
+      readonly state?: StateDigest;
     }
   /**
    * Heartbeat response: the sender had promised no higher ballot when it received this round's
@@ -97,6 +110,8 @@ export type PeerMessage =
       readonly decidedUpTo: Slot;
       /** The newest format that the sender can read. */
       readonly software: Format;
+      /** The settings in the sender's file, if other ones are in effect. Since format 4. */
+      readonly requested?: ClusterSettings;
     }
   /** Requests the decided commands from `fromSlot` onward. */
   | { readonly kind: 'catch-up'; readonly fromSlot: Slot }

@@ -1,8 +1,9 @@
 // The tunable settings of a kvpaxos cluster and their defaults.
 
 /**
- * The settings of a kvpaxos cluster. All replicas must use the same values. Durations are measured
- * on each replica's own clock.
+ * The settings of a kvpaxos replica. The cluster replicates those that affect results or safety, and
+ * changes one only when all voters request the same value. Durations are measured on each replica's
+ * own clock.
  */
 export interface Settings {
   /**
@@ -129,4 +130,5 @@ export const DEFAULT_SETTINGS: Settings = {
 export const clockSkewMsOf = ({ clockSkewMs = 5000 }: Settings): number => clockSkewMs;
 
 /** Returns how long after its expiry time a key may still be visible to linearizable reads. */
-export const expiryGraceMs = ({ heartbeatMs }: Settings): number => 2 * heartbeatMs;
+export const expiryGraceMs = ({ heartbeatMs }: Pick<Settings, 'heartbeatMs'>): number =>
+  2 * heartbeatMs;

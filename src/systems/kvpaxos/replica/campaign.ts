@@ -10,6 +10,7 @@ import type { Step } from './outbox.ts';
 import { persist, send, sendWhenDurable } from './outbox.ts';
 import { dropReads } from './reads.ts';
 import { dropBufferedRequests } from './request-order.ts';
+import { leaseMsOf } from '../protocol/cluster-settings.ts';
 
 /** The maximum factor by which lost elections increase the election jitter. */
 const BACK_OFF_MAX = 8;
@@ -28,18 +29,32 @@ export function resumeElectionTimer(step: Step): void {
   if (afterMs !== null) startElectionTimer(step, afterMs);
 }
 
-/** Returns whether a lease that this replica granted prevents it from voting for `ballot`. */
-export function isBlockedByLease(
+/**
+ * Returns whether a lease from before a restart may still be valid. The replica has forgotten which
+ * leader holds it, so it must wait even if a leader has given up its lease.
+ */
+export function mayHaveForgottenLease(
   { replica, nowMs }: Step,
+  leaseMs = leaseMsOf(replica.clusterSettings),
+): boolean {
+  const { restartedAtMs, rules } = replica;
+  if (leaseMs === 0 || restartedAtMs === -Infinity) return false;
+  return nowMs < restartedAtMs + rules.graceAfterRestartMs(leaseMs);
+}
+
+/**
+ * Returns whether a lease that this replica granted prevents it from voting for `ballot`. `leaseMs`
+ * comes from the candidate, whose configuration may be newer than the one on this replica's disk.
+ */
+export function isBlockedByLease(
+  step: Step,
   ballot: Ballot,
   revokes: Ballot | null,
+  leaseMs?: number,
 ): boolean {
-  if (replica.settings.reads !== 'lease') return false;
-  // A restarted replica has forgotten which leader it granted a lease to. It must wait until any
-  // such lease has expired, even if a leader has given up its lease.
-  if (nowMs < replica.boundUntilMs) return true;
-  const { lease, rules } = replica;
-  return lease !== null && rules.isBoundByLease(lease, nowMs, ballot, revokes);
+  if (mayHaveForgottenLease(step, leaseMs)) return true;
+  const { lease, rules } = step.replica;
+  return lease !== null && rules.isBoundByLease(lease, step.nowMs, ballot, revokes);
 }
 
 /**
@@ -96,7 +111,15 @@ export function startElection(step: Step, revokes: Ballot | null): void {
   assert(records !== 'refused', 'a new ballot must be higher than the promised ballot');
   persist(step, records);
   replica.role = newCandidate(ballot, configuration, fromSlot);
-  const { number } = configuration;
-  const prepare = { kind: 'prepare', ballot, configuration: number, fromSlot, revokes } as const;
+  const { number, settings } = configuration;
+  const lease = settings?.reads === 'lease' && { leaseMs: settings.leaseMs };
+  const prepare = {
+    kind: 'prepare',
+    ballot,
+    configuration: number,
+    fromSlot,
+    revokes,
+    ...lease,
+  } as const;
   for (const { replica: voter } of configuration.voters) sendWhenDurable(step, voter, prepare);
 }

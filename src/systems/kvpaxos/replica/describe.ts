@@ -216,7 +216,7 @@ export function describeDisk({ records, snapshot }: DiskContents): DurableState 
 
 /** Returns a copy of the replica's state that later steps do not modify. */
 export function describeReplica(replica: Replica): ReplicaState {
-  const { acceptor, log, sessions, pendingSnapshot, incoming, boundUntilMs } = replica;
+  const { acceptor, log, sessions, pendingSnapshot, incoming, restartedAtMs } = replica;
   return {
     life: replica.life,
     promised: acceptor.promised,
@@ -240,7 +240,9 @@ export function describeReplica(replica: Replica): ReplicaState {
     requests: requestStates(replica),
     reads: readStates(replica),
     lease: replica.lease,
-    boundUntilMs: finiteOrNull(boundUntilMs),
+    boundUntilMs: finiteOrNull(
+      restartedAtMs + replica.rules.graceAfterRestartMs(replica.clusterSettings.leaseMs),
+    ),
     written: replica.written,
     durable: replica.durable,
     held: [...replica.waiting],

@@ -140,7 +140,7 @@ function rejectionReason(step: Step, message: MessageOf<'prepare'>): CoveragePoi
   const { configuration, rules, acceptor } = step.replica;
   const { ballot, fromSlot, revokes } = message;
   if (message.configuration < (configuration?.number ?? -1)) return 'refused-old-configuration';
-  if (isBlockedByLease(step, ballot, revokes)) return 'refused-during-lease';
+  if (isBlockedByLease(step, ballot, revokes, message.leaseMs)) return 'refused-during-lease';
   const isCompacted = rules.isForgotten(fromSlot, acceptor.base, acceptor.openFrom);
   return isCompacted || isPromiseTooLarge(step.replica, fromSlot) ? 'refused-compacted' : null;
 }

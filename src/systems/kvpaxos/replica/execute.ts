@@ -1,17 +1,5 @@
-// Applies commands to the replicated state and responds to the waiting clients. Execution is
-// deterministic: the same sequence of commands produces the same state on every replica.
+// Applies decided commands and responds to the clients that wait for them.
 
-import { applyOperation, currentValue, deleteExpiredKeys, expireAt } from '../kv/apply.ts';
-import { asCommit, resultToCache } from '../kv/commit.ts';
-import type { KvOperation, KvResult } from '../kv/operation.ts';
-import type { SessionState } from '../kv/sessions.ts';
-import {
-  afterRequest,
-  beginSession,
-  endSession,
-  oldestSession,
-  putSession,
-} from '../kv/sessions.ts';
 import type { WaitingClient } from '../paxos/waiting-client.ts';
 import type { Command, RegisterCommand, RequestCommand } from '../protocol/command.ts';
 import { isNextConfiguration } from '../protocol/command.ts';
@@ -25,26 +13,7 @@ import { recordCoverage, reply } from './outbox.ts';
 import { isServing, pendingKey } from './replica.ts';
 import { drainBufferedRequests } from './requests.ts';
 import { clearProposedSequence } from './request-order.ts';
-
-/**
- * Advances the replicated clock, which is the highest command timestamp so far, then removes
- * expired keys and sessions.
- */
-function advanceLogTime(step: Step, timeMs: number): void {
-  const { replica, nowMs } = step;
-  const { rules, settings, sessions } = replica;
-  replica.timeMs = Math.max(replica.timeMs, timeMs);
-  replica.timeAppliedAtMs = nowMs;
-  deleteExpiredKeys(replica.store, (atMs) => rules.isExpired(atMs, replica.timeMs, 0, nowMs));
-  for (;;) {
-    const oldest = oldestSession(sessions);
-    if (oldest === null) return;
-    const [session, { activeMs }] = oldest;
-    if (!rules.isExpired(activeMs, replica.timeMs, settings.sessionTtlMs, nowMs)) return;
-    recordCoverage(step, 'session-expired');
-    endSession(sessions, session);
-  }
-}
+import { applyRegister, applyRequest, evictSessions } from './state-machine.ts';
 
 /**
  * Responds to the client that waits at this replica for the request, if any. Responds at most once.
@@ -70,100 +39,27 @@ function takeWaiter(
   return waiter;
 }
 
-/** Appends may grow a value to this many UTF-16 code units, even if `valueUnitsMax` is lower. */
-const GROWN_UNITS_MAX = 1 << 20;
-
-function executeOperation({ replica }: Step, operation: KvOperation): KvResult {
-  const { rules, store, settings } = replica;
-  const grownUnitsMax = Math.max(settings.valueUnitsMax, GROWN_UNITS_MAX);
-  const { casHolds, commits } = rules;
-  const result = applyOperation(store, operation, casHolds, grownUnitsMax, commits);
-  const commit = asCommit(operation);
-  if (commit?.ttlMs !== undefined && result === true) {
-    const atMs = replica.timeMs + commit.ttlMs;
-    for (const key of Object.keys(commit.set)) expireAt(store, key, atMs);
-  }
-  return result;
-}
-
-function shouldSkipDuplicate(
-  { replica: { rules, store } }: Step,
-  { last }: SessionState,
-  { sequence, operation }: RequestCommand,
-): boolean {
-  return rules.skipsExecuted(sequence === last, operation, currentValue(store, operation));
-}
-
-function executeInSession(
-  step: Step,
-  command: RequestCommand,
-  session: SessionState,
-): KvResult | undefined {
-  const { rules, sessions, timeMs } = step.replica;
-  const { sequence, acknowledged, operation } = command;
-  const isDuplicate = rules.isDuplicate(session.last, sequence);
-  if (isDuplicate && shouldSkipDuplicate(step, session, command)) {
-    recordCoverage(step, 'duplicate-skipped-at-apply');
-    return rules.resultAgain(session, sequence);
-  }
-  if (!isDuplicate && !rules.isNext(session.last, sequence)) {
-    recordCoverage(step, 'request-before-its-turn');
-    return undefined;
-  }
-  const result = executeOperation(step, operation);
-  const updatedSession = afterRequest(
-    session,
-    sequence,
-    resultToCache(result),
-    acknowledged,
-    timeMs,
-  );
-  const sessionId = command.session ?? sessionAt(0);
-  putSession(sessions, sessionId, updatedSession);
-  clearProposedSequence(step.replica, sessionId, sequence);
-  return result;
-}
-
 function executeRequest(step: Step, slot: Slot, command: RequestCommand): void {
-  const { rules, sessions, store } = step.replica;
-  const { client, request, operation } = command;
-  advanceLogTime(step, command.timeMs);
-  const session = command.session === null ? undefined : sessions.sessions.get(command.session);
-  if (session !== undefined) {
-    const result = executeInSession(step, command, session);
-    if (result === undefined) takeWaiter(step, slot, client, request);
-    else replyToWaiter(step, slot, { kind: 'reply', client, request, result });
-    if (command.session !== null) drainBufferedRequests(step, command.session, command.sequence);
+  const { client, request, session, sequence } = command;
+  const outcome = applyRequest(step, command);
+  step.replica.timeAppliedAtMs = step.nowMs;
+  if (outcome.kind === 'expired') {
+    replyToWaiter(step, slot, { kind: 'expired', client, request });
     return;
   }
-  const shouldExecute =
-    command.session === null || rules.executesUnknown(operation, currentValue(store, operation));
-  if (shouldExecute) {
-    const result = executeOperation(step, operation);
-    replyToWaiter(step, slot, { kind: 'reply', client, request, result });
-    return;
-  }
-  recordCoverage(step, 'answered-expired');
-  replyToWaiter(step, slot, { kind: 'expired', client, request });
+  const { result } = outcome;
+  if (result === undefined) takeWaiter(step, slot, client, request);
+  else replyToWaiter(step, slot, { kind: 'reply', client, request, result });
+  if (session === null) return;
+  if (outcome.kind === 'executed') clearProposedSequence(step.replica, session, sequence);
+  drainBufferedRequests(step, session, sequence);
 }
 
-function executeRegister(step: Step, slot: Slot, { client, timeMs }: RegisterCommand): void {
-  const { id, rules, sessions, settings } = step.replica;
-  advanceLogTime(step, timeMs);
-  beginSession(sessions, slot, step.replica.timeMs);
-  recordCoverage(step, 'registered');
-  while (sessions.sessions.size > settings.sessionsMax) {
-    const session = rules.sessionToEvict(sessions, id);
-    if (session === null) break;
-    recordCoverage(step, 'session-evicted');
-    endSession(sessions, session);
-  }
-  replyToWaiter(step, slot, {
-    kind: 'registered',
-    client,
-    request: 0,
-    session: sessionAt(slot),
-  });
+function executeRegister(step: Step, slot: Slot, command: RegisterCommand): void {
+  const { client } = command;
+  applyRegister(step, slot, command);
+  step.replica.timeAppliedAtMs = step.nowMs;
+  replyToWaiter(step, slot, { kind: 'registered', client, request: 0, session: sessionAt(slot) });
 }
 
 /**
@@ -197,6 +93,8 @@ export function executeCommand(step: Step, slot: Slot, command: Command): void {
       if (configuration === null || !isNextConfiguration(command, configuration)) return;
       recordCoverage(step, 'configuration-applied');
       adoptConfiguration(step, command.configuration);
+      // Earlier formats evict sessions only at a registration.
+      if (command.configuration.settings !== undefined) evictSessions(step);
       confirmChange(step, slot);
   }
 }

@@ -9,14 +9,15 @@ import { slotAt } from '../protocol/ids.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import { stepDown } from './campaign.ts';
 import { applyDecided, learn } from './learn.ts';
-import { advanceIdleLogTime, chooseClockCorrection } from './log-time.ts';
-import { endTermIfReconfigured, upgradeFormat } from './membership.ts';
+import { advanceIdleLogTime, chooseClockCorrection, renewSessions } from './log-time.ts';
+import { endTermIfReconfigured } from './membership.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage } from './outbox.ts';
 import { propose } from './propose.ts';
 import { startHeartbeatRound, expireFollowerReads, serveConfirmedReads } from './reads.ts';
 import { retransmitRemaining, retransmitFirstBatch } from './retransmit.ts';
 import { dropBufferedRequests } from './request-order.ts';
+import { adoptRequestedSettings, upgradeFormat } from './settings.ts';
 
 type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
 
@@ -54,10 +55,15 @@ export function becomeLeader(
   replica.role = leader;
   replica.leader = replica.id;
   replica.lostElections = 0;
-  chooseClockCorrection(step, entries);
+  // From now on, the followers report whether their states match this replica's.
+  replica.awaitedState = null;
+  replica.comparison = null;
+  const doesTimeJump = chooseClockCorrection(step, entries);
   const { ballot, configuration } = candidate;
   step.effects.push({ kind: 'lead', ballot, configuration });
   propose(step, entries);
+  if (doesTimeJump) renewSessions(step, leader, entries);
+  adoptRequestedSettings(step, leader);
   startHeartbeatRound(step, leader);
   startHeartbeatTimer(step);
 }
@@ -65,7 +71,7 @@ export function becomeLeader(
 /** Returns the initial progress of a voter. The voter's inactivity timeout starts now. */
 function newFollowerProgress(step: Step): FollowerProgress {
   const sentAtMs = Number.NEGATIVE_INFINITY;
-  const defaults = { decidedUpTo: slotAt(0), software: 0, repeatedUpTo: null };
+  const defaults = { decidedUpTo: slotAt(0), software: 0, repeatedUpTo: null, requested: null };
   return { round: 0, sentAtMs, heardAtMs: step.nowMs, ...defaults };
 }
 
@@ -101,6 +107,7 @@ export function onHeartbeatResponse(
   const sentAtMs = role.sentAtMs.get(message.round);
   if (message.round <= progress.round || sentAtMs === undefined) return;
   progress.round = message.round;
+  progress.requested = message.requested ?? null;
   progress.sentAtMs = sentAtMs;
   serveConfirmedReads(step);
 }
@@ -137,6 +144,7 @@ export function onHeartbeatTimeout(step: Step): void {
   for (const peer of role.followers.keys()) retransmitFirstBatch(step, role, peer);
   for (const proposal of role.proposals.values()) proposal.age++;
   upgradeFormat(step, role);
+  adoptRequestedSettings(step, role);
   advanceIdleLogTime(step, role);
   startHeartbeatRound(step, role);
   startHeartbeatTimer(step);

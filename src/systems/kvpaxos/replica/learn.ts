@@ -15,6 +15,7 @@ import { serveConfirmedReads, serveFollowerReads } from './reads.ts';
 import type { Replica } from './replica.ts';
 import { retainedUnits } from './replica.ts';
 import { takeSnapshot } from './snapshots.ts';
+import { compareIfReached } from './compare-states.ts';
 
 /**
  * Applies all ready slots in order, then serves the reads that waited for them and starts a
@@ -31,6 +32,7 @@ export function applyDecided(step: Step): void {
     executeCommand(step, slot, takeForApply(replica.log, slot));
     if (replica.changes !== null)
       recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
+    compareIfReached(replica);
     if (replica.isWatched) {
       step.effects.push({ kind: 'apply', slot, digest: appliedDigest(replica) });
     }

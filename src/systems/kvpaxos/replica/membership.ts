@@ -8,8 +8,8 @@
 
 import type { Leader } from '../paxos/proposer.ts';
 import { ballotAbove } from '../paxos/proposer.ts';
-import type { Change, Configuration, Format, Member } from '../protocol/configuration.ts';
-import { majority, NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
+import type { Change, Configuration, Member } from '../protocol/configuration.ts';
+import { majority, voterOf } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import type { ClientMessage, PeerMessage } from '../protocol/message.ts';
@@ -18,6 +18,7 @@ import {
   startElection,
   rejectQueuedRequests,
   isBlockedByLease,
+  mayHaveForgottenLease,
   stepDown,
 } from './campaign.ts';
 import { sendDecided } from './send-catch-up.ts';
@@ -131,7 +132,11 @@ function isEquivalent(left: Configuration, right: Configuration): boolean {
  * Proposes the next configuration and returns its slot. Further proposals are blocked until the
  * configuration is applied.
  */
-function proposeConfiguration(step: Step, leader: Leader, configuration: Configuration): Slot {
+export function proposeConfiguration(
+  step: Step,
+  leader: Leader,
+  configuration: Configuration,
+): Slot {
   const slot = leader.nextSlot;
   const { rules } = step.replica;
   if (rules.endsReign(leader.configuration, configuration, false)) leader.barrier = slot;
@@ -177,7 +182,7 @@ function hasReachableQuorum(
   return reachable.length >= Math.max(next.phase1, next.phase2);
 }
 
-function isBusy(leader: Leader, replica: Replica): boolean {
+export function isBusy(leader: Leader, replica: Replica): boolean {
   return (
     leader.barrier !== null || leader.transferUntilMs !== null || replica.configuration === null
   );
@@ -287,18 +292,6 @@ export function readmit(step: Step, id: ReplicaId): void {
   proposeConfiguration(step, role, { ...current, number: current.number + 1, voters });
 }
 
-/** Proposes upgrading the cluster's format version once every voter supports a newer version. */
-export function upgradeFormat(step: Step, leader: Leader): void {
-  const { replica } = step;
-  const current = leader.configuration;
-  if (current.format === NEWEST_FORMAT || isBusy(leader, replica)) return;
-  const supportedFormats = [...leader.followers.values()].map(({ software }) => software);
-  const format = Math.min(replica.software, ...supportedFormats) as Format;
-  if (format <= current.format) return;
-  recordCoverage(step, 'format-raised');
-  proposeConfiguration(step, leader, { ...current, number: current.number + 1, format });
-}
-
 /**
  * Sends the configuration change to the new voters, so that they do not depend on other replicas to
  * learn it. Removed voters receive it too. Otherwise they would keep redirecting clients to this
@@ -332,7 +325,8 @@ export function endTermIfReconfigured(step: Step): void {
     return;
   }
   announceConfiguration(step, role.configuration, configuration);
-  if (isServing(replica)) {
+  // The new configuration may have leases that this replica granted before it restarted.
+  if (isServing(replica) && !mayHaveForgottenLease(step)) {
     rejectQueuedRequests(step);
     step.effects.push({ kind: 'follow' });
     startElection(step, role.ballot);

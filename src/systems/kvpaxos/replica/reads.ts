@@ -8,13 +8,15 @@ import type { Leader } from '../paxos/proposer.ts';
 import type { Rules } from '../paxos/rules.ts';
 import { compareBallots } from '../protocol/ballot.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
-import type { ClientMessage } from '../protocol/message.ts';
+import type { ClientMessage, PeerMessage } from '../protocol/message.ts';
 import type { Effect } from './io.ts';
 import { commandTimestamp, hasOverdueKey } from './log-time.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply, send } from './outbox.ts';
 import type { Reader, Replica, WaitingRead } from './replica.ts';
 import { isServing, pendingKey, leaderHint } from './replica.ts';
+import { leaseMsOf } from '../protocol/cluster-settings.ts';
+import { stateToAnnounce } from './compare-states.ts';
 
 type ReadMessage = ClientMessage & { readonly kind: 'read' };
 
@@ -46,16 +48,23 @@ function replyToReader(step: Step, reader: Reader): void {
  */
 export function startHeartbeatRound(step: Step, leader: Leader): void {
   const { replica, nowMs } = step;
-  const { settings, id, log } = replica;
+  const { clusterSettings, id, log } = replica;
   const round = ++leader.round;
   leader.sentAtMs.set(round, nowMs);
   leader.sentAtMs.delete(round - ROUNDS_KEPT);
-  if (settings.reads === 'lease' && !leader.isLeaseGivenUp) {
-    replica.lease = { ballot: leader.ballot, untilMs: nowMs + settings.leaseMs };
+  // A leader that only completes a configuration change serves no reads. Its lease would replace one
+  // that a leader of the next configuration may already hold.
+  const leaseMs = leader.openingSlot === null ? 0 : leaseMsOf(clusterSettings);
+  if (leaseMs > 0 && !leader.isLeaseGivenUp) {
+    replica.lease = { ballot: leader.ballot, untilMs: nowMs + leaseMs };
   }
   const { ballot } = leader;
   const decidedUpTo = log.firstUndecided;
-  const heartbeat = { kind: 'heartbeat', ballot, round, decidedUpTo } as const;
+  let heartbeat: PeerMessage = { kind: 'heartbeat', ballot, round, decidedUpTo };
+  if (leaseMs > 0 && leader.configuration.settings !== undefined)
+    heartbeat = { ...heartbeat, leaseMs };
+  const state = stateToAnnounce(step, leader);
+  if (state !== null) heartbeat = { ...heartbeat, state };
   for (const { replica: voter } of leader.configuration.voters) {
     if (voter !== id) send(step, voter, heartbeat);
   }
@@ -85,7 +94,7 @@ function isConfirmed(replica: Replica, leader: Leader, round: number): boolean {
  * `rules`.
  */
 function leaseUntilMs(replica: Replica, leader: Leader, nowMs: number, rules: Rules): number {
-  const { settings } = replica;
+  const { clusterSettings: settings } = replica;
   const sentAtMs = [...leader.followers.values()].map((progress) => progress.sentAtMs);
   if (selfVote(replica, leader) === 1) sentAtMs.push(nowMs);
   sentAtMs.sort((left, right) => right - left);
@@ -102,7 +111,7 @@ function leaseUntilMs(replica: Replica, leader: Leader, nowMs: number, rules: Ru
  * replica has no lease.
  */
 export function leaseEndMs(replica: Replica, nowMs: number, rules: Rules): number | null {
-  const { role, settings } = replica;
+  const { role, clusterSettings: settings } = replica;
   if (role.kind !== 'leader' || settings.reads !== 'lease' || role.isLeaseGivenUp) return null;
   const endMs = leaseUntilMs(replica, role, nowMs, rules);
   // If the leader is a quorum on its own, the computed expiry moves forward with the clock, so the
@@ -111,7 +120,7 @@ export function leaseEndMs(replica: Replica, nowMs: number, rules: Rules): numbe
 }
 
 function holdsLease({ replica, nowMs }: Step, leader: Leader): boolean {
-  if (replica.settings.reads !== 'lease' || leader.isLeaseGivenUp) return false;
+  if (replica.clusterSettings.reads !== 'lease' || leader.isLeaseGivenUp) return false;
   return nowMs < leaseUntilMs(replica, leader, nowMs, replica.rules);
 }
 

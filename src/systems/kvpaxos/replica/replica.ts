@@ -1,11 +1,9 @@
 // The state of a replica: the Multi-Paxos acceptor, proposer and learner, and the key-value state
 // machine. Hosts update the state through `step`.
 
-import type { KvStore } from '../kv/apply.ts';
 import { newKvStore } from '../kv/apply.ts';
 import type { ChangeFeed } from '../kv/changes.ts';
 import type { FrozenIndex } from '../kv/ordered-index.ts';
-import type { SessionTable } from '../kv/sessions.ts';
 import { newSessionTable } from '../kv/sessions.ts';
 import type { Acceptor } from '../paxos/acceptor.ts';
 import { recoverAcceptor } from '../paxos/acceptor.ts';
@@ -18,7 +16,7 @@ import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
 import { LOG_UNITS, RETAINED_LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
-import type { ClientMessage } from '../protocol/message.ts';
+import type { ClientMessage, StateDigest } from '../protocol/message.ts';
 import type {
   SessionEntry,
   Snapshot,
@@ -28,6 +26,10 @@ import type {
 import type { Effect } from './io.ts';
 import type { Settings } from '../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
+import type { ClusterSettings, LocalSettings } from '../protocol/cluster-settings.ts';
+import { clusterSettingsOf } from '../protocol/cluster-settings.ts';
+import { newReplayGuard } from './replay-guard.ts';
+import type { ReplicatedState } from './state-machine.ts';
 
 /** An outgoing message that is held back until the first `upTo` records are durable. */
 export interface DeferredMessage {
@@ -117,12 +119,24 @@ export interface Capacity {
   readonly logUnits: number;
 }
 
-export interface Replica {
+/** The result of comparing a follower's state with the leader's. */
+export interface StateComparison {
+  /** Both replicas had applied exactly the log slots below this index. */
+  readonly slot: number;
+  /** The ID of the leader. */
+  readonly leader: number;
+  /** Whether the digests of the two states were equal. */
+  readonly matches: boolean;
+}
+
+export interface Replica extends ReplicatedState {
   readonly id: ReplicaId;
   /** All other replicas, including those that may become voters later. */
   readonly peers: readonly ReplicaId[];
   readonly rules: Rules;
-  readonly settings: Settings;
+  readonly settings: LocalSettings;
+  /** The cluster settings in this replica's file. Those in effect are `clusterSettings`. */
+  readonly requestedSettings: ClusterSettings;
   /** The newest format version that this replica can read and write. */
   readonly software: Format;
 
@@ -139,12 +153,12 @@ export interface Replica {
   // Replicated state: the result of applying all slots below `log.nextToApply`.
   /** The current configuration, or null until the replica has installed a snapshot. */
   configuration: Configuration | null;
-  store: KvStore;
-  sessions: SessionTable;
-  /** Log time: the highest timestamp of any applied command. */
-  timeMs: number;
 
   // Volatile state.
+  /** A leader's digest for a slot that this replica has not reached yet. */
+  awaitedState: (StateDigest & { readonly leader: ReplicaId }) | null;
+  /** The latest comparison, or null if there was none since the replica started or last led. */
+  comparison: StateComparison | null;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
   /** The amount that this replica adds to its clock to stamp commands in its latest term. */
@@ -160,10 +174,10 @@ export interface Replica {
   highestRound: number;
   lease: GrantedLease | null;
   /**
-   * After a restart, the replica votes for no candidate until this time, because a lease that it
-   * granted earlier may still be valid.
+   * The time at which the replica started, unless it has never run before. It votes for no candidate
+   * for one lease period afterward, because a lease that it granted earlier may still be valid.
    */
-  boundUntilMs: number;
+  restartedAtMs: number;
   /**
    * The number of records that must be synced before the disk contains a promise. Lease grants wait
    * for this, because a replica that restarts with no promise on disk assumes that it granted no
@@ -228,11 +242,13 @@ export function newReplica(
   settings: Settings = DEFAULT_SETTINGS,
   software: Format = NEWEST_FORMAT,
 ): Replica {
+  const requestedSettings = clusterSettingsOf(settings);
   return {
     id,
     peers: peers.filter((peer) => peer !== id),
     rules,
     settings,
+    requestedSettings,
     software,
     acceptor: recoverAcceptor([]),
     life: 0,
@@ -243,6 +259,10 @@ export function newReplica(
     store: newKvStore(Math.min(settings.chunkEntries, LEAF_ENTRIES_MAX)),
     sessions: newSessionTable(),
     timeMs: 0,
+    clusterSettings: requestedSettings,
+    replayGuard: newReplayGuard(),
+    awaitedState: null,
+    comparison: null,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
     capacity: {
@@ -255,7 +275,7 @@ export function newReplica(
     lostElections: 0,
     highestRound: 0,
     lease: null,
-    boundUntilMs: DISTANT_PAST,
+    restartedAtMs: DISTANT_PAST,
     firstPromiseRecord: 0,
     log: newLog(),
     pending: new Map(),
@@ -277,6 +297,10 @@ export function newReplica(
     changes: null,
   };
 }
+
+/** Returns whether the cluster is new: it has neither changed nor executed a client's command. */
+export const isUnused = ({ configuration, timeMs }: Replica): boolean =>
+  configuration?.number === 0 && timeMs === 0;
 
 /** Returns how much data the replica retains for lagging peers, and how much for watches. */
 export function retainedUnits({ settings, capacity }: Replica): number {

@@ -20,7 +20,7 @@ import { isRoomReserved, quotaError } from './quota.ts';
 import { serveLocalRead, readAsLeader, readAsFollower } from './reads.ts';
 import { pendingKey, leaderHint } from './replica.ts';
 import { bufferIfOutOfOrder, takeNextBuffered } from './request-order.ts';
-import type { Settings } from '../protocol/settings.ts';
+import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 
 type MessageOf<Kind extends ClientMessage['kind']> = ClientMessage & { readonly kind: Kind };
 
@@ -30,7 +30,7 @@ type MessageOf<Kind extends ClientMessage['kind']> = ClientMessage & { readonly 
  */
 export function sizeLimitError(
   operation: KvOperation,
-  { keyUnitsMax, valueUnitsMax }: Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>,
+  { keyUnitsMax, valueUnitsMax }: Pick<ClusterSettings, 'keyUnitsMax' | 'valueUnitsMax'>,
 ): string | null {
   const commit = asCommit(operation);
   if (commit !== null) return validateCommit(commit, keyUnitsMax, valueUnitsMax);
@@ -104,14 +104,14 @@ function tryEarlyResponse(
 function isTooFarAhead(
   { sequence, acknowledged }: MessageOf<'request'>,
   state: SessionState | undefined,
-  { pipelineMax }: Settings,
+  { pipelineMax }: ClusterSettings,
 ): boolean {
   if (sequence > acknowledged + pipelineMax) return true;
   return state !== undefined && sequence > state.last + pipelineMax;
 }
 
 /** Returns an error message if the operation can never be executed in a session, otherwise null. */
-function validationError(operation: KvOperation, settings: Settings): string | null {
+function validationError(operation: KvOperation, settings: ClusterSettings): string | null {
   // A session caches results until they are acknowledged, so it allows only operations with small
   // results.
   if (operation.kind === 'get')
@@ -136,15 +136,26 @@ function refuseIfOverQuota(
   return true;
 }
 
+/**
+ * Refuses a write that exceeds the size limits. If this replica's file raises them, the cluster may
+ * already have done so and accepted another attempt. The response is then `unchanged`.
+ */
+function refuseIfInvalid(
+  step: Step,
+  { client, request, operation }: MessageOf<'request'>,
+): boolean {
+  const { clusterSettings, requestedSettings } = step.replica;
+  const reason = validationError(operation, clusterSettings);
+  if (reason === null) return false;
+  recordCoverage(step, 'refused-oversized');
+  const kind = validationError(operation, requestedSettings) === null ? 'unchanged' : 'refused';
+  reply(step, { kind, client, request, reason });
+  return true;
+}
+
 function onRequest(step: Step, message: MessageOf<'request'>): void {
-  const { role, rules, sessions, settings } = step.replica;
+  const { role, rules, sessions, clusterSettings: settings } = step.replica;
   const { client, session, request, sequence, acknowledged, operation } = message;
-  const reason = validationError(operation, settings);
-  if (reason !== null) {
-    recordCoverage(step, 'refused-oversized');
-    reply(step, { kind: 'refused', client, request, reason });
-    return;
-  }
   const state = sessions.sessions.get(session);
   if (state !== undefined && rules.isDuplicate(state.last, sequence)) {
     recordCoverage(step, 'duplicate-answered');
@@ -152,6 +163,8 @@ function onRequest(step: Step, message: MessageOf<'request'>): void {
     if (result !== undefined) reply(step, { kind: 'reply', client, request, result });
     return;
   }
+  // An executed write gets its result above even if the limits have been lowered since.
+  if (refuseIfInvalid(step, message)) return;
   // A follower's session state may be stale, so a follower skips this check and redirects the
   // client.
   if (role.kind === 'leader' && isTooFarAhead(message, state, settings)) {
@@ -182,7 +195,7 @@ function onRequest(step: Step, message: MessageOf<'request'>): void {
 }
 
 function onRead(step: Step, message: MessageOf<'read'>): void {
-  const { role, rules, settings, log } = step.replica;
+  const { role, rules, clusterSettings: settings, log } = step.replica;
   const { client, request, key, mode } = message;
   if (mode === 'stale') {
     serveLocalRead(step, message);

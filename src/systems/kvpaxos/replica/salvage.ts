@@ -6,7 +6,7 @@ import { newSessionTable } from '../kv/sessions.ts';
 import { recoverAcceptor } from '../paxos/acceptor.ts';
 import { advanceLogTo } from '../paxos/log.ts';
 import { CORRECT_RULES } from '../paxos/rules.ts';
-import { firstConfiguration } from '../protocol/configuration.ts';
+import { firstConfiguration, NEWEST_FORMAT } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
 import type { DiskContents, DurableRecord } from '../protocol/record.ts';
@@ -15,6 +15,16 @@ import { executeCommand } from './execute.ts';
 import type { Step } from './outbox.ts';
 import { newReplica } from './replica.ts';
 import { onSnapshotTimer, restoreSnapshot, takeSnapshot } from './snapshots.ts';
+import type { Settings } from '../protocol/settings.ts';
+import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
+import { adoptConfiguration } from './adopt-configuration.ts';
+
+/** The settings to assume without a configuration file. No session ends, so no write is dropped. */
+const LENIENT_SETTINGS: Settings = {
+  ...DEFAULT_SETTINGS,
+  sessionTtlMs: Infinity,
+  sessionsMax: Infinity,
+};
 
 export interface SalvageResult {
   /** The initial log records of the new cluster's only voter. */
@@ -35,8 +45,7 @@ function executeAccepted(step: Step, { records }: DiskContents, from: Slot): num
   for (;;) {
     const command = accepted.get(slot)?.command ?? null;
     if (command === null) break;
-    // The old cluster's membership does not apply to the new cluster.
-    if (command.kind !== 'configure') executeCommand(step, slot, command);
+    executeCommand(step, slot, command);
     slot = nextSlot(slot);
   }
   advanceLogTo(step.replica.log, slot);
@@ -47,13 +56,17 @@ function executeAccepted(step: Step, { records }: DiskContents, from: Slot): num
  * Recovers the state stored in `contents`. Returns null if the snapshot is missing, corrupted or
  * older than the start of the log. The new log starts at `firstSlot`, or at the end of the recovered
  * log if that is later.
+ *
+ * The new cluster gets `settings`. They also apply to a log that does not record its own, in which
+ * case this function may throw `ReplayError`.
  */
 export function salvage(
   id: ReplicaId,
   contents: DiskContents,
   firstSlot: Slot = slotAt(0),
+  settings: Settings = LENIENT_SETTINGS,
 ): SalvageResult | null {
-  const replica = newReplica(id, [], CORRECT_RULES);
+  const replica = newReplica(id, [], CORRECT_RULES, settings);
   const { snapshot: baseSnapshot, compactedTo } = contents;
   if (
     baseSnapshot === null ||
@@ -62,12 +75,16 @@ export function salvage(
   )
     return null;
   const step: Step = { replica, nowMs: 0, effects: [], toSelf: [] };
+  adoptConfiguration(step, baseSnapshot.header.configuration);
   const leftOut = executeAccepted(step, contents, baseSnapshot.header.slot);
   advanceLogTo(replica.log, firstSlot);
   // Client sessions of the old cluster do not carry over.
   replica.sessions = newSessionTable();
   const number = baseSnapshot.header.configuration.number + 1;
-  replica.configuration = { ...firstConfiguration([id]), number };
+  replica.configuration = {
+    ...firstConfiguration([id], undefined, NEWEST_FORMAT, settings),
+    number,
+  };
   replica.snapshot = baseSnapshot;
   // Compute all deferred value digests now, because a backlog of them would postpone the snapshot.
   hashLongValues(replica.store, 0);

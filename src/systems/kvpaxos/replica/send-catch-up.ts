@@ -5,13 +5,13 @@ import { decidedFrom } from '../paxos/log.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
-import type { Settings } from '../protocol/settings.ts';
+import type { LocalSettings } from '../protocol/cluster-settings.ts';
 import type { Step } from './outbox.ts';
 import { send, sendWhenDurable } from './outbox.ts';
 import { requestSnapshotChunk, offerSnapshot, resumeSnapshot } from './snapshots.ts';
 
 /** Returns the maximum number of decided commands in one message. */
-export const catchUpBatch = ({ messageEntries = 64 }: Settings): number => messageEntries;
+export const catchUpBatch = ({ messageEntries = 64 }: LocalSettings): number => messageEntries;
 
 /** Requests the commands or snapshot chunks that this replica is missing from peer `from`. */
 export function requestCatchUp(step: Step, from: ReplicaId): void {

@@ -11,7 +11,7 @@ import type { Configuration } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { sessionAt, slotAt } from '../protocol/ids.ts';
 import { BATCH_UNITS, IN_FLIGHT_UNITS, scaleLimit, commandUnits } from '../protocol/limits.ts';
-import type { Settings } from '../protocol/settings.ts';
+import type { LocalSettings } from '../protocol/cluster-settings.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import type {
   SessionEntry,
@@ -109,7 +109,10 @@ function tableOf(entries: readonly SessionEntry[]): SessionTable {
 }
 
 /** Returns the next chunk of the snapshot in progress, or null when the snapshot is complete. */
-function nextChunk(pendingSnapshot: SnapshotInProgress, settings: Settings): SnapshotChunk | null {
+function nextChunk(
+  pendingSnapshot: SnapshotInProgress,
+  settings: LocalSettings,
+): SnapshotChunk | null {
   const count = settings.chunkEntries;
   const { index, position } = pendingSnapshot;
   const limits = { entriesMax: count, unitsMax: scaleLimit(BATCH_UNITS, settings) };

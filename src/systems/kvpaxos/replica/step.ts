@@ -47,6 +47,8 @@ import {
   onSnapshotTimer,
   restoreSnapshot,
 } from './snapshots.ts';
+import { leaseMsOf, sameSettings } from '../protocol/cluster-settings.ts';
+import { onLeaderState } from './compare-states.ts';
 
 type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
 
@@ -121,9 +123,7 @@ function onStart(step: Step, input: Input & { readonly kind: 'start' }): void {
   // If the disk holds no promise yet, the next record will provide one, because an acceptance also
   // implies a promise. A snapshot does not count, because it could be lost to corruption.
   replica.firstPromiseRecord = hasPromised ? 0 : replica.written + 1;
-  if (!isFirstStart || input.mayBeRestored === true) {
-    replica.boundUntilMs = nowMs + rules.graceAfterRestartMs(settings.leaseMs);
-  }
+  if (!isFirstStart || input.mayBeRestored === true) replica.restartedAtMs = nowMs;
   replayChosen(step, disk);
   // With no promise on disk, this replica knows of no possible leader and need not wait a full
   // election timeout.
@@ -147,11 +147,13 @@ function acceptableEntries(step: Step, message: MessageOf<'accept'>): readonly E
 /**
  * Writes the promised ballot to disk when an `accept` message raised it but none of the message's
  * proposals was accepted. No acceptance record holds the ballot in that case, and `grantLease`
- * assumes that every promised ballot has been written.
+ * assumes that every promised ballot has been written. The first ballot is written even without
+ * leases, because a configuration that this replica has not applied yet may have them.
  */
 function persistRaisedBallot(step: Step, previous: Ballot): void {
-  const { acceptor, rules, settings } = step.replica;
-  if (settings.reads !== 'lease' || sameBallot(previous, acceptor.promised)) return;
+  const { acceptor, rules, clusterSettings } = step.replica;
+  const isNeeded = clusterSettings.reads === 'lease' || previous.round === 0;
+  if (!isNeeded || sameBallot(previous, acceptor.promised)) return;
   if (rules.persistsRaisedBallot?.(previous) ?? true) {
     persist(step, rules.promiseRecords(acceptor.promised));
   }
@@ -200,23 +202,29 @@ function recordLeaderContact(step: Step, from: ReplicaId, ballot: Ballot): void 
 function onHeartbeat(step: Step, from: ReplicaId, message: MessageOf<'heartbeat'>): void {
   const { replica } = step;
   const { ballot, round, decidedUpTo } = message;
-  const { acceptor, settings, life, software, log } = replica;
+  const { acceptor, requestedSettings, life, software, log } = replica;
   if (compareBallots(ballot, acceptor.promised) < 0) {
     sendNack(step, from, ballot);
     return;
   }
   recordLeaderContact(step, from, ballot);
-  const isPromised = settings.reads !== 'lease' || grantLease(step, ballot);
+  // Before format 4, a heartbeat does not say whether the leader relies on a lease.
+  const isImplicit = replica.configuration?.settings === undefined;
+  const { leaseMs = isImplicit ? leaseMsOf(replica.clusterSettings) : 0, state } = message;
+  const isPromised = leaseMs === 0 || grantLease(step, ballot, leaseMs);
+  if (state !== undefined) onLeaderState(replica, from, state);
   learnFromLeader(step, from, ballot, decidedUpTo);
   const firstUndecided = log.firstUndecided;
-  const response = {
+  let response: PeerMessage = {
     kind: 'heard',
     ballot,
     life,
     round,
     software,
     decidedUpTo: firstUndecided,
-  } as const;
+  };
+  if (!sameSettings(requestedSettings, replica.clusterSettings))
+    response = { ...response, requested: requestedSettings };
   if (isPromised) send(step, from, response);
   else sendWhenDurable(step, from, response);
 }
@@ -226,10 +234,10 @@ function onHeartbeat(step: Step, from: ReplicaId, message: MessageOf<'heartbeat'
  * sync, because this ballot or the replica's first promise is not durable yet. After a crash with
  * no promise on disk, the replica would not honor the lease.
  */
-function grantLease(step: Step, ballot: Ballot): boolean {
+function grantLease(step: Step, ballot: Ballot, leaseMs: number): boolean {
   const { replica, nowMs } = step;
-  const { acceptor, rules, settings } = replica;
-  replica.lease = { ballot, untilMs: nowMs + settings.leaseMs };
+  const { acceptor, rules } = replica;
+  replica.lease = { ballot, untilMs: nowMs + leaseMs };
   const isSynced = replica.durable >= replica.written;
   if (!rules.promisesWithLease(acceptor.promised, isSynced)) return true;
   const records = handlePrepare(acceptor, rules, ballot);

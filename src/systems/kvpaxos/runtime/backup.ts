@@ -9,6 +9,7 @@ import { appliedDigest } from '../replica/digest.ts';
 import { formatFiles } from './files/files.ts';
 import { BACKUP_REPLICA_ID } from './files/owner.ts';
 import type { Page, StateView } from './client/view.ts';
+import { COMMIT_FORMAT } from '../protocol/configuration.ts';
 
 /** A small segment is enough, because a backup's log is always empty. */
 const SEGMENT_BYTES = 1 << 12;
@@ -38,6 +39,7 @@ export async function writeBackup(
   const header = { slot, configuration, round, timeMs, chunks: chunks.length, digest };
   const owner = { cluster, replica: BACKUP_REPLICA_ID };
   const contents = { records: [], snapshot: { header, chunks } };
-  await formatFiles(dir, contents, { owner, segmentBytes: SEGMENT_BYTES });
+  // Earlier versions can restore this format, which makes a backup the way to undo an upgrade.
+  await formatFiles(dir, contents, { owner, format: COMMIT_FORMAT, segmentBytes: SEGMENT_BYTES });
   return store.values.size;
 }

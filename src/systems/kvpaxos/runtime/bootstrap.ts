@@ -1,13 +1,14 @@
 // Initializes a replica's data directory, and determines from an existing directory whether the
 // replica is a voter.
 
-import { firstConfiguration, voterOf } from '../protocol/configuration.ts';
+import { firstConfiguration, NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import { replicaId } from '../protocol/ids.ts';
 import type { DiskContents } from '../protocol/record.ts';
 import { initialRecords, initialSnapshot } from '../replica/bootstrap.ts';
 import type { FilesOptions } from './files/files.ts';
 import { formatFiles } from './files/files.ts';
 import type { ReplicaConfig } from './config.ts';
+import { LIVE_SETTINGS } from './config.ts';
 
 /** Whether the replica is a voter in the configuration of the stored snapshot. */
 export function isVoterIn({ snapshot }: DiskContents, replica: number): boolean {
@@ -37,7 +38,8 @@ export const withOwner = (
 /** Creates the data directory for one of a cluster's initial voters. */
 export async function formatReplica(config: ReplicaConfig, files?: FilesOptions): Promise<void> {
   const voters = config.voters.map((id) => replicaId(id));
-  const configuration = firstConfiguration(voters, config.quorums);
+  // The voters' files may disagree, so all start with the defaults. The first leader changes them.
+  const configuration = firstConfiguration(voters, config.quorums, NEWEST_FORMAT, LIVE_SETTINGS);
   const records = initialRecords(replicaId(config.replica));
   await formatFiles(
     config.dir,

@@ -5,7 +5,7 @@ import { readdir, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
-import type { Settings } from '../protocol/settings.ts';
+import type { LocalSettings } from '../protocol/cluster-settings.ts';
 import { storeBytes, UNIT_BYTES } from '../replica/quota.ts';
 import type { Capacity, Replica } from '../replica/replica.ts';
 import type { Logger } from './logger.ts';
@@ -43,7 +43,7 @@ const MEASURE_EVERY_MS = 1000;
 const WARNING_SHARE = 0.9;
 
 export function capacityFor(
-  settings: Settings,
+  settings: LocalSettings,
   heapLimitBytes: number,
   disk: DiskUsage | null,
 ): Capacity {

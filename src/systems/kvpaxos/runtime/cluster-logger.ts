@@ -1,20 +1,73 @@
-// Logs the leader and membership changes that a replica observes.
+// Logs what a replica observes about its cluster: the leader, the voters, the settings and divergence.
 
 import { formatBallot } from '../protocol/ballot.ts';
 import type { Configuration } from '../protocol/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from './logger.ts';
+import type { ClusterSettings } from '../protocol/cluster-settings.ts';
+import { differingSettings } from '../protocol/cluster-settings.ts';
+import type { ReplayGuard } from '../replica/replay-guard.ts';
+import { isUnused } from '../replica/replica.ts';
 
 export class ClusterLogger {
   readonly #log: Logger;
+  readonly #suspects: ReplayGuard['suspects'];
+  readonly #loggedSuspects = new Set<string>();
   #leader: number | null = null;
+  #settings: ClusterSettings | null = null;
+  #hasDiverged = false;
 
-  constructor(log: Logger) {
+  constructor(log: Logger, { replayGuard }: Replica) {
+    this.#suspects = replayGuard?.suspects ?? new Set();
     this.#log = log;
   }
 
-  /** Logs the current leader if it has changed since the last call. */
-  logLeader({ role, id, leader, acceptor }: Replica): void {
+  /** Logs what has changed since the last call. */
+  logChanges(replica: Replica): void {
+    this.#logLeader(replica);
+    this.#logSettings(replica);
+    this.#logComparison(replica);
+    if (this.#suspects.size > this.#loggedSuspects.size) this.#logSuspects(replica);
+  }
+
+  #logSettings(replica: Replica): void {
+    const { clusterSettings: current, requestedSettings: requested, configuration } = replica;
+    if (current === this.#settings || configuration === null || isUnused(replica)) return;
+    for (const name of differingSettings(this.#settings ?? current, current))
+      this.#log(`settings.${name} is now ${String(current[name])}`, 'info');
+    this.#settings = current;
+    for (const name of differingSettings(current, requested)) {
+      this.#log(
+        `settings.${name} is ${String(requested[name])} in this replica's configuration, but ${String(current[name])} is in effect; it changes when every voter runs with the same value`,
+        'warn',
+      );
+    }
+  }
+
+  #logComparison({ comparison }: Replica): void {
+    if (comparison === null || comparison.matches !== this.#hasDiverged) return;
+    this.#hasDiverged = !comparison.matches;
+    const other = `that of the leader, replica ${String(comparison.leader)}, at log position ${String(comparison.slot)}`;
+    if (comparison.matches) this.#log(`this replica's state matches ${other}`, 'info');
+    else
+      this.#log(
+        `this replica's state differs from ${other}; see "Repair a diverged replica" in the runbook`,
+        'error',
+      );
+  }
+
+  #logSuspects({ requestedSettings }: Replica): void {
+    for (const name of this.#suspects) {
+      if (this.#loggedSuspects.has(name)) continue;
+      this.#loggedSuspects.add(name);
+      this.#log(
+        `skipped a write because settings.${name} is ${String(requestedSettings[name])}; if an earlier version wrote the log with a higher value, that write is lost, so restore the backup from before the upgrade`,
+        'warn',
+      );
+    }
+  }
+
+  #logLeader({ role, id, leader, acceptor }: Replica): void {
     const currentLeader = role.kind === 'leader' ? id : leader;
     if (currentLeader === this.#leader) return;
     this.#leader = currentLeader;

@@ -29,6 +29,21 @@ const METRICS: readonly Metric[] = [
   gauge('has_leader', '1 if this replica knows of a leader.', ({ leader }) =>
     Number(leader !== null),
   ),
+  gauge(
+    'diverged',
+    "1 if this replica's state differed from the leader's at the latest comparison.",
+    ({ comparison }) => Number(comparison?.matches === false),
+  ),
+  gauge(
+    'compared_slot',
+    "The log position of the latest comparison with the leader's state.",
+    ({ comparison }) => comparison?.slot,
+  ),
+  gauge(
+    'pending_settings',
+    "Settings in this replica's file that are not in effect.",
+    ({ pendingSettings = {} }) => Object.keys(pendingSettings).length,
+  ),
   gauge('up_seconds', 'Seconds since this replica started.', ({ upSeconds }) => upSeconds),
   gauge('keys', 'Keys in the store.', ({ keys }) => keys),
   gauge('sessions', 'Open client sessions.', ({ sessions }) => sessions),

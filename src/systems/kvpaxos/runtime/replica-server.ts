@@ -41,6 +41,7 @@ import { handleStatusQuery, statusOf } from './status.ts';
 import type { Logger } from './logger.ts';
 import { Timers } from './timers.ts';
 import { StartupProbe } from './startup-probe.ts';
+import { ReplayError } from '../replica/replay-guard.ts';
 
 export interface ServerOptions {
   readonly rules: Rules;
@@ -113,11 +114,11 @@ export class ReplicaServer {
     this.#config = config;
     this.#options = options;
     this.#log = tell;
-    this.#clusterLogger = new ClusterLogger(tell);
     const ids = config.replicas.map(({ id }) => replicaId(id));
     const settings: Settings = { ...LIVE_SETTINGS, ...config.settings };
     this.#replica = newReplica(replicaId(config.replica), ids, rules, settings);
     this.#replica.isWatched = false;
+    this.#clusterLogger = new ClusterLogger(tell, this.#replica);
     this.#service = new ReplicaService(this.#replica, randomRequestIdBase(), {
       nowMs,
       perform: (effect) => this.#perform(effect),
@@ -227,6 +228,8 @@ export class ReplicaServer {
       namesAfter,
       mayBeRestored: true,
     });
+    // Replaying the log may have stopped the replica, and a timer would keep its process alive.
+    if (this.#hasEnded) return;
     useDenseMaps(this.#replica);
     this.#checkpointer.start();
   }
@@ -295,10 +298,14 @@ export class ReplicaServer {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
       callService();
-      this.#clusterLogger.logLeader(this.#replica);
+      this.#clusterLogger.logChanges(this.#replica);
       if (this.#replica.reads.length > 0) this.#flushSoon();
     } catch (error) {
-      this.#end({ kind: 'crashed', error });
+      this.#end(
+        error instanceof ReplayError
+          ? { kind: 'settings', reason: error.message }
+          : { kind: 'crashed', error },
+      );
     }
   }
 

@@ -47,6 +47,8 @@ export function describeStopReason(stopReason: ReplicaStopReason, replica: numbe
       const { voter } = stopReason;
       return `replica ${String(replica)} stopped because its data directory was restored to bootstrap this cluster, but replica ${String(voter)} is already a voter. Only one directory can bootstrap a cluster. Choose which of the two to keep, and start the other replica with an empty directory so that it copies the data from its peers.`;
     }
+    case 'settings':
+      return `replica ${String(replica)} stopped because ${stopReason.reason}.`;
     case 'crashed': {
       const { error } = stopReason;
       if (error instanceof ClockError) return `replica ${String(replica)}: ${error.message}`;

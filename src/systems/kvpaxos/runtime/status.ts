@@ -8,11 +8,13 @@ import { isVoter } from '../protocol/configuration.ts';
 import type { QueryText } from '../protocol/queries.ts';
 import type { Settings } from '../protocol/settings.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
-import type { Replica } from '../replica/replica.ts';
+import type { Replica, StateComparison } from '../replica/replica.ts';
 import type { StorageStatus } from './capacity.ts';
 import type { ReplicaConfig } from './config.ts';
 import type { Counters } from './counters.ts';
 import { formatKeyedEndpoint } from './keys.ts';
+import type { ClusterSettings } from '../protocol/cluster-settings.ts';
+import { differingSettings } from '../protocol/cluster-settings.ts';
 
 type StatusQuery = 'hello' | 'status' | 'heard' | 'votes';
 
@@ -70,6 +72,13 @@ export interface ReplicaStatus {
   readonly sessions: number;
   /** The size of the data and the room for it. Omitted by versions up to 0.2.0. */
   readonly storage?: StorageStatus;
+  /**
+   * The values in the replica's file that differ from `configuration.settings`, which are in effect.
+   * Omitted by versions up to 0.3.0.
+   */
+  readonly pendingSettings?: Partial<ClusterSettings>;
+  /** The latest comparison of this follower's state with the leader's. Omitted if there is none. */
+  readonly comparison?: StateComparison;
   /** Network counters since the replica started. */
   readonly counters: Readonly<Counters>;
   /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
@@ -105,14 +114,20 @@ export interface StatusContext {
   readonly upMs: number;
 }
 
-function buildHello({ config, format, replica: { settings } }: StatusContext): HelloResponse {
+function buildHello({
+  config,
+  format,
+  replica: { clusterSettings, requestedSettings },
+}: StatusContext): HelloResponse {
   const { cluster, replica, replicas } = config;
   const endpoints = replicas.map(({ id, client, key }) => ({
     id,
     client: formatKeyedEndpoint(client, key),
   }));
   const formats = { format: clientFormat(format), logFormat: format };
-  const { sessionTtlMs, pipelineMax } = settings;
+  // A requested value may take effect while the client stays connected.
+  const sessionTtlMs = Math.min(clusterSettings.sessionTtlMs, requestedSettings.sessionTtlMs);
+  const pipelineMax = Math.min(clusterSettings.pipelineMax, requestedSettings.pipelineMax);
   return {
     cluster,
     replica,
@@ -143,6 +158,8 @@ export function statusOf({
   upMs,
 }: StatusContext): ReplicaStatus {
   const { id, life, configuration, log, acceptor, store, sessions, role, leader } = replica;
+  const { clusterSettings, requestedSettings, comparison } = replica;
+  const pending = differingSettings(clusterSettings, requestedSettings);
   const droppedByPeers = [...dropped.peers.values()].reduce((sum, count) => sum + count, 0);
   return {
     replica: id,
@@ -159,6 +176,8 @@ export function statusOf({
     keys: store.values.size,
     sessions: sessions.sessions.size,
     storage,
+    pendingSettings: Object.fromEntries(pending.map((name) => [name, requestedSettings[name]])),
+    ...(comparison !== null && { comparison }),
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),
     marks: Object.fromEntries(marks),

@@ -14,5 +14,7 @@ export type ReplicaStopReason =
    * a voter in that cluster.
    */
   | { readonly kind: 'second-beginning'; readonly voter: number }
+  /** The configured settings would drop a write from a log that does not record its settings. */
+  | { readonly kind: 'settings'; readonly reason: string }
   /** The replica's code or a socket threw an error. */
   | { readonly kind: 'crashed'; readonly error: unknown };

@@ -94,7 +94,9 @@ const settings = z
       'Size of the store in bytes above which writes that add data are refused. Default: as much as the heap and the disk can hold.',
     ),
   })
-  .describe('Protocol settings, which must be the same on every replica.');
+  .describe(
+    'Protocol settings. One that affects results or safety changes once every voter has the same value.',
+  );
 
 const addressSchema = z.strictObject({
   id: replica('Permanent ID of the replica.'),

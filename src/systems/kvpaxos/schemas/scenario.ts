@@ -63,7 +63,7 @@ const clusterSchema = z.strictObject({
     )
     .describe("How much faster than real time each replica's clock runs, in thousandths."),
   software: z
-    .exactOptional(z.literal([1, 2, 3]))
+    .exactOptional(z.literal([1, 2, 3, 4]))
     .describe('The newest wire and disk format that the replicas support at the start of the run.'),
   clockOffsetsMs: z
     .exactOptional(

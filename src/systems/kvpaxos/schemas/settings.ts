@@ -80,4 +80,3 @@ export const settingsSchema = z.strictObject({
       'Confirm reads that arrive together with a single heartbeat round, as the live host always does.',
     ),
 });
-

@@ -19,7 +19,7 @@ const configuration = z
     voters: z.array(z.looseObject({ replica: count('Replica ID.'), life })),
     phase1: count('Number of promises required before proposing.'),
     phase2: count('Number of acceptances required to choose a value.'),
-    format: z.literal([1, 2, 3]),
+    format: z.literal([1, 2, 3, 4]),
   })
   .meta({ id: 'configuration', description: 'The voters and quorum sizes.' });
 const command = z

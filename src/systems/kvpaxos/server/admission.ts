@@ -40,7 +40,7 @@ export class AdmissionQueue {
    */
   #needsProposal(message: ClientMessage): boolean {
     if (message.kind !== 'read') return message.kind !== 'change';
-    return message.mode !== 'stale' && this.#replica.settings.reads === 'log';
+    return message.mode !== 'stale' && this.#replica.clusterSettings.reads === 'log';
   }
 
   /**

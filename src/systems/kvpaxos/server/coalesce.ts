@@ -14,13 +14,13 @@ export function isSupersededBy(first: PeerMessage, second: PeerMessage): boolean
   // Only the latest catch-up request is needed.
   if (first.kind === 'catch-up') return second.kind === 'catch-up';
   // Only the latest heartbeat round is needed, because it also confirms the reads of earlier
-  // rounds.
+  // rounds. A state digest is rare, so it is never dropped.
   if (first.kind !== 'heartbeat' || second.kind !== 'heartbeat') return false;
-  return sameBallot(first.ballot, second.ballot);
+  return first.state === undefined && sameBallot(first.ballot, second.ballot);
 }
 
 /** Whether two consecutive messages can be merged into one. */
-function canMerge(first: PeerMessage, second: PeerMessage): boolean {
+export function canMerge(first: PeerMessage, second: PeerMessage): boolean {
   if (first.kind === 'accept' && second.kind === 'accept') {
     const last = first.entries.at(-1)?.slot;
     const isNext = last !== undefined && second.entries[0]?.slot === nextSlot(last);

@@ -4,7 +4,7 @@ import type { FrozenIndex, IndexSlice } from '../kv/ordered-index.ts';
 import { positionOf, readSlice } from '../kv/ordered-index.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { PageRequest } from '../protocol/queries.ts';
-import type { Settings } from '../protocol/settings.ts';
+import type { LocalSettings } from '../protocol/cluster-settings.ts';
 
 /** The entry limit per page, which bounds how long a page blocks other requests. */
 const PAGE_ENTRIES_MAX = 1 << 14;
@@ -14,7 +14,7 @@ export function readViewPage(
   view: FrozenIndex,
   part: number,
   { range: { prefix = '', from = '', to }, withValues }: PageRequest,
-  settings: Settings,
+  settings: LocalSettings,
 ): IndexSlice {
   const start = Math.max(part, positionOf(view, from > prefix ? from : prefix));
   return readSlice(view, start, {

@@ -17,6 +17,7 @@ import type {
 } from '../protocol/queries.ts';
 import type { Replica } from '../replica/replica.ts';
 import { readViewPage } from './pages.ts';
+import { withoutSettings } from '../protocol/configuration.ts';
 
 type Respond = (response: OpenedView | ViewPage | ViewUnavailable | null) => void;
 
@@ -109,7 +110,7 @@ export class ViewServer {
       parts: endPosition(store.index),
       replica: id,
       slot: log.nextToApply,
-      configuration,
+      configuration: withoutSettings(configuration),
       round: highestRound,
       timeMs,
       ...(page === null ? {} : { page }),

@@ -260,7 +260,18 @@ const secondStart = defineReplicaFault(
 );
 
 const changedSettings = settingsSchema
-  .pick({ reads: true, leaseMs: true, snapshotEverySlots: true, keepSlots: true, chunkEntries: true, sessionTtlMs: true, sessionsMax: true, pipelineMax: true, pendingMax: true, valueUnitsMax: true })
+  .pick({
+    reads: true,
+    leaseMs: true,
+    snapshotEverySlots: true,
+    keepSlots: true,
+    chunkEntries: true,
+    sessionTtlMs: true,
+    sessionsMax: true,
+    pipelineMax: true,
+    pendingMax: true,
+    valueUnitsMax: true,
+  })
   .describe("The new values. The other settings in the replica's file stay as they are.");
 
 const changeSettings: FaultDescriptor<'change-settings'> = {

@@ -34,7 +34,19 @@ export const LOCK_STOLEN_DETAIL =
 
 /** The settings that a `change-settings` fault can change. */
 export type ChangedSettings = Partial<
-  Pick<Settings, 'reads' | 'leaseMs' | 'snapshotEverySlots' | 'keepSlots' | 'chunkEntries' | 'sessionTtlMs' | 'sessionsMax' | 'pipelineMax' | 'pendingMax' | 'valueUnitsMax'>
+  Pick<
+    Settings,
+    | 'reads'
+    | 'leaseMs'
+    | 'snapshotEverySlots'
+    | 'keepSlots'
+    | 'chunkEntries'
+    | 'sessionTtlMs'
+    | 'sessionsMax'
+    | 'pipelineMax'
+    | 'pendingMax'
+    | 'valueUnitsMax'
+  >
 >;
 
 declare module '../../../lab/faults/fault.ts' {

@@ -98,7 +98,9 @@ interface OnLinks extends Timed {
   readonly most?: number;
   readonly perMille: number;
 }
-interface Faults {
+// The kinds of faults are a list that grows.
+type LaterFaults = import('../../later-faults.ts').LaterFaults;
+interface Faults extends LaterFaults {
   readonly partition: {
     readonly shape: PartitionShape;
   } & Timed;

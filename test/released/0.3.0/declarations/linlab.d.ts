@@ -115,7 +115,9 @@ interface LinkFaultFields extends FaultTiming$1 {
   readonly most?: number;
   readonly perMille: number;
 }
-interface Faults {
+// The kinds of faults are a list that grows.
+type LaterFaults = import('../../later-faults.ts').LaterFaults;
+interface Faults extends LaterFaults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;

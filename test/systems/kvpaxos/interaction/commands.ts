@@ -84,13 +84,13 @@ export function startCluster([count, ...rest]: Tokens): ScriptedCluster {
     phase2 === undefined ? undefined : { phase1: Number(phase1), phase2: Number(phase2) };
   const software: Format = options.get('format') === '1' ? 1 : NEWEST_FORMAT;
   const ids = Array.from({ length: voters }, (_, id) => replicaId(id));
-  const first = firstConfiguration(ids, quorums, software);
+  const settings = settingsFrom(options);
+  const first = firstConfiguration(ids, quorums, software, settings);
   const spares = Number(options.get('spares') ?? 0);
   const actors = Array.from({ length: voters + spares }, (_, id) => {
     const contents = { records: initialRecords(replicaId(id)), snapshot: initialSnapshot(first) };
     return newActor(id, id < voters ? formattedDisk(contents, software) : blankDisk(), software);
   });
-  const settings = settingsFrom(options);
   const cluster = newScriptedCluster(settings, first, actors, options.get('timers') === 'shown');
   for (const actor of actors.slice(0, voters)) start(cluster, actor);
   cluster.output = [];

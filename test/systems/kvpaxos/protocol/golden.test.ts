@@ -4,16 +4,25 @@ import { describe, expect, test } from 'vitest';
 import type { Writer } from '../../../../src/base/bytes.ts';
 import { newWriter, copyWrittenBytes } from '../../../../src/base/bytes.ts';
 import { asOperation, asResult } from '../../../../src/systems/kvpaxos/kv/commit.ts';
-import { encodeMessage } from '../../../../src/systems/kvpaxos/protocol/codec/message.ts';
+import {
+  decodeMessage,
+  encodeMessage,
+} from '../../../../src/systems/kvpaxos/protocol/codec/message.ts';
 import { encodeRecord } from '../../../../src/systems/kvpaxos/protocol/codec/record.ts';
 import {
   encodeSnapshotChunk,
   encodeSnapshotHeader,
 } from '../../../../src/systems/kvpaxos/protocol/codec/snapshot.ts';
 import type { Format } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
-import { clientId, sessionAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import {
+  clientId,
+  replicaId,
+  sessionAt,
+  slotAt,
+} from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { Message } from '../../../../src/systems/kvpaxos/protocol/message.ts';
 import { SAMPLE_CHUNK, SAMPLE_HEADER, SAMPLE_MESSAGES, SAMPLE_RECORDS } from './samples.ts';
+import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 
 function hex(encode: (writer: Writer) => void): string {
   const writer = newWriter();
@@ -166,4 +175,31 @@ describe('format 2', () => {
       ]
     `);
   });
+});
+
+test('format 4 carries settings, lease durations and digests in its golden bytes', () => {
+  const { prepare, heartbeat, heard, decided } = SAMPLE_MESSAGES;
+  const configuration = firstConfiguration([replicaId(0)]);
+  const messages = [
+    prepare,
+    heartbeat,
+    heard,
+    { ...prepare, leaseMs: 240 },
+    { ...heartbeat, leaseMs: 240, state: { slot: slotAt(7), digest: -2 } },
+    { ...heard, requested: { ...configuration.settings, reads: 'lease' } },
+    { ...decided, commands: [{ kind: 'configure', configuration }] },
+  ] as Message[];
+  const encoded = messages.map((message) => hex((writer) => encodeMessage(writer, message, 4)));
+  expect(encoded.map((text) => decodeMessage(Buffer.from(text, 'hex')))).toEqual(messages);
+  expect(encoded).toMatchInlineSnapshot(`
+    [
+      "0400030100c80101ac020200",
+      "0405030109c7010000",
+      "040e03010109c7010200",
+      "0400030100c80101ac020201f001",
+      "0405030109c70101f0010107feffffff",
+      "040e03010109c70102010278328827e0d403904e40808004808040",
+      "0407c801ca010b0103000100000101040178328827e0d403904e40808004808040",
+    ]
+  `);
 });

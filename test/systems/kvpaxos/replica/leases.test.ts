@@ -22,7 +22,7 @@ import { fireTimer, replicaOf, smallCluster, startEmpty, isolate } from './small
 const [LEADER, RIVAL, VOTER] = [replicaId(0), replicaId(1), replicaId(2)];
 const VOTERS = [LEADER, RIVAL, VOTER];
 const SETTINGS = { ...DEFAULT_SETTINGS, reads: 'lease', leaseMs: 1000 } as const;
-const SNAPSHOT = initialSnapshot(firstConfiguration(VOTERS));
+const SNAPSHOT = initialSnapshot(firstConfiguration(VOTERS, undefined, undefined, SETTINGS));
 const UNUSED_DISK: DiskContents = {
   records: initialRecords(VOTER),
   snapshot: SNAPSHOT,
@@ -31,7 +31,13 @@ const UNUSED_DISK: DiskContents = {
 };
 
 const ballot = ballotAbove(0, LEADER);
-const HEARTBEAT: PeerMessage = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) };
+const HEARTBEAT: PeerMessage = {
+  kind: 'heartbeat',
+  ballot,
+  round: 1,
+  decidedUpTo: slotAt(0),
+  leaseMs: SETTINGS.leaseMs,
+};
 
 function accept(slot: number): PeerMessage {
   const entries = [{ slot: slotAt(slot), command: NO_OP }];

@@ -4,49 +4,22 @@
 import { expect, test } from 'vitest';
 import { ChosenRangeTracker } from '../../../../src/systems/kvpaxos/runtime/decisions.ts';
 import { decide } from '../../../../src/systems/kvpaxos/paxos/log.ts';
-import { liveRecords } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
 import { NO_OP } from '../../../../src/systems/kvpaxos/protocol/command.ts';
 import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { HELD_UNITS } from '../../../../src/systems/kvpaxos/protocol/limits.ts';
-import type { ChosenRange } from '../../../../src/systems/kvpaxos/protocol/record.ts';
-import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
-import { observeStart } from '../../../../src/systems/kvpaxos/replica/invariants.ts';
-import type { SmallCluster } from './small-cluster.ts';
 import {
   deliverAll,
-  feed,
   fireTimer,
   newWriter,
   replicaOf,
   smallCluster,
   isolate,
+  durableChosenRange,
+  restart,
 } from './small-cluster.ts';
 
 const UNITS = 1 << 20;
 const WRITES = 24;
-
-/** Returns the range of chosen slots that a host would save once all writes are durable. */
-function durableChosenRange(cluster: SmallCluster, replicaIndex: number): ChosenRange | null {
-  const tracker = new ChosenRangeTracker(replicaOf(cluster, replicaIndex));
-  tracker.advance();
-  return tracker.advance();
-}
-
-function restart(cluster: SmallCluster, replicaIndex: number): void {
-  const { id, peers, rules, settings, acceptor, snapshot, life } = replicaOf(cluster, replicaIndex);
-  const chosen = durableChosenRange(cluster, replicaIndex);
-  const identity = { kind: 'identity', replica: id, life, base: acceptor.base } as const;
-  const disk = {
-    records: [identity, ...liveRecords(acceptor)],
-    snapshot,
-    compactedTo: slotAt(0),
-    isDoubtful: false,
-    ...(chosen === null ? {} : { chosen }),
-  };
-  cluster.replicas[replicaIndex] = newReplica(id, peers, rules, settings);
-  observeStart(cluster.invariants, id);
-  feed(cluster, replicaIndex, { kind: 'start', disk, freshLife: 5 });
-}
 
 test('promise messages stay bounded after all replicas restart with large logs', () => {
   const cluster = smallCluster(3);

@@ -29,6 +29,10 @@ import type { CoveragePoint } from '../../../../src/systems/kvpaxos/replica/cove
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import { step } from '../../../../src/systems/kvpaxos/replica/step.ts';
+import type { Format } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
+import { liveRecords } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
+import type { ChosenRange } from '../../../../src/systems/kvpaxos/protocol/record.ts';
+import { ChosenRangeTracker } from '../../../../src/systems/kvpaxos/runtime/decisions.ts';
 
 export interface Envelope {
   readonly from: ReplicaId;
@@ -140,17 +144,60 @@ export function sendRequest(
 
 /** Starts or restarts a replica with an empty disk, as a new acceptor generation. */
 export function startEmpty(cluster: SmallCluster, replicaIndex: number, freshLife: number): void {
-  const { id, peers, rules, settings } = replicaOf(cluster, replicaIndex);
-  cluster.replicas[replicaIndex] = newReplica(id, peers, rules, settings);
+  const { id, peers, rules, settings, requestedSettings } = replicaOf(cluster, replicaIndex);
+  cluster.replicas[replicaIndex] = newReplica(id, peers, rules, {
+    ...settings,
+    ...requestedSettings,
+  });
   observeStart(cluster.invariants, id);
   const disk = { records: [], snapshot: null, compactedTo: slotAt(0), isDoubtful: false };
   feed(cluster, replicaIndex, { kind: 'start', disk, freshLife });
+}
+
+/** Returns the range of chosen slots that a host would save once all writes are durable. */
+export function durableChosenRange(
+  cluster: SmallCluster,
+  replicaIndex: number,
+): ChosenRange | null {
+  const tracker = new ChosenRangeTracker(replicaOf(cluster, replicaIndex));
+  tracker.advance();
+  return tracker.advance();
+}
+
+/** Restarts a replica from its disk, optionally with other settings in its file. */
+export function restart(
+  cluster: SmallCluster,
+  replicaIndex: number,
+  changed: Partial<Settings> = {},
+): void {
+  const { id, peers, rules, settings, requestedSettings, acceptor, snapshot, life } = replicaOf(
+    cluster,
+    replicaIndex,
+  );
+  const chosen = durableChosenRange(cluster, replicaIndex);
+  const identity = { kind: 'identity', replica: id, life, base: acceptor.base } as const;
+  const disk = {
+    records: [identity, ...liveRecords(acceptor)],
+    snapshot,
+    compactedTo: slotAt(0),
+    isDoubtful: false,
+    ...(chosen === null ? {} : { chosen }),
+  };
+  cluster.replicas[replicaIndex] = newReplica(id, peers, rules, {
+    ...settings,
+    ...requestedSettings,
+    ...changed,
+  });
+  observeStart(cluster.invariants, id);
+  feed(cluster, replicaIndex, { kind: 'start', disk, freshLife: 5 });
 }
 
 interface ClusterOptions {
   /** The number of non-voting members. Their IDs follow those of the voters. */
   readonly spares?: number;
   readonly settings?: Partial<Settings>;
+  /** The newest format that the replicas support. */
+  readonly format?: Format;
   readonly namesAfter?: number;
 }
 
@@ -163,7 +210,10 @@ function startVoter(
   voters: number,
   options: ClusterOptions,
 ): void {
-  const snapshot = initialSnapshot(firstConfiguration(replicaIds(voters)));
+  const settings = { ...DEFAULT_SETTINGS, ...options.settings };
+  const snapshot = initialSnapshot(
+    firstConfiguration(replicaIds(voters), undefined, options.format, settings),
+  );
   const records = initialRecords(id);
   const disk = { records, snapshot, compactedTo: slotAt(0), isDoubtful: false };
   const { namesAfter } = options;
@@ -176,7 +226,9 @@ export function smallCluster(voters: number, options: ClusterOptions = {}): Smal
   const allReplicas = replicaIds(voters + (options.spares ?? 0));
   const settings = { ...DEFAULT_SETTINGS, ...options.settings };
   const cluster: SmallCluster = {
-    replicas: allReplicas.map((id) => newReplica(id, allReplicas, CORRECT_RULES, settings)),
+    replicas: allReplicas.map((id) =>
+      newReplica(id, allReplicas, CORRECT_RULES, settings, options.format),
+    ),
     invariants: newInvariants(allReplicas.length),
     inFlight: [],
     route: deliverAll,

@@ -26,7 +26,7 @@ import { step } from '../../../../src/systems/kvpaxos/replica/step.ts';
 import { encodeWriteToBytes } from '../../../../src/systems/kvpaxos/storage/write.ts';
 
 const IDS = [0, 1, 2].map(replicaId);
-const CONFIGURATION = firstConfiguration(IDS);
+const CONFIGURATION = firstConfiguration(IDS, undefined, undefined, LIVE_SETTINGS);
 
 export class InMemoryReplica {
   readonly replica: Replica;

@@ -1,11 +1,14 @@
 // Encodes and decodes cluster configurations and change requests.
 
-import { unreachable } from '../../../../base/assert.ts';
+import { assert, unreachable } from '../../../../base/assert.ts';
 import type { Reader, Writer } from '../../../../base/bytes.ts';
-import { readInt, writeInt, writeU8 } from '../../../../base/bytes.ts';
+import { readInt, readWide, writeInt, writeU8, writeWide } from '../../../../base/bytes.ts';
 import type { Change, Configuration, Member } from '../configuration.ts';
 import { readFormat } from './envelope.ts';
 import { readFlag, readList, readReplica, writeList } from './fields.ts';
+import type { ClusterSettings } from '../cluster-settings.ts';
+import { NUMERIC_CLUSTER_SETTINGS } from '../cluster-settings.ts';
+import { SETTINGS_FORMAT } from '../configuration.ts';
 
 const CHANGE_KINDS = ['add', 'remove', 'replace', 'set', 'quorums', 'transfer'] as const;
 
@@ -28,22 +31,40 @@ function readMember(reader: Reader): Member {
   return { replica: readReplica(reader), life: readInt(reader) };
 }
 
+const READS = ['log', 'index', 'lease'] as const;
+
+export function writeSettings(writer: Writer, settings: ClusterSettings): void {
+  writeU8(writer, READS.indexOf(settings.reads));
+  for (const name of NUMERIC_CLUSTER_SETTINGS) writeWide(writer, settings[name]);
+}
+
+export function readSettings(reader: Reader): ClusterSettings {
+  const reads = READS[readFlag(reader, READS.length, 'read method')];
+  const numbers = NUMERIC_CLUSTER_SETTINGS.map((name) => [name, readWide(reader)]);
+  return { reads, ...Object.fromEntries(numbers) } as ClusterSettings;
+}
+
 export function writeConfiguration(writer: Writer, configuration: Configuration): void {
   writeInt(writer, configuration.number);
   writeList(writer, configuration.voters, writeMember);
   writeInt(writer, configuration.phase1);
   writeInt(writer, configuration.phase2);
   writeU8(writer, configuration.format);
+  if (configuration.format < SETTINGS_FORMAT) return;
+  assert(configuration.settings !== undefined, 'a configuration of format 4 must have settings');
+  writeSettings(writer, configuration.settings);
 }
 
 export function readConfiguration(reader: Reader): Configuration {
-  return {
+  const configuration = {
     number: readInt(reader),
     voters: readList(reader, 2, readMember),
     phase1: readInt(reader),
     phase2: readInt(reader),
     format: readFormat(reader),
   };
+  if (configuration.format < SETTINGS_FORMAT) return configuration;
+  return { ...configuration, settings: readSettings(reader) };
 }
 
 export function writeChange(writer: Writer, change: Change): void {

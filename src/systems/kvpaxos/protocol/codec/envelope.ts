@@ -1,6 +1,6 @@
 // The envelope of every encoded value: a leading format byte and no trailing bytes. Format 1 uses
-// fixed-width integers and later formats use variable-length integers. The encodings are otherwise
-// identical.
+// fixed-width integers and later formats use variable-length integers. Format 4 appends fields to
+// some messages.
 
 import type { Reader, Writer } from '../../../../base/bytes.ts';
 import { DecodeError, expectEnd, newReader, readU8, writeU8 } from '../../../../base/bytes.ts';
@@ -31,10 +31,11 @@ export function readFormat(reader: Reader): Format {
 }
 
 /** Decodes a buffer that contains exactly one value. */
-export function decodeValue<T>(bytes: Uint8Array, read: (reader: Reader) => T): T {
+export function decodeValue<T>(bytes: Uint8Array, read: (reader: Reader, format: Format) => T): T {
   const reader = newReader(bytes);
-  reader.isCompact = readFormat(reader) > 1;
-  const value = read(reader);
+  const format = readFormat(reader);
+  reader.isCompact = format > 1;
+  const value = read(reader, format);
   expectEnd(reader);
   return value;
 }

@@ -23,16 +23,16 @@ export function encodeMessage(writer: Writer, message: Message, format: Format):
   const codec = CODECS[message.kind] as BodyCodec<Message>;
   beginValue(writer, format);
   writeU8(writer, codec.code);
-  codec.write(writer, message);
+  codec.write(writer, message, format);
   endValue(writer);
 }
 
-function readMessage(reader: Reader): Message {
+function readMessage(reader: Reader, format: Format): Message {
   const at = reader.offset;
   const code = readU8(reader);
   const codec = CODECS_BY_CODE.get(code);
   if (codec === undefined) throw new DecodeError(`unknown message type ${String(code)}`, at);
-  return codec.read(reader);
+  return codec.read(reader, format);
 }
 
 /** Decodes one whole message. Throws DecodeError with the offset of the first bad byte. */

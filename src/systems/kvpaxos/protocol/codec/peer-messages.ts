@@ -1,6 +1,6 @@
 // Encodes and decodes the messages between replicas.
 
-import type { Reader } from '../../../../base/bytes.ts';
+import type { Reader, Writer } from '../../../../base/bytes.ts';
 import {
   DecodeError,
   readInt,
@@ -11,8 +11,8 @@ import {
   writeWide,
 } from '../../../../base/bytes.ts';
 import type { Format } from '../configuration.ts';
-import { NEWEST_FORMAT } from '../configuration.ts';
-import type { PeerMessage } from '../message.ts';
+import { NEWEST_FORMAT, SETTINGS_FORMAT } from '../configuration.ts';
+import type { PeerMessage, StateDigest } from '../message.ts';
 import type { BodyCodecs } from './body.ts';
 import {
   readCommand,
@@ -34,6 +34,7 @@ import {
   writeNullable,
 } from './fields.ts';
 import { readChunk, readHeader, writeChunk, writeHeader } from './snapshot.ts';
+import { readSettings, writeSettings } from './configuration.ts';
 
 /**
  * Reads the newest format that a peer supports, capped at `NEWEST_FORMAT`. Newer software can also
@@ -46,6 +47,37 @@ function readSupportedFormat(reader: Reader): Format {
   return format < NEWEST_FORMAT ? (format as Format) : NEWEST_FORMAT;
 }
 
+/** Writes an optional field that only format 4 and later formats carry. */
+function writeOptional<T>(
+  writer: Writer,
+  format: Format,
+  value: T | undefined,
+  write: (writer: Writer, value: T) => void,
+): void {
+  if (format >= SETTINGS_FORMAT) writeNullable(writer, value ?? null, write);
+}
+
+/** Returns an object with the optional field `name`, or null if the message does not have it. */
+function readOptional<Name extends string, T>(
+  reader: Reader,
+  format: Format,
+  name: Name,
+  read: (reader: Reader) => T,
+): Record<Name, T> | null {
+  const value = format >= SETTINGS_FORMAT ? readNullable(reader, read) : null;
+  return value === null ? null : ({ [name]: value } as Record<Name, T>);
+}
+
+function writeState(writer: Writer, { slot, digest }: StateDigest): void {
+  writeWide(writer, slot);
+  writeDigest(writer, digest);
+}
+
+const readState = (reader: Reader): StateDigest => ({
+  slot: readSlot(reader),
+  digest: readDigest(reader),
+});
+
 type ElectionKind = 'canvass' | 'support' | 'prepare' | 'promise' | 'nack' | 'transfer';
 type LogKind = 'accept' | 'accepted' | 'heartbeat' | 'heard' | 'catch-up' | 'decided';
 type MessageOfKind<Kind> = Extract<PeerMessage, { readonly kind: Kind }>;
@@ -53,18 +85,20 @@ type MessageOfKind<Kind> = Extract<PeerMessage, { readonly kind: Kind }>;
 const ELECTION_CODECS: BodyCodecs<MessageOfKind<ElectionKind>> = {
   prepare: {
     code: 0,
-    write(writer, message) {
+    write(writer, message, format) {
       writeBallot(writer, message.ballot);
       writeInt(writer, message.configuration);
       writeWide(writer, message.fromSlot);
       writeNullable(writer, message.revokes, writeBallot);
+      writeOptional(writer, format, message.leaseMs, writeWide);
     },
-    read: (reader) => ({
+    read: (reader, format) => ({
       kind: 'prepare',
       ballot: readBallot(reader),
       configuration: readInt(reader),
       fromSlot: readSlot(reader),
       revokes: readNullable(reader, readBallot),
+      ...readOptional(reader, format, 'leaseMs', readWide),
     }),
   },
   promise: {
@@ -150,34 +184,40 @@ const LOG_CODECS: BodyCodecs<MessageOfKind<LogKind>> = {
   },
   heartbeat: {
     code: 5,
-    write(writer, message) {
+    write(writer, message, format) {
       writeBallot(writer, message.ballot);
       writeWide(writer, message.round);
       writeWide(writer, message.decidedUpTo);
+      writeOptional(writer, format, message.leaseMs, writeWide);
+      writeOptional(writer, format, message.state, writeState);
     },
-    read: (reader) => ({
+    read: (reader, format) => ({
       kind: 'heartbeat',
       ballot: readBallot(reader),
       round: readWide(reader),
       decidedUpTo: readSlot(reader),
+      ...readOptional(reader, format, 'leaseMs', readWide),
+      ...readOptional(reader, format, 'state', readState),
     }),
   },
   heard: {
     code: 14,
-    write(writer, message) {
+    write(writer, message, format) {
       writeBallot(writer, message.ballot);
       writeInt(writer, message.life);
       writeWide(writer, message.round);
       writeWide(writer, message.decidedUpTo);
       writeU8(writer, message.software);
+      writeOptional(writer, format, message.requested, writeSettings);
     },
-    read: (reader) => ({
+    read: (reader, format) => ({
       kind: 'heard',
       ballot: readBallot(reader),
       life: readInt(reader),
       round: readWide(reader),
       decidedUpTo: readSlot(reader),
       software: readSupportedFormat(reader),
+      ...readOptional(reader, format, 'requested', readSettings),
     }),
   },
   'catch-up': {

@@ -36,6 +36,8 @@ export class Audit {
     if (input?.kind === 'start') {
       return auditBackup(replica.id, input.disk) ?? auditIncompleteSnapshot(replica, input.disk);
     }
+    if (replica.comparison?.matches === false)
+      return { id: 'same-state', detail: "reports that its state differs from the leader's" };
     const violation =
       input === null
         ? null

@@ -30,7 +30,8 @@ function counts({ acceptor, store, log }: Replica): readonly Count[] {
 function bounds(replica: Replica): readonly Count[] {
   const { settings, role, log, acceptor, pendingSnapshot, snapshot } = replica;
   const { sessions } = replica.sessions;
-  const { pendingMax, sessionsMax, snapshotEverySlots } = settings;
+  const { pendingMax, snapshotEverySlots } = settings;
+  const { sessionsMax } = replica.clusterSettings;
   // The session limit does not apply if no session can be evicted safely.
   const mayEvict = replica.rules.sessionToEvict(replica.sessions, replica.id) !== null;
   const leaderQueueLimit = role.kind === 'leader' ? pendingMax : 0;

@@ -45,12 +45,17 @@ const describeRequest = ({ request, client }: Pick<RequestMessage, 'request' | '
   `request ${String(request)} of client ${String(client)}`;
 
 function onRequest(
-  { settings, role }: Replica,
+  { clusterSettings, role }: Replica,
   message: RequestMessage,
   effects: readonly Effect[],
 ): InvariantResult {
-  const isRejected = hasReply(effects, 'refused');
-  if (isRejected !== isTooLong(message.operation, settings)) {
+  const isOversized = isTooLong(message.operation, clusterSettings);
+  const isRejected =
+    hasReply(effects, 'refused') || (isOversized && hasReply(effects, 'unchanged'));
+  const isRetry = effects.some(
+    (effect) => effect.kind === 'mark' && effect.mark === 'duplicate-answered',
+  );
+  if (isRejected !== isOversized && !isRetry) {
     const detail = isRejected
       ? `rejects ${describeRequest(message)} although it is within the size limits`
       : `does not reject ${describeRequest(message)} although it exceeds the size limits`;
@@ -69,7 +74,7 @@ function onRead(
   read: MessageOf<'read'>,
   effects: readonly Effect[],
 ): InvariantResult {
-  if (read.mode !== 'here' || replica.settings.reads === 'log') return null;
+  if (read.mode !== 'here' || replica.clusterSettings.reads === 'log') return null;
   if (!hasReply(effects, 'redirect') || !isServing(replica, true) || leaderHint(replica) === null)
     return null;
   return {

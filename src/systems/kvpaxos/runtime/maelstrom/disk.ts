@@ -14,6 +14,7 @@ import {
 } from '../../storage/simulated.ts';
 import { formatFiles, openFiles } from '../files/files.ts';
 import { isEmptyDirectory } from '../empty-directory.ts';
+import { LIVE_SETTINGS } from '../config.ts';
 
 interface OpenDisk {
   readonly disk: Disk;
@@ -31,7 +32,7 @@ function initialContents(replica: number, size: number): InitialDiskContents {
   const voters = Array.from({ length: size }, (_, id) => replicaId(id));
   return {
     records: initialRecords(replicaId(replica)),
-    snapshot: initialSnapshot(firstConfiguration(voters)),
+    snapshot: initialSnapshot(firstConfiguration(voters, undefined, undefined, LIVE_SETTINGS)),
   };
 }
 

@@ -4,30 +4,34 @@ import { replicaId } from '../../protocol/ids.ts';
 import type { ClientMessage, PeerMessage } from '../../protocol/message.ts';
 import type { Effect } from '../../replica/io.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { coalesceMessages } from '../../server/coalesce.ts';
+import { canMerge, coalesceMessages } from '../../server/coalesce.ts';
 import { isServiceQuery, ReplicaService } from '../../server/service.ts';
 import { FIRST_QUERY_ID } from '../library-ids.ts';
 import type { ScheduledAction } from '../world/action.ts';
 
-/** Coalesces the messages to each peer, and sends them in place of the last of them. */
+type SendEffect = Effect & { readonly kind: 'send' };
+
+/**
+ * Coalesces each run of messages to a peer, and sends the result in place of the run's last message.
+ * Other messages stay in place, because invariants take the order of sends as the order of votes.
+ */
 function coalesceSends(effects: Effect[]): Effect[] {
-  const byPeer = new Map<number, { readonly messages: PeerMessage[]; last: Effect }>();
-  let [hasSeveral, hasTransfer] = [false, false];
+  const openRuns: ({ readonly messages: PeerMessage[]; last: SendEffect } | undefined)[] = [];
+  let merged: Map<Effect, readonly PeerMessage[]> | undefined;
   for (const effect of effects) {
     if (effect.kind !== 'send') continue;
-    const messages = byPeer.get(effect.to)?.messages ?? [];
-    if (messages.push(effect.message) > 1) hasSeveral = true;
-    if (effect.message.kind === 'transfer') hasTransfer = true;
-    byPeer.set(effect.to, { messages, last: effect });
+    const run = openRuns[effect.to];
+    if (run !== undefined && canMerge(run.last.message, effect.message)) {
+      run.messages.push(effect.message);
+      (merged ??= new Map()).set(run.last, []).set(effect, run.messages);
+      run.last = effect;
+    } else openRuns[effect.to] = { messages: [effect.message], last: effect };
   }
-  // An invariant checks that a leadership transfer is sent before it is confirmed.
-  if (!hasSeveral || hasTransfer) return effects;
+  if (merged === undefined) return effects;
   return effects.flatMap((effect): Effect[] => {
-    if (effect.kind !== 'send') return [effect];
-    const { messages = [], last } = byPeer.get(effect.to) ?? {};
-    return effect === last
-      ? coalesceMessages(messages).map((message) => ({ ...effect, message }))
-      : [];
+    const messages = merged.get(effect);
+    if (effect.kind !== 'send' || messages === undefined) return [effect];
+    return coalesceMessages(messages).map((message) => ({ ...effect, message }));
   });
 }
 

@@ -16,6 +16,7 @@ import type { WorldEvent } from './event.ts';
 import type { HeapEntry } from '../../../../base/heap.ts';
 import type { Endpoint } from './network.ts';
 import type { ChangedSettings } from '../faults.ts';
+import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 
 /** Synced data that a replica has lost and that has not been repaired yet. */
 export type DataLoss =
@@ -98,7 +99,8 @@ export interface Node {
 /** Returns the configuration in which a scenario's cluster starts. */
 export function initialConfiguration({ replicas, cluster }: Scenario): Configuration {
   const voters = Array.from({ length: replicas }, (_, id) => replicaId(id));
-  return firstConfiguration(voters, cluster?.quorums, cluster?.software ?? NEWEST_FORMAT);
+  const settings = { ...DEFAULT_SETTINGS, ...cluster?.settings };
+  return firstConfiguration(voters, cluster?.quorums, cluster?.software, settings);
 }
 
 export function newNode(id: number, scenario: Scenario): Node {

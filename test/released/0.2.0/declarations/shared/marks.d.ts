@@ -8,7 +8,8 @@ interface Member {
   readonly replica: ReplicaId;
   readonly life: number;
 }
-type Format = 1 | 2 | 3;
+// The formats are a list that grows.
+type Format = import('linlab').Format;
 interface Configuration {
   readonly number: number;
   readonly voters: readonly Member[];

@@ -63,6 +63,7 @@ function createReplicaAction(input: Input): ScheduledAction {
     input,
     clockMs: 0,
     software: 2,
+    changedSettings: null,
     frame: null,
     payloadHash: 0,
     checkpoint: false,

@@ -16,6 +16,7 @@ import type { Slot } from '../../../protocol/ids.ts';
 import { slotAt } from '../../../protocol/ids.ts';
 import type { Accepted } from '../../../protocol/message.ts';
 import type { CorrectVariant } from './correct-variant.ts';
+import { sameSettings } from '../../../protocol/cluster-settings.ts';
 
 function sortByBallotDescending(accepted: readonly Accepted[]): Accepted[] {
   return [...accepted].sort((left, right) => compareBallots(right.ballot, left.ballot));
@@ -278,7 +279,12 @@ export const PAXOS_VARIANTS: readonly CorrectVariant[] = [
     description:
       'a leader continues under a new configuration with the same voters if the old and new quorums intersect: another phase 1 would reveal no other chosen command',
     rules: {
-      endsReign: (current, next, isApplied) => !(isApplied && quorumsIntersect(current, next)),
+      endsReign: (current, next, isApplied) =>
+        !(
+          isApplied &&
+          quorumsIntersect(current, next) &&
+          sameSettings(current.settings, next.settings)
+        ),
     },
   },
   {
