@@ -8,85 +8,84 @@ import { drainMicrotasks } from '../event-loop.ts';
 import type { RequestFault } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
 import { outsideSimulation } from '../world.ts';
-import type { Host, Message, Origin } from './host.ts';
-import { refusal } from './host.ts';
+import type { Exchange, SentRequest } from './exchange.ts';
+import { isScheduled, scheduleTimeout } from './exchange.ts';
+import type { Host, Origin } from './host.ts';
+import { isTest } from './host.ts';
+import { Lane } from './lane.ts';
 import { Link } from './link.ts';
 import type { ServerSettings } from './options.ts';
+import { Outbox } from './outbox.ts';
 import type { Codec, Monitor, Received, Request, Response, Session } from './protocols/protocol.ts';
-import { UnsupportedError } from './protocols/protocol.ts';
 import { Reader } from './protocols/reader.ts';
 import { Tap } from './tap.ts';
+import { TransactionOwner } from './transaction.ts';
 
 export interface ConnectionContext {
   readonly host: Host;
   readonly settings: ServerSettings;
   readonly monitor: Monitor | null;
-  /** Signals that the server received or answered a request. */
-  noteActivity(): void;
+  readonly limits: Set<string>;
+  readonly otherRequests: number;
+  /** Whether a notification that arrives now may have been caused by a scheduled request. */
+  readonly expectsNotifications: boolean;
+  /** Signals that the server received a request, or answered it. */
+  noteActivity(request?: Request, response?: Response): void;
+  /** Resolves once the request that `origin` is about to cancel has reached the server. */
+  prepareCancel(sessionId: number, origin: Origin): Promise<void>;
+  /** Ends the race because of an error from the codec. */
+  refuse(error: unknown): void;
 }
 
-interface Exchange {
-  readonly request: Received<Request>;
-  readonly origin: Origin;
-  readonly notes: string[];
-}
-
-/** Runs the tasks of one direction in order. Each task calls `next` when it has finished. */
-class Lane {
-  readonly #tasks: ((next: () => void) => void)[] = [];
-
-  get isEmpty(): boolean {
-    return this.#tasks.length === 0;
-  }
-
-  add(task: (next: () => void) => void): void {
-    if (this.#tasks.push(task) === 1) this.#start();
-  }
-
-  #start(): void {
-    this.#tasks[0]?.(() => {
-      this.#tasks.shift();
-      this.#start();
-    });
-  }
-}
+type Reply = Received<Response>;
 
 /** A socket's prepared statements outlive a race, and not every server can list them. */
 const codecs = new WeakMap<Socket, Codec>();
 
+/** A connection counts as shared in the run in which other code used it, and in the next one. */
+const SHARED_RUNS = 2;
+
 export class Connection {
-  session: Session | null = null;
+  /** Null if the server does not name it, and undefined until it has been asked. */
+  session: Session | null | undefined;
   /** The request that the server has not answered yet. */
-  sent: (Exchange & { readonly sinceMs: number; isBlocked: boolean }) | null = null;
+  sent: SentRequest | null = null;
   /** The origin of the latest request. */
   origin: Origin;
   isClosed = false;
   isRestored = false;
   /** Whether the client has yet to send the next message of the handshake. */
   isOpening = false;
-  /** Delivers a response that the fault `unanswered` holds back. */
-  release: (() => void) | null = null;
   readonly socket: Socket;
+  readonly outbox: Outbox;
+  readonly transaction = new TransactionOwner();
   readonly #context: ConnectionContext;
   readonly #codec: Codec;
   readonly #tap: Tap;
   readonly #link: Link;
   readonly #reader = new Reader();
   readonly #requests = new Lane();
-  readonly #responses = new Lane();
-  readonly #withdrawals = new Set<() => void>();
+  readonly #unanswered = new Set<Exchange>();
   /** The requests that wait behind a blocked one when the race ends are sent by `restore`. */
   readonly #unsent = new Set<Buffer>();
   #isExecuting = false;
+  #isRestoring = false;
+  #finishWriting: (() => void) | null = null;
   #cancelTimeout: (() => void) | null = null;
-  /** Whether the connection was already in a transaction when it was intercepted. */
-  #hasOuterTransaction = false;
+  #sharedRuns = 0;
+  /** Makes a blocking command time out. It is set only while the server has that command without its timeout. */
+  endBlocking: (() => Promise<unknown>) | null = null;
+  /** The notifications that arrived behind a response that has not been passed on yet. */
+  readonly #laterNotifications: (() => void)[] = [];
 
-  constructor(socket: Socket, context: ConnectionContext) {
+  /** `isNew` tells whether nothing has been sent yet, so that no response can be outstanding. */
+  constructor(socket: Socket, context: ConnectionContext, origin: Origin, isNew: boolean) {
+    const { protocol } = context.settings;
     this.socket = socket;
     this.#context = context;
-    this.origin = context.host.captureOrigin();
-    this.#codec = codecs.get(socket) ?? context.settings.protocol.createCodec();
+    this.outbox = new Outbox(context.host, context.settings);
+    this.origin = origin;
+    this.#codec = codecs.get(socket) ?? protocol.createCodec(context.settings.url);
     codecs.set(socket, this.#codec);
     this.#link = new Link(
       this.#codec,
@@ -94,125 +93,187 @@ export class Connection {
       (message) => this.#notify(message),
     );
     this.#tap = new Tap(socket, {
-      onData: (chunk) => this.#guard(() => this.#receive(chunk)),
-      onEnd: (finish) => this.#requests.add((next) => (finish(), next())),
+      onData: (chunk) => this.#guard(this.origin, () => this.#receive(chunk)),
+      onEnd: (finish) => {
+        this.#finishWriting = () => ((this.#finishWriting = null), finish());
+        this.#requests.add((next) => (this.#finishWriting?.(), next()));
+      },
       onEvent: (name, emit) => {
         if (name === 'close') this.#close();
         return name === 'close' || name === 'error' || name === 'end'
-          ? (this.#inApplication(emit) ?? true)
+          ? (this.outbox.inApplication(emit, this.origin) ?? true)
           : emit();
       },
     });
+    const { marker } = protocol;
+    if (isNew || marker === undefined) return;
+    void this.#link.exclusively(async () => {
+      await this.#link.synchronize(marker, this.#tap.deliver);
+      if (this.#unanswered.size === 0) await this.#identify(null);
+    });
+  }
+
+  /** Whether the test waits for a response on this connection. */
+  get isAwaited(): boolean {
+    return [...this.#unanswered].some(({ origin }) => origin.party !== 'other');
   }
 
   /** Whether work is in progress that finishes without the scheduler's help. */
   get isBusy(): boolean {
-    if (this.isClosed) return false;
-    return this.socket.destroyed || this.isOpening || (this.#isExecuting && this.sent === null);
+    return !this.isClosed && (this.socket.destroyed || this.isOpening);
   }
 
-  get isInTransaction(): boolean {
-    return !this.isClosed && !this.#hasOuterTransaction && Boolean(this.#codec.rollback?.());
+  hasRequestOf(owner: string): boolean {
+    return [...this.#unanswered].some(
+      ({ origin, request }) => origin.owner === owner && request.kind === 'scheduled',
+    );
   }
 
-  /** Takes bytes that the application wrote. */
+  /** Takes bytes that the application wrote together. */
   write(chunk: Uint8Array, origin: Origin): void {
+    if (!isTest(origin)) this.#sharedRuns = SHARED_RUNS;
     this.#reader.push(chunk);
-    this.#guard(() => {
-      for (;;) {
+    this.#guard(origin, () => {
+      for (let { party } = origin; !this.#isRestoring;) {
         const request = this.#reader.next(() => this.#codec.readRequest(this.#reader));
         if (request === null) return;
+        const exchange = { request, origin, party, notes: [] };
         this.#unsent.add(request.bytes);
-        this.#requests.add((next) => this.#offerRequest({ request, origin, notes: [] }, next));
+        this.#unanswered.add(exchange);
+        this.#requests.add((next) => this.#offerRequest(exchange, next));
+        if (this.#sharedRuns > 0 && party !== 'other') party = 'reaction';
       }
     });
   }
 
   /** Records that the server cannot answer the current request until another client acts. */
   markBlocked(reason: string): void {
-    const { sent, session } = this;
-    const { host, monitor } = this.#context;
-    if (sent === null || sent.isBlocked || session === null) return;
+    const { sent } = this;
+    if (sent === null || sent.isBlocked) return;
     sent.isBlocked = true;
     sent.notes.push(reason);
-    const { world } = host;
-    const timeoutMs = sent.request.blocking?.timeoutMs;
-    if (world === null || timeoutMs === undefined) return;
-    const fire = (): void => {
-      this.#context.noteActivity();
-      void outsideSimulation(() => monitor?.unblock(session.id, 'timeout').catch(host.fail));
-    };
-    const tell = (): string =>
-      `${sent.request.label.toUpperCase()} times out after ${timeoutMs} ms`;
-    const timer = sent.origin.run(() =>
-      world.add({ kind: 'timer', label: 'blocking', dueMs: world.nowMs + timeoutMs, tell, fire }),
-    );
-    this.#cancelTimeout = () => void world.remove(timer);
+    const { world, fail } = this.#context.host;
+    if (world === null || !isTest(sent)) return;
+    const end = (): unknown => this.endBlocking?.().catch(fail);
+    this.#cancelTimeout = scheduleTimeout(world, sent, () => outsideSimulation(end));
   }
 
-  /** Rolls back a transaction that a run left open. */
-  async rollBack(): Promise<void> {
-    const rollback = this.isInTransaction ? this.#codec.rollback?.() : null;
-    if (rollback) await this.#queryWhenIdle(rollback);
+  /** Resolves once the server's notifications have arrived. Returns null if none can be expected. */
+  collectNotifications(): Promise<unknown> | null {
+    const { marker } = this.#context.settings.protocol;
+    if (marker === undefined || !this.#isIdle) return null;
+    if (this.#codec.isListening === true && this.#link.ownWork === null)
+      return this.#link.exclusively(() => this.#link.query(marker.bytes));
+    return this.#unanswered.size === 0 ? this.#link.ownWork : null;
   }
 
-  /** Returns the socket to the application, with the session's original settings. */
+  get #isIdle(): boolean {
+    return !this.#isExecuting && !this.#isRestoring && !this.isClosed && !this.socket.writableEnded;
+  }
+
+  /** Rolls back a transaction that the run's calls left open. */
+  async finishRun(): Promise<void> {
+    this.#sharedRuns--;
+    const rollback = this.#codec.rollback?.();
+    if (!rollback || !this.#isIdle || this.#unanswered.size > 0) return;
+    if (!this.transaction.finishRun(this.#context.otherRequests > 0)) return;
+    await this.#link.exclusively(() => this.#link.query(rollback));
+  }
+
+  /** Returns the socket to the application, as soon as no response to a query of our own is outstanding. */
   async restore(): Promise<void> {
-    if (this.session?.restore !== undefined) await this.#queryWhenIdle(this.session.restore);
+    if (this.#isRestoring) return;
+    this.#isRestoring = true;
+    this.outbox.bypass();
+    this.socket.cork();
+    while (this.#link.ownWork !== null || (this.#isExecuting && !this.#link.isWaiting))
+      await (this.#link.ownWork ?? drainMicrotasks());
+    const unsent = Buffer.concat([...this.#unsent, this.#reader.flush()]);
+    if (unsent.length > 0) this.#tap.write(unsent);
+    this.#finishWriting?.();
     this.#tap.remove();
     this.isRestored = true;
-    if (this.isClosed) return;
-    const [request, response] = [this.#reader.flush(), this.#link.reader.flush()];
-    const unsent = Buffer.concat([...this.#unsent, request]);
-    if (unsent.length > 0) this.#tap.write(unsent);
-    if (response.length > 0) this.#tap.deliver(response);
+    this.socket.uncork();
+    const response = this.#link.reader.flush();
+    if (response.length > 0 && !this.isClosed) this.#tap.deliver(response);
   }
 
-  async #queryWhenIdle(bytes: Buffer): Promise<void> {
-    if (this.isClosed || !this.#requests.isEmpty) return;
-    await new Promise((resolve) =>
-      this.#requests.add((next) => void this.#link.query(bytes).then(next).then(resolve)),
-    );
+  async #identify(request: Request | null): Promise<void> {
+    const session = await this.#codec.identify?.(this.#link.query, request);
+    this.session = session && this.#context.monitor?.hasSessions !== true ? null : session;
+    // A transaction that is already open began before the race.
+    if (this.transaction.party === null) this.transaction.record('setup', this.#isInTransaction);
+  }
+
+  get #isInTransaction(): boolean {
+    return Boolean(this.#codec.rollback?.());
+  }
+
+  /** A fault affects the whole connection, so it must carry nothing but the work of calls. */
+  #mayFail({ party }: Exchange): boolean {
+    const { settings, limits } = this.#context;
+    if (party !== 'call') return false;
+    if (this.#sharedRuns <= 0 && !this.transaction.isProtected) return true;
+    if (settings.faults.length > 0 || settings.losesResponses)
+      limits.add(
+        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code.`,
+      );
+    return false;
   }
 
   #offerRequest(exchange: Exchange, next: () => void): void {
     const { request, origin, notes } = exchange;
-    if (this.isClosed) return;
-    const execute = (fault: RequestFault | null): void =>
+    const fire = (fault: RequestFault | null): void => {
+      if (this.isClosed || this.#isRestoring) return;
       void outsideSimulation(() =>
         this.#execute(exchange, fault, next).catch(this.#context.host.fail),
       );
-    if (request.kind !== 'scheduled') return execute(null);
-    this.#offer(
-      'question',
-      `${request.label}?`,
+    };
+    if (!isScheduled(exchange)) return fire(null);
+    this.outbox.offer({
+      kind: 'question',
+      label: `${request.label}?`,
       origin,
-      () => [request.describe(), ...notes],
-      execute,
-      { content: request.content },
-    );
+      content: request.content,
+      mayFail: this.#mayFail(exchange),
+      describe: () => [request.describe(), ...notes],
+      fire,
+    });
   }
 
-  async #execute(exchange: Exchange, fault: RequestFault | null, next: () => void): Promise<void> {
+  async #execute(
+    exchange: Exchange,
+    chosenFault: RequestFault | null,
+    next: () => void,
+  ): Promise<void> {
     const { request, origin } = exchange;
     const { host } = this.#context;
     this.origin = origin;
     this.#isExecuting = true;
     this.isOpening = false;
-    const response = fault === 'refused' ? null : await this.#send(exchange);
+    this.#markSent(exchange);
+    if (request.kind !== 'handshake' && this.session === undefined)
+      void this.#link.exclusively(() => this.#identify(request)).catch(host.fail);
+    await this.#link.ownWork;
+    if (request.cancels !== undefined) await this.#context.prepareCancel(request.cancels, origin);
+    const fault = chosenFault !== null && this.#mayFail(exchange) ? chosenFault : null;
+    const response = fault === 'refused' ? null : await this.#send(exchange, fault === null);
     this.#isExecuting = false;
-    host.wake();
+    this.#cancelTimeout?.();
+    this.endBlocking = null;
+    if (this.isAwaited) this.#context.noteActivity(request, response ?? undefined);
+    // The server may still be working on the request of a closed connection.
+    if (!this.isClosed) this.sent = null;
+    this.#unanswered.delete(exchange);
     if (response === null || fault === 'lost') {
       const error = Object.assign(new Error('read ECONNRESET'), {
         code: 'ECONNRESET',
         syscall: 'read',
       });
       const text = `connection lost ${response === null ? 'before' : 'after'} the server executed the request`;
-      return this.#respond(
-        'answer',
-        request,
-        origin,
-        () => text,
+      return this.#answer(
+        exchange,
+        { describe: () => text },
         () => void this.socket.destroy(error),
       );
     }
@@ -221,47 +282,83 @@ export class Connection {
       ids?.set(id, (ids.get(id) ?? new Set<string>()).add(origin.owner));
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)
-      this.#respond(
-        'answer',
-        request,
-        origin,
-        response.describe,
-        () => this.#tap.deliver(response.bytes),
-        response.generatedIds,
-      );
+      this.#answer(exchange, response, () => this.#tap.deliver(response.bytes));
+    for (const notify of this.#laterNotifications.splice(0)) notify();
     if (this.#link.reader.hasEnded) this.#deliverEnd();
     next();
   }
 
-  async #send(exchange: Exchange): Promise<Received<Response>> {
-    const { request, notes } = exchange;
-    const {
-      host: { world },
-      monitor,
-    } = this.#context;
-    if (
-      request.kind !== 'handshake' &&
-      this.session === null &&
-      this.#codec.identify !== undefined
-    ) {
-      this.session = await this.#codec.identify(this.#link.query);
-      this.#hasOuterTransaction = Boolean(this.#codec.rollback?.());
-    }
-    const send = async (): Promise<Received<Response>> => {
-      this.#unsent.delete(request.bytes);
-      this.sent = { ...exchange, sinceMs: realNow(), isBlocked: false };
-      this.#context.noteActivity();
-      const bytes = world === null ? request.bytes : (request.blocking?.bytes ?? request.bytes);
-      const response = await this.#link.send(request, bytes);
-      this.#cancelTimeout?.();
-      // The server may still be working on the request of a closed connection.
-      if (!this.isClosed) this.sent = null;
-      this.#context.noteActivity();
-      return response;
+  #markSent(exchange: Exchange): void {
+    const virtualMs = this.#context.host.world?.nowMs ?? 0;
+    this.sent = {
+      ...exchange,
+      sinceMs: realNow(),
+      virtualMs,
+      isBlocked: false,
+      hasTimedOut: false,
     };
-    return world !== null && request.kind === 'scheduled' && monitor?.around !== undefined
-      ? monitor.around(request, world, notes, send)
-      : send();
+    if (this.isAwaited) this.#context.noteActivity(exchange.request);
+  }
+
+  async #send(exchange: Exchange, maySplit: boolean): Promise<Reply> {
+    const { request, party, notes } = exchange;
+    const { host, monitor } = this.#context;
+    const [link, codec] = [this.#link, this.#codec];
+    const world = isScheduled(exchange) ? host.world : null;
+    const expiry = world?.isRealTime === false ? monitor?.expiry : undefined;
+    const send = (): Promise<Reply> => {
+      this.#unsent.delete(request.bytes);
+      this.#markSent(exchange);
+      return link.send(request, world ? this.#removeTimeout(exchange) : request.bytes);
+    };
+    if (world && expiry) notes.push(...(await expiry.catchUp(request, world.nowMs)));
+    const wasOpen = this.#isInTransaction;
+    let wrapped: Promise<Reply> | null | undefined;
+    if (world !== null && party === 'call') {
+      wrapped = expiry?.observe(request, world, link, send);
+      if (maySplit && !world.direct && !world.isConcurrent)
+        wrapped ??= codec.deferCommit?.(request, link.query, send, () =>
+          this.#offerCommit(exchange),
+        );
+    }
+    const response = await (wrapped ? link.exclusively(() => wrapped) : send());
+    this.transaction.record(party, this.#isInTransaction);
+    const setting = party === 'call' && !wasOpen ? codec.hastenDeadlocks?.() : null;
+    if (setting) await this.#link.exclusively(() => link.query(setting));
+    return response;
+  }
+
+  /** Returns the bytes to send. The scheduler times the test's blocking commands, if it can end them. */
+  #removeTimeout(exchange: Exchange): Buffer {
+    const { blocking, bytes } = exchange.request;
+    const [{ session }, { monitor }] = [this, this.#context];
+    if (
+      blocking === undefined ||
+      !isTest(exchange) ||
+      !session ||
+      monitor === null ||
+      this.#isRestoring
+    )
+      return bytes;
+    this.endBlocking = () => monitor.unblock(session.id, 'timeout');
+    return blocking.bytes;
+  }
+
+  /** Resolves when the scheduler lets a statement that has been executed commit. */
+  #offerCommit(exchange: Exchange): Promise<void> {
+    const notes: string[] = [];
+    this.sent = null;
+    this.#context.noteActivity();
+    return new Promise((resolve) =>
+      this.outbox.offer({
+        kind: 'question',
+        label: 'autocommit?',
+        origin: exchange.origin,
+        mayFail: false,
+        describe: () => ['the statement commits', ...notes],
+        fire: () => (this.#markSent({ ...exchange, notes }), resolve()),
+      }),
+    );
   }
 
   #receive(chunk: Uint8Array | null): void {
@@ -271,114 +368,58 @@ export class Connection {
 
   #deliverEnd(): void {
     this.isOpening = false;
-    this.#responses.add((next) => (this.#inApplication(() => this.#tap.deliver(null)), next()));
+    this.outbox.afterResponses(() => this.#tap.deliver(null), this.origin);
   }
 
-  #notify(message: Received<Response>): void {
-    const kind = this.isOpening ? 'handshake' : 'scheduled';
-    // The response that arrived in the same chunk is delivered first.
-    void outsideSimulation(async () => {
-      while (this.#isExecuting && !this.#link.isWaiting) await drainMicrotasks();
-      this.#respond('push', { kind, label: 'message' }, this.origin, message.describe, () =>
-        this.#tap.deliver(message.bytes),
+  #notify({ bytes, describe }: Reply): void {
+    const { origin } = this;
+    const isEvent = !this.isOpening && (isTest(origin) || this.#context.expectsNotifications);
+    const notify = (): void =>
+      this.outbox.respond(
+        { kind: 'push', label: 'message>', origin, describe: () => [`⇒ ${describe()}`] },
+        isEvent,
+        () => this.#tap.deliver(bytes),
       );
-      this.#context.host.wake();
-    });
+    if (
+      this.#laterNotifications.length > 0 ||
+      (this.#isExecuting &&
+        !this.#link.isWaiting &&
+        !this.#unsent.has(this.sent?.request.bytes ?? bytes))
+    )
+      this.#laterNotifications.push(notify);
+    else notify();
   }
 
-  #respond(
-    kind: 'answer' | 'push',
-    request: Pick<Request, 'kind' | 'label'>,
-    origin: Origin,
-    describe: () => string,
-    deliver: () => void,
-    generatedIds?: Message['generatedIds'],
-  ): void {
-    this.#responses.add((next) => {
-      if (this.isClosed) return;
-      const fire = (fault: RequestFault | null): void => {
-        this.release = fault === null ? null : () => fire(null);
-        if (fault !== null) return;
-        this.#inApplication(deliver, origin);
-        next();
-      };
-      if (request.kind !== 'scheduled') fire(null);
-      else
-        this.#offer(
-          kind,
-          `${request.label}${kind === 'push' ? '>' : '='}`,
-          origin,
-          () => [`⇒ ${describe()}`],
-          fire,
-          { generatedIds },
-        );
-    });
-  }
-
-  #offer(
-    kind: 'question' | 'answer' | 'push',
-    label: string,
-    origin: Origin,
-    describe: () => readonly string[],
-    fire: (fault: RequestFault | null) => void,
-    details: Pick<Message, 'content' | 'generatedIds'>,
-  ): void {
-    const { host, settings: service } = this.#context;
-    let withdraw = (): void => {};
-    const entry = (): void => withdraw();
-    this.#withdrawals.add(entry);
-    withdraw = host.offer({
-      ...details,
-      service,
-      kind,
-      label,
-      origin,
-      describe,
-      fire: (fault) => {
-        this.#withdrawals.delete(entry);
-        fire(fault);
+  #answer(exchange: Exchange, { describe, generatedIds }: Response, deliver: () => void): void {
+    const { request, origin } = exchange;
+    const mayFail = this.#mayFail(exchange);
+    this.outbox.respond(
+      {
+        kind: 'answer',
+        label: `${request.label}=`,
+        origin,
+        generatedIds,
+        mayFail,
+        describe: () => [`⇒ ${describe()}`],
       },
-    });
+      isScheduled(exchange),
+      deliver,
+    );
   }
-
-  /** Runs the application's code. An exception would end its process, so it fails the run. */
-  #inApplication<T>(work: () => T, origin = this.origin): T | undefined {
-    try {
-      return origin.run(work);
-    } catch (error) {
-      const { host } = this.#context;
-      if (host.world === null) host.fail(error);
-      else host.world.loose.push(error);
-      return undefined;
-    }
-  }
-
   #close(): void {
     this.isClosed = true;
-    this.release = null;
-    for (const withdraw of this.#withdrawals) withdraw();
     this.#link.close('the connection was closed');
+    this.outbox.close();
     this.#context.noteActivity();
   }
 
-  #guard(work: () => void): void {
+  /** If the codec cannot follow the connection, the application continues without the scheduler. */
+  #guard(origin: Origin, work: () => void): void {
     try {
       work();
     } catch (error) {
-      const { host, settings } = this.#context;
-      const isKnown = error instanceof UnsupportedError;
-      host.fail(
-        isKnown
-          ? refusal(
-              `uses ${error.message} with ${settings.name}`,
-              'Disable that feature in this test.',
-            )
-          : refusal(
-              `exchanges messages with ${settings.name} that are not valid ${settings.protocol.name} messages`,
-              'Check the scheme and port of its URL.',
-            ),
-      );
-      this.socket.destroy();
+      if (origin.party !== 'other') this.#context.refuse(error);
+      void this.restore();
     }
   }
 }

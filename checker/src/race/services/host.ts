@@ -4,20 +4,36 @@ import type { EventSpec, World } from '../world.ts';
 import type { ServiceSettings } from './options.ts';
 import type { Content, GeneratedId } from './protocols/protocol.ts';
 
+/**
+ * - `call`: a call of the current run, or work that it started.
+ * - `setup`: `reset`, `object` or `invariant`.
+ * - `reaction`: other code that a step woke, such as a subscriber. Its requests are only delayed.
+ * - `other`: all remaining code. Its requests are neither scheduled nor waited for.
+ */
+export type Party = 'call' | 'setup' | 'reaction' | 'other';
+
+export const isTest = ({ party }: { readonly party: Party }): boolean =>
+  party === 'call' || party === 'setup';
+
 /** The call and the asynchronous context in which the application made a request. */
 export interface Origin {
   readonly owner: string;
+  readonly party: Party;
   /** The source line, which is only determined for the run that is reported. */
   readonly place: string | null;
   /** Calls `work` as part of the call, or in real time if no run is in progress. */
   enter<T>(work: () => T): T;
   /** Like `enter`, but also restores the application's AsyncLocalStorage values. */
   run<T>(work: () => T): T;
+  /** Like `run`, but code that is not part of the test stays in real time. */
+  resume<T>(work: () => T): T;
 }
 
 export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   readonly service: ServiceSettings;
   readonly origin: Origin;
+  /** Whether a fault may be injected. Default: true. */
+  readonly mayFail?: boolean;
   readonly content?: Content | undefined;
   readonly generatedIds?: readonly GeneratedId[] | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */

@@ -6,6 +6,7 @@
 import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Origin } from './host.ts';
+import { isTest } from './host.ts';
 
 interface Client {
   readonly socket: Socket;
@@ -18,8 +19,8 @@ interface Client {
   waits: number;
 }
 
-/** A receiver that has stopped reading is not waited for longer. Each wait takes about 1 ms. */
-const WAITS_MAX = 2_000;
+/** A server in this process accepts a connection within this many iterations of the event loop. */
+const ACCEPT_WAITS = 80;
 
 const clientKey = ({ localPort, remotePort }: Socket): string => `${localPort}>${remotePort}`;
 const serverKey = ({ localPort, remotePort }: Socket): string => `${remotePort}>${localPort}`;
@@ -56,7 +57,7 @@ export class LocalSockets {
     if (!(socket instanceof Socket)) return emit();
     this.noteServer(socket);
     const origin = this.#clients.get(serverKey(socket))?.origin;
-    if (name !== 'request' || origin === undefined) return emit();
+    if (name !== 'request' || origin === undefined || !isTest(origin)) return emit();
     const request = subject as EventEmitter;
     const emitOnRequest = request.emit.bind(request);
     request.emit = (...args) => origin.enter(() => emitOnRequest(...args));
@@ -70,8 +71,9 @@ export class LocalSockets {
 
   isBusy(): boolean {
     const busy = [...this.#clients].filter(
-      ([key, client]) => this.#isInTransit(key, client) && client.waits++ < WAITS_MAX,
+      ([key, client]) => this.#isInTransit(key, client) && client.origin.party !== 'other',
     );
+    for (const [, client] of busy) client.waits++;
     return busy.length > 0;
   }
 
@@ -84,7 +86,7 @@ export class LocalSockets {
     }
     if (peer === undefined) {
       // A server in this process accepts a connection before it can respond.
-      const isOutside = socket.bytesRead > bytesRead || waits === WAITS_MAX;
+      const isOutside = socket.bytesRead > bytesRead || waits >= ACCEPT_WAITS;
       if (isOutside) onOutside?.();
       return onOutside !== undefined && !isOutside && !isClosed;
     }

@@ -55,6 +55,8 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   'https:': https,
 };
 
+const SCHEMES = `${Object.keys(PROTOCOLS).join('//, ')}//`;
+
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
 const FAULTS = ['refused', 'lost', 'unanswered'] as const;
@@ -124,10 +126,15 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
   }
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = PROTOCOLS[url?.protocol ?? ''];
+  if (url !== null && protocol === undefined && url.host !== '')
+    throw serviceError(
+      index,
+      `uses the protocol ${url.protocol}//, which cannot be scheduled. Wrap its client in \`slow(client, { real: true })\`, or list a URL that starts with one of ${SCHEMES}.`,
+    );
   if (url === null || protocol === undefined)
     throw serviceError(
       index,
-      `must be a valid URL that starts with one of ${Object.keys(PROTOCOLS).join('//, ')}//. Percent-encode any special characters in the password.`,
+      `must be a valid URL that starts with one of ${SCHEMES}. Percent-encode any special characters in the password.`,
     );
   const host =
     url.searchParams.get('host') ?? (url.hostname.replaceAll(/[[\]]/g, '') || 'localhost');

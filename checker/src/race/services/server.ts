@@ -1,15 +1,19 @@
 /** A listed network service: its connections, and which of them wait for a lock. */
 
 import type { Socket } from 'node:net';
+import { sleepRealTime } from '../event-loop.ts';
 import { realNow } from '../real-calls.ts';
-import type { World } from '../world.ts';
 import type { ConnectionContext } from './connection.ts';
 import { Connection } from './connection.ts';
-import type { Host } from './host.ts';
+import type { SentRequest } from './exchange.ts';
+import type { Host, Origin } from './host.ts';
+import { refusal } from './host.ts';
 import { openClient } from './link.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
-import type { Monitor, SessionStates } from './protocols/protocol.ts';
+import type { Monitor, Request, Response, SessionStates } from './protocols/protocol.ts';
+import { UnsupportedError } from './protocols/protocol.ts';
+import { tappedSockets } from './tap.ts';
 import { withinTime } from './wait.ts';
 
 /**
@@ -17,6 +21,20 @@ import { withinTime } from './wait.ts';
  * it for a deadlock, so that the same request is the victim in each replay.
  */
 const FIRST_INSPECTION_MS = 2;
+/** After this time, other events may overtake a running request, so that a client can cancel it. */
+const OVERDUE_MS = 1_000;
+/** A server ignores a cancellation that arrives before it has started the request. */
+const CANCEL_DELAY_MS = 50;
+/** Code that reacts with more writes in one run is a loop that does not depend on the run. */
+const REACTIONS_MAX = 100;
+
+function remedyFor(connectError: string): string {
+  if (/certificate|TLS|ENOENT/.test(connectError))
+    return 'Check `sslmode`, `sslrootcert`, `sslcert` and `sslkey` in its URL.';
+  if (/ECONN|closed|respond/.test(connectError))
+    return 'Check that it is running, and that the scheme and port of its URL are right.';
+  return 'Check the user, password and database in its URL.';
+}
 
 export class Server implements ConnectionContext {
   readonly host: Host;
@@ -35,6 +53,12 @@ export class Server implements ConnectionContext {
   #blockedVersion = -1;
   #activityMs = 0;
   #isClosed = false;
+  #reactionCount = 0;
+  /** Whether subscribers may not yet have received the notifications that the latest request caused. */
+  expectsNotifications = false;
+  #collection: Promise<unknown> | null = null;
+  /** The labels of the requests that the application has canceled before. */
+  readonly #canceledLabels = new Set<string>();
 
   constructor(host: Host, settings: ServerSettings) {
     this.host = host;
@@ -52,41 +76,129 @@ export class Server implements ConnectionContext {
       const timeout = (): Error => new Error(`it did not respond within ${timeoutMs} ms`);
       this.monitor = await withinTime(protocol.createMonitor(client, url), timeoutMs, timeout);
     } catch (error) {
+      const { message } = error as Error;
       throw new Error(
-        `race: cannot connect to the service ${name} at ${host}:${port}: ${(error as Error).message}. Check that it is running, and that its URL contains the user and password.`,
+        `race: cannot connect to the service ${name} at ${host}:${port}: ${message}. ${remedyFor(message)}`,
       );
     }
+    if (this.monitor.limit !== undefined) this.limits.add(this.monitor.limit);
   }
 
-  serves({ remotePort, remoteAddress = '' }: Socket): boolean {
+  serves({
+    remotePort,
+    remoteAddress = '',
+  }: Pick<Socket, 'remotePort' | 'remoteAddress'>): boolean {
     const matches = (address: string): boolean =>
       isLoopback(address)
         ? isLoopback(remoteAddress)
         : remoteAddress.replace('::ffff:', '') === address;
-    return remotePort === this.settings.port && this.#addresses.some(matches);
+    return (
+      remotePort === this.settings.port &&
+      (remoteAddress === this.settings.host || this.#addresses.some(matches))
+    );
   }
 
-  /** Intercepts a socket. Returns undefined once the race has ended. */
-  connectionOf(socket: Socket): Connection | undefined {
+  /**
+   * Returns the connection that takes a write, or undefined if it goes directly to the server. A socket
+   * that only other code uses is never intercepted.
+   */
+  route(socket: Socket, origin: Origin, bytes: Buffer, isNew: boolean): Connection | undefined {
     const known = this.#bySocket.get(socket);
-    if (known !== undefined || this.#isClosed)
-      return known?.isRestored === true ? undefined : known;
+    if (known !== undefined) return known.isRestored ? undefined : known;
     // After a TLS upgrade, a new socket object takes over the connection.
-    for (const other of this.connections) {
-      if (other.isClosed || other.socket.localPort !== socket.localPort) continue;
-      this.connections.delete(other);
-      void other.restore();
+    const plain = [...this.connections].find(
+      (other) =>
+        !other.isClosed &&
+        socket.localPort !== undefined &&
+        other.socket.localPort === socket.localPort,
+    );
+    void plain?.restore();
+    if (origin.party === 'other') return undefined;
+    if (isNew || plain !== undefined) return this.intercept(socket, origin, true);
+    try {
+      if (this.settings.protocol.startsRequest(bytes)) return this.intercept(socket, origin, false);
+    } catch (error) {
+      this.refuse(error);
     }
-    const connection = new Connection(socket, this);
+    return undefined;
+  }
+
+  /** Counts a write, and returns the origin under which it is sent. */
+  admit(origin: Origin): Origin {
+    const isLoop = origin.party === 'reaction' && ++this.#reactionCount > REACTIONS_MAX;
+    if (origin.party !== 'other' && !isLoop) return origin;
+    this.otherRequests++;
+    if (this.host.world !== null)
+      this.limits.add(
+        `Code that the test did not start sent requests to ${this.settings.name}, which were not scheduled. To schedule a worker, start it in \`object\`.`,
+      );
+    return { ...origin, party: 'other' };
+  }
+
+  intercept(socket: Socket, origin: Origin, isNew: boolean): Connection | undefined {
+    if (this.#isClosed || this.#bySocket.has(socket) || tappedSockets.has(socket)) return undefined;
+    const connection = new Connection(socket, this, origin, isNew);
     this.#bySocket.set(socket, connection);
     this.connections.add(connection);
     return connection;
   }
 
-  noteActivity(): void {
+  /** Intercepts a socket that waits for notifications, and so may never write. */
+  adopt(socket: Socket): void {
+    if (socket.writable && socket.writableLength === 0)
+      this.intercept(socket, this.host.captureOrigin(), false);
+  }
+
+  /** Adopts those of `sockets` that the server lists as idle subscribers. */
+  async adoptSubscribers(sockets: readonly Socket[]): Promise<void> {
+    const { loginBytesMin = 1 } = this.settings.protocol;
+    const before = sockets
+      .filter(({ bytesRead }) => bytesRead >= loginBytesMin)
+      .map((socket) => [socket, socket.bytesWritten] as const);
+    const sessions = (await this.monitor?.listSessions?.()) ?? [];
+    for (const [socket, bytesWritten] of before) {
+      // Behind a forwarded port, the socket could belong to any session.
+      const matches = sessions.filter(({ port }) => port === socket.localPort);
+      const candidates = matches.length > 0 ? matches : sessions;
+      const isIdle =
+        socket.bytesWritten === bytesWritten && candidates.every((each) => each.isIdle);
+      if (isIdle && candidates.some(({ isSubscriber }) => isSubscriber)) this.adopt(socket);
+    }
+    this.expectsNotifications = true;
+  }
+
+  refuse(error: unknown): void {
+    const { name, protocol } = this.settings;
+    this.host.fail(
+      error instanceof UnsupportedError
+        ? refusal(`uses ${error.message} with ${name}`, 'Disable that feature in this test.')
+        : refusal(
+            `exchanges messages with ${name} that are not valid ${protocol.name} messages`,
+            'Check the scheme and port of its URL.',
+          ),
+    );
+  }
+
+  noteActivity(request?: Request, response?: Response): void {
     this.#version++;
     this.#activityMs = realNow();
+    if (request?.kind === 'scheduled') {
+      this.expectsNotifications = true;
+      if (this.settings.protocol.cancellation?.test(response?.error ?? '') === true)
+        this.#canceledLabels.add(request.label);
+    }
     this.host.wake();
+  }
+
+  async prepareCancel(sessionId: number, { owner }: Origin): Promise<void> {
+    const known = this.#findSession(sessionId);
+    const targets = known
+      ? [known]
+      : [...this.connections].filter((each) => !each.session && each.hasRequestOf(owner));
+    for (const target of targets) target.outbox.expedite();
+    const isStarting = ({ sent }: Connection): boolean =>
+      sent?.isBlocked === false && realNow() - sent.sinceMs < CANCEL_DELAY_MS;
+    while (targets.some(isStarting)) await sleepRealTime(1);
   }
 
   /**
@@ -94,23 +206,67 @@ export class Server implements ConnectionContext {
    * whether this process serves a connection, in which case its requests are not waited for.
    */
   async isQuiet(isLocal: (socket: Socket) => boolean): Promise<boolean> {
+    if (!(await this.#areRequestsBlocked(isLocal))) return false;
+    if (!this.expectsNotifications) return true;
+    if (this.#collection !== null) return false;
+    const version = this.#version;
+    const tasks = [...this.connections].flatMap((each) => each.collectNotifications() ?? []);
+    if (tasks.length === 0) this.expectsNotifications = false;
+    else
+      this.#collection = Promise.all(tasks).then(() => {
+        this.#collection = null;
+        this.expectsNotifications = version !== this.#version;
+        this.host.wake();
+      });
+    return tasks.length === 0;
+  }
+
+  /** Returns whether a request has run for so long that the scheduler continues with another event. */
+  #isOverdue({ request, sinceMs, virtualMs, isBlocked }: SentRequest): boolean {
+    const { world } = this.host;
+    const elapsedMs = realNow() - sinceMs;
+    const limitMs = this.#canceledLabels.has(request.label) ? CANCEL_DELAY_MS : OVERDUE_MS;
+    if (world === null || isBlocked || elapsedMs < limitMs) return false;
+    const canContinue =
+      world.pending.some(({ dueMs }) => (dueMs ?? 0) <= virtualMs + elapsedMs) ||
+      [...this.connections].some(({ outbox }) => outbox.hasOffers);
+    if (canContinue)
+      this.limits.add(
+        `Other events overtook slow requests to ${this.settings.name}, so those runs depended on real time.`,
+      );
+    return canContinue;
+  }
+
+  async #areRequestsBlocked(isLocal: (socket: Socket) => boolean): Promise<boolean> {
     const waiting: Connection[] = [];
     for (const connection of this.connections) {
-      const { isBusy, isClosed, session, sent, socket } = connection;
-      if (isBusy) return false;
+      const { isBusy, isClosed, isRestored, session, sent, socket } = connection;
       // A closed session holds its locks until the server has noticed the end of the connection.
-      if (isClosed && session === null) this.connections.delete(connection);
-      else if (isClosed || (sent !== null && (this.monitor !== null || !isLocal(socket))))
+      if (isRestored || (isClosed && !session)) this.connections.delete(connection);
+      else if (isBusy || (!isClosed && sent?.hasTimedOut === true)) return false;
+      else if (sent !== null && this.#isOverdue(sent)) continue;
+      else if (
+        isClosed ||
+        (sent !== null && connection.isAwaited && (this.monitor !== null || !isLocal(socket)))
+      )
         waiting.push(connection);
     }
     const version = this.#version;
-    if (waiting.length === 0 || version === this.#blockedVersion) return true;
-    const isEarly = ({ session, sent }: Connection): boolean =>
-      session === null ||
-      (sent?.isBlocked === false && realNow() - sent.sinceMs < FIRST_INSPECTION_MS);
+    const isMarked = ({ sent }: Connection): boolean => sent?.isBlocked !== false;
+    if (waiting.length === 0 || (version === this.#blockedVersion && waiting.every(isMarked)))
+      return true;
+    const isEarly = ({ sent }: Connection): boolean =>
+      sent?.isBlocked === false &&
+      (sent.request.kind === 'handshake' || realNow() - sent.sinceMs < FIRST_INSPECTION_MS);
     if (this.monitor === null || waiting.some(isEarly)) return false;
-    const ids = waiting.map(({ session }) => session?.id ?? 0);
-    const states = await this.monitor.inspect(ids, realNow() - this.#activityMs);
+    const quietMs = realNow() - this.#activityMs;
+    if (waiting.some(({ session }) => !session)) {
+      const requests = waiting.flatMap(({ sent }) => sent?.request ?? []);
+      if ((await this.monitor.seemBlocked?.(requests, quietMs)) !== true) return false;
+    }
+    const ids = waiting.flatMap(({ session }) => session?.id ?? []);
+    const states: SessionStates =
+      ids.length === 0 ? new Map() : await this.monitor.inspect(ids, quietMs);
     for (const connection of waiting)
       if (connection.isClosed && !states.has(connection.session?.id ?? 0))
         this.connections.delete(connection);
@@ -130,14 +286,18 @@ export class Server implements ConnectionContext {
     const state = states.get(id);
     if (state === undefined) {
       const holder = this.#findSession(id);
-      return path.length > 0 && holder !== undefined && holder.sent === null;
+      return (
+        path.length > 0 &&
+        holder?.sent === null &&
+        (holder.outbox.hasOffers || holder.origin.party !== 'other')
+      );
     }
     if (state === 'running' || path.includes(id)) return false;
     return state.every((blocker) => this.#isBlocked(blocker, states, [...path, id]));
   }
 
   #findSession(id: unknown): Connection | undefined {
-    return [...this.connections].find(({ session }) => session !== null && session.id === id);
+    return [...this.connections].find(({ session }) => session && session.id === id);
   }
 
   #describeWait(blockers: readonly number[] | 'running' = []): string {
@@ -150,22 +310,27 @@ export class Server implements ConnectionContext {
     return [...this.connections].filter(({ sent }) => sent?.isBlocked === true);
   }
 
-  async unblock(connections: readonly Connection[], reason: 'error' | 'timeout'): Promise<void> {
-    for (const { session } of connections) await this.monitor?.unblock(session?.id ?? 0, reason);
+  async cancelBlockedCalls(): Promise<void> {
+    for (const { session, sent, transaction } of this.blocked)
+      // The error would abort the transaction.
+      if (session && sent?.party === 'call' && !transaction.isProtected)
+        await this.monitor?.unblock(session.id, 'error');
     this.noteActivity();
   }
 
-  async finishRun(world: World): Promise<void> {
-    for (const connection of this.connections) await connection.rollBack();
-    await this.monitor?.finishRun?.(world);
+  async finishRun(): Promise<void> {
+    for (const connection of this.connections) await connection.finishRun();
+    this.monitor?.expiry?.finishRun();
+    if (this.#reactionCount <= REACTIONS_MAX) this.#reactionCount = 0;
   }
 
   async close(): Promise<void> {
-    // Their timeouts were removed, so these commands would block forever.
-    const timed = this.blocked.filter(({ sent }) => sent?.request.blocking !== undefined);
-    await this.unblock(timed, 'timeout').catch(() => undefined);
-    this.#closeMonitor?.();
     this.#isClosed = true;
-    await Promise.all([...this.connections].map((connection) => connection.restore()));
+    const connections = [...this.connections];
+    const restored = connections.map((connection) => connection.restore());
+    // Their timeouts were removed, so these commands would block forever.
+    await Promise.allSettled(connections.map(async ({ endBlocking }) => endBlocking?.()));
+    this.#closeMonitor?.();
+    await Promise.all(restored);
   }
 }

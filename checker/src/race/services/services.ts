@@ -12,14 +12,16 @@ import { Replacements } from '../replacements.ts';
 import { STEPS_MAX, drain, settle } from '../settle.ts';
 import type { Slow } from '../slow.ts';
 import type { RealServices, World } from '../world.ts';
-import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
 import { Embedded } from './embedded.ts';
 import { Files } from './files.ts';
 import type { Host, Message, Origin } from './host.ts';
+import { isTest } from './host.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
+import { Parties } from './parties.ts';
 import { Server } from './server.ts';
 import { Sockets } from './sockets.ts';
 import { createRedactor, wrap } from './text.ts';
@@ -65,6 +67,7 @@ export class Services implements Host, RealServices {
   readonly #sockets: Sockets;
   readonly #files: Files;
   readonly #background = new Background(this);
+  readonly #parties = new Parties(this);
   readonly #replacements = new Replacements();
   readonly #alarm = new Alarm();
   readonly #allowsHangs: boolean;
@@ -107,8 +110,15 @@ export class Services implements Host, RealServices {
 
   async open(): Promise<void> {
     for (const server of this.#servers) await server.open();
-    for (const part of [this.#sockets, this.#files, this.#background, ...this.#embedded])
+    for (const part of [
+      this.#parties,
+      this.#sockets,
+      this.#files,
+      this.#background,
+      ...this.#embedded,
+    ])
       part.install(this.#replacements);
+    await this.#sockets.adoptSubscribers();
   }
 
   /** Ends the last run and removes every interception. */
@@ -130,7 +140,7 @@ export class Services implements Host, RealServices {
     const stalled = (): Error =>
       this.#hasHungCalls ? new UnrecoverableError() : new StalledError('`reset`', this.#timeoutMs);
     const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
-    await withinTime(Promise.resolve().then(reset), limitMs, stalled);
+    await withinTime(this.#parties.runReset(reset), limitMs, stalled);
     await this.#waitUntilQuiet();
     this.world = world;
     world.services = this;
@@ -159,7 +169,7 @@ export class Services implements Host, RealServices {
       const servers = this.#servers.filter(({ blocked }) => blocked.length > 0);
       // Without an unfinished call, a blocked request belongs to a background worker.
       if (world.activeCalls === 0 || servers.length === 0) break;
-      for (const server of servers) await server.unblock(server.blocked, 'error');
+      for (const server of servers) await server.cancelBlockedCalls();
     }
     const isStuck = (): boolean =>
       world.activeCalls > 0 && world.pending.length === 0 && !this.#allowsHangs;
@@ -175,7 +185,7 @@ export class Services implements Host, RealServices {
     }
     const isRecovered = isDrained && !isStuck();
     this.#hasHungCalls = world.activeCalls > 0;
-    const finished = Promise.all(this.#servers.map((server) => server.finishRun(world)));
+    const finished = Promise.all(this.#servers.map((server) => server.finishRun()));
     await withinTime(
       finished,
       this.#timeoutMs,
@@ -191,7 +201,8 @@ export class Services implements Host, RealServices {
   /** Injects no further faults in this run, and delivers the responses that were held back. */
   heal(): void {
     for (const faults of this.#faults.values()) faults.length = 0;
-    for (const { connections } of this.#servers) for (const { release } of connections) release?.();
+    for (const { connections } of this.#servers)
+      for (const { outbox } of connections) outbox.release?.();
   }
 
   /** Calls `run`, and records the source line of each request that is made meanwhile. */
@@ -244,7 +255,7 @@ export class Services implements Host, RealServices {
     const isExplained = this.#servers.some(
       ({ connections, blocked, settings }) =>
         (blocked.length > 0 && settings.protocol.waitText !== undefined) ||
-        [...connections].some(({ release }) => release !== null),
+        [...connections].some(({ outbox }) => outbox.release !== null),
     );
     return PATIENCE_MS[isExplained ? 'short' : 'auto'];
   }
@@ -279,16 +290,22 @@ export class Services implements Host, RealServices {
 
   captureOrigin(): Origin {
     const { world } = this;
-    // Code without a context, such as a listener that is older than the run, reacts to the last step.
+    const party = this.#parties.current();
     const owner =
-      world === null ? SETUP_OWNER : currentWorld() === world ? world.owner : world.stepOwner;
+      (party === 'call' ? world?.owner : party === 'reaction' ? world?.stepOwner : null) ??
+      SETUP_OWNER;
     const context = new AsyncResource('AsyncContext');
     const enter = <T>(work: () => T): T =>
       this.world === null
         ? outsideSimulation(work)
         : this.world.inside(this.world === world ? owner : SETUP_OWNER, work);
     const place = this.#tracer?.currentPlace() ?? null;
-    return { owner, place, enter, run: (work) => context.runInAsyncScope(() => enter(work)) };
+    const run = <T>(work: () => T): T => context.runInAsyncScope(() => enter(work));
+    const resume = <T>(work: () => T): T =>
+      isTest({ party })
+        ? run(work)
+        : context.runInAsyncScope(() => this.#parties.resumeOutside(party, work));
+    return { owner, party, place, enter, run, resume };
   }
 
   offer(message: Message): () => void {
@@ -333,7 +350,8 @@ export class Services implements Host, RealServices {
           isRequest && origin.place !== null ? [...notes, `at ${origin.place}`] : notes;
         return [text, ...remarks.map((remark) => `  (${remark})`)].join('\n');
       };
-      const mishaps = this.#faults.get(`${service.name} ${kind}`) ?? [];
+      const mishaps =
+        offer.message.mayFail === false ? [] : (this.#faults.get(`${service.name} ${kind}`) ?? []);
       offer.event = origin.run(() =>
         world.add({
           kind,

@@ -10,6 +10,7 @@ import { ownSockets } from './link.ts';
 import { LocalSockets } from './local-sockets.ts';
 import { isLoopback } from './options.ts';
 import type { Server } from './server.ts';
+import { hasSymbol, tappedSockets } from './tap.ts';
 
 type Done = (error?: Error | null) => void;
 
@@ -18,11 +19,23 @@ interface Chunk {
   readonly encoding: BufferEncoding;
 }
 
+/** nock and MSW give the application a mock socket, which has no address until they have seen a request. */
+const isMock = (socket: net.Socket): boolean => Object.hasOwn(socket, '_writeGeneric');
+
+/** Returns whether a socket carries the traffic that a mock socket passes on to the real server. */
+const isBehindMock = (socket: net.Socket): boolean =>
+  !isMock(socket) && hasSymbol(socket, 'kPatched');
+
+const NOTIFICATION_PREFIX_LENGTH = 32;
+
 export class Sockets {
   readonly local = new LocalSockets();
   readonly #host: Host;
   readonly #servers: readonly Server[];
   readonly #connecting = new Set<net.Socket>();
+  /** The sockets that were opened during the race and have not written yet. */
+  readonly #unused = new WeakSet<net.Socket>();
+  readonly #mockTargets = new WeakMap<net.Socket, Server | undefined>();
 
   constructor(host: Host, servers: readonly Server[]) {
     this.#host = host;
@@ -55,8 +68,17 @@ export class Sockets {
       'connect',
       (native) =>
         function (this: net.Socket, ...args: unknown[]) {
-          if (!ownSockets.has(this)) sockets.#watchConnect(this);
+          if (!ownSockets.has(this)) sockets.#watchConnect(this, args.flat()[0]);
           return Reflect.apply(native, this, args) as net.Socket;
+        },
+    );
+    replacements.replace(
+      prototype,
+      'push',
+      (native) =>
+        function (this: net.Socket, chunk: unknown, encoding) {
+          const isAdopted = !tappedSockets.has(this) && sockets.#adoptIfNotified(this, chunk);
+          return isAdopted ? this.push(chunk) : native.call(this, chunk, encoding);
         },
     );
     replacements.replace(
@@ -71,6 +93,25 @@ export class Sockets {
           );
         },
     );
+  }
+
+  /** Intercepts the subscribers that connected before the race. */
+  async adoptSubscribers(): Promise<void> {
+    const handles = (process as { _getActiveHandles?(): unknown[] })._getActiveHandles?.() ?? [];
+    const sockets = handles
+      .filter((each) => each instanceof net.Socket)
+      .filter((each) => !isBehindMock(each));
+    for (const server of this.#servers)
+      await server.adoptSubscribers(sockets.filter((socket) => this.#serverOf(socket) === server));
+  }
+
+  /** Recognizes a subscriber that was not found at the start by its first notification. */
+  #adoptIfNotified(socket: net.Socket, chunk: unknown): boolean {
+    const server = this.#serverOf(socket);
+    if (server === undefined || !Buffer.isBuffer(chunk) || isBehindMock(socket)) return false;
+    const prefix = chunk.toString('latin1', 0, NOTIFICATION_PREFIX_LENGTH);
+    if (server.settings.protocol.notification?.test(prefix) === true) server.adopt(socket);
+    return tappedSockets.has(socket);
   }
 
   /** Whether a connection is being opened, or bytes are in transit within this process. */
@@ -93,21 +134,39 @@ export class Sockets {
   }
 
   #serverOf(socket: net.Socket): Server | undefined {
-    return ownSockets.has(socket)
-      ? undefined
-      : this.#servers.find((server) => server.serves(socket));
+    if (ownSockets.has(socket)) return undefined;
+    if (this.#mockTargets.has(socket)) return this.#mockTargets.get(socket);
+    return this.#servers.find((server) => server.serves(socket));
   }
 
-  #watchConnect(socket: net.Socket): void {
+  #watchConnect(socket: net.Socket, options: unknown): void {
     const origin = this.#host.captureOrigin();
-    const isInRun = currentWorld() !== undefined;
-    if (isInRun) this.#connecting.add(socket);
+    if (isMock(socket)) {
+      const { host = 'localhost', port } = options as net.TcpSocketConnectOpts;
+      const target = {
+        remoteAddress: host === 'localhost' ? '127.0.0.1' : host,
+        remotePort: Number(port),
+      };
+      this.#mockTargets.set(
+        socket,
+        this.#servers.find((server) => server.serves(target)),
+      );
+      // The mock may not connect until it has answered a request, which can take virtual time.
+      this.#connecting.delete(socket);
+      return;
+    }
+    const { party } = origin;
+    if (party !== 'other') this.#connecting.add(socket);
+    this.#unused.add(socket);
     socket.prependOnceListener('connect', () => {
       const server = this.#serverOf(socket);
-      const connection =
-        server?.settings.protocol.greets && origin.run(() => server.connectionOf(socket));
-      if (connection) connection.isOpening = true;
-      this.#host.wake();
+      if (server?.settings.protocol.greets === true) {
+        this.#unused.delete(socket);
+        const connection =
+          party !== 'other' && !isBehindMock(socket) && server.intercept(socket, origin, true);
+        if (connection) connection.isOpening = true;
+      }
+      if (party !== 'other') this.#host.wake();
     });
   }
 
@@ -131,13 +190,19 @@ export class Sockets {
         return done(new Error('Socket closed before the connection was established'));
       if (server?.monitor === null) this.local.noteClient(socket, origin);
       else if (server === undefined && isInRun) this.#checkUnlisted(socket, origin);
-      const connection = server?.connectionOf(socket);
+      if (server === undefined || isBehindMock(socket)) return writeNatively();
+      const bytes = Buffer.concat(
+        chunks.map(({ chunk, encoding }) =>
+          typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
+        ),
+      );
+      const sender = server.admit(origin);
+      const connection = server.route(socket, sender, bytes, this.#unused.delete(socket));
       if (connection === undefined) return writeNatively();
-      for (const { chunk, encoding } of chunks)
-        connection.write(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk, origin);
+      connection.write(bytes, sender);
       done();
     };
-    if (socket.connecting) socket.on('connect', write).on('close', write);
+    if (socket.connecting && !isMock(socket)) socket.on('connect', write).on('close', write);
     else write();
   }
 
@@ -146,7 +211,8 @@ export class Sockets {
     const address =
       remotePort === undefined ? 'a Unix socket or pipe' : `${remoteAddress}:${remotePort}`;
     const refuse = (): void => this.#refuse(address, origin);
-    if (isLoopback(remoteAddress)) this.local.noteClient(socket, origin, refuse);
+    if (isMock(socket)) this.local.noteClient(socket, origin);
+    else if (isLoopback(remoteAddress)) this.local.noteClient(socket, origin, refuse);
     else if (!isCompiling()) refuse();
   }
 }

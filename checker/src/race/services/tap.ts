@@ -20,6 +20,12 @@ export interface TapListener {
 const symbolOf = (socket: net.Socket, name: string): symbol =>
   Object.getOwnPropertySymbols(socket).find(({ description }) => description === name) ?? Symbol();
 
+export const hasSymbol = (socket: net.Socket, name: string): boolean =>
+  symbolOf(socket, name) in socket;
+
+/** A tap may outlive its race, until the server has answered a query of that race. */
+export const tappedSockets = new WeakSet<net.Socket>();
+
 export class Tap {
   /** Passes bytes on to the application. Null ends the stream. */
   readonly deliver: (bytes: Buffer | null) => void;
@@ -30,6 +36,8 @@ export class Tap {
 
   constructor(socket: net.Socket, listener: TapListener) {
     this.#socket = socket;
+    tappedSockets.add(socket);
+    this.#replacements.onUndo(() => tappedSockets.delete(socket));
     const push = socket.push.bind(socket);
     const callbackKey = symbolOf(socket, 'kBufferCb');
     const onRead: unknown = Reflect.get(socket, callbackKey);

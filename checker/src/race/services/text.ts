@@ -15,17 +15,17 @@ const CREDENTIAL_CONTEXT = '(?:[Pp]ass(?:word)?|PASSWORD|AUTH|identified by|IDEN
 
 const escapePattern = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 
+const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
 /** Returns a function that removes the services' passwords, and the password of any URL, from text. */
 export function createRedactor(services: readonly ServiceSettings[]): (text: string) => string {
   const passwords = services.flatMap((service) => {
     if (service.kind !== 'server') return [];
     const { password } = credentialsOf(service.url);
-    return [
-      password,
-      service.url.password,
-      JSON.stringify(password).slice(1, -1),
-      process.env['PGPASSWORD'] ?? '',
-    ];
+    // A password may be quoted for SQL, for JSON, or for JSON inside JSON.
+    return [password, service.url.password, process.env['PGPASSWORD'] ?? '']
+      .flatMap((text) => [text, text.replaceAll("'", "''"), text.replaceAll(/['"\\]/g, '\\$&')])
+      .flatMap((text) => [escapeJson(escapeJson(text)), escapeJson(text), text]);
   });
   const patterns = passwords
     .filter((password) => password !== '')
@@ -44,13 +44,17 @@ export function createRedactor(services: readonly ServiceSettings[]): (text: str
         (_, cut) => `${escapePattern(password.slice(0, -cut - 1))}(?=…)`,
       ),
     );
-  const pattern = new RegExp([...patterns, ...prefixes, URL_PASSWORD].join('|'), 'g');
+  const pattern = new RegExp([...new Set([...patterns, ...prefixes, URL_PASSWORD])].join('|'), 'g');
   return (text) => text.replaceAll(pattern, '***');
 }
 
 /** Breaks text into lines. Control characters become spaces, so that data cannot affect a terminal. */
 export function wrap(text: string): string {
-  const short = text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX - 1)}…` : text;
+  // The end of a statement holds its conditions and parameters.
+  const short =
+    text.length > LENGTH_MAX
+      ? `${text.slice(0, LENGTH_MAX / 2)}…${text.slice(1 - LENGTH_MAX / 2)}`
+      : text;
   return (
     short
       .replaceAll(/[\p{Cc}\s]+/gu, ' ')

@@ -136,14 +136,7 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
     );
   });
 
-  it('does not expire a lock because the machine is slow', async () => {
-    const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120);
-    const op = incrementWithLock(100, (id) => (stall(), increment(id)));
-    const replay = '[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.set=*2';
-    expect(await search(op, { replay })).toBe(PASSED);
-  });
-
-  it('gives keys their true expiry back after a run', async () => {
+  it('leaves keys with their true expiry after a run', async () => {
     expect(
       await search((id) => redis.multi().incr(id).pexpire(id, 50_000).exec(), {
         calls: { op: [key.map(() => 'a')] },

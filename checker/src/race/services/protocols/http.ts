@@ -57,5 +57,10 @@ const codec: Codec = {
   },
 };
 
-export const http: Protocol = { name: 'http', defaultPort: 80, createCodec: () => codec };
+export const http: Protocol = {
+  name: 'http',
+  defaultPort: 80,
+  startsRequest: (bytes) => /^[A-Z]+ \S+ HTTP\//.test(bytes.toString('latin1')),
+  createCodec: () => codec,
+};
 export const https: Protocol = { ...http, defaultPort: 443 };

@@ -7,6 +7,7 @@ import { Fields } from './reader.ts';
 
 export const COMMAND = {
   quit: 0x01,
+  useDatabase: 0x02,
   query: 0x03,
   changeUser: 0x11,
   prepare: 0x16,
@@ -14,6 +15,7 @@ export const COMMAND = {
   longData: 0x18,
   close: 0x19,
   fetch: 0x1c,
+  bulkExecute: 0xfa,
 } as const;
 
 /** CLIENT_LONG_PASSWORD, CLIENT_PROTOCOL_41, CLIENT_SECURE_CONNECTION and CLIENT_PLUGIN_AUTH. */
@@ -26,7 +28,7 @@ const STATE_DELAY_MS = 2;
 /** If lock waits are not visible, a statement that takes this long is assumed to be blocked. */
 const BLOCKED_GUESS_MS = 20;
 
-function encodePacket(sequence: number, ...parts: (string | Buffer)[]): Buffer {
+export function encodePacket(sequence: number, ...parts: (string | Buffer)[]): Buffer {
   const packet = Buffer.concat([Buffer.alloc(4), ...parts.map((part) => Buffer.from(part))]);
   packet.writeUIntLE(packet.length - 4, 0, 3);
   packet[3] = sequence;
@@ -109,12 +111,13 @@ export async function createMysqlMonitor(client: Client, url: URL): Promise<Moni
   await logIn(client, url);
   const query = checked(client.query);
   const isMariadb = (await client.greeting).bytes.includes('MariaDB');
-  if ((await findRowLockWaits(client, isMariadb)) === null)
-    console.warn(
-      `race: the database user lacks ${isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema'}, so lock waits are guessed. Grant it for faster runs.`,
-    );
+  const seesLocks = (await findRowLockWaits(client, isMariadb)) !== null;
   await client.query(encodeQuery('set session lock_wait_timeout = 1'));
   return {
+    hasSessions: true,
+    limit: seesLocks
+      ? undefined
+      : `The database user lacks ${isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema'}, so lock waits were guessed. Grant it for faster runs.`,
     async read([sql = '']) {
       // `reset` may have created the database since the login.
       await client.query(encodeQuery(`use ${quoteName(decodePart(url.pathname.slice(1)))}`));

@@ -1,9 +1,15 @@
 /** The client/server protocol of MySQL and MariaDB. */
 
-import { COMMAND, createMysqlMonitor, encodeQuery, quoteName } from './mysql-monitor.ts';
+import {
+  COMMAND,
+  createMysqlMonitor,
+  encodePacket,
+  encodeQuery,
+  quoteName,
+} from './mysql-monitor.ts';
 import { readBinaryValues, readLength, readText } from './mysql-values.ts';
 import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
-import { HANDSHAKE, UnsupportedError } from './protocol.ts';
+import { HANDSHAKE, UNUSED_NAME, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
@@ -14,15 +20,22 @@ interface Statement {
   parameterCount: number;
   /** A client may omit the types after the first execution. */
   types: readonly number[];
+  /** MariaDB omits them from a result if the client has cached them. */
+  columns: readonly Column[];
 }
 
 interface MysqlRequest extends Request {
   readonly command?: number;
   readonly statement?: Statement;
+  /** The prepared statement that the request executes. */
+  readonly executed?: Statement | undefined;
 }
 
 const PACKET = { ok: 0, moreData: 1, localFile: 0xfb, end: 0xfe, error: 0xff } as const;
 const PACKET_LENGTH_MAX = 0xff_ff_ff;
+/** MariaDB's ID for the statement that was prepared last, which lets a client send both requests at once. */
+const LAST_STATEMENT_ID = 0xff_ff_ff_ff;
+const COMPRESSED_HEADER_LENGTH = 7;
 const EOF_LENGTH = 5;
 const SSL_REQUEST_LENGTH = 32;
 const STATUS = { inTransaction: 1, moreResults: 8, cursorExists: 64 } as const;
@@ -59,8 +72,15 @@ function readColumn(packet: Buffer): Column {
   return { name, type: info.readUInt8(), idSource };
 }
 
+function* readColumns(reader: Reader, count: number): Parser<Column[]> {
+  const columns: Column[] = [];
+  while (columns.length < count) columns.push(readColumn(yield* readPacket(reader)));
+  return columns;
+}
+
 class MysqlCodec implements Codec<MysqlRequest> {
   readonly #statements = new Map<number, Statement>();
+  #lastPrepared: Statement | undefined;
   #status = 0;
   /** Whether an EOF packet follows column definitions. It depends on the client's capabilities. */
   #hasEofPackets = true;
@@ -78,40 +98,50 @@ class MysqlCodec implements Codec<MysqlRequest> {
     const [command = 0] = packet;
     const feature = UNSUPPORTED_COMMANDS[command];
     if (feature !== undefined) throw new UnsupportedError(feature);
-    if (command === COMMAND.execute) return this.#readExecute(new Fields(packet.subarray(1)));
+    if (command === COMMAND.execute || command === COMMAND.bulkExecute)
+      return this.#readExecute(command, new Fields(packet.subarray(1)));
     if (command === COMMAND.close) this.#statements.delete(packet.readUInt32LE(1));
     const text = packet.toString('utf8', 1).replace(NO_ATTRIBUTES, '');
     const request = sqlRequest(text, () => formatStatement(text, []));
     if (command === COMMAND.query) return { ...request, command };
+    const statement = { text, parameterCount: 0, types: [], columns: [] };
+    if (command === COMMAND.prepare) this.#lastPrepared = statement;
     return {
       ...request,
       kind: command === COMMAND.quit ? 'handshake' : 'silent',
       command,
-      statement: { text, parameterCount: 0, types: [] },
+      statement,
       hasResponse: () =>
         command !== COMMAND.quit && command !== COMMAND.close && command !== COMMAND.longData,
     };
   }
 
-  #readExecute(fields: Fields): MysqlRequest {
+  #readExecute(command: number, fields: Fields): MysqlRequest {
     const id = fields.take(9).readUInt32LE();
-    const statement = this.#statements.get(id);
-    const text = statement?.text ?? `execute statement ${id}, which was prepared before the race`;
-    let parameters: Cell[] = [];
-    if (statement !== undefined && statement.parameterCount > 0) {
-      const count = this.#hasAttributes ? readLength(fields) : statement.parameterCount;
-      const nulls = fields.take(Math.ceil(count / 8));
-      if (fields.take(1)[0] === 1) {
-        statement.types = Array.from({ length: count }, () => {
-          const type = fields.take(2).readUInt8();
-          if (this.#hasAttributes) readText(fields);
-          return type;
-        });
-      }
-      parameters = readBinaryValues(fields, statement.types, nulls, 0);
+    const executed = id === LAST_STATEMENT_ID ? this.#lastPrepared : this.#statements.get(id);
+    const text = executed?.text ?? `execute statement ${id}, which was prepared before the race`;
+    const read = (): Cell[] =>
+      executed === undefined || command !== COMMAND.execute
+        ? []
+        : this.#readParameters(executed, fields);
+    // The number of parameters is unknown until the server has prepared the statement.
+    let parameters = id === LAST_STATEMENT_ID ? null : read();
+    const describe = (): string => formatStatement(text, (parameters ??= read()));
+    return { ...sqlRequest(text, describe), command: COMMAND.execute, executed };
+  }
+
+  #readParameters(statement: Statement, fields: Fields): Cell[] {
+    if (statement.parameterCount === 0) return [];
+    const count = this.#hasAttributes ? readLength(fields) : statement.parameterCount;
+    const nulls = fields.take(Math.ceil(count / 8));
+    if (fields.take(1)[0] === 1) {
+      statement.types = Array.from({ length: count }, () => {
+        const type = fields.take(2).readUInt8();
+        if (this.#hasAttributes) readText(fields);
+        return type;
+      });
     }
-    const describe = (): string => formatStatement(text, parameters);
-    return { ...sqlRequest(text, describe), command: COMMAND.execute };
+    return readBinaryValues(fields, statement.types, nulls, 0);
   }
 
   *readResponse(reader: Reader, request: MysqlRequest | null): Parser<Response> {
@@ -129,9 +159,10 @@ class MysqlCodec implements Codec<MysqlRequest> {
       else if (request.statement !== undefined) {
         if (request.command === COMMAND.prepare)
           yield* this.#readPrepared(reader, packet, request.statement);
+        else if (packet[0] === PACKET.ok) this.#complete(packet, result, false);
       } else if (packet[0] === PACKET.localFile) throw new UnsupportedError('LOAD DATA LOCAL');
       else if (packet[0] === PACKET.ok) this.#complete(packet, result, false);
-      else yield* this.#readRows(reader, packet, request.command === COMMAND.execute, result);
+      else yield* this.#readRows(reader, packet, request, result);
       const response = result.toResponse();
       const hasMore = (this.#status & STATUS.moreResults) !== 0;
       if (response.error !== undefined || request.statement !== undefined || !hasMore)
@@ -143,17 +174,24 @@ class MysqlCodec implements Codec<MysqlRequest> {
     statement.parameterCount = packet.readUInt16LE(7);
     this.#statements.set(packet.readUInt32LE(1), statement);
     for (const count of [statement.parameterCount, packet.readUInt16LE(5)]) {
-      const packets = count > 0 && this.#hasEofPackets ? count + 1 : count;
-      for (let index = 0; index < packets; index++) yield* readPacket(reader);
+      // The definitions of the columns follow those of the parameters.
+      statement.columns = yield* readColumns(reader, count);
+      if (count > 0 && this.#hasEofPackets) yield* readPacket(reader);
     }
   }
 
-  *#readRows(reader: Reader, header: Buffer, isBinary: boolean, result: SqlResult): Parser<void> {
+  *#readRows(
+    reader: Reader,
+    header: Buffer,
+    { command, executed }: MysqlRequest,
+    result: SqlResult,
+  ): Parser<void> {
+    const isBinary = command === COMMAND.execute;
     const fields = new Fields(header);
     const count = readLength(fields);
-    if (fields.take(1)[0] === 0) throw new UnsupportedError("MariaDB's metadata cache");
-    const columns: Column[] = [];
-    while (columns.length < count) columns.push(readColumn(yield* readPacket(reader)));
+    const isCached = fields.take(1)[0] === 0;
+    const columns = isCached ? (executed?.columns ?? []) : yield* readColumns(reader, count);
+    if (executed !== undefined) executed.columns = columns;
     const types = columns.map(({ type }) => type);
     let packet = yield* readPacket(reader);
     if (packet[0] !== PACKET.error)
@@ -205,6 +243,21 @@ export const mysql: Protocol = {
   defaultPort: 3306,
   greets: true,
   hasClock: true,
+  // The error quotes the name of the database, and leaves the session as it was.
+  marker: {
+    bytes: encodePacket(0, Buffer.of(COMMAND.useDatabase), UNUSED_NAME),
+    find(received) {
+      const index = received.indexOf(UNUSED_NAME);
+      return index < 0 ? -1 : received.lastIndexOf(PACKET.error, index) - 4;
+    },
+  },
+  cancellation: /\(1317\)$/,
+  startsRequest(bytes) {
+    if (bytes[3] !== 0) return false;
+    if (bytes.readUIntLE(0, 3) + COMPRESSED_HEADER_LENGTH === bytes.length)
+      throw new UnsupportedError('compression');
+    return true;
+  },
   createCodec: () => new MysqlCodec(),
   createMonitor: createMysqlMonitor,
 };

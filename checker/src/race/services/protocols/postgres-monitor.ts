@@ -1,8 +1,9 @@
 /** Logs in to PostgreSQL and asks it which sessions wait for a lock. */
 
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
+import { withinTime } from '../wait.ts';
 import type { Client, Monitor, Query } from './protocol.ts';
-import { checked, credentialsOf, decodePart } from './protocol.ts';
+import { UNUSED_NAME, checked, credentialsOf, decodePart } from './protocol.ts';
 
 const PROTOCOL_VERSION = 196_608;
 const SSL_CODE = 80_877_103;
@@ -19,7 +20,23 @@ export function encodeMessage(type: string, ...parts: (string | Buffer)[]): Buff
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body]);
 }
 
-export const encodeQuery = (sql: string): Buffer => encodeMessage('Q', `${sql}\0`);
+const encodeQuery = (sql: string): Buffer => encodeMessage('Q', `${sql}\0`);
+
+export const CLOSE_STATEMENT = encodeMessage('C', `S${UNUSED_NAME}\0`);
+export const SYNC = encodeMessage('S');
+
+/** Encodes statements for the application's connection. A simple query would discard its unnamed statement. */
+export const encodeStatements = (...statements: string[]): Buffer =>
+  Buffer.concat([
+    ...statements.flatMap((sql) => [
+      CLOSE_STATEMENT,
+      encodeMessage('P', `${UNUSED_NAME}\0${sql}\0`, Buffer.alloc(2)),
+      encodeMessage('B', `\0${UNUSED_NAME}\0`, Buffer.alloc(6)),
+      encodeMessage('E', Buffer.alloc(5)),
+    ]),
+    CLOSE_STATEMENT,
+    SYNC,
+  ]);
 
 /** Implements SCRAM-SHA-256 without channel binding (RFC 5802 and RFC 7677). */
 async function authenticateWithScram(query: Query, password: string): Promise<void> {
@@ -71,26 +88,66 @@ async function logIn(client: Client, url: URL): Promise<void> {
     throw new Error('only trust, password, md5 and scram-sha-256 authentication are supported');
 }
 
+const BLOCKERS = 'pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid)';
+const OTHER_SESSIONS = `from pg_stat_activity
+  where datname = current_database() and backend_type = 'client backend' and pid <> pg_backend_pid()`;
+
+/** A request that no session has taken up after this time waits for one of the pooler's connections. */
+const POOL_WAIT_MS = 50;
+
 export async function createPostgresMonitor(client: Client, url: URL): Promise<Monitor> {
-  await logIn(client, url);
-  const query = checked(client.query);
-  await query(
-    encodeQuery(`prepare inspect(int[]) as
-      select pid, array_to_string(pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid), ' ')
-      from pg_stat_get_activity(null) where pid = any($1)`),
-  );
+  let welcome: Buffer = Buffer.alloc(0);
+  const recorded: Query = async (bytes) => {
+    const response = await client.query(bytes);
+    welcome = response.bytes;
+    return response;
+  };
+  await logIn({ ...client, query: recorded }, url);
+  const select = async (sql: string): ReturnType<Monitor['read']> =>
+    (await checked(client.query)(encodeQuery(sql))).rows ?? [];
+  // A pooler invents the process ID in BackendKeyData, because its clients have no fixed session.
+  const pid = Number((await select('select pg_backend_pid()'))[0]?.[0]);
+  const hasSessions = welcome.includes(Buffer.concat([Buffer.from('K'), int32(12), int32(pid)]));
   return {
+    hasSessions,
+    limit: hasSessions
+      ? undefined
+      : 'PostgreSQL is behind a connection pooler, so lock waits were estimated. Connect directly for exact replays.',
     async inspect(ids) {
-      const { rows = [] } = await query(encodeQuery(`execute inspect('{${ids.join()}}')`));
+      // A chain of lock waits may lead through the sessions of other code.
+      const rows =
+        await select(`select pid, array_to_string(${BLOCKERS}, ' ') from pg_stat_get_activity(null)
+        where pid in (${ids.join()}) or wait_event_type = 'Lock'`);
       return new Map(
-        rows.map(([pid, blockers]) => [
-          Number(pid),
+        rows.map(([id, blockers]) => [
+          Number(id),
           blockers ? blockers.split(' ').map(Number) : 'running',
         ]),
       );
     },
-    read: async ([sql]) =>
-      (await query(encodeQuery(`set local lock_timeout = '200ms'; ${sql}`))).rows ?? [],
-    unblock: (id) => query(encodeQuery(`select pg_cancel_backend(${id})`)),
+    async seemBlocked({ length }, quietMs) {
+      const active = select(
+        `select cardinality(${BLOCKERS}) > 0 ${OTHER_SESSIONS} and state = 'active'`,
+      );
+      const rows = await (hasSessions
+        ? active
+        : withinTime(active, POOL_WAIT_MS, () => new Error()).catch(() => []));
+      const blocked = rows.filter(([isBlocked]) => isBlocked === 't').length;
+      return (
+        blocked >= length || (!hasSessions && blocked === rows.length && quietMs >= POOL_WAIT_MS)
+      );
+    },
+    async listSessions() {
+      const rows = await select(
+        `select client_port, state, query ~* 'listen|notify' ${OTHER_SESSIONS}`,
+      );
+      return rows.map(([port, state, listens]) => ({
+        port: Number(port),
+        isIdle: state === 'idle',
+        isSubscriber: listens === 't',
+      }));
+    },
+    read: ([sql]) => select(`set local lock_timeout = '200ms'; ${sql}`),
+    unblock: (id) => select(`select pg_cancel_backend(${id})`),
   };
 }

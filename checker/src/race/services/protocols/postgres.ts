@@ -1,17 +1,26 @@
 /** PostgreSQL's frontend/backend protocol, version 3. */
 
-import { createPostgresMonitor, encodeMessage, encodeQuery } from './postgres-monitor.ts';
+import type { Routines } from './postgres-commit.ts';
+import { benefitsFromOverlap, commit } from './postgres-commit.ts';
+import {
+  CLOSE_STATEMENT,
+  SYNC,
+  createPostgresMonitor,
+  encodeMessage,
+  encodeStatements,
+} from './postgres-monitor.ts';
 import type {
   Cell,
   Codec,
   IdSource,
   Protocol,
   Query,
+  Received,
   Request,
   Response,
   Session,
 } from './protocol.ts';
-import { HANDSHAKE } from './protocol.ts';
+import { HANDSHAKE, UNUSED_NAME } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
@@ -32,6 +41,8 @@ interface Portal {
 interface PostgresRequest extends Request {
   /** The message that ends the request: `S` for Sync, `H` for Flush, or `ssl` for SSLRequest. */
   readonly ending: string;
+  readonly content?: { readonly sql: string };
+  readonly isOwn?: boolean;
   /** One entry for each message that the server acknowledges. */
   readonly steps: readonly Portal[];
 }
@@ -42,12 +53,18 @@ const ENCRYPTION_CODES = [80_877_103, 80_877_104];
 const FINAL_AUTHENTICATION_CODES = [0, 12];
 const INTEGER_TYPES = [20, 21, 23];
 
-/**
- * A superuser's `deadlock_timeout` is lowered, so that a deadlock does not cost a second. The
- * statement that closes the cycle then fails.
- */
-const IDENTIFY = `select pg_backend_pid(), current_setting('deadlock_timeout'),
-  case current_setting('is_superuser') when 'on' then set_config('deadlock_timeout', '1ms', false) end,
+/** A deadlock then does not cost a second, and the statement that closes the cycle fails. */
+const HASTEN_DEADLOCKS = "set local deadlock_timeout = '1ms'";
+
+/** No client closes this many statements in a row. */
+const MARKER_LENGTH = 13;
+const repeatForMarker = (message: Buffer): Buffer =>
+  Buffer.alloc(MARKER_LENGTH * message.length, message);
+
+const IDENTIFY = `select pg_backend_pid(), current_setting('is_superuser'),
+  exists (select from pg_listening_channels()),
+  exists (select from pg_trigger where not tgisinternal),
+  (select string_agg(lower(proname), ' ') from pg_proc where oid >= 16384 and provolatile = 'v'),
   (select json_object_agg(attrelid || '.' || attnum,
       json_build_object('table', attrelid::regclass::text, 'column', quote_ident(attname))) from pg_attribute
     left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
@@ -91,16 +108,37 @@ class PostgresCodec implements Codec<PostgresRequest> {
   readonly #portals = new Map<string, Portal>();
   /** The serial and identity columns, as "table.column" numbers. */
   #generatedColumns: Readonly<Record<string, IdSource>> = {};
-  #isInTransaction = false;
+  #routines: Routines = { hasTriggers: false, volatileFunctions: new Set() };
+  /** `I` when idle, `T` in a transaction and `E` in a failed one. */
+  #status = 'I';
+  /** False in the middle of a cursor's or COPY's exchange, which a query of our own would end. */
+  #isReady = true;
+  #isSuperuser = false;
+  #hasListened = false;
   /** After an error in an extended query, the server ignores all messages until Sync. */
   #isSkipping = false;
 
-  *readRequest(reader: Reader): Parser<PostgresRequest> {
+  get #isIdle(): boolean {
+    return this.#isReady && !this.#isSkipping && this.#status === 'I';
+  }
+
+  get isListening(): boolean {
+    return this.#hasListened && this.#isIdle;
+  }
+
+  *readRequest(reader: Reader, isOwn = false): Parser<PostgresRequest> {
     // Only the first messages of a connection have no type byte.
     if ((yield* reader.peek(1))[0] === 0) {
-      const code = (yield* reader.take((yield* reader.peek(4)).readInt32BE())).readInt32BE(4);
+      const bytes = yield* reader.take((yield* reader.peek(4)).readInt32BE());
+      const code = bytes.readInt32BE(4);
       const ending = ENCRYPTION_CODES.includes(code) ? 'ssl' : 'S';
-      return { ...HANDSHAKE, ending, steps: [], hasResponse: () => code !== CANCEL_CODE };
+      // The server answers a cancellation by closing the connection.
+      return {
+        ...HANDSHAKE,
+        ending,
+        steps: [],
+        ...(code === CANCEL_CODE && { cancels: bytes.readInt32BE(8) }),
+      };
     }
     const steps: Portal[] = [];
     const executed: Portal[] = [];
@@ -120,6 +158,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
         ...sqlRequest(executed[0]?.statement.text ?? '', describe),
         ...(executed.length === 0 && { kind: 'silent' }),
         content: { sql: executed.map(({ statement }) => statement.text).join('\n;') },
+        isOwn,
         ending: type,
         steps,
         hasResponse: () => type !== 'H' || (steps.length > 0 && !this.#isSkipping),
@@ -156,14 +195,27 @@ class PostgresCodec implements Codec<PostgresRequest> {
   }
 
   *readResponse(reader: Reader, request: PostgresRequest | null): Parser<Response> {
-    if (request === null) return yield* this.#readNotification(reader);
+    if (request === null || (yield* reader.peek(1)).toString() === 'A')
+      return yield* this.#readNotification(reader);
     if (request.ending === 'ssl') {
       yield* reader.take(1);
       return { describe: () => '', continuesHandshake: true };
     }
     const result = new SqlResult();
+    const notifications: Received<Response>[] = [];
+    this.#hasListened ||= /\blisten\s/i.test(request.content?.sql ?? '');
+    // postgres.js describes a statement, without Sync, before it executes it.
+    if (request.kind === 'scheduled') this.#isReady = false;
     for (let step = 0; request.ending !== 'H' || step < request.steps.length;) {
+      const header = yield* reader.peek(5);
+      if (request.isOwn === true && header.toString('latin1', 0, 1) === 'A') {
+        const bytes = yield* reader.peek(1 + header.readInt32BE(1));
+        notifications.push({ ...(yield* this.#readNotification(reader)), bytes });
+        continue;
+      }
       const [type, fields] = yield* readMessage(reader);
+      if (type === 'S' && fields.string() === 'is_superuser')
+        this.#isSuperuser = fields.string() === 'on';
       const portal = request.steps[request.ending === 'Q' ? 0 : step];
       if (portal !== undefined) this.#collect(type, fields, portal, result);
       if ('123nTCIs'.includes(type)) step++;
@@ -175,17 +227,19 @@ class PostgresCodec implements Codec<PostgresRequest> {
         if (this.#isSkipping || request.kind === 'handshake') break;
       }
       if (type === 'Z') {
-        this.#isInTransaction = fields.take(1).toString() !== 'I';
+        this.#status = fields.take(1).toString();
+        this.#isReady = true;
         this.#isSkipping = false;
       }
       if ('ZGW'.includes(type)) break;
     }
-    return result.toResponse();
+    return { ...result.toResponse(), notifications };
   }
 
   *#readNotification(reader: Reader): Parser<Response> {
     const [type, fields] = yield* readMessage(reader);
     if (type !== 'A') return { isNotification: true, describe: () => 'notice' };
+    this.#hasListened = true;
     fields.take(4);
     const text = formatStatement(`notify ${fields.string()}`, [fields.string()]);
     return { isNotification: true, describe: () => text };
@@ -209,21 +263,66 @@ class PostgresCodec implements Codec<PostgresRequest> {
     });
   }
 
-  async identify(query: Query): Promise<Session | null> {
-    const [pid, timeout, lowered, columns] = (await query(encodeQuery(IDENTIFY))).rows?.[0] ?? [];
+  async identify(query: Query, next: PostgresRequest | null): Promise<Session | null | undefined> {
+    // A query takes the transaction's snapshot, after which SET TRANSACTION fails.
+    const takesSnapshot = /^(select|insert|update|delete|with)\b/.test(next?.label ?? '');
+    if (!this.#isIdle && !(this.#isReady && this.#status === 'T' && takesSnapshot))
+      return undefined;
+    const { rows = [] } = await query(
+      encodeStatements(
+        IDENTIFY,
+        `select name, statement from pg_prepared_statements where name <> '${UNUSED_NAME}'`,
+      ),
+    );
+    const [[pid, superuser, listens, triggers, functions, columns] = [], ...prepared] = rows;
     if (pid === undefined) return null;
+    this.#isSuperuser = superuser === 'on';
+    this.#hasListened ||= listens === 't';
+    this.#routines = {
+      hasTriggers: triggers === 't',
+      volatileFunctions: new Set(functions?.split(' ')),
+    };
     this.#generatedColumns = JSON.parse(columns ?? '{}') as Record<string, IdSource>;
-    const prepared = await query(encodeQuery('select name, statement from pg_prepared_statements'));
-    for (const [name, text] of prepared.rows ?? []) {
-      this.#statements.set(String(name), { text: String(text), columns: [] });
-      await query(Buffer.concat([encodeMessage('D', `S${name}\0`), encodeMessage('S', '')]));
+    for (const [name, text] of prepared) {
+      this.#statements.set(String(name), {
+        text: String(text),
+        columns: this.#statements.get(String(name))?.columns ?? [],
+      });
+      // Describing an outdated statement fails, which would abort a transaction.
+      if (this.#isIdle) await query(Buffer.concat([encodeMessage('D', `S${name}\0`), SYNC]));
     }
-    const restore = encodeQuery(`set deadlock_timeout = '${timeout}'`);
-    return { id: Number(pid), restore: lowered === null ? undefined : restore };
+    return { id: Number(pid) };
+  }
+
+  deferCommit(
+    { ending, content }: PostgresRequest,
+    query: Query,
+    send: () => Promise<Received<Response>>,
+    pause: () => Promise<void>,
+  ): Promise<Received<Response>> | null {
+    if (
+      !this.#isIdle ||
+      !'QS'.includes(ending) ||
+      !benefitsFromOverlap(content?.sql ?? '', this.#routines)
+    )
+      return null;
+    return query(encodeStatements('begin', ...(this.#isSuperuser ? [HASTEN_DEADLOCKS] : []))).then(
+      async () => {
+        const response = await send();
+        if (response.error === undefined) await pause();
+        return commit(query, response, ending === 'Q');
+      },
+    );
+  }
+
+  hastenDeadlocks(): Buffer | null {
+    return this.#isSuperuser && this.#isReady && this.#status === 'T'
+      ? encodeStatements(HASTEN_DEADLOCKS)
+      : null;
   }
 
   rollback(): Buffer | null {
-    return this.#isInTransaction ? encodeQuery('rollback') : null;
+    return this.#status === 'I' ? null : encodeStatements('rollback');
   }
 }
 
@@ -231,6 +330,17 @@ export const postgres: Protocol = {
   name: 'pg',
   defaultPort: 5432,
   hasClock: true,
+  marker: {
+    bytes: Buffer.concat([repeatForMarker(CLOSE_STATEMENT), SYNC]),
+    find: (received) => received.indexOf(repeatForMarker(encodeMessage('3'))),
+  },
+  notification: /^A\0\0/,
+  loginBytesMin: 250,
+  cancellation: /\(57014\)$/,
+  startsRequest: (bytes) =>
+    'QPB'.includes(bytes.toString('latin1', 0, 1)) &&
+    bytes.length >= 5 &&
+    bytes.readUInt32BE(1) < bytes.length,
   createCodec: () => new PostgresCodec(),
   createMonitor: createPostgresMonitor,
 };

@@ -1,5 +1,6 @@
 /** The contract between the scheduler and the wire protocol of one kind of service. */
 
+import { randomBytes } from 'node:crypto';
 import type { World } from '../../world.ts';
 import type { Parser, Reader } from './reader.ts';
 
@@ -28,6 +29,8 @@ export interface Request {
   readonly content?: Content;
   /** Default: true. It is called when the request is sent. */
   hasResponse?(): boolean;
+  /** The session whose running request this one cancels. */
+  readonly cancels?: number;
   /** For a blocking command: its timeout, and the same command without a timeout. */
   readonly blocking?: { readonly timeoutMs: number; readonly bytes: Buffer };
 }
@@ -42,6 +45,8 @@ export interface Response {
   readonly continuesHandshake?: boolean;
   readonly rows?: readonly (readonly Cell[])[];
   readonly error?: string | undefined;
+  /** The notifications inside the response to a query of our own, which belong to the application. */
+  readonly notifications?: readonly Received<Response>[];
   /** The values of auto-increment columns. */
   readonly generatedIds?: readonly GeneratedId[];
 }
@@ -51,20 +56,46 @@ export type Received<T> = T & { readonly bytes: Buffer };
 /** Sends one request of our own, and resolves to its response. */
 export type Query = (bytes: Buffer) => Promise<Received<Response>>;
 
+export interface Pipeline {
+  readonly query: Query;
+  /** Calls `send`, and passes all the requests that it makes to the server in one write. */
+  together<T>(send: () => T): T;
+}
+
+/** A request without any effect, whose response can be told from those to all earlier requests. */
+export interface Marker {
+  readonly bytes: Buffer;
+  /** Returns the offset at which the response starts, or -1. */
+  find(received: Buffer): number;
+}
+
 /** The server's side of a connection. */
 export interface Session {
   readonly id: number;
-  /** A request that undoes the settings that `identify` changed. */
-  readonly restore?: Buffer | undefined;
 }
 
 /** Parses the messages of one connection. It throws UnsupportedError for a feature it cannot follow. */
 export interface Codec<R extends Request = Request> {
-  readRequest(reader: Reader): Parser<R>;
+  /** Whether the connection has subscribed to notifications, and can take a request of our own now. */
+  readonly isListening?: boolean;
+  /** `isOwn` marks a query of our own. */
+  readRequest(reader: Reader, isOwn?: boolean): Parser<R>;
   /** `request` is null if no response is expected. */
   readResponse(reader: Reader, request: R | null): Parser<Response>;
-  /** Asks the server for the state that a connection gained before it was intercepted. */
-  identify?(query: Query): Promise<Session | null>;
+  /**
+   * Asks the server for the state that a connection gained before it was intercepted. Resolves to
+   * undefined if a query before `next` could change the outcome of that request.
+   */
+  identify?(query: Query, next: R | null): Promise<Session | null | undefined>;
+  /** Sends `request` and commits it after `pause`. Returns null, without sending it, if it is unsuitable. */
+  deferCommit?(
+    request: R,
+    query: Query,
+    send: () => Promise<Received<Response>>,
+    pause: () => Promise<void>,
+  ): Promise<Received<Response>> | null;
+  /** Returns a request that makes the server detect deadlocks sooner, until the open transaction ends. */
+  hastenDeadlocks?(): Buffer | null;
   /** Returns a request that rolls back the open transaction, or null if there is none. */
   rollback?(): Buffer | null;
 }
@@ -75,8 +106,37 @@ export interface Codec<R extends Request = Request> {
  */
 export type SessionStates = Map<number, 'running' | readonly number[]>;
 
+export interface ListedSession {
+  /** The client's port as the server sees it. */
+  readonly port: number;
+  readonly isIdle: boolean;
+  readonly isSubscriber: boolean;
+}
+
+/** Lets the keys that a run creates expire in its virtual time. */
+export interface Expiry<R extends Request = Request> {
+  /** Expires the keys that are due before `request` is sent, and returns a remark for each. */
+  catchUp(request: R, nowMs: number): Promise<string[]>;
+  /** Sends a call's request and records the keys that it creates. Returns null, without sending it, if it has none. */
+  observe<T>(
+    request: R,
+    world: World,
+    pipeline: Pipeline,
+    send: () => Promise<T>,
+  ): Promise<T> | null;
+  finishRun(): void;
+}
+
 /** Observes the application's sessions through a connection of its own. */
 export interface Monitor<R extends Request = Request> {
+  /** False if a connection pooler or missing permissions hide which session serves a connection. */
+  readonly hasSessions: boolean;
+  /** Describes what the monitor cannot see, and the remedy. */
+  readonly limit?: string | undefined;
+  readonly expiry?: Expiry<R>;
+  listSessions?(): Promise<readonly ListedSession[]>;
+  /** Estimates whether all of `requests` are blocked, when their sessions are unknown. */
+  seemBlocked?(requests: readonly R[], quietMs: number): Promise<boolean>;
   /** `quietMs` is the time since the server last received or answered a request. */
   inspect(ids: readonly number[], quietMs: number): Promise<SessionStates>;
   /** Makes a blocked request fail, or makes its own timeout expire. */
@@ -85,9 +145,6 @@ export interface Monitor<R extends Request = Request> {
   read(words: readonly string[], database?: string): Promise<readonly (readonly Cell[])[]>;
   /** Returns whether a key expires in the virtual time of the current run. */
   ownsExpiry?(database: string, key: string): boolean;
-  /** Is called before a scheduled request is sent. `execute` sends it and awaits the response. */
-  around?<T>(request: R, world: World, notes: string[], execute: () => Promise<T>): Promise<T>;
-  finishRun?(world: World): Promise<void>;
 }
 
 /** A connection of our own. */
@@ -108,7 +165,17 @@ export interface Protocol {
   readonly hasClock?: boolean;
   /** Describes a blocked request. */
   readonly waitText?: string;
-  createCodec(): Codec;
+  /** It is needed if clients send requests without waiting for earlier responses. */
+  readonly marker?: Marker;
+  /** Matches the first bytes of a notification, as Latin-1. */
+  readonly notification?: RegExp;
+  /** A client that has received fewer bytes has not logged in yet. Default: 1. */
+  readonly loginBytesMin?: number;
+  /** Matches the error of a request that a client has canceled. */
+  readonly cancellation?: RegExp;
+  /** Returns whether a connection that is already in use can be intercepted before this write. */
+  startsRequest(bytes: Buffer): boolean;
+  createCodec(url: URL): Codec;
   /** Logs in with the credentials of `url`. */
   createMonitor?(client: Client, url: URL): Promise<Monitor>;
 }
@@ -136,4 +203,11 @@ export const credentialsOf = (url: URL): { readonly user: string; readonly passw
   password: url.searchParams.get('password') ?? decodePart(url.password),
 });
 
-export const HANDSHAKE: Request = { kind: 'handshake', label: '', describe: () => 'the handshake' };
+/** Names a command, database or statement that does not exist. */
+export const UNUSED_NAME = `porcupine_ts_${randomBytes(6).toString('hex')}`;
+
+export const HANDSHAKE: Omit<Request, 'content'> = {
+  kind: 'handshake',
+  label: '',
+  describe: () => 'the handshake',
+};

@@ -1,10 +1,11 @@
 /** The Redis protocol, RESP2 and RESP3. Strings are decoded as Latin-1, which preserves any bytes. */
 
-import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
-import { HANDSHAKE, UnsupportedError } from './protocol.ts';
+import type { Cell, Codec, Protocol, Query, Response, Session } from './protocol.ts';
+import { HANDSHAKE, UNUSED_NAME, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
-import type { RedisRequest } from './redis-monitor.ts';
-import { createRedisMonitor, encodeCommand, toUtf8 } from './redis-monitor.ts';
+import type { RedisRequest } from './redis-commands.ts';
+import { encodeCommand, toUtf8 } from './redis-commands.ts';
+import { createRedisMonitor } from './redis-monitor.ts';
 
 type Value = string | null | readonly Value[];
 
@@ -12,8 +13,9 @@ type Value = string | null | readonly Value[];
 const LOGIN = /^(auth|hello|quit)$/;
 const SILENT = /^(select|client|info|ping|command|config|script|readonly|multi|discard)$/;
 const SCRIPT = /^(eval|evalsha|fcall)(_ro)?$/;
-/** The commands that set or read the expiry of their first argument, or depend on it. */
-const USES_EXPIRY = /expire|^(p?ttl|set|p?setex|getex|restore)$/;
+/** The commands that may create their first argument, or that set or read its expiry. */
+const USES_EXPIRY =
+  /expire|incr|decr|add$|^(p|h|hm)?set|^(p?ttl|getex|getset|restore|persist|append|[lr]push)$/;
 
 const SCRIPT_LENGTH_SHOWN = 60;
 
@@ -52,11 +54,14 @@ function expiringKeysOf([command = '', ...args]: readonly string[]): readonly st
   if (SCRIPT.test(name)) return args.slice(2, 2 + Number(args[1]));
   if (name === 'watch') return args;
   if (/^(rename|renamenx|copy)$/.test(name)) return args.slice(0, 2);
-  return USES_EXPIRY.test(name) && !(name === 'set' && args.length === 2) ? args.slice(0, 1) : [];
+  return USES_EXPIRY.test(name) ? args.slice(0, 1) : [];
 }
 
 /** Returns the timeout of a blocking command, which the scheduler applies in virtual time. */
-function blockingOf(name: string, command: readonly string[]): Pick<Request, 'blocking'> {
+function blockingOf(
+  name: string,
+  command: readonly string[],
+): Pick<RedisRequest, 'blocking' | 'mayBlock'> {
   const options = command.map((word) => word.toLowerCase());
   const isStream = name.startsWith('xread');
   let index = 0;
@@ -64,17 +69,32 @@ function blockingOf(name: string, command: readonly string[]): Pick<Request, 'bl
   else if (/^b[lz]mpop$/.test(name)) index = 1;
   else if (/^b([lr]pop|rpoplpush|lmove|zpopm(in|ax))$/.test(name)) index = command.length - 1;
   const timeoutMs = Math.ceil(Number(command[index]) * (isStream ? 1 : 1000));
-  if (index === 0 || !(timeoutMs > 0)) return {};
-  return { blocking: { timeoutMs, bytes: encodeCommand(...command.with(index, '0')) } };
+  if (index === 0 || !(timeoutMs > 0)) return { mayBlock: index > 0 };
+  return {
+    mayBlock: true,
+    blocking: { timeoutMs, bytes: encodeCommand(...command.with(index, '0')) },
+  };
 }
 
 class RedisCodec implements Codec<RedisRequest> {
-  #database = '0';
+  #database: string;
   /** The commands since MULTI, or null outside a transaction. */
   #queued: (readonly string[])[] | null = null;
   #hasSubscribed = false;
 
-  *readRequest(reader: Reader): Parser<RedisRequest> {
+  /** Whether the server queues commands. Unlike `#queued`, this follows the responses. */
+  #isInMulti = false;
+
+  /** The URL's database is assumed if the server does not tell. */
+  constructor({ pathname }: URL) {
+    this.#database = pathname.slice(1) || '0';
+  }
+
+  get isListening(): boolean {
+    return this.#hasSubscribed && !this.#isInMulti;
+  }
+
+  *readRequest(reader: Reader, isOwn = false): Parser<RedisRequest> {
     const isInline = (yield* reader.peek(1)).toString() !== '*';
     const command = isInline
       ? (yield* reader.line()).split(/\s+/)
@@ -82,10 +102,10 @@ class RedisCodec implements Codec<RedisRequest> {
     const name = command[0]?.toLowerCase() ?? '';
     if (name === 'monitor' || (name === 'client' && command[1]?.toLowerCase() === 'reply'))
       throw new UnsupportedError(name === 'monitor' ? 'MONITOR' : 'CLIENT REPLY');
-    if (name === 'select') this.#database = command[1] ?? '0';
-    this.#hasSubscribed ||= name.endsWith('subscribe');
-    const base = { name, database: () => this.#database, keys: [], numbers: [] };
-    if (LOGIN.test(name)) return { ...HANDSHAKE, ...base };
+    this.#hasSubscribed ||=
+      name.endsWith('subscribe') || (name === 'client' && command[1]?.toLowerCase() === 'tracking');
+    const base = { name, isOwn, database: () => this.#database, keys: [], numbers: [] };
+    if (isOwn || LOGIN.test(name)) return { ...HANDSHAKE, ...base };
     if (name === 'multi') this.#queued = [];
     this.#queued?.push(command);
     const commands = this.#queued ?? [command];
@@ -94,6 +114,7 @@ class RedisCodec implements Codec<RedisRequest> {
     const isSilent = this.#queued !== null || SILENT.test(name);
     return {
       ...base,
+      ...(name === 'select' && { database: () => command[1] ?? '0' }),
       kind: isSilent ? 'silent' : 'scheduled',
       // Drivers send a script with EVAL the first time, and with EVALSHA afterwards.
       label: name.replace('evalsha', 'eval').replaceAll(/\W/g, '_'),
@@ -116,21 +137,30 @@ class RedisCodec implements Codec<RedisRequest> {
     const type = (yield* reader.peek(1)).toString();
     const value = yield* readValue(reader);
     const topic = Array.isArray(value) ? String(value[0]) : '';
-    const isPush = type === '>' || (this.#hasSubscribed && /^[ps]?message$/.test(topic));
+    // A message can arrive before CLIENT INFO has revealed the subscription.
+    const mayBePush = this.#hasSubscribed || request?.name === 'client';
+    const isPush = type === '>' || (mayBePush && /^[ps]?(message|(un)?subscribe)$/.test(topic));
     const error = '-!'.includes(type) ? toUtf8(String(value)) : undefined;
+    const isNotification = request === null || (isPush && topic !== request.name);
+    if (isNotification) this.#hasSubscribed = true;
+    else if (/^(exec|discard|reset)$/.test(request.name)) this.#isInMulti = false;
+    else if (error === undefined && request.name === 'multi') this.#isInMulti = true;
+    else if (error === undefined && request.name === 'select') this.#database = request.database();
     return {
-      isNotification: request === null || (isPush && topic !== request.name),
+      isNotification,
       rows: [flatten(value)],
       error,
       describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),
     };
   }
 
-  async identify(query: Query): Promise<Session | null> {
+  async identify(query: Query, next: RedisRequest | null): Promise<Session | null> {
     const info = (await query(encodeCommand('client', 'info'))).rows?.[0]?.[0] ?? '';
     const [, id, database] = /\bid=(\d+) .* db=(\d+)/.exec(info) ?? [];
-    // A SELECT that is still queued has already set the database.
-    if (this.#database === '0') this.#database = database ?? '0';
+    this.#database = database ?? this.#database;
+    // A RESP2 subscriber may not run the command. Only subscribers are intercepted without a request.
+    this.#hasSubscribed ||=
+      id === undefined ? next === null || /subscribe/i.test(info) : / flags=\w*[Pt]/.test(info);
     return id === undefined ? null : { id: Number(id) };
   }
 }
@@ -139,6 +169,13 @@ export const redis: Protocol = {
   name: 'redis',
   defaultPort: 6379,
   waitText: 'blocks',
-  createCodec: () => new RedisCodec(),
+  // An unknown command needs no permission, and is also answered in subscriber mode.
+  marker: {
+    bytes: encodeCommand(UNUSED_NAME),
+    find: (received) => received.toString('latin1').search(new RegExp(`^-.*${UNUSED_NAME}`, 'im')),
+  },
+  notification: /^[*>][2-4]\r\n\$\d+\r\n([ps]?message|invalidate)\r\n/,
+  startsRequest: (bytes) => /^[*a-z]/i.test(bytes.toString('latin1', 0, 1)),
+  createCodec: (url) => new RedisCodec(url),
   createMonitor: createRedisMonitor,
 };

@@ -1,0 +1,47 @@
+/** A request of the application on its way to the server. */
+
+import type { World } from '../world.ts';
+import type { Origin, Party } from './host.ts';
+import type { Received, Request } from './protocols/protocol.ts';
+
+export interface Exchange {
+  readonly request: Received<Request>;
+  readonly origin: Origin;
+  /** It differs from the origin's if the driver may have batched the requests of several parties. */
+  readonly party: Party;
+  readonly notes: string[];
+}
+
+export interface SentRequest extends Exchange {
+  readonly sinceMs: number;
+  readonly virtualMs: number;
+  isBlocked: boolean;
+  /** Whether its timeout has passed in virtual time, so that the response is awaited. */
+  hasTimedOut: boolean;
+}
+
+export const isScheduled = ({ request, origin }: Exchange): boolean =>
+  request.kind === 'scheduled' && origin.party !== 'other';
+
+/** Adds a timer for the timeout of a blocking command. Returns a function that removes it. */
+export function scheduleTimeout(
+  world: World,
+  sent: SentRequest,
+  onTimeout: () => void,
+): (() => void) | null {
+  const { blocking, label } = sent.request;
+  if (blocking === undefined) return null;
+  const timer = sent.origin.run(() =>
+    world.add({
+      kind: 'timer',
+      label: 'blocking',
+      dueMs: world.nowMs + blocking.timeoutMs,
+      tell: () => `${label.toUpperCase()} times out after ${blocking.timeoutMs} ms`,
+      fire: () => {
+        sent.hasTimedOut = true;
+        onTimeout();
+      },
+    }),
+  );
+  return () => void world.remove(timer);
+}

@@ -1,0 +1,72 @@
+/** Tells whose code is running, which decides what the scheduler may do with its requests. */
+
+import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
+import type { Replacements } from '../replacements.ts';
+import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
+import type { Host, Party } from './host.ts';
+
+/** These operations continue the code that started them. A timer starts independent work. */
+const CONTINUATION = /^(Immediate|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/;
+
+const resetStorage = new AsyncLocalStorage<object | undefined>();
+
+/** Returns whether the event loop calls a resource, which is then a timer, an immediate or native I/O. */
+const isMacrotask = (resource: object): boolean =>
+  '_onTimeout' in resource || '_onImmediate' in resource || 'getAsyncId' in resource;
+
+export class Parties {
+  readonly #host: Host;
+  /** Identifies the `reset` in progress. A worker that an earlier one started is other code. */
+  #reset: object | null = null;
+  /** The latest step before the current macrotask. */
+  #earlierStep: unknown;
+  #continuesReaction = false;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  install(replacements: Replacements): void {
+    const continuations = new WeakSet<object>();
+    const hook = createHook({
+      init: (_id, type, _trigger, resource) => {
+        if (type !== 'PROMISE' && CONTINUATION.test(type) && this.#isReacting)
+          continuations.add(resource);
+      },
+      before: () => {
+        const resource = executionAsyncResource();
+        if (!isMacrotask(resource)) return;
+        this.#earlierStep = this.#host.world?.trace.at(-1);
+        this.#continuesReaction = continuations.has(resource);
+      },
+    }).enable();
+    replacements.onUndo(() => hook.disable());
+  }
+
+  get #isReacting(): boolean {
+    const step = this.#host.world?.trace.at(-1);
+    return step !== undefined && (this.#continuesReaction || step !== this.#earlierStep);
+  }
+
+  current(): Party {
+    const { world } = this.#host;
+    if (currentWorld() === world) return world.owner === SETUP_OWNER ? 'setup' : 'call';
+    if (resetStorage.getStore() === this.#reset) return 'setup';
+    return this.#isReacting ? 'reaction' : 'other';
+  }
+
+  async runReset(reset: () => unknown): Promise<void> {
+    try {
+      // A query builder sends its statement only when it is awaited.
+      await resetStorage.run((this.#reset = {}), async () => await reset());
+    } finally {
+      this.#reset = null;
+    }
+  }
+
+  /** Continues code that is not part of the test. Its timers must outlive the run. */
+  resumeOutside<T>(party: Party, work: () => T): T {
+    if (party === 'reaction') this.#continuesReaction = true;
+    return outsideSimulation(work);
+  }
+}
