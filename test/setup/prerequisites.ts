@@ -36,6 +36,7 @@ const PREREQUISITES = {
   namespaces: ['user namespaces (unshare)', succeeds('unshare', '-Urmn', 'true')],
   'newest-node': ['a recent Node binary in LINLAB_NEWEST_NODE', isSet('LINLAB_NEWEST_NODE')],
   nftables: ['nftables', succeeds('unshare', '-Urn', '/usr/sbin/nft', 'list ruleset')],
+  pgbouncer: ['PgBouncer', succeeds('/usr/sbin/pgbouncer', '--version')],
   'pid-namespaces': ['PID namespaces', succeeds('unshare', '-Urpf', '--mount-proc', 'true')],
   porcupine: ['a Porcupine command in PORCUPINE', isSet('PORCUPINE')],
   postgres: ['PostgreSQL', succeeds('psql', '--version')],

@@ -24,13 +24,14 @@ async function start(
   path: string,
   ready: RegExp,
   prepare: (directory: string, port: number) => readonly string[],
+  options: Partial<typeof OPTIONS> = OPTIONS,
 ): Promise<TestServer> {
   const directory = mkdtempSync(join(tmpdir(), 'race-server-'));
   chmodSync(directory, 0o777);
   const claim = await claimPorts(1);
   const [port = 0] = claim.ports;
   const [program = '', ...args] = prepare(directory, port);
-  const child = spawn(program, args, OPTIONS);
+  const child = spawn(program, args, options);
   let log = '';
   await new Promise((resolve, reject) => {
     child.on('error', reject).on('exit', () => reject(new Error(log)));
@@ -114,3 +115,49 @@ export const startMariadb = () =>
       '--innodb-flush-log-at-trx-commit=0',
     ];
   });
+
+/** Starts PostgreSQL behind PgBouncer, which shares its connections between transactions. */
+export async function startPgbouncer(): Promise<TestServer> {
+  const database = await startPostgres();
+  const pooler = await start(
+    'postgres://postgres',
+    '/postgres',
+    /process up/,
+    (directory, port) => {
+      const [users, settings] = [join(directory, 'users'), join(directory, 'pgbouncer.ini')];
+      writeFileSync(users, `"postgres" "${PASSWORD}"\n`);
+      const lines = [
+        '[databases]',
+        `postgres = host=127.0.0.1 port=${new URL(database.url).port}`,
+        '[pgbouncer]',
+        'listen_addr = 127.0.0.1',
+        `listen_port = ${port}`,
+        'unix_socket_dir =',
+        `auth_file = ${users}`,
+        'pool_mode = transaction',
+      ];
+      writeFileSync(settings, lines.join('\n'));
+      return ['pgbouncer', settings];
+    },
+  );
+  return { ...pooler, stop: () => pooler.stop().then(database.stop) };
+}
+
+/** Serves counters at /NAME/set/N and /NAME/add/N. The action `stream` adds, and replies with an event stream. */
+export async function startCounters(): Promise<TestServer> {
+  const program = `const counters = {};
+    http.createServer(({ url }, response) => {
+      const [, name, action, n] = url.split('/');
+      counters[name] = (action === 'set' ? 0 : counters[name]) + Number(n);
+      if (action === 'stream') response.setHeader('content-type', 'text/event-stream');
+      response.end(String(counters[name]));
+    }).listen(process.argv[1], '127.0.0.1', () => console.log('ready'))`;
+  const server = await start(
+    'http://',
+    '',
+    /ready/,
+    (_, port) => [process.execPath, '-e', program, `${port}`],
+    {},
+  );
+  return { ...server, url: new URL(server.url).origin };
+}

@@ -2,7 +2,7 @@
 
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { withinTime } from '../wait.ts';
-import type { Client, Monitor, Query } from './protocol.ts';
+import type { Cell, Client, Monitor, Query, SessionStates } from './protocol.ts';
 import { UNUSED_NAME, checked, credentialsOf, decodePart } from './protocol.ts';
 
 const PROTOCOL_VERSION = 196_608;
@@ -95,6 +95,14 @@ const OTHER_SESSIONS = `from pg_stat_activity
 /** A request that no session has taken up after this time waits for one of the pooler's connections. */
 const POOL_WAIT_MS = 50;
 
+const toStates = (rows: readonly (readonly Cell[])[]): SessionStates =>
+  new Map(
+    rows.map(([id, blockers]) => [
+      Number(id),
+      blockers ? blockers.split(' ').map(Number) : 'running',
+    ]),
+  );
+
 export async function createPostgresMonitor(client: Client, url: URL): Promise<Monitor> {
   let welcome: Buffer = Buffer.alloc(0);
   const recorded: Query = async (bytes) => {
@@ -118,21 +126,26 @@ export async function createPostgresMonitor(client: Client, url: URL): Promise<M
       const rows =
         await select(`select pid, array_to_string(${BLOCKERS}, ' ') from pg_stat_get_activity(null)
         where pid in (${ids.join()}) or wait_event_type = 'Lock'`);
-      return new Map(
-        rows.map(([id, blockers]) => [
-          Number(id),
-          blockers ? blockers.split(' ').map(Number) : 'running',
-        ]),
-      );
+      return toStates(rows);
     },
     async seemBlocked({ length }, quietMs) {
       const active = select(
-        `select cardinality(${BLOCKERS}) > 0 ${OTHER_SESSIONS} and state = 'active'`,
+        `select pid, array_to_string(${BLOCKERS}, ' ') ${OTHER_SESSIONS} and state = 'active'`,
       );
       const rows = await (hasSessions
         ? active
         : withinTime(active, POOL_WAIT_MS, () => new Error()).catch(() => []));
-      const blocked = rows.filter(([isBlocked]) => isBlocked === 't').length;
+      const states = toStates(rows);
+      // The server resolves a cycle, and a running holder may release its lock.
+      const isBlocked = (id: number, depth = 0): boolean => {
+        const state = states.get(id) ?? [];
+        return (
+          state !== 'running' &&
+          depth <= states.size &&
+          state.every((each) => isBlocked(each, depth + 1))
+        );
+      };
+      const blocked = [...states.keys()].filter((id) => isBlocked(id)).length;
       return (
         blocked >= length || (!hasSessions && blocked === rows.length && quietMs >= POOL_WAIT_MS)
       );

@@ -1,0 +1,95 @@
+/** Tests that other users of a server get the same replies and keep the same data as without a race. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import * as fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import { race } from '../../../src/race/index.ts';
+import { messageOf } from '../message-of.ts';
+import { LOCK_MS, WORKLOADS, counterRace, perform } from './bystanders.ts';
+import { compileFixture } from './programs.ts';
+import { PASSED } from './search.ts';
+import type { TestServer } from './servers.ts';
+import {
+  startCounters,
+  startMariadb,
+  startPgbouncer,
+  startPostgres,
+  startRedis,
+} from './servers.ts';
+
+const SERVERS = [
+  ['postgres', startPostgres],
+  ['pgbouncer', startPgbouncer],
+  ['mariadb', startMariadb],
+  ['redis', startRedis],
+  ['http', startCounters],
+] as const;
+
+/** Each sample is a whole race. `BYSTANDER_SAMPLES` raises their number. */
+const SAMPLES = {
+  numRuns: Number(process.env['BYSTANDER_SAMPLES'] ?? 1),
+  endOnFailure: true,
+  unbiased: true,
+};
+
+for (const [name, start] of SERVERS) {
+  describe.skipIf(name !== 'http' && missing(name))(`a bystander on ${name}`, () => {
+    const workload = WORKLOADS[name];
+    let server: TestServer;
+    beforeAll(async () => {
+      server = await start();
+      const admin = workload.connect(server.url);
+      await perform(admin, workload.schema);
+      await admin.close();
+    });
+    afterAll(() => server.stop());
+
+    const cases = fc.record({
+      tasks: fc.shuffledSubarray([...workload.tasks], { minLength: workload.tasks.length - 1 }),
+      pauseMs: fc.constantFrom(0, 1, 5),
+      sharesPool: fc.boolean(),
+      seed: fc.integer({ min: 1, max: 30 }),
+    });
+
+    it.each(['passes', 'fails', 'is killed'])('is unaffected by a race that %s', (ending) =>
+      fc.assert(
+        fc.asyncProperty(cases, async ({ tasks, pauseMs, sharesPool, seed }) => {
+          const [client, separate] = [workload.connect(server.url), workload.connect(server.url)];
+          const commands = [workload.frame[0], ...tasks.flat(), workload.frame[1]];
+          const work = () => perform(sharesPool ? client : separate, commands, pauseMs);
+          const expected = await work().then(work);
+          const rounds: unknown[] = [];
+          const progress = { isRacing: true };
+          const bystander = (async () => {
+            while (progress.isRacing) rounds.push(await work());
+            rounds.push(await work());
+          })();
+          try {
+            if (ending === 'is killed') {
+              const args = [await compileFixture('killed-race'), name, server.url, `${seed}`];
+              expect(await once(spawn(process.execPath, args), 'exit')).toEqual([null, 'SIGKILL']);
+            } else {
+              const passes = ending === 'passes';
+              const options = {
+                ...counterRace(workload, server.url, client, passes),
+                seed,
+                runs: passes ? 20 : 200,
+              };
+              expect(await messageOf(race(options))).toMatch(passes ? PASSED : /^not linearizable/);
+            }
+          } finally {
+            progress.isRacing = false;
+            await bystander;
+          }
+          for (const replies of rounds) expect(replies).toEqual(expected);
+          if (name === 'redis')
+            expect(await client.session((send) => send('pttl lock'))).toBeLessThanOrEqual(LOCK_MS);
+          await Promise.all([client.close(), separate.close()]);
+        }),
+        SAMPLES,
+      ),
+    );
+  });
+}
