@@ -26,6 +26,11 @@ const isMock = (socket: net.Socket): boolean => Object.hasOwn(socket, '_writeGen
 const isBehindMock = (socket: net.Socket): boolean =>
   !isMock(socket) && hasSymbol(socket, 'kPatched');
 
+/** After a TLS upgrade, Node lists the plain socket, whose handle forwards `reading` to the TLS layer. */
+const isBehindTls = (socket: net.Socket): boolean =>
+  Object.getOwnPropertyDescriptor(Reflect.get(socket, '_handle') ?? {}, 'reading')?.get !==
+  undefined;
+
 const NOTIFICATION_PREFIX_LENGTH = 32;
 
 export class Sockets {
@@ -100,7 +105,7 @@ export class Sockets {
     const handles = (process as { _getActiveHandles?(): unknown[] })._getActiveHandles?.() ?? [];
     const sockets = handles
       .filter((each) => each instanceof net.Socket)
-      .filter((each) => !isBehindMock(each));
+      .filter((each) => !isBehindMock(each) && !isBehindTls(each));
     for (const server of this.#servers)
       await server.adoptSubscribers(sockets.filter((socket) => this.#serverOf(socket) === server));
   }

@@ -87,8 +87,8 @@ it.each([
 
 describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
   let pool: pg.Pool;
-  async function connect() {
-    const client = new pg.Client(server.url);
+  async function connect(url = server.url) {
+    const client = new pg.Client(url);
     await client.connect();
     onTestFinished(() => client.end());
     return client;
@@ -158,13 +158,17 @@ describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
     );
   });
 
-  it('schedules the notifications of a listener that is older than the race', async () => {
-    const copy = { isFresh: false };
-    await (await connect()).on('notification', () => (copy.isFresh = true)).query('listen changes');
-    await expectStaleCopy('pg', copy, () =>
-      pool.query('notify changes').then(() => pool.query('select pg_sleep(0.005)')),
-    );
-  });
+  it.each(['disable', 'no-verify'])(
+    'schedules the notifications of an older listener with sslmode=%s',
+    async (mode) => {
+      const copy = { isFresh: false };
+      const listener = await connect(`${server.url}?sslmode=${mode}`);
+      await listener.on('notification', () => (copy.isFresh = true)).query('listen changes');
+      await expectStaleCopy('pg', copy, () =>
+        pool.query('notify changes').then(() => pool.query('select pg_sleep(0.005)')),
+      );
+    },
+  );
 
   it('lets a call cancel its query', async () => {
     const sql = postgres(server.url);
