@@ -18,6 +18,9 @@ export function scenariosIn(subdirectory: string): [string, Scenario][] {
     });
 }
 
+export const mutantScenarios = (): Scenario[] =>
+  scenariosIn('mutants').map(([, scenario]) => scenario);
+
 /** Expects real replica processes to produce the same trace and result as the simulator. */
 export async function expectSameOverZeromq(
   name: string,

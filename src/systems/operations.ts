@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
+import { casRegisterModel, kvModel, registerModel } from 'linlab/porcupine';
 import type { AnyModel, Operation, Operations, ValueArguments } from '../lab/run/operations.ts';
 import type { Arguments, OperationGenerators } from './definition.ts';
 
@@ -75,6 +76,13 @@ function findArgumentProblem(
   return `${kind} has unknown arguments: ${others.join(', ')} (expected ${expected})`;
 }
 
+/** The built-in models that check overlapping writes of unique values quickly, and their write. */
+const OVERWRITES = new Map<unknown, string>([
+  [kvModel, 'put'],
+  [registerModel, 'write'],
+  [casRegisterModel, 'write'],
+]);
+
 export function createOperations(generators: OperationGenerators, model: AnyModel): Operations {
   const kinds = Object.keys(generators);
   const records = new Map(
@@ -83,6 +91,9 @@ export function createOperations(generators: OperationGenerators, model: AnyMode
   const argumentsOf = (kind: string): Arguments => generators[kind] ?? {};
   return {
     kinds,
+    overwritingKinds: kinds.filter(
+      (kind) => OVERWRITES.get(model) === kind && freshNames(argumentsOf(kind)).includes('value'),
+    ),
     draw(kind, seed, nth) {
       const record = records.get(kind) ?? recordOf({});
       const [generated = {}] = fc.sample(record, { seed, numRuns: 1 });

@@ -1,10 +1,8 @@
 // Measures shrinking on the mutant failures recorded by `npm run bench -- strategies`. Only the
 // timings depend on the machine.
-// Usage: npm run bench -- forms SEARCHES [failures per mutant] [mutant,…|all] [known|alone]
-// [directory]
+// Usage: npm run bench -- forms SEARCHES [failures per mutant] [mutant,…|all] [directory]
 //
-// `known` lets the shrinker try the saved mutant scenarios, and `alone` does not. The directory
-// receives `known.jsonl` or `alone.jsonl`, with one line per failure, and any scenario smaller than
+// The directory receives `shrunk.jsonl`, with one line per failure, and any scenario smaller than
 // the saved one. Save such a scenario with `npm run tool -- scenarios from MUTANT FILE`.
 
 import { appendFileSync, writeFileSync } from 'node:fs';
@@ -18,15 +16,14 @@ import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { partsOf, sizeOf } from '../../src/lab/shrink/parts.ts';
 import { shrink } from '../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
 import { normalizedFormOf, countRemovableParts } from '../../src/lab/benchmark/shrink-quality.ts';
-import { loadKnownScenarios } from '../../src/systems/kvpaxos/testing/known-scenarios.ts';
+import { mutantScenarios } from '../saved-scenarios.ts';
 import type { KvpaxosSystem } from '../../src/systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { generatorFor, PORTFOLIO_SET, readSearches } from './searches.ts';
 import type { ShrinkRecord } from './shrink-record.ts';
 import { formatShrinkRecord } from './shrink-record.ts';
 
-const [file, failuresPerMutant = '10', names = 'all', mode = 'known', directory] =
-  process.argv.slice(2);
+const [file, failuresPerMutant = '10', names = 'all', directory] = process.argv.slice(2);
 if (file === undefined)
   throw new Error('Missing SEARCHES. Pass a file written by the strategies benchmark.');
 
@@ -39,9 +36,6 @@ interface Outcome extends ShrinkRecord {
   readonly scenario: Scenario;
 }
 
-if (mode !== 'known' && mode !== 'alone')
-  throw new Error(`The mode must be "known" or "alone", but received "${mode}"`);
-const known = mode === 'alone' ? [] : loadKnownScenarios();
 const correctStore = await CORRECT_STORE.start('sim');
 
 /** Returns this process's CPU time, which background load affects less than elapsed time. */
@@ -67,7 +61,6 @@ async function shrinkCase(
     execute,
     drawn: generatedCase,
     faults,
-    known,
   });
   const ms = Math.round(cpuMs() - startedAt);
   const { operations, faults: faultsLeft } = sizeOf(shrinkResult.scenario);
@@ -112,7 +105,7 @@ async function shrinkFailuresOf(mutant: string): Promise<Outcome[]> {
     );
     outcomes.push(outcome);
     if (directory !== undefined)
-      appendFileSync(join(directory, `${mode}.jsonl`), formatShrinkRecord(outcome));
+      appendFileSync(join(directory, 'shrunk.jsonl'), formatShrinkRecord(outcome));
   }
   await running.stop();
   return outcomes;
@@ -151,7 +144,7 @@ function printSummary(name: string, outcomes: readonly Outcome[]): void {
  */
 function reportSizes(mutant: string, outcomes: readonly Outcome[]): void {
   const system = `kvpaxos:${mutant}`;
-  const savedScenarios = loadKnownScenarios().filter(({ expected }) => expected?.system === system);
+  const savedScenarios = mutantScenarios().filter(({ expected }) => expected?.system === system);
   for (const signature of new Set(outcomes.map((entry) => entry.signature))) {
     const matchingOutcomes = outcomes.filter((entry) => entry.signature === signature);
     const matchingScenarios = savedScenarios.filter(
@@ -172,7 +165,7 @@ function reportSizes(mutant: string, outcomes: readonly Outcome[]): void {
 
 const mutants =
   names === 'all' ? [...new Set(readSearches(file).map(({ mutant }) => mutant))] : names.split(',');
-if (directory !== undefined) writeFileSync(join(directory, `${mode}.jsonl`), '');
+if (directory !== undefined) writeFileSync(join(directory, 'shrunk.jsonl'), '');
 const all: Outcome[] = [];
 let mutantsWithManyForms = 0;
 for (const mutant of mutants) {

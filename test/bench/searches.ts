@@ -7,9 +7,7 @@ import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import {
   newGenerator,
   EXTENDED_STORE_CASES,
-  STORE_CASES,
 } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
 import { NOVELTY, PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
@@ -32,9 +30,13 @@ export function generatorFor(system: SystemUnderTest, strategySet: string): Gene
       `Unknown strategy set "${strategySet}". Use one of: ${Object.keys(STRATEGY_SETS).join(', ')}`,
     );
   const replicas = Math.max(3, system.replicas ?? 0);
-  const mutant = MUTANTS.find(({ name }) => system.name === `kvpaxos:${name}`);
-  const cases = mutant?.isRecent === true ? EXTENDED_STORE_CASES : STORE_CASES;
-  return newGenerator({ ...DEFAULT_LIMITS, ...cases, replicas, faults: FAULT_KINDS, strategies });
+  return newGenerator({
+    ...DEFAULT_LIMITS,
+    ...EXTENDED_STORE_CASES,
+    replicas,
+    faults: FAULT_KINDS,
+    strategies,
+  });
 }
 
 export interface Search {

@@ -163,7 +163,7 @@ describe('linlab tables', () => {
   beforeAll(async () => {
     const argv = ['--mutants', 'no-dedup', '--trials', '1', '--cases', '200'];
     await cli.run('zoo', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
-  }, 60_000);
+  });
 
   it('compares mutation benchmark results with --baseline and flags regressions', async () => {
     type Benchmark = { rows: { cases: { median: number } }[] };

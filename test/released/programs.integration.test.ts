@@ -5,7 +5,6 @@ import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { parseScenario, CORRECT_STORE } from 'linlab';
 import { expect, it, onTestFinished } from 'vitest';
-import { loadShrinkOptions } from '../../src/lab/shrink/system-options.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { freePort } from '../cli/queue/redis.ts';
@@ -91,11 +90,6 @@ it('a system that wraps kvpaxos receives only single-key operations', async () =
   const kinds = new Set<string>();
   const system = observed(({ kind }) => kinds.add(kind));
   await search(system, 60);
-  const { known = [] } = await loadShrinkOptions(system);
-  expect(known.length).toBeGreaterThan(0);
-  for (const { operations } of known.flatMap(({ clients }) => clients)) {
-    for (const { operation } of operations) kinds.add(operation.kind);
-  }
   expect([...kinds].sort()).toStrictEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
 

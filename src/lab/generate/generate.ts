@@ -6,6 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { hashNumber, mix, mixWide, newHash } from '../../base/hash.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import type { Provenance, Scenario } from '../scenario/scenario.ts';
+import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
 import type { WorkloadSettings } from './interpret.ts';
@@ -41,7 +42,11 @@ export interface GeneratorSettings extends SearchLimits, Partial<GenerationHooks
   readonly hasSockets?: boolean;
 }
 
-/** The default size of a case: 20 to 40 operations and up to 8 faults. */
+/**
+ * The default size of a random case: 20 to 40 operations and up to 8 faults. Campaigns also run dense
+ * cases of up to 200 operations, unless you set `operationsMax` to another value below 200 or
+ * `operationsMin` to 40 or more.
+ */
 export const DEFAULT_LIMITS: SearchLimits = { operationsMin: 20, operationsMax: 40, faultsMax: 8 };
 
 /** A case generator. Create one with `newGenerator`. */
@@ -149,6 +154,13 @@ function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
   return (draft, context) => interpretWorkload(asked, draft, context);
 }
 
+/** Dense cases exceed the default size, but respect any other limits. */
+function allowsDenseCases({ operationsMin, operationsMax }: DraftLimits): boolean {
+  const hasRoom =
+    operationsMax === DEFAULT_LIMITS.operationsMax || operationsMax >= DENSE_OPERATIONS.max;
+  return hasRoom && operationsMin < DENSE_OPERATIONS.min;
+}
+
 function withConnectionModes(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((fault, index) =>
     fault.kind === 'partition'
@@ -170,6 +182,7 @@ export function generateCase(
 ): GeneratedCase {
   const { replicas, faults, hasSockets = false, asked } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
+  const mayBeDense = allowsDenseCases(generator.settings);
   const { arm, strategy, draft } = plan ?? defaultPlan(generator, seed, index);
   return {
     arbitrary: generator.arbitrary,
@@ -177,7 +190,7 @@ export function generateCase(
     strategy,
     arm,
     interpret(candidate) {
-      const scenario = interpreter(candidate, { replicas, faults, strategy, index });
+      const scenario = interpreter(candidate, { replicas, faults, strategy, index, mayBeDense });
       return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;
     },
   };

@@ -13,6 +13,8 @@ import type {
   Scenario,
 } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
+import { countPlannedOperations } from '../scenario/size.ts';
+import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
@@ -28,7 +30,14 @@ import {
 import { withFastPace, paceMs } from './pace.ts';
 import { pick } from './pick.ts';
 import type { InterpretContext } from './interpreter-types.ts';
-import { faultDuration, overlapping, readers, triggered, writers } from './schedules.ts';
+import {
+  denseClients,
+  faultDuration,
+  overlapping,
+  readers,
+  triggered,
+  writers,
+} from './schedules.ts';
 import type { Strategy } from './strategies.ts';
 import { KNOBS_MAX } from './draft.ts';
 
@@ -90,6 +99,9 @@ function clientPlans({ operations: drafts, knobs }: Draft, operations: Operation
   return plans.filter((plan) => plan.length > 0).map((planned) => ({ operations: planned }));
 }
 
+const readKindsOf = (operations: Operations): string[] =>
+  operations.kinds.filter((kind) => operations.isReadOnly(operations.draw(kind, 0, 0)));
+
 /**
  * Returns generators for the operations of a scripted case. If `hasOneKey` is true, they try to
  * reuse the first generated key.
@@ -99,10 +111,8 @@ function operationGenerators(
   draft: Draft,
   hasOneKey = false,
   firstPosition = 0,
-): Record<'write' | 'read' | 'any', NextOperation> {
-  const readKinds = operations.kinds.filter((kind) =>
-    operations.isReadOnly(operations.draw(kind, 0, 0)),
-  );
+): Record<'write' | 'overwrite' | 'read' | 'any', NextOperation> {
+  const readKinds = readKindsOf(operations);
   const writeKinds = operations.kinds.filter((kind) => !readKinds.includes(kind));
   let position = firstPosition;
   let key: unknown;
@@ -131,6 +141,7 @@ function operationGenerators(
     };
   return {
     write: generatorFor(writeKinds),
+    overwrite: generatorFor(operations.overwritingKinds ?? []),
     read: generatorFor(readKinds),
     any: generatorFor(operations.kinds),
   };
@@ -258,19 +269,40 @@ function withArgumentPool(
   };
 }
 
+const DENSE_SHARE = 1 / 8;
+
+/** Returns the scenario with the clients of a dense case, or null if the case is not dense. */
+export function denseScenario(
+  { operations, failoverMs = 0, isRealTime = false }: WorkloadSettings,
+  draft: Draft,
+  context: InterpretContext,
+  scenario: Scenario,
+): Scenario | null {
+  const dice = selectDenseCase(draft, context, DENSE_SHARE);
+  if (dice === null || [0, operations.kinds.length].includes(readKindsOf(operations).length))
+    return null;
+  const { read, write, overwrite } = operationGenerators(operations, draft, true);
+  // The remaining dense cases cover the other kinds of writes.
+  const overwrites = (operations.overwritingKinds ?? []).length > 0 && dice.chance(0.75);
+  const generators = { read, write: overwrites ? overwrite : write };
+  const options = { failoverMs, isRealTime, overwrites };
+  const dense = { ...scenario, clients: denseClients(generators, scenario, options, dice) };
+  return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
+}
+
 /** Converts a draft into a scenario for the given workload. */
 export function interpretWorkload(
   workload: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
 ): Scenario {
-  const pooledWorkload = withArgumentPool(workload, context);
-  const scenario =
-    workload.isRealTime === true
-      ? (initialScenario(pooledWorkload, draft, context) ??
-        randomScenario(pooledWorkload, withFastPace(draft), context))
-      : randomScenario(pooledWorkload, draft, context);
-  const { operations, progressWithinMs = null } = workload;
+  const { operations, progressWithinMs = null, isRealTime = false } = workload;
+  const pooled = withArgumentPool(workload, context);
+  let scenario = isRealTime ? initialScenario(pooled, draft, context) : null;
+  if (scenario === null) {
+    const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
+    scenario = denseScenario(pooled, draft, context, random) ?? random;
+  }
   return withExpectedValues({ ...scenario, progressWithinMs }, operations);
 }
 

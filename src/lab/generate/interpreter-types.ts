@@ -12,6 +12,8 @@ export interface InterpretContext {
   readonly strategy: Strategy;
   /** The case's index in its campaign. Absent outside a campaign. */
   readonly index?: number;
+  /** Whether the size limits allow a dense case, which has 40 to 200 operations. Default: `false`. */
+  readonly mayBeDense?: boolean;
 }
 
 /** Converts a draft into a scenario. */

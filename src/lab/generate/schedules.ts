@@ -2,7 +2,9 @@
 
 import type { Fault, Trigger, TriggerKind } from '../faults/fault.ts';
 import { targetOf } from '../faults/fault.ts';
-import type { ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import { DENSE_WRITERS, pausesBefore, periodOf, spreadOver } from './dense.ts';
+import type { Dice } from './dice.ts';
 import type { FaultDraft } from './draft.ts';
 import { FAULT_MAX } from './draft.ts';
 import type { NextOperation } from './initial-cases.ts';
@@ -150,4 +152,55 @@ export function writers(
     ...later.map((ms) => [ms, read, write] as const),
   ] as const;
   return Array.from({ length: replicas }, (_, node) => timedClient(node, steps));
+}
+
+const DENSE_READS = { total: 54, distinct: 6, clientsMin: 2 } as const;
+
+/**
+ * If writes do not simply overwrite each other, the checker may have to try every order of those that
+ * overlap. A dense case then has no more writers and writes than an ordinary case.
+ */
+const FEW_WRITERS = { clients: 3, writes: 4 } as const;
+const MANY_WRITERS = { clients: DENSE_WRITERS, writes: 2 } as const;
+
+/** The possible times for which a dense load continues after the faults. */
+const DENSE_TAILS_MS = [50, 150, 400];
+
+/** Returns the readers and writers of a dense case. */
+export function denseClients(
+  { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
+  { faults, replicas }: Pick<Scenario, 'faults' | 'replicas'>,
+  options: {
+    readonly failoverMs: number;
+    readonly isRealTime: boolean;
+    readonly overwrites: boolean;
+  },
+  dice: Dice,
+): ClientPlan[] {
+  const { toMs } = periodOf(faults, FAULT_START_MS + options.failoverMs);
+  const period = { fromMs: 0, toMs: toMs + dice.oneOf(...DENSE_TAILS_MS) };
+  const plans = (
+    clients: number,
+    count: number,
+    next: NextOperation,
+    extraMs: number[] = [],
+  ): ClientPlan[] =>
+    Array.from({ length: clients }, (_, nth) => {
+      const [firstReplica, timesMs] = [nth % replicas, spreadOver(period, count, dice)];
+      return options.isRealTime
+        ? timedClient(
+            firstReplica,
+            [...timesMs, ...extraMs].map((ms) => [ms, next]),
+          )
+        : { firstReplica, operations: pausesBefore(timesMs).map((ms) => next(ms)) };
+    });
+  const { clients, writes } = options.overwrites ? MANY_WRITERS : FEW_WRITERS;
+  const writing = plans(clients, writes, write);
+  // Generating an operation with a given key can take many attempts, so the readers share a few.
+  const reads = Array.from({ length: DENSE_READS.distinct }, () => read(0));
+  const poll: NextOperation = (afterMs) => ({ ...dice.oneOf(...reads), afterMs });
+  const polling = Math.max(DENSE_READS.clientsMin, replicas);
+  // Servers are also read just after each change, as in their other cases.
+  const changes = changeTimes(faults, options.failoverMs);
+  return [...plans(polling, Math.ceil(DENSE_READS.total / polling), poll, changes), ...writing];
 }

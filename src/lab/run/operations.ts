@@ -30,6 +30,11 @@ export interface ValueArguments {
 export interface Operations {
   readonly kinds: readonly string[];
   /**
+   * The kinds that replace a key's value with a unique one. A case may overlap a dozen such
+   * operations, so the model must check them efficiently. Default: none.
+   */
+  readonly overwritingKinds?: readonly string[];
+  /**
    * Generates an operation deterministically from the arguments. `nth` is its index in the
    * scenario.
    */

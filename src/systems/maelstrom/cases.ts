@@ -4,12 +4,12 @@
 
 import type { WorkloadSettings } from '../../lab/generate/interpret.ts';
 import { noiseOrNull } from '../../lab/generate/noise.ts';
-import { interpretWorkload } from '../../lab/generate/interpret.ts';
+import { denseScenario, interpretWorkload } from '../../lab/generate/interpret.ts';
 import type { Fault } from '../../lab/faults/fault.ts';
 import type { Interpret } from '../../lab/generate/interpreter-types.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { ClientOperation, Noise, Scenario } from '../../lab/scenario/scenario.ts';
-import { inPlannedOrder } from '../../lab/generate/expected-values.ts';
+import { inPlannedOrder, withExpectedValues } from '../../lab/generate/expected-values.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FULL_TEST, LONG_CASE, steadyScenario } from './long-cases.ts';
 
@@ -135,6 +135,27 @@ function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefin
 const isLongCase = (nth: number): boolean => nth % 25 === 4;
 const hasLongFault = (nth: number): boolean => nth % 6 === 1;
 
+/** Adapts the noise and the timing of a short case to Maelstrom nodes. */
+function retime(
+  scenario: Scenario,
+  workload: WorkloadSettings,
+  nth: number,
+  nemesisIntervalMs: number,
+): Scenario {
+  const { seed } = scenario;
+  const hasFaults = scenario.faults.length > 0;
+  const isScripted = scenario.faults.length === 1 && scenario.noise === null;
+  const noise = isScripted ? generateNoise(seed, workload.noise) : scenario.noise;
+  const cappedNoise = noise && { ...noise, delayMsMax: Math.min(noise.delayMsMax, DELAY_MS_MAX) };
+  const generated = { ...scenario, noise: cappedNoise };
+  if (hasFaults && hasLongFault(nth)) return outlastTimeouts(generated, nemesisIntervalMs, seed);
+  if (isScripted && seed % 4 !== 0) return overlapWritesWithFault(generated, cappedNoise, seed);
+  const slowdown = hasFaults
+    ? (SLOWDOWN_FACTORS[Math.floor(seed / 4) % SLOWDOWN_FACTORS.length] ?? 1)
+    : 1;
+  return slowDown(generated, slowdown);
+}
+
 /** Creates the function that converts a draft into a scenario. */
 export const createInterpreter =
   (workload: WorkloadSettings, definition: MaelstromDefinition): Interpret =>
@@ -148,18 +169,15 @@ export const createInterpreter =
         context.faults,
         draft.seed,
       );
-    const scenario = placeOperations(interpretWorkload(workload, draft, context), definition);
-    const hasFaults = scenario.faults.length > 0;
-    const isScripted = scenario.faults.length === 1 && scenario.noise === null;
-    const noise = isScripted ? generateNoise(draft.seed, workload.noise) : scenario.noise;
-    const cappedNoise = noise && { ...noise, delayMsMax: Math.min(noise.delayMsMax, DELAY_MS_MAX) };
-    const generated = { ...scenario, noise: cappedNoise };
-    if (hasFaults && hasLongFault(nth))
-      return outlastTimeouts(generated, nemesisIntervalMs, draft.seed);
-    if (isScripted && draft.seed % 4 !== 0)
-      return overlapWritesWithFault(generated, cappedNoise, draft.seed);
-    const slowdown = hasFaults
-      ? (SLOWDOWN_FACTORS[Math.floor(draft.seed / 4) % SLOWDOWN_FACTORS.length] ?? 1)
-      : 1;
-    return slowDown(generated, slowdown);
+    const ordinary = interpretWorkload(workload, draft, { ...context, mayBeDense: false });
+    const scenario = retime(
+      placeOperations(ordinary, definition),
+      workload,
+      nth,
+      nemesisIntervalMs,
+    );
+    // The dense load follows the final times of the faults.
+    const dense = denseScenario(workload, draft, context, scenario);
+    if (dense === null) return scenario;
+    return placeOperations(withExpectedValues(dense, workload.operations), definition);
   };

@@ -44,6 +44,7 @@ export const linKv = ({ keyCount, latencyMs }: Settings): Workload => ({
         to: String(nth),
       }),
     }),
+    overwritingKinds: ['put'],
     valueArguments: (kind) => VALUE_ARGUMENTS[kind] ?? {},
   },
   request({ kind, key, value, from, to }) {

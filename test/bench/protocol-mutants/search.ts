@@ -19,10 +19,10 @@ const SEED = 700_000;
 const code = { ...CORRECT_CODE, hasForerunners: true };
 const limits = { ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas: 3, faults: FAULT_KINDS };
 
-const { startedCases: begun } = workerData as SearchWorkerData;
+const { startedCases: begun, saved } = workerData as SearchWorkerData;
 const reachedDuringLoad = [...reachedSites];
 const generator = newGenerator(limits);
-const scenarios: Scenario[] = [];
+const scenarios: Scenario[] = [...saved];
 
 /**
  * Runs one case and returns its failure signature, or null. An `unknown` verdict is not a failure.

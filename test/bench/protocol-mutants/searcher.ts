@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Mutant } from './mutant.ts';
 import { KVPAXOS_DIRECTORY } from './mutant.ts';
 import type { SearchResponse, SearchWorkerData, SearchRequest } from './worker-messages.ts';
@@ -63,8 +64,8 @@ class SearchWorker {
   readonly #startedCases = new Int32Array(new SharedArrayBuffer(4));
   readonly #worker: Worker;
 
-  constructor(program: string, change: number | null) {
-    const workerData: SearchWorkerData = { change, startedCases: this.#startedCases };
+  constructor(program: string, change: number | null, saved: readonly Scenario[]) {
+    const workerData: SearchWorkerData = { change, saved, startedCases: this.#startedCases };
     const options = { eval: true, execArgv: [], resourceLimits: MEMORY };
     this.#worker = new Worker(program, { ...options, workerData });
   }
@@ -101,16 +102,16 @@ class SearchWorker {
   }
 }
 
-/** Searches for a failing case for each mutant. `includesCase` selects the case indices to run. */
+/** Searches for a failing case for each mutant. The `saved` scenarios replace the first cases. */
 export async function* searchMutants(
   mutants: readonly Mutant[],
   casesMax: number,
-  includesCase: (index: number) => boolean = () => true,
+  saved: readonly Scenario[] = [],
 ): AsyncGenerator<MutantResult> {
   if (mutants.length === 0) return;
   const program = await bundleWorker(mutants);
-  const allCases = Array.from({ length: casesMax }, (_, index) => index).filter(includesCase);
-  let shared = new SearchWorker(program, null);
+  const allCases = Array.from({ length: casesMax }, (_, index) => index);
+  let shared = new SearchWorker(program, null, saved);
   try {
     const { finding: baselineFailure, ...baseline } = await shared.search({
       change: null,
@@ -122,10 +123,10 @@ export async function* searchMutants(
       );
     }
     for (const [change, { name }] of mutants.entries()) {
-      if (shared.isTerminated) shared = new SearchWorker(program, null);
+      if (shared.isTerminated) shared = new SearchWorker(program, null, saved);
       // Module-level constants are evaluated only once, so mutating one requires a new worker.
       const isConstant = baseline.reachedDuringLoad.includes(change);
-      const thread = isConstant ? new SearchWorker(program, change) : shared;
+      const thread = isConstant ? new SearchWorker(program, change, saved) : shared;
       const cases = isConstant ? allCases : (baseline.reachedIn.get(change) ?? []);
       const { finding } = await thread.search({ change, cases });
       if (isConstant) await thread.terminate();

@@ -135,7 +135,7 @@ describe('batch dispatch', () => {
     await waitForFirstBatches(batches);
     completeBatch(batches[0]);
     completeBatch(batches[1]);
-    await yieldToEventLoop();
+    await expect.poll(() => batches.some(({ cases }) => cases.length === 3)).toBe(true);
     const last = batches.findIndex(({ cases }) => cases[0] === 10 && cases.length === 3);
     expect(batches[last]?.cases).toEqual([10, 11, 12]);
     completeBatch(batches[last]);
@@ -150,7 +150,7 @@ describe('batch dispatch', () => {
     await waitForFirstBatches(batches);
     completeBatch(batches[0]);
     completeBatch(batches[1]);
-    await yieldToEventLoop();
+    await expect.poll(() => batches.some(({ cases }) => cases.length === 3)).toBe(true);
     stop.abort();
     batches.forEach((batch, nth) => nth > 1 && batch.resolve(null));
     const ended = { kind: 'interrupt' };

@@ -13,7 +13,7 @@ import {
 } from '../../../src/index.ts';
 import type { Baseline } from '../../../src/lab/replay/variation.ts';
 import { variationOf } from '../../../src/lab/replay/variation.ts';
-import { loadKnownScenarios } from '../../../src/systems/kvpaxos/testing/known-scenarios.ts';
+import { mutantScenarios } from '../../saved-scenarios.ts';
 
 const file = new URL('../../../scenarios/mutants/local-reads.json', import.meta.url);
 const scenario = parseScenario(readFileSync(file, 'utf8'), 'local-reads.json');
@@ -74,7 +74,7 @@ describe('variationOf', () => {
 
   it('produces a valid scenario with the same writes, settings and fault kinds', () => {
     let attempt = 0;
-    for (const known of loadKnownScenarios()) {
+    for (const known of mutantScenarios()) {
       for (let round = 0; round < 4; round++) {
         const text = formatScenario(variationOf(known, ++attempt, BASELINE));
         expect(preservedFields(parseScenario(text, 'variation.json'))).toEqual(

@@ -13,9 +13,8 @@ import { selectSupportedScenarios } from '../../../src/lab/shrink/known.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkResult } from '../../../src/lab/shrink/shrink.ts';
 import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
-import { loadKnownScenarios } from '../../../src/systems/kvpaxos/testing/known-scenarios.ts';
+import { mutantScenarios } from '../../saved-scenarios.ts';
 import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
-import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 
 function mutant(name: string): KvpaxosSystem {
@@ -54,13 +53,8 @@ function shrinkWithKnown(original: FailingCase, known: readonly Scenario[]): Pro
 }
 
 describe('known scenarios', () => {
-  test('every mutant has a saved scenario', () => {
-    const names = new Set(loadKnownScenarios().map(({ name }) => name));
-    expect(names).toEqual(new Set(MUTANTS.map(({ name }) => name)));
-  });
-
   test('selectSupportedScenarios sorts by size, strips metadata and omits unsupported faults', () => {
-    const known = selectSupportedScenarios(loadKnownScenarios(), ['crash', 'partition']);
+    const known = selectSupportedScenarios(mutantScenarios(), ['crash', 'partition']);
     const sizes = known.map((scenario) => partsOf(scenario).length);
     expect(sizes).toEqual([...sizes].sort((left, right) => left - right));
     expect(known.length).toBeGreaterThan(5);
@@ -76,7 +70,7 @@ describe('known scenarios', () => {
   test('shrinks different cases with the same failure signature to the same saved scenario', async () => {
     const originals = [firstFailure(1), firstFailure(2), firstFailure(3)];
     const results = await Promise.all(
-      originals.map((original) => shrinkWithKnown(original, loadKnownScenarios())),
+      originals.map((original) => shrinkWithKnown(original, mutantScenarios())),
     );
     expect(originals.map(({ signature }) => signature)).toEqual(
       originals.map(() => 'invariant:chosen-once'),
@@ -88,7 +82,7 @@ describe('known scenarios', () => {
 
   test('skips a saved scenario that gives a replica the wrong data directory if the failing case has no such fault', async () => {
     const original = firstFailure(1);
-    const wrongFolderScenarios = loadKnownScenarios().filter(({ name }) => name === 'any-folder');
+    const wrongFolderScenarios = mutantScenarios().filter(({ name }) => name === 'any-folder');
     const signatures = wrongFolderScenarios.map(
       (scenario) => checkRun(simulate(scenario, MUTANT_SYSTEM.code)).signature,
     );

@@ -1,10 +1,15 @@
 // Checks that each scripted corner case detects a one-line mutation that random cases miss.
 
-import { beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { generateScenario } from '../../../src/lab/generate/generate.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
 import { selectSpecialCase } from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
 import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
 import { listMutants } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+import { generatorFor, PORTFOLIO_SET } from '../../bench/searches.ts';
+import { scenariosIn } from '../../saved-scenarios.ts';
 
 const MUTATIONS = [
   ['full-acceptors', 'replica/step.ts', 'log.firstUndecided <= message.decidedUpTo'],
@@ -18,20 +23,25 @@ const MUTATIONS = [
 const findMutant = (path: string, line: string): Mutant =>
   listMutants(path).find(({ name }) => name.includes(line)) as Mutant;
 
-const detectedBy = new Map<string, string | null>();
-
-beforeAll(async () => {
-  const mutants = MUTATIONS.map(([, path, line]) => findMutant(path, line));
-  const isListedCornerCase = (index: number): boolean =>
-    MUTATIONS.some(([cornerCase]) => cornerCase === selectSpecialCase(index));
-  for await (const { mutant, found } of searchMutants(mutants, 4000, isListedCornerCase)) {
-    detectedBy.set(mutant, found === null ? null : selectSpecialCase(found - 1));
-  }
-});
+/** Returns the saved scenario with this name, or a few generated cases for `backlog`. */
+function scenariosFor(name: string): Scenario[] {
+  if (name !== 'backlog')
+    return scenariosIn('crafted').flatMap(([, scenario]) =>
+      scenario.name === name ? scenario : [],
+    );
+  const generator = generatorFor(CORRECT_STORE, PORTFOLIO_SET);
+  return Array.from({ length: 4000 }, (_, index) => index)
+    .filter((index) => selectSpecialCase(index) === name)
+    .map((index) => generateScenario(generator, 700_000, index));
+}
 
 it.each(MUTATIONS)(
   'the scripted case %s detects the bug when a line of %s is changed to `%s`',
-  (cornerCase, path, line) => {
-    expect(detectedBy.get(findMutant(path, line).name)).toBe(cornerCase);
+  async (name, path, line) => {
+    const scenarios = scenariosFor(name);
+    const signatures = [];
+    for await (const { as } of searchMutants([findMutant(path, line)], scenarios.length, scenarios))
+      signatures.push(as);
+    expect(signatures).toEqual([expect.any(String)]);
   },
 );

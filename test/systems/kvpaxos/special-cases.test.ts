@@ -13,10 +13,7 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import type { SpecialCase } from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
-import {
-  isCornerCase,
-  selectSpecialCase,
-} from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
+import { selectSpecialCase } from '../../../src/systems/kvpaxos/testing/generate/special-cases.ts';
 import { CORRECT_CODE } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 
@@ -25,24 +22,12 @@ const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
 const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const indices = range(runs(8000));
-/**
- * The generator produces each scripted corner case only once in 640 cases, so finding them takes
- * more case indices.
- */
-const cornerCaseIndices = range(runs(40_000));
 
 test.each<[SpecialCase, RegExp]>([
   ['faults', /"message":"heard"|"event":"answers"/],
   ['backlog', /"batchUnits".*"rounds".*"drop"|"rounds".*"drop".*"batchUnits"/],
-  ['full-acceptors', /-{700}/],
-  ['second-life', /"old":true/],
-  ['empty-successor', /"wipe".*"transfer"/],
-  ['void-configuration', /"remove".*"quorums"/],
-  ['overtaken-by-one', /"catch-up"/],
 ])('unmodified kvpaxos passes special cases of kind %s', (kind, expectedPattern) => {
-  const cases = (isCornerCase(kind) ? cornerCaseIndices : indices).filter(
-    (index) => selectSpecialCase(index) === kind,
-  );
+  const cases = indices.filter((index) => selectSpecialCase(index) === kind);
   const scenarios = cases.map((index) => generateScenario(generator, SEED, index));
   expect(scenarios.some((scenario) => expectedPattern.test(JSON.stringify(scenario)))).toBe(true);
   const code = { ...CORRECT_CODE, hasForerunners: true };

@@ -178,12 +178,12 @@ describe('invariants', () => {
 describe('coverage points', () => {
   const sometimes = {
     'a call waits': ({ waiting }: State) => waiting > 0,
-    'ten calls wait': ({ waiting }: State) => waiting >= 10,
+    '100 calls wait': ({ waiting }: State) => waiting >= 100,
   };
 
   it('a campaign is inconclusive if a point is never reached', async () => {
     const { vacuous, coverage } = await campaign(poolSystem('none', { sometimes }));
-    expect(vacuous).toEqual(['coverage points never reached: ten calls wait']);
+    expect(vacuous).toEqual(['coverage points never reached: 100 calls wait']);
     expect(coverage.marks['a call waits']).toBeGreaterThan(0);
   });
 

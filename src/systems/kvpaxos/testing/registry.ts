@@ -1,7 +1,7 @@
 // The registry of built-in systems under test, which can be selected by name.
 
 import type { KvpaxosSystem } from './system.ts';
-import { kvpaxos, loadExtendedCases } from './system.ts';
+import { kvpaxos } from './system.ts';
 import { MUTANTS } from './mutants/mutants.ts';
 import { CORRECT_VARIANTS } from './mutants/correct-variants.ts';
 
@@ -19,15 +19,9 @@ export const CORRECT_STORE = kvpaxos({
  */
 export const SYSTEMS: readonly KvpaxosSystem[] = [
   CORRECT_STORE,
-  ...MUTANTS.map(({ name, isRecent, ...mutant }) => ({
-    ...kvpaxos({
-      ...mutant,
-      name: `kvpaxos:${name}`,
-      expected: 'violation',
-      module: import.meta.url,
-    }),
-    ...(isRecent === true ? { cases: loadExtendedCases } : {}),
-  })),
+  ...MUTANTS.map(({ name, ...mutant }) =>
+    kvpaxos({ ...mutant, name: `kvpaxos:${name}`, expected: 'violation', module: import.meta.url }),
+  ),
   ...CORRECT_VARIANTS.map(({ name, twinOf, ...variant }) =>
     kvpaxos({
       ...variant,

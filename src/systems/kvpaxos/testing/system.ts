@@ -13,7 +13,6 @@ import { simulate } from './sim/simulate.ts';
 import type { GenerationHooks } from '../../../lab/generate/interpreter-types.ts';
 import type { RunningSystem, SystemUnderTest } from '../../../lab/run/system.ts';
 import { HostError } from '../../../lab/run/system.ts';
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import { STORE_VOCABULARY } from './vocabulary.ts';
 
 /** kvpaxos, or a variant of it, as a system under test. */
@@ -105,15 +104,8 @@ export const STORE_SCENARIO_LOADERS: Required<Pick<SystemUnderTest, 'cases' | 's
   shrinking: async () => (await import('./shrink/shrinking.ts')).KVPAXOS_SHRINK_HOOKS,
 };
 
-export const loadExtendedCases = async (): Promise<GenerationHooks> =>
+const loadExtendedCases = async (): Promise<GenerationHooks> =>
   (await import('./generate/generator.ts')).EXTENDED_STORE_CASES;
-
-const SINGLE_KEY_KINDS: readonly string[] = ['get', 'put', 'append', 'delete', 'cas'];
-
-const isSingleKey = ({ clients }: Scenario): boolean =>
-  clients.every(({ operations }) =>
-    operations.every(({ operation }) => SINGLE_KEY_KINDS.includes(operation.kind)),
-  );
 
 /**
  * Creates a system under test from kvpaxos, optionally with some of its rules replaced.
@@ -136,14 +128,11 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
   for (const field of ['rules', 'sessionRules'] as const) {
     warnUnknownOptions(`kvpaxos ${field}`, variant[field] ?? {}, Object.keys(CORRECT_CODE[field]));
   }
-  // A variant that should be correct may have unknown bugs, so it is tested with extra invariants
-  // and extra kinds of cases. Mutants are tested without these extras, so that their recorded
-  // benchmark results stay valid.
-  const usesExtendedSearch = variant.expected === 'linearizable';
   const code: ProtocolRules = {
     rules: { ...CORRECT_CODE.rules, ...variant.rules },
     sessionRules: { ...CORRECT_CODE.sessionRules, ...variant.sessionRules },
-    hasForerunners: usesExtendedSearch,
+    // An early warning would end a mutant's run before its bug has a visible effect.
+    hasForerunners: variant.expected === 'linearizable',
   };
   const module = variant.module ?? null;
   const start: SystemUnderTest['start'] = (host) =>
@@ -170,12 +159,7 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     module,
     ...STORE_SCENARIO_LOADERS,
     cases() {
-      const isExtended = usesExtendedSearch && !isWrapped(this);
-      return isExtended ? loadExtendedCases() : STORE_SCENARIO_LOADERS.cases();
-    },
-    async known() {
-      const scenarios = (await import('./known-scenarios.ts')).loadKnownScenarios();
-      return isWrapped(this) ? scenarios.filter(isSingleKey) : scenarios;
+      return isWrapped(this) ? STORE_SCENARIO_LOADERS.cases() : loadExtendedCases();
     },
     start,
   };

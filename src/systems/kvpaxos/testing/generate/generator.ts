@@ -12,13 +12,14 @@ import { CLUSTER_KNOBS_MAX } from './knobs.ts';
 import { withOperatorActions } from './operator-actions.ts';
 
 /**
- * The case generator used to benchmark mutants. It omits swarm features and
- * special cases, so that results stay comparable with earlier measurements.
+ * The case generator for user code that executes scenarios itself. It generates only single-key
+ * operations, as the public types promise.
  */
 export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTER_KNOBS_MAX };
 
 /**
- * The case generator used to search for unknown bugs. It includes swarm features and special cases.
+ * The case generator for the store and its variants. It adds swarm features, dense cases, special cases
+ * and operator actions.
  */
 export const EXTENDED_STORE_CASES: GenerationHooks = {
   ...STORE_CASES,

@@ -4,6 +4,7 @@
 
 import type { Fault } from '../../../../lab/faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../../../../lab/scenario/scenario.ts';
+import { selectDenseCase } from '../../../../lab/generate/dense.ts';
 import type { Draft, Knobs } from '../../../../lab/generate/draft.ts';
 import { KNOBS_MAX } from '../../../../lab/generate/draft.ts';
 import { faultContextOf } from '../../../../lab/generate/faults.ts';
@@ -13,13 +14,13 @@ import type { Strategy } from '../../../../lab/generate/strategies.ts';
 import { hasTriggers } from '../../../../lab/generate/strategies.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
 import { FOLDER_FAULTS, LIVE_FAULTS, OPERATOR_FAULTS } from '../faults.ts';
-import { applyCornerCase } from './corner-cases.ts';
+import { withDenseClients } from './dense-clients.ts';
 import { clientPlans } from './clients.ts';
 import { generateCluster } from './cluster.ts';
 import { faultsForStrategy, generateDirectoryFaults, noiseForStrategy } from './strategy-faults.ts';
 import { withBacklog, withSteadyClient } from './stress-workloads.ts';
 import type { SpecialCase } from './special-cases.ts';
-import { isCornerCase, selectSpecialCase } from './special-cases.ts';
+import { selectSpecialCase } from './special-cases.ts';
 import { knobsForCompoundFault } from './compound-faults.ts';
 import type { Swarm } from './swarm.ts';
 import { drawSwarm } from './swarm.ts';
@@ -187,13 +188,21 @@ function steadyCase(
   return withLoad(interpret(draft, { ...context, strategy: 'random-walk' }), draft);
 }
 
+const DENSE_SHARE = 1 / 5;
+
 function swarmCase(
   draft: Draft,
   context: InterpretContext,
   specialCase: SpecialCase | null,
 ): Scenario {
   const swarm = drawSwarm(draft.seed, context.replicas);
-  return scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
+  const dice = selectDenseCase(draft, context, DENSE_SHARE);
+  // The extra faults and cluster sizes of a swarm disturb compound faults, so many dense cases omit them.
+  const scenario =
+    dice?.chance(0.5) === true
+      ? scenarioFor(draft, context, specialCase)
+      : scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
+  return dice === null ? scenario : withDenseClients(scenario, isSimulated(context), dice);
 }
 
 /**
@@ -202,10 +211,6 @@ function swarmCase(
  */
 export const interpretWithSpecialCases: Interpret = (draft, context) => {
   const specialCase = selectSpecialCase(context.index);
-  if (isCornerCase(specialCase)) {
-    const base = interpret(draft, context);
-    return isSimulated(context) ? applyCornerCase(specialCase, base, context) : base;
-  }
   switch (specialCase) {
     case 'faults':
       if (!isSimulated(context)) return swarmCase(draft, context, null);
@@ -222,6 +227,8 @@ export const interpretWithSpecialCases: Interpret = (draft, context) => {
       if (!FOLDER_FAULTS.every((kind) => context.faults.includes(kind)))
         return interpret(draft, context);
       return scenarioFor(draft, context, specialCase);
+    case 'plain':
+      return interpret(draft, context);
     case null:
       return swarmCase(draft, context, specialCase);
   }

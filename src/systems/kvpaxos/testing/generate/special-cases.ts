@@ -1,6 +1,5 @@
-// Selects the cases that use special workloads or faults. Each group gets at most one case in
-// sixteen, so that it does not crowd out the ordinary cases. Selection uses a
-// hash of the index, because shards take every n-th case.
+// Selects the cases that use special workloads or faults. Selection uses a hash of the index, because
+// shards take every n-th case.
 
 import { hashNumber, mix, newHash } from '../../../../base/hash.ts';
 
@@ -14,22 +13,10 @@ import { hashNumber, mix, newHash } from '../../../../base/hash.ts';
  *   cases are slow.
  * - `backlog`: a steady load of large values, one of which all followers miss. These cases are the
  *   slowest.
- * - A `CornerCase`: a fully scripted scenario.
+ * - `plain`: no swarm features, whose extra faults and limits can disturb a compound fault. These
+ *   cases are the fastest.
  */
-export type SpecialCase = 'faults' | 'folders' | 'steady' | 'backlog' | CornerCase;
-
-/** The fully scripted scenarios, which together make up one in 128 generated cases. */
-const CORNER_CASES = [
-  ...(['full-acceptors', 'second-life', 'empty-successor'] as const),
-  ...(['void-configuration', 'overtaken-by-one'] as const),
-];
-
-export type CornerCase = (typeof CORNER_CASES)[number];
-
-const CORNER_EVERY = 128;
-
-export const isCornerCase = (specialCase: SpecialCase | null): specialCase is CornerCase =>
-  CORNER_CASES.some((corner) => corner === specialCase);
+export type SpecialCase = 'faults' | 'folders' | 'steady' | 'backlog' | 'plain';
 
 /**
  * Cases with data-directory faults or heavy load, chosen for one in sixteen generated cases. A kind
@@ -51,9 +38,7 @@ export function selectSpecialCase(index: number | undefined): SpecialCase | null
   const hash = newHash();
   mix(hash, index);
   const hashValue = hashNumber(hash) >>> 0;
-  if (hashValue % CORNER_EVERY === 3) {
-    return CORNER_CASES[Math.floor(hashValue / CORNER_EVERY) % CORNER_CASES.length] ?? null;
-  }
+  if (hashValue % (SPECIAL_CASE_EVERY / 2) === 7) return 'plain';
   if (hashValue % SPECIAL_CASE_EVERY === 1) return 'faults';
   if (hashValue % SPECIAL_CASE_EVERY !== 2) return null;
   return STRESS_CASES[Math.floor(hashValue / SPECIAL_CASE_EVERY) % STRESS_CASES.length] ?? null;

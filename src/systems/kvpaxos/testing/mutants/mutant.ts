@@ -14,10 +14,6 @@ export interface Mutant {
   readonly shows: readonly string[];
   /** The smallest cluster size in which the bug appears. Default: `3`. */
   readonly replicas?: number;
-  /**
-   * Set if the bug appears only in the specialized kinds of generated cases that `SpecialCase` lists.
-   */
-  readonly isRecent?: true;
   readonly rules?: Partial<Rules>;
   readonly sessionRules?: Partial<SessionRules>;
 }

@@ -19,7 +19,6 @@ export const OPERATIONAL_MUTANTS: readonly Mutant[] = [
     cites:
       'POSIX.1 (2017), read: returning fewer bytes than requested is not an error; found in kvpaxos',
     shows: LOST_STATE_SIGNATURES,
-    isRecent: true,
     rules: { bytesRead: (_count, requested) => requested },
   },
   {
@@ -28,7 +27,6 @@ export const OPERATIONAL_MUTANTS: readonly Mutant[] = [
     cites:
       'Michael et al., Recovering Shared Objects Without Stable Storage (2017); found in kvpaxos',
     shows: LOST_STATE_SIGNATURES,
-    isRecent: true,
     rules: { isOwnFolder: () => true },
   },
   {
@@ -38,7 +36,6 @@ export const OPERATIONAL_MUTANTS: readonly Mutant[] = [
     cites:
       'Kerrisk, Namespaces in Operation (2013), part 3: each container has its own process IDs; found in kvpaxos',
     shows: LOST_STATE_SIGNATURES,
-    isRecent: true,
     rules: { isHolderGone: (_responds, isPidVisible) => !isPidVisible },
   },
   {
@@ -46,7 +43,6 @@ export const OPERATIONAL_MUTANTS: readonly Mutant[] = [
     description: 'a promise omits the accepted proposals that do not fit in one message',
     cites: 'Lamport, Paxos Made Simple (2001), 3: a promise covers all later slots at once',
     shows: ['invariant:chosen-once'],
-    isRecent: true,
     rules: { reports: (accepted, unitsMax) => splitIntoBatches(accepted, unitsMax)[0] ?? [] },
   },
   {
@@ -55,7 +51,6 @@ export const OPERATIONAL_MUTANTS: readonly Mutant[] = [
       'the leader proposes an out-of-order request instead of buffering it, so the request is skipped, and the next request is out of order before the retry arrives',
     cites: 'Bronson et al., Metastable Failures in Distributed Systems (2021); found in kvpaxos',
     shows: ['liveness'],
-    isRecent: true,
     rules: { holdsEarly: () => false },
   },
 ];

@@ -102,7 +102,6 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     description: 'a multi-key commit checks only its first condition',
     cites: 'compare etcd 3.0 (2016), Txn: it succeeds if all comparisons hold',
     shows: ['non-linearizable'],
-    isRecent: true,
     rules: {
       commits: ({ if: expected, set }, currentValues) => {
         const [first] = Object.entries(expected);
@@ -117,7 +116,6 @@ export const STATE_MUTANTS: readonly Mutant[] = [
       'a multi-key commit writes the keys whose conditions hold even if another condition fails',
     cites: 'Gray, The Transaction Concept (1981): a transaction is all or nothing',
     shows: ['non-linearizable'],
-    isRecent: true,
     rules: {
       commits: (commit, currentValues) => {
         const { if: expected, set } = commit;
