@@ -43,6 +43,8 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
 export interface Host {
   /** The current run, or null between runs. */
   readonly world: World | null;
+  /** Whether code that a step woke may be about to send a request. */
+  readonly hasPendingReaction: boolean;
   captureOrigin(): Origin;
   /**
    * Lets the scheduler decide when to deliver a message. Between runs it is delivered immediately.

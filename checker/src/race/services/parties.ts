@@ -21,6 +21,9 @@ export class Parties {
   /** The latest step before the current macrotask. */
   #earlierStep: unknown;
   #continuesReaction = false;
+  #hasResumedReaction = false;
+  /** The latest immediate that a reaction has set. Some drivers write their requests from one. */
+  #immediate: { readonly _destroyed?: boolean } | null = null;
 
   constructor(host: Host) {
     this.#host = host;
@@ -30,22 +33,35 @@ export class Parties {
     const continuations = new WeakSet<object>();
     const hook = createHook({
       init: (_id, type, _trigger, resource) => {
-        if (type !== 'PROMISE' && CONTINUATION.test(type) && this.#isReacting)
-          continuations.add(resource);
+        if (type === 'PROMISE' || !CONTINUATION.test(type) || !this.#isReacting) return;
+        continuations.add(resource);
+        // An immediate that another one has set may be part of an endless loop.
+        if (type === 'Immediate' && this.#isReactingDirectly) this.#immediate = resource;
       },
       before: () => {
         const resource = executionAsyncResource();
         if (!isMacrotask(resource)) return;
         this.#earlierStep = this.#host.world?.trace.at(-1);
         this.#continuesReaction = continuations.has(resource);
+        this.#hasResumedReaction = false;
       },
     }).enable();
     replacements.onUndo(() => hook.disable());
   }
 
+  get #isReactingDirectly(): boolean {
+    return this.#hasResumedReaction || this.#host.world?.trace.at(-1) !== this.#earlierStep;
+  }
+
   get #isReacting(): boolean {
-    const step = this.#host.world?.trace.at(-1);
-    return step !== undefined && (this.#continuesReaction || step !== this.#earlierStep);
+    return (
+      Boolean(this.#host.world?.trace.length) &&
+      (this.#continuesReaction || this.#isReactingDirectly)
+    );
+  }
+
+  get hasPendingReaction(): boolean {
+    return this.#immediate?._destroyed === false;
   }
 
   current(): Party {
@@ -66,7 +82,7 @@ export class Parties {
 
   /** Continues code that is not part of the test. Its timers must outlive the run. */
   resumeOutside<T>(party: Party, work: () => T): T {
-    if (party === 'reaction') this.#continuesReaction = true;
+    if (party === 'reaction') this.#hasResumedReaction = true;
     return outsideSimulation(work);
   }
 }

@@ -288,6 +288,10 @@ export class Services implements Host, RealServices {
     return [null, false];
   }
 
+  get hasPendingReaction(): boolean {
+    return this.#parties.hasPendingReaction;
+  }
+
   captureOrigin(): Origin {
     const { world } = this;
     const party = this.#parties.current();

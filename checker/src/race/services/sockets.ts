@@ -125,7 +125,7 @@ export class Sockets {
       const isConnecting = socket.connecting || Reflect.get(socket, 'secureConnecting') === true;
       if (!isConnecting || socket.destroyed) this.#connecting.delete(socket);
     }
-    return this.local.isBusy() || this.#connecting.size > 0;
+    return this.local.isBusy() || this.#connecting.size > 0 || this.#host.hasPendingReaction;
   }
 
   #refuse(address: string, { owner }: Origin): void {

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import postgres from 'postgres';
+import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
@@ -271,6 +272,23 @@ describe.skipIf(missing('redis'))('connections to Redis', () => {
     expect(
       await replay(op, { reset: () => client.del('n'), replay: `${TWO_CALLS} A1:redis.get=` }),
     ).toMatch(/Expected 2, but got 1[^]*GET n/);
+  });
+
+  it("waits for a request that an older subscriber's driver sends from an immediate", async () => {
+    const client = await createClient({ url: server.url }).connect();
+    onTestFinished(() => client.destroy());
+    const waiters: ((result: string) => void)[] = [];
+    const subscriber = await connect();
+    await subscriber
+      .on('message', () => void client.echo('in time').then(waiters.shift()))
+      .subscribe('jobs');
+    const op = () =>
+      new Promise((resolve) => {
+        waiters.push(resolve);
+        setTimeout(resolve, 600_000, 'late');
+        void client.publish('jobs', '');
+      });
+    expect(await replay(op, returning('in time'))).toBe(PASSED);
   });
 
   it.each(['+@all -@dangerous', '+@read +@write'])('works for a user with %s', async (rules) => {
