@@ -13,7 +13,7 @@ import type { Invocation, Run } from './run.ts';
  * shrinking. `stuck` is a deadlock, and `endless` is a call that is still running at the step
  * limit.
  */
-export type FailureKind = 'violation' | 'stuck' | 'endless' | 'uncaught' | 'invariant';
+export type FailureKind = 'violation' | 'stuck' | 'endless' | 'uncaught' | 'invariant' | 'data';
 
 export interface Failure {
   readonly kind: FailureKind;

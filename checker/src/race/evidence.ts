@@ -130,23 +130,32 @@ export class EvidenceTracker {
   }
 
   /** Returns a warning about a pass with weak evidence, or null. */
-  weakEvidenceWarning(inMemory: boolean): string | null {
+  weakEvidenceWarning(inMemory: boolean, hasComparedData: boolean): string | null {
     if (this.#undecidedCount > 0) {
       return `race: no failure was found, but ${this.#undecidedCount} runs had too many overlapping calls to check. ${TOO_MANY_ORDERS}`;
     }
     if (this.#runsAtTimeLimit !== null) {
       return `race: no failure was found, but the default time limit allowed only ${this.#runsAtTimeLimit} runs. Set \`runs\` to remove the time limit.`;
     }
-    if (!this.#hasResults && this.#expectations.comparesResults) {
+    if (!this.#hasResults && !hasComparedData && this.#expectations.comparesResults) {
       return 'race: no call returned data to compare, so only errors and deadlocks could be found. To check the state, add a method that reads it to `calls` or `then`.';
     }
     if (this.#hasWaited || inMemory) return null;
     return 'race: no failure was found, but the object used no `slow()` dependency or timer, so only the start order of calls was varied. Wrap its asynchronous dependencies in `slow()`: `object: (slow) => new Cache(slow(database))`. If it has none, set `inMemory: true`.';
   }
 
-  #observe({ history, isSerialized }: Run): ObservedCall[] {
+  #observe({ history, isSerialized, trace, tracePositions }: Run): ObservedCall[] {
+    // A call that responds first and writes afterwards overlaps others until its last message.
+    const endOf = (id: string, completeIndex: number | null): number | null => {
+      if (completeIndex === null) return null;
+      const step = trace.findLastIndex(({ turn }) => turn.owner === id && turn.of !== '');
+      return Math.max(
+        completeIndex,
+        tracePositions.findLastIndex((position) => position <= step),
+      );
+    };
     return pairEvents(history).map(({ input, invokeIndex, completeIndex, outcome }) => {
-      const { client, call } = input.plannedCall;
+      const { id, client, call } = input.plannedCall;
       const [type] = call;
       const error = completeIndex === null ? undefined : history[completeIndex]?.note;
       const output = completeIndex === null ? undefined : history[completeIndex]?.output;
@@ -167,7 +176,7 @@ export class EvidenceTracker {
         // The final calls follow all others, so they do not add a concurrent client.
         process: (client === FINAL_CLIENT ? clientLetter(0) : client).charCodeAt(0),
         call: invokeIndex,
-        return: isSerialized ? invokeIndex : completeIndex,
+        return: isSerialized ? invokeIndex : endOf(id, completeIndex),
         outcome: hasCrashed ? 'crashed' : outcome === 'ok' ? 'completed' : 'incomplete',
       };
     });

@@ -7,21 +7,24 @@ import { InconclusiveError } from './evidence.ts';
 import { RaceError, createRaceError, formatHeadline } from './failure.ts';
 import type { CaseGenerator } from './generate.ts';
 import {
+  CONCURRENT_HINT,
   NOT_REPRODUCIBLE_HINT,
   REAL_TIMING_HINT,
   TIMEOUT_HINT,
   UNRECOVERABLE_HINT,
+  describeLongWait,
   serviceHints,
 } from './hints.ts';
 import { describeLimits } from './limits.ts';
 import type { AnyRaceOptions } from './options.ts';
+import { withMode } from './plan.ts';
 import { realNow } from './real-calls.ts';
 import { RealWorkError, detectRealIo } from './real-io.ts';
 import { serializePlan } from './replay-string.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from './results.ts';
 import type { Run } from './run.ts';
 import type { Runner } from './runner.ts';
-import { TimedOutError } from './runner.ts';
+import { REAL_REPEATS, TimedOutError } from './runner.ts';
 import { failureFilePath, saveFailure } from './saved-failures.ts';
 import { UnstableResultError } from './sequential-model.ts';
 import type { Services } from './services/services.ts';
@@ -29,9 +32,6 @@ import { UnrecoverableError } from './services/services.ts';
 import { StalledError } from './services/wait.ts';
 import type { FailedRun } from './shrink.ts';
 import { shrink } from './shrink.ts';
-
-/** Real I/O has its own timing, so a failure gets several attempts to repeat. */
-export const REAL_REPEATS = 5;
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
 const SHRINK_MS = { min: 1_000, max: 3_000 } as const;
@@ -44,6 +44,9 @@ const TEST_MS = 4_000;
  * cause a false alarm.
  */
 const SAMPLES = 30;
+
+/** The attempts that a smaller case gets to fail with real concurrency. */
+const CONCURRENT_SHRINK_TRIES = 10;
 
 export class FailureReporter {
   /** The file in which a failure is saved, or null. */
@@ -65,48 +68,97 @@ export class FailureReporter {
 
   /** Throws an error that shows the shrunk failure. It returns only if a run with services does not repeat. */
   async report(original: FailedRun, runNumber: number | null): Promise<void> {
-    const { services, oracle, seed, evidence } = this.#runner;
+    const { services, oracle, seed } = this.#runner;
+    const notes = runNumber === null ? [] : [`Found in run ${runNumber} of seed ${seed}.`];
     if (services === null) {
       await this.#assertDeterministicModel(original);
       await this.#assertReproducible(original);
+      const minimal = await this.#shrink(original);
+      throw this.#createError(minimal, await formatHeadline(oracle, minimal), notes, this.file);
     }
-    const minimal =
-      services === null
-        ? await this.#shrink(original)
-        : await this.#confirmAndShrink(services, original);
-    if (minimal === null) {
-      evidence.unrepeatedFailure ??= await formatHeadline(
-        { ...oracle, outputOf: undefined },
-        original,
-      );
-      return;
-    }
-    // Explaining a violation runs the service again, which may have become unavailable.
-    const headline = await formatHeadline(oracle, minimal).catch((error: unknown) => {
-      if (services === null) throw error;
-      return 'not linearizable: no valid sequential order of these calls produces these results.';
-    });
-    const notes = runNumber === null ? [] : [`Found in run ${runNumber} of seed ${seed}.`];
-    throw this.#createError(minimal.run, headline, notes, this.file);
+    const minimal = await this.#confirmAndShrink(services, original);
+    if (minimal !== null)
+      await this.#throwIfReal(services, minimal, notes, runNumber === null, this.file);
+    else if (!(await this.#blameTiming(services, original))) return;
+    // Shrinking may have turned a true failure into one that only skipped time causes.
+    const { run, fault } = await this.#runner.attempt(original.run.plan);
+    if (fault !== null) await this.report({ run, fault }, runNumber);
   }
 
   /** Like `report`, but neither shrinks nor saves the failure. */
   async reportReplay(failure: FailedRun): Promise<void> {
-    const { services, oracle, evidence } = this.#runner;
-    const traced = services === null ? failure : await this.#trace(services, failure);
-    if (traced !== null)
-      throw this.#createError(traced.run, await formatHeadline(oracle, traced), []);
-    evidence.unrepeatedFailure = await formatHeadline({ ...oracle, outputOf: undefined }, failure);
+    const { services, oracle } = this.#runner;
+    if (services === null)
+      throw this.#createError(failure, await formatHeadline(oracle, failure), []);
+    const traced = await this.#trace(services, failure);
+    if (traced !== null) await this.#throwIfReal(services, traced, [], true, null);
+    else await this.#blameTiming(services, failure);
+  }
+
+  /**
+   * Handles a failure that did not recur. Returns true if work outside the scheduler's control explains
+   * it, in which case later runs wait for that work.
+   */
+  async #blameTiming(
+    { clock, hasOtherUsers, hasLateWork }: Services,
+    failure: FailedRun,
+  ): Promise<boolean> {
+    const { oracle, evidence } = this.#runner;
+    if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && hasOtherUsers))) {
+      this.#runner.useRealTime();
+      return true;
+    }
+    const headline = await formatHeadline({ ...oracle, outputOf: undefined }, failure);
+    evidence.unrepeatedFailure ??= failure.run.isConcurrent
+      ? `${headline}\n${CONCURRENT_HINT}`
+      : headline;
+    return false;
+  }
+
+  /** Throws a failure, unless it disappears in real time. All later runs then stay in real time. */
+  async #throwIfReal(
+    { clock }: Services,
+    failure: FailedRun,
+    notes: readonly string[],
+    isReplay: boolean,
+    file: string | null,
+  ): Promise<void> {
+    const { oracle, evidence } = this.#runner;
+    // Explaining a violation runs the service again, which may have become unavailable.
+    const headline = await formatHeadline(oracle, failure).catch(
+      () => 'not linearizable: no valid sequential order of these calls produces these results.',
+    );
+    const { message } = this.#createError(failure, headline, notes);
+    const { skippedMs } = failure.run;
+    const needsReplay = clock.hasSkipped && !clock.isRealTime;
+    if (needsReplay) clock.hasGivenUp = skippedMs >= clock.waitMsMax;
+    if (needsReplay && !clock.hasGivenUp) {
+      if (skippedMs > TEST_MS / 2)
+        console.warn(
+          `race: replaying ${skippedMs} ms in real time to confirm this failure: ${message}`,
+        );
+      this.#runner.useRealTime();
+      if ((await this.#repeat(failure)) === null) {
+        // A failure with real concurrency may only be too rare to recur.
+        if (failure.run.isConcurrent && (await this.#runner.recheck(failure.run, 0)) !== null)
+          evidence.unrepeatedFailure ??= headline;
+        return;
+      }
+    }
+    if (!clock.hasGivenUp) throw this.#createError(failure, headline, notes, file);
+    const reason = `skipped time, and was not confirmed in real time, because ${describeLongWait(clock.waitMsMax)}`;
+    if (isReplay) throw this.#createError(failure, headline, [`This failure ${reason}`], file);
+    throw new InconclusiveError([`this failure ${reason}\n\n${message}`], evidence.evidence, false);
   }
 
   /** Converts an error that ended the search into the one that the user sees. */
   async explain(error: unknown): Promise<unknown> {
     const { services, lastHang, oracle, evidence } = this.#runner;
     if (error instanceof TimedOutError)
-      return this.#createError(error.run, error.message, [TIMEOUT_HINT]);
+      return this.#createError(error, error.message, [TIMEOUT_HINT]);
     if (error instanceof UnrecoverableError && lastHang !== null)
       return this.#createError(
-        lastHang.run,
+        lastHang,
         await formatHeadline(oracle, lastHang),
         [UNRECOVERABLE_HINT],
         this.file,
@@ -123,7 +175,7 @@ export class FailureReporter {
   }
 
   #createError(
-    run: Run,
+    { run, fault }: { readonly run: Run; readonly fault?: FailedRun['fault'] },
     summary: string,
     remarks: readonly string[],
     file: string | null = null,
@@ -135,10 +187,12 @@ export class FailureReporter {
     const calls = JSON.stringify(
       serializePlan({ calls: run.plan.calls, last: run.plan.last, order: [] }),
     );
-    const replay = redact(calls) === calls ? serializePlan(run.plan) : null;
+    const plan = fault?.kind === 'data' ? withMode(run.plan, 'data') : run.plan;
+    const replay = redact(calls) === calls ? serializePlan(plan) : null;
     const notes = [...(services === null ? [] : serviceHints(summary, run)), ...remarks];
     const limits = [...run.limitsReached].filter((limit) => limit !== 'schedule');
-    if (this.#runner.limits.reached.has('shrinking')) limits.push('shrinking');
+    for (const limit of ['shrinking', 'samples'] as const)
+      if (this.#runner.limits.reached.has(limit)) limits.push(limit);
     if (limits.length > 0) notes.push(`Limits reached: ${describeLimits(limits).join('; ')}.`);
     const report = { headline: redact(summary), diagram, replay, seed, notes, file: null };
     const unsaved = createRaceError(report);
@@ -163,7 +217,7 @@ export class FailureReporter {
         // The test may time out before shrinking ends.
         const headline = await formatHeadline(this.#runner.oracle, confirmed);
         console.warn(
-          `race: shrinking this failure: ${this.#createError(confirmed.run, headline, []).message}`,
+          `race: shrinking this failure: ${this.#createError(confirmed, headline, []).message}`,
         );
       }
       const minimal = await this.#shrink(confirmed);
@@ -178,7 +232,11 @@ export class FailureReporter {
   /** Repeats a failure with source lines, and with enough patience to be sure of a hang. */
   async #trace(services: Services, failure: FailedRun): Promise<FailedRun | null> {
     services.patience = 'long';
-    const traced = await services.withSourceLines(() => this.#repeat(failure));
+    // Tracing changes the timing, on which a failure with real concurrency depends.
+    const traced =
+      failure.run.isConcurrent && failure.fault.kind !== 'stuck'
+        ? failure
+        : await services.withSourceLines(() => this.#repeat(failure));
     services.patience = 'auto';
     if (traced === null || !(await this.#persists(traced))) return null;
     return { ...traced, run: { ...traced.run, plan: failure.run.plan } };
@@ -186,18 +244,19 @@ export class FailureReporter {
 
   /** Returns whether a failure remains after its expected results have been sampled again. */
   async #persists({ run, fault }: FailedRun): Promise<boolean> {
-    if (fault.kind !== 'violation' || this.#runner.sequentialModel === null) return true;
-    for (let round = 1; round <= SAMPLES; round++)
+    if (fault.kind !== 'violation' && fault.kind !== 'data') return true;
+    const hasWaitedLong = this.#runner.watchWaiting();
+    for (let round = 1; round <= SAMPLES; round++) {
       if ((await this.#runner.recheck(run, round)) === null) return false;
+      if (!hasWaitedLong()) continue;
+      this.#runner.limits.reached.add('samples');
+      break;
+    }
     return true;
   }
 
-  async #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
-    for (let repeat = 0; repeat < REAL_REPEATS; repeat++) {
-      const rerun = await this.#runner.attemptOnce(run.plan);
-      if (rerun.fault?.kind === fault.kind) return rerun as FailedRun;
-    }
-    return null;
+  #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
+    return this.#runner.repeat(run.plan, fault.kind);
   }
 
   async #shrink(original: FailedRun): Promise<FailedRun> {
@@ -206,7 +265,13 @@ export class FailureReporter {
       this.#test.runs === undefined ? TEST_MS - (realNow() - this.#startMs) : Infinity;
     const minimal = await shrink(
       {
-        attempt: (plan, schedule) => runner.attemptOnce(plan, schedule),
+        async attempt(plan, schedule) {
+          const hasWaitedLong = runner.watchWaiting();
+          for (let tries = original.run.isConcurrent ? CONCURRENT_SHRINK_TRIES : 1; ;) {
+            const attempt = await runner.attemptOnce(plan, schedule);
+            if (attempt.fault !== null || --tries === 0 || hasWaitedLong()) return attempt;
+          }
+        },
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
         realMsMax: Math.max(SHRINK_MS.min, Math.min(SHRINK_MS.max, remainingMs)),
@@ -248,7 +313,7 @@ export class FailureReporter {
     // The sequential results may not be reproducible either, so no expected result is reported.
     const oracle = { ...runner.oracle, outputOf: undefined };
     const summary = `non-reproducible failure: ${await formatHeadline(oracle, { run, fault })}`;
-    throw this.#createError(run, summary, [
+    throw this.#createError({ run }, summary, [
       run.hasRealOverlap ? REAL_TIMING_HINT : NOT_REPRODUCIBLE_HINT,
     ]);
   }

@@ -64,6 +64,8 @@ export async function formatHeadline<S, I>(
       return describeHang(run, fault, 'it was still running at the step limit');
     case 'uncaught':
       return `uncaught error: ${String(fault.error)}`;
+    case 'data':
+      return `not linearizable: no valid sequential order of these calls writes this data. ${String(fault.error)}`;
     case 'invariant':
       return `the invariant does not hold: ${String(fault.error)}`;
   }

@@ -1,18 +1,24 @@
 /**
- * Compares results that contain generated values, which differ between executions. IDs match if one
- * consistent renaming maps them onto each other, so a duplicate ID is still found. Timestamps that
+ * Compares results that contain generated values, which differ between executions. Generated IDs match
+ * if one consistent renaming maps them onto each other, so a duplicate is still found. Timestamps that
  * have been seen to vary match if they are no further apart than the age of the test.
  */
 
 import { inspect, isDeepStrictEqual, types } from 'node:util';
 import { sleepRealTime } from './event-loop.ts';
+import type { IdOrigins } from './id-origins.ts';
 import { parseBody } from './service-results.ts';
 import type { Method } from './values.ts';
 import { isPlain, isReference } from './values.ts';
 import type { World } from './world.ts';
 
-/** The method and the result of a call. */
-export type Outcome = readonly [method: string, output: unknown];
+/** The method and the result of a call, the origins of its run's IDs, and the ID of the call. */
+export type Outcome = readonly [
+  method: string,
+  output: unknown,
+  ids: IdOrigins | undefined,
+  owner: string,
+];
 
 /** Two values at the same position in two results. A path omits array indices, as in `list[].id`. */
 type Pair = readonly [path: string, left: unknown, right: unknown];
@@ -22,9 +28,11 @@ const YEAR_MS = 366 * 86_400_000;
 /** Allows for timestamps that are rounded to seconds. */
 const TIME_SLACK_MS = 2_000;
 const CLOCK_TICK_MS = 1_050;
+/** Shorter tokens of different kinds can be equal by chance. */
+const UNIQUE_LENGTH = 16;
 
 const ID_FIELD = /\._?(id|insertId)$/;
-const REFERENCE_FIELD = /([._]id|Id|ID)s?(\[\])?$/;
+export const REFERENCE_FIELD = /([._]id|Id|ID)s?(\[\])?$/;
 
 const UUID = /([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})/i;
 
@@ -99,11 +107,52 @@ function haveSameShape(left: string, right: string): boolean {
   return a.length === b.length && a.every(isSimilar);
 }
 
+/** Within its scope, such as a table, one ID always stands for the other. */
+type Renaming = readonly [scope: string, from: string, to: string];
+
+/**
+ * Returns null unless two IDs can name the same row. Otherwise returns the renaming that this implies
+ * for all methods, if their table is certain.
+ */
+function traceIds(
+  from: string,
+  to: string,
+  [, , fromIds, fromOwner]: Outcome,
+  [, , toIds, toOwner]: Outcome,
+): Renaming[] | null {
+  if (fromIds === undefined || toIds === undefined) return null;
+  const shared = fromIds
+    .of(from)
+    .filter(({ source, position }) =>
+      toIds
+        .of(to)
+        .some(
+          (other) =>
+            position !== 'fixed' &&
+            other.position === position &&
+            (other.source === source || other.source === '' || source === ''),
+        ),
+    );
+  const [source, ...others] = new Set(shared.map((origin) => origin.source));
+  if (source === undefined) return null;
+  const isCertain =
+    source !== '' && others.length === 0 && toIds.of(to).every((origin) => origin.source !== '');
+  // Two equal values may be a constant that happens to equal a new ID.
+  const isSameRow =
+    from !== to ||
+    (fromIds.isOnlyNewId(from, source, fromOwner) && toIds.isOnlyNewId(to, source, toOwner));
+  return isCertain && isSameRow ? [[`table ${source}`, from, to]] : [];
+}
+
 export class GeneratedValues {
   /** For each path, whether every value that was seen there came from an auto-increment column. */
   readonly #isSerial = new Map<string, boolean>();
   /** The paths whose values differ between identical executions. */
   readonly #learned = new Map<string, 'id' | 'time' | 'arbitrary'>();
+  /** The paths of IDs that the application or a service without known counters has issued. */
+  readonly #issuing = new Set<string>();
+  /** The paths at which an ID was renamed although no counter is known to have generated it. */
+  readonly untracedPaths = new Set<string>();
   /** The paths that look like timestamps, but did not change with the clock. */
   readonly #fixedTimes = new Set<string>();
   /** The expected values that have been seen to differ between identical executions. */
@@ -119,20 +168,35 @@ export class GeneratedValues {
   }
 
   /** Records the result of the call that is running in `world`. */
-  observe([method, output]: Outcome, world: World): void {
+  observe(method: string, output: unknown, world: World): void {
     this.#virtualMs = Math.max(this.#virtualMs, world.nowMs);
     for (const [path, value] of pairsOf(method, output, output)) {
       if (typeof value === 'string' && TOKEN.test(value))
         this.#tokenShapes.add(`${path} ${value.length}`);
       const [id] = splitId(value) ?? [];
-      if (id === undefined || this.#isSerial.get(path) === false) continue;
-      const owners = world.generatedIds.get(id);
+      if (id === undefined) continue;
+      const { ids, owner } = world;
+      const received = ids.of(id).filter((origin) => origin.owner !== '');
       // A reference may point to a row that another call inserted.
-      this.#isSerial.set(
-        path,
-        owners !== undefined && (REFERENCE_FIELD.test(path) || owners.has(world.owner)),
-      );
+      const isSerial = received.some((each) => REFERENCE_FIELD.test(path) || each.owner === owner);
+      this.#isSerial.set(path, isSerial && this.#isSerial.get(path) !== false);
+      if (received.length > 0 || !ID_FIELD.test(path)) continue;
+      const mayBeNew = path.includes('[]') ? ids.creators.size > 0 : ids.creators.has(owner);
+      if ((mayBeNew || ids.isOpaque) && !ids.passedIn.has(id)) this.#issuing.add(path);
+      if (this.#issuing.has(path)) ids.add(id, { source: '', position: 'new', owner: '' });
     }
+  }
+
+  /** Returns whether two results of a method differ at most in fields that hold generated values. */
+  isAlike(method: string, first: unknown, second: unknown): boolean {
+    return [...pairsOf(method, first, second)].every(
+      ([path, left, right]) =>
+        isDeepStrictEqual(left, right) ||
+        (typeof left === typeof right &&
+          (this.#learned.has(path) ||
+            this.#issuing.has(path) ||
+            this.#isSerial.get(path) === true)),
+    );
   }
 
   /** Returns whether two executions of the same calls had the same results. */
@@ -167,7 +231,7 @@ export class GeneratedValues {
       let isGenerated =
         typeof left === 'string' && typeof right === 'string' && haveSameShape(left, right);
       if (this.#isNumber(path, left) && this.#isNumber(path, right))
-        isGenerated = REFERENCE_FIELD.test(path);
+        isGenerated = REFERENCE_FIELD.test(path) || this.#isSerial.get(path) === true;
       else if (isGenerated && !this.#learned.has(path)) {
         // A generated string changes every time, while state that survives `reset` stops changing.
         third ??= new Set(pairsOfAll(first, await execute(3)).map(([, , value]) => value));
@@ -185,35 +249,46 @@ export class GeneratedValues {
 
   #mismatches(expected: readonly Outcome[], actual: readonly Outcome[]): Pair[] {
     const renames = new Map<string, string>();
-    const isConsistent = (key: string, value: string): boolean => {
-      const known = renames.get(key) ?? value;
-      renames.set(key, known);
-      return known === value;
+    const rename = ([scope, from, to]: Renaming): boolean => {
+      const [forward, backward] = [`${scope} > ${from}`, `${scope} < ${to}`];
+      if ((renames.get(forward) ?? to) !== to || (renames.get(backward) ?? from) !== from)
+        return false;
+      renames.set(forward, to).set(backward, from);
+      return true;
     };
-    return pairsOfAll(expected, actual).filter(([path, left, right]) => {
-      if (this.#learned.get(path) === 'time' && this.#isSameTime(left, right)) return false;
-      if (!this.#areIds(path, left, right)) return !isDeepStrictEqual(left, right);
-      if (this.#learned.get(path) === 'arbitrary') return false;
-      const [from, to] = [String(left), String(right)];
-      return !(isConsistent(`${path} > ${from}`, to) && isConsistent(`${path} < ${to}`, from));
-    });
+    return expected.flatMap((outcome, index) =>
+      [...pairsOf(outcome[0], outcome[1], actual[index]?.[1])].filter((pair) => {
+        const [path, left, right] = pair;
+        if (this.#learned.get(path) === 'time' && this.#isSameTime(left, right)) return false;
+        const renamings = this.#renamingsOf(pair, outcome, actual[index] ?? outcome);
+        if (renamings === null) return !isDeepStrictEqual(left, right);
+        return this.#learned.get(path) !== 'arbitrary' && !renamings.every(rename);
+      }),
+    );
   }
 
-  /** A path may hold an ID in one result and a fixed value, such as "taken" or 0, in another. */
-  #areIds(path: string, expected: unknown, actual: unknown): boolean {
-    if (typeof expected !== typeof actual) return false;
+  /**
+   * Returns the renamings that make two values equal, or null if they are not generated IDs. A path
+   * may hold an ID in one result and a fixed value, such as "taken" or 0, in another.
+   */
+  #renamingsOf([path, left, right]: Pair, expected: Outcome, actual: Outcome): Renaming[] | null {
+    if (typeof left !== typeof right || !isScalar(left)) return null;
     const isLearned = this.#learned.has(path);
-    const [a, b] = [splitId(expected), splitId(actual)];
+    const inField: Renaming = [path, String(left), String(right)];
+    const [a, b] = [splitId(left), splitId(right)];
     const isId =
       this.#isSerial.get(path) === true ||
-      (this.#isNumber(path, expected) && (isLearned || ID_FIELD.test(path)));
-    if (isId && a !== null && a[1] === b?.[1]) return true;
-    return (
-      isLearned &&
-      typeof expected === 'string' &&
-      this.#varying.has(expected) &&
-      haveSameShape(expected, String(actual))
-    );
+      (this.#isNumber(path, left) && (isLearned || ID_FIELD.test(path)));
+    if (isId && a !== null && a[1] === b?.[1]) {
+      const traced = traceIds(a[0], b[0], expected, actual);
+      if (traced !== null) return [inField, ...traced];
+      if (!isLearned && !this.#issuing.has(path)) return null;
+      if (left !== right) this.untracedPaths.add(path);
+      return [inField];
+    }
+    if (!isLearned || typeof left !== 'string' || !this.#varying.has(left)) return null;
+    if (!haveSameShape(left, String(right))) return null;
+    return [left.length >= UNIQUE_LENGTH ? ['', left, String(right)] : inField];
   }
 
   /** Returns false for a random token that happens to look like a number. */
@@ -224,19 +299,21 @@ export class GeneratedValues {
 
   #isSameTime(left: unknown, right: unknown): boolean {
     const ageMs = Date.now() - this.#startMs + this.#virtualMs + TIME_SLACK_MS;
-    return Math.abs(this.#recentTimeOf(left) - this.#recentTimeOf(right)) <= ageMs;
+    return (
+      Math.abs(recentTimeOf(left, this.#startMs) - recentTimeOf(right, this.#startMs)) <= ageMs
+    );
   }
+}
 
-  /** Returns the Unix time that a value holds in any usual format, or NaN if it is not near today. */
-  #recentTimeOf(value: unknown): number {
-    let times: number[] = [];
-    if (types.isDate(value)) times = [value.getTime()];
-    else if (isNumeric(value)) times = [Number(value), Number(value) * 1000];
-    else if (
-      typeof value === 'string' &&
-      /^\d{4}-\d\d-\d\d[T ]\d\d:|^\w{3},? .*\d:\d\d:\d\d GMT/.test(value)
-    )
-      times = [Date.parse(value)];
-    return times.find((ms) => Math.abs(ms - this.#startMs) < 2 * YEAR_MS) ?? NaN;
-  }
+/** Returns the Unix time that a value holds in any usual format, or NaN if it is not near today. */
+export function recentTimeOf(value: unknown, todayMs: number): number {
+  let times: number[] = [];
+  if (types.isDate(value)) times = [value.getTime()];
+  else if (isNumeric(value)) times = [Number(value), Number(value) * 1000];
+  else if (
+    typeof value === 'string' &&
+    /^\d{4}-\d\d-\d\d[T ]\d\d:|^\w{3},? .*\d:\d\d:\d\d GMT/.test(value)
+  )
+    times = [Date.parse(value)];
+  return times.find((ms) => Math.abs(ms - todayMs) < 2 * YEAR_MS) ?? NaN;
 }

@@ -8,6 +8,12 @@ export const NOT_REPRODUCIBLE_HINT =
 export const REAL_TIMING_HINT =
   'Calls overlapped inside a real dependency, whose timing cannot be replayed. Also check that `object` resets its state.';
 
+export const CONCURRENT_HINT =
+  'The calls ran with real concurrency, so the race may be inside a single request. A replay repeats them many times, and can miss a rare race.';
+
+export const describeLongWait = (waitMsMax: number): string =>
+  `that takes longer than the service's \`timeoutMs\` of ${waitMsMax} ms. Shorten the sleeps, timeouts, expiry times and \`lateMs\` in this test, or raise \`timeoutMs\`.`;
+
 export const TIMEOUT_HINT =
   'This is a deadlock, unless the call is only slow: then raise `timeoutMs` in `slow(target, { real: true, timeoutMs })`. If it may block forever, lower `timeoutMs` and set `allowInconclusive: true`.';
 
@@ -15,10 +21,10 @@ export const describeIncompleteSearch = (runs: number): string =>
   `race: the exhaustive search is incomplete: no failure was found in ${runs} interleavings, but more remain. Raise \`runs\`, or use fewer calls.`;
 
 export const UNRECOVERABLE_HINT =
-  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`.';
+  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
 
 /** Returns advice for the failures that are typical of services. */
-export function serviceHints(headline: string, { trace }: Run): string[] {
+export function serviceHints(headline: string, { trace, isConcurrent }: Run): string[] {
   const hints: string[] = [];
   const fault = trace.find(({ mishap }) => mishap !== null)?.turn.kind;
   if (/could not serialize|deadlock (detected|found)/i.test(headline))
@@ -31,5 +37,10 @@ export function serviceHints(headline: string, { trace }: Run): string[] {
     );
   if (headline.includes('but never does') && fault === 'answer')
     hints.push('The request has no timeout in this process.');
+  if (headline.includes('writes this data'))
+    hints.push(
+      'If this difference is harmless, list the table, key or field in `ignore`, or set `compareData: false`.',
+    );
+  if (isConcurrent) hints.push(CONCURRENT_HINT);
   return hints;
 }

@@ -28,6 +28,9 @@ const DESCRIPTIONS = {
   'real work': 'the scheduler stopped waiting for real work that never paused',
   time: 'the default time limit ended the search',
   'saved failure': 'the saved failure ran under fewer than 200 schedules',
+  waiting: 'the search ended after it had waited in real time for `timeoutMs`',
+  lag: 'a run was discarded, because it was so slow that a key expired early',
+  samples: 'the sequential calls were repeated fewer than 30 times',
   shrinking: 'shrinking stopped early',
 } as const;
 

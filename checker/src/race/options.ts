@@ -13,6 +13,8 @@ const RACE_OPTIONS = [
   'services',
   'reset',
   'invariant',
+  'compareData',
+  'ignore',
   'reference',
   'model',
   'input',
@@ -69,6 +71,7 @@ export function ignoredOptions(
   };
   if (has('model')) ignore(['reference'], 'together with `model`. Remove one of them');
   else ignore(['input'], 'without `model`');
+  if (!has('services')) ignore(['compareData'], 'without `services`');
   if (has('replay')) {
     ignore(
       ['clients', 'runs', 'seed', 'exhaustive', 'lateMs', 'keep'],

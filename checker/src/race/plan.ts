@@ -27,6 +27,24 @@ export interface Plan {
   readonly order: readonly Step[];
 }
 
+/**
+ * A mode is an entry of a plan's order that names no event. With `concurrent`, events are not
+ * scheduled. With `data`, the written data is compared.
+ */
+type Mode = 'concurrent' | 'data';
+
+export const hasMode = ({ order }: Plan, mode: Mode): boolean =>
+  order.some(({ name }) => name === mode);
+
+export const withMode = ({ calls, last, order }: Plan, mode: Mode): Plan => ({
+  calls,
+  last,
+  order: [
+    { name: mode, ticks: null, lateMs: 0, mishap: null },
+    ...order.filter(({ name }) => name !== mode),
+  ],
+});
+
 /** The letter of the client that makes the final (`then`) calls. */
 export const FINAL_CLIENT = 'Z';
 

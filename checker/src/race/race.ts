@@ -5,9 +5,10 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
+import { describeClockGap, serviceGaps, serviceLimits } from './conclusion.ts';
 import { InconclusiveError } from './evidence.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
-import { FailureReporter, REAL_REPEATS } from './failure-reporter.ts';
+import { FailureReporter } from './failure-reporter.ts';
 import { CaseGenerator } from './generate.ts';
 import { describeIncompleteSearch } from './hints.ts';
 import { runExclusively } from './install.ts';
@@ -16,7 +17,7 @@ import { ignoredOptions, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './pending-event.ts';
 import type { Plan } from './plan.ts';
-import { planCalls, generateRenamedPlans } from './plan.ts';
+import { planCalls, generateRenamedPlans, hasMode, withMode } from './plan.ts';
 import { parsePlan } from './replay-string.ts';
 import { Runner } from './runner.ts';
 import { loadReplayString, testName } from './saved-failures.ts';
@@ -53,6 +54,13 @@ const DEFAULT_EXHAUSTIVE_RUNS = 100_000;
 /** The size of the cases that `exhaustive: true` explores exhaustively. */
 const EXHAUSTIVE_CASE_SIZE = { clients: 2, callsPerClient: 2 } as const;
 const EXHAUSTIVE_CASE_COUNT = 100;
+/**
+ * After a search with services, its cases run again with real concurrency: at least `minRuns` times, and
+ * then for this share of the search's time. Their timers are real until they have taken `realTimeMs`.
+ */
+const CONCURRENT = { minRuns: 15, timeShare: 0.2, realTimeMs: 500 } as const;
+/** If more failed runs than this were too slow for their keys, the cause is not a passing stall. */
+const LAGGED_RUNS_MAX = 3;
 
 /**
  * Tests an asynchronous object for race conditions by calling it from concurrent clients under many
@@ -91,6 +99,12 @@ class Search {
   readonly #reporter: FailureReporter;
   readonly #cases: CaseGenerator;
   readonly #budget: (typeof BUDGETS)[keyof typeof BUDGETS];
+  /** With services: the cases that have passed, with the time that each skipped. */
+  readonly #passed: { readonly plan: Plan; readonly skippedMs: number }[] = [];
+  /** A difference in the data, which counts only if the results turn out to reveal nothing. */
+  #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
+  #laggedRuns = 0;
+  #concurrentRuns = 0;
 
   constructor(test: AnyRaceOptions, name: string | null) {
     this.#test = test;
@@ -119,17 +133,27 @@ class Search {
     if (replay !== undefined) {
       const plan = parsePlan(replay);
       validatePlanMethods('replay', plan, this.#runner.methods);
-      const attempt = await this.#replay(plan, false);
-      if (attempt.fault !== null) await this.#reporter.reportReplay(attempt as FailedRun);
-      else this.#runner.evidence.addRun(attempt.run);
+      // The reporter returns if real time refutes the failure, or if the failure does not recur.
+      while (this.#runner.evidence.unrepeatedFailure === null) {
+        const { run, fault } = await this.#replay(plan, false);
+        if (fault === null) {
+          this.#runner.evidence.addRun(run);
+          break;
+        }
+        await this.#reporter.reportReplay({ run, fault });
+      }
       return this.#conclude({ runs: 1, complete: false }, true);
     }
     await this.#recheckSavedFailure();
     this.#runner.limitDelays();
+    const startMs = performance.now();
     const result =
       exhaustive === false
         ? await this.#searchRandomly()
         : await this.#searchExhaustively(exhaustive === true ? null : planCalls(exhaustive));
+    await this.#reportDataFailure();
+    await this.#searchConcurrently(result.runs, performance.now() - startMs);
+    await this.#reportDataFailure();
     return this.#conclude(result, result.runs === 0);
   }
 
@@ -140,9 +164,16 @@ class Search {
   async #conclude(result: RaceResult, isReplay: boolean): Promise<RaceResult> {
     await this.#runner.services?.finishRun();
     const { evidence } = this.#runner.evidence;
-    const gaps = isReplay && evidence.completed > 0 ? [] : this.#runner.evidence.gaps();
+    const gaps = isReplay && evidence.completed > 0 ? [] : this.#gaps();
+    const { services, dataCheck } = this.#runner;
     const { minRuns } = this.#budget;
-    if (!isReplay && !this.#test.exhaustive && result.runs < minRuns)
+    const isShort = !isReplay && !this.#test.exhaustive && result.runs < minRuns;
+    if (
+      services?.clock.hasGivenUp ||
+      (services && isShort && this.#runner.limits.reached.has('waiting'))
+    )
+      gaps.splice(0, Infinity, describeClockGap(services.clock.waitMsMax));
+    else if (isShort)
       gaps.push(
         `${result.runs} runs are too few to find a race. Set \`runs\` to at least ${minRuns}.`,
       );
@@ -150,15 +181,26 @@ class Search {
       throw new InconclusiveError(gaps, evidence);
     const warning = isReplay
       ? null
-      : this.#runner.evidence.weakEvidenceWarning(this.#test.inMemory === true);
+      : this.#runner.evidence.weakEvidenceWarning(
+          this.#test.inMemory === true,
+          dataCheck?.hasCompared === true,
+        );
     if (warning !== null) console.warn(warning);
     const name = this.#name === null ? '' : ` "${this.#name}"`;
     const verdict = gaps.length === 0 ? 'passed' : 'inconclusive (allowed)';
     const runs = `${result.runs} ${result.runs === 1 ? 'run' : 'runs'}`;
     const paths = this.#runner.generatedValues?.learnedPaths ?? [];
     const generated = paths.length === 0 ? '' : `; generated values in ${paths.join(', ')}`;
-    const limits = describeLimits(this.#runner.limits.reached);
-    const reached = limits.map((limit) => `; ${limit}`).join('');
+    const limits = [...describeLimits(this.#runner.limits.reached), ...serviceLimits(this.#runner)];
+    const remarks = [
+      ...(this.#concurrentRuns > 0
+        ? [`${this.#concurrentRuns} more runs with real concurrency`]
+        : []),
+      ...(services?.data.isEnabled && dataCheck?.hasCompared ? ['written data compared'] : []),
+      ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
+      ...limits,
+    ];
+    const reached = remarks.map((remark) => `; ${remark}`).join('');
     process.stderr.write(
       `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n`,
     );
@@ -166,6 +208,39 @@ class Search {
       evidence: { value: evidence },
       limits: { value: limits },
     });
+  }
+
+  #gaps(): string[] {
+    return [...this.#runner.evidence.gaps(), ...serviceGaps(this.#test, this.#runner)];
+  }
+
+  /** Finds the races that no schedule reaches, such as those inside one statement. */
+  async #searchConcurrently(runs: number, searchMs: number): Promise<void> {
+    const { services, evidence } = this.#runner;
+    const cases = [...this.#passed];
+    if (services === null || runs === 0 || cases.length === 0) return;
+    const { clock } = services;
+    const endMs = performance.now() + searchMs * CONCURRENT.timeShare;
+    const hasWaitedLong = this.#runner.watchWaiting();
+    let realTimeMs: number = CONCURRENT.realTimeMs;
+    for (;;)
+      for (const { plan, skippedMs } of cases) {
+        const count = this.#concurrentRuns;
+        if (count >= CONCURRENT.minRuns && (count >= runs || performance.now() > endMs)) return;
+        if (clock.hasGivenUp || hasWaitedLong() || evidence.unrepeatedFailure !== null) return;
+        const { waitedMs } = clock;
+        clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
+        const attempt = await this.#attempt(withMode(plan, 'concurrent'));
+        realTimeMs -= clock.waitedMs - waitedMs;
+        const runNumber = runs + ++this.#concurrentRuns;
+        if (attempt.fault === null) continue;
+        // A failure that needs real time would not recur without it.
+        if (clock.waitedMs > waitedMs && !clock.isRealTime) {
+          this.#runner.useRealTime();
+          if ((await this.#runner.recheck(attempt.run, 0)) === null) continue;
+        }
+        await this.#record(attempt, runNumber);
+      }
   }
 
   async #searchRandomly(): Promise<RaceResult> {
@@ -182,7 +257,8 @@ class Search {
       runCount >= this.#budget.minRuns &&
       performance.now() - startMs > this.#budget.ms;
     const needsEvidence = (): boolean =>
-      !allowInconclusive && runCount < RUNS_FOR_EVIDENCE && this.#runner.evidence.gaps().length > 0;
+      !allowInconclusive && runCount < RUNS_FOR_EVIDENCE && this.#gaps().length > 0;
+    const clock = this.#runner.services?.clock;
     if (runs === 0) return { runs, complete: false };
     for (;;) {
       for (const plan of await this.#cases.generate(
@@ -194,6 +270,10 @@ class Search {
           this.#runner.randomSchedule(this.#runner.seed + runCount, runCount % 3 === 2),
         );
         await this.#record(attempt, ++runCount);
+        if (clock && runCount < runs && (clock.hasGivenUp || clock.waitedMs > clock.waitMsMax)) {
+          this.#runner.limits.reached.add('waiting');
+          return { runs: runCount, complete: false };
+        }
         if ((runCount < runs && !isOutOfTime()) || needsEvidence()) continue;
         if (runCount < runs) this.#runner.limits.reached.add('time');
         if (runCount < Math.min(runs, this.#budget.recommendedRuns))
@@ -246,8 +326,34 @@ class Search {
 
   /** Reports a failed run, or counts a passed one as evidence. */
   async #record(attempt: CheckedRun, runNumber: number | null): Promise<void> {
-    if (attempt.fault === null) this.#runner.addPassedRun(attempt.run);
-    else await this.#reporter.report(attempt as FailedRun, runNumber);
+    const { run, fault } = attempt;
+    const runner = this.#runner;
+    const isTentative = fault?.kind === 'data' && this.#test.compareData !== true;
+    if (fault !== null && run.hasLagged && this.#laggedRuns++ < LAGGED_RUNS_MAX)
+      return void runner.limits.reached.add('lag');
+    if (isTentative && runNumber !== null)
+      this.#dataFailure = { failure: { run, fault }, runNumber };
+    else if (fault !== null) return this.#reporter.report({ run, fault }, runNumber);
+    runner.addPassedRun(run);
+    if (runner.services === null || runNumber === null) return;
+    const { calls, last } = run.plan;
+    this.#passed.push({ plan: { calls, last, order: [] }, skippedMs: run.skippedMs });
+    runner.compareData(this.#needsData && this.#dataFailure === null);
+    if (runNumber >= this.#budget.minRuns) await this.#reportDataFailure();
+  }
+
+  get #needsData(): boolean {
+    const { compareData, then, invariant, reference, model } = this.#test;
+    const hasOwnCheck = (then ?? invariant ?? reference ?? model) !== undefined;
+    return compareData ?? (!hasOwnCheck && !this.#runner.observations.hasVaried);
+  }
+
+  async #reportDataFailure(): Promise<void> {
+    const found = this.#dataFailure;
+    this.#dataFailure = null;
+    if (found === null || !this.#needsData) return;
+    this.#runner.compareData(true);
+    await this.#reporter.report(found.failure, found.runNumber);
   }
 
   /**
@@ -265,7 +371,8 @@ class Search {
     this.#runner.limitDelays();
     const deadlineMs = replayed.run.isReal ? performance.now() + SAVED_FAILURE_MS : Infinity;
     for (let seed = 0; seed < SAVED_FAILURE_SCHEDULES; seed++) {
-      if (performance.now() > deadlineMs) return void this.#runner.limits.reached.add('saved failure');
+      if (performance.now() > deadlineMs)
+        return void this.#runner.limits.reached.add('saved failure');
       const createSchedule = (): Schedule => this.#runner.randomSchedule(seed, seed % 3 === 2);
       await this.#record(await this.#attempt(plan, createSchedule), null);
     }
@@ -276,6 +383,7 @@ class Search {
    * longer match an event, or for all steps if `variesAll` is true.
    */
   async #replay(plan: Plan, variesAll: boolean): Promise<CheckedRun> {
+    if (hasMode(plan, 'data')) this.#runner.compareData(this.#test.compareData !== false);
     const exact = await this.#attempt(plan);
     if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
     const { setupSteps, trace } = exact.run;
@@ -287,10 +395,10 @@ class Search {
     const steps = plan.order.filter(
       (step) => variesAll || !events.some(({ name }) => name === step.name),
     );
-    const repeats = new Array<Plan>(
-      exact.run.hasRealOverlap || this.#runner.services !== null ? REAL_REPEATS : 0,
-    ).fill(plan);
-    for (const other of [...repeats, ...generateRenamedPlans(plan, steps, events)].slice(
+    const isReal = exact.run.hasRealOverlap || this.#runner.services !== null;
+    const repeated = isReal ? await this.#runner.repeat(plan) : null;
+    if (repeated !== null) return repeated;
+    for (const other of [...generateRenamedPlans(plan, steps, events)].slice(
       0,
       SAVED_FAILURE_SCHEDULES,
     )) {

@@ -17,10 +17,12 @@ const STACK_DEPTH = 50;
 
 /** This module's directory, as it appears in stack traces. */
 const MODULE_DIRECTORY = new URL('.', import.meta.url).pathname;
+/** A Windows path has no slash before its drive letter. */
+const MODULE_PATH = decodeURI(MODULE_DIRECTORY).replace(/^\/(?=\w:)/, '');
 
 /** Frames of ES modules contain URLs, and frames of CommonJS modules contain paths. */
 export const isOwnFrame = (frame: string): boolean =>
-  frame.includes(MODULE_DIRECTORY) || frame.includes(decodeURI(MODULE_DIRECTORY));
+  frame.includes(MODULE_DIRECTORY) || frame.replaceAll('\\', '/').includes(MODULE_PATH);
 
 /** An I/O operation that the code under test started outside the scheduler's control. */
 export interface RealIo {

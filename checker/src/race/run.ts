@@ -3,14 +3,17 @@
  * history.
  */
 
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import type { HistoryEvent } from '../index.ts';
 import type { GeneratedValues } from './generated-values.ts';
+import type { Change } from './changes.ts';
+import type { IdOrigins } from './id-origins.ts';
+import type { Ignored } from './ignored.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
 import type { Limit, Limits } from './limits.ts';
 import type { Plan, PlannedCall } from './plan.ts';
-import { FINAL_CLIENT, argumentsOf, clientsOf, formatCall } from './plan.ts';
+import { FINAL_CLIENT, argumentsOf, clientsOf, formatCall, hasMode } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
 import { describeServerError, toPlainResult } from './service-results.ts';
 import { drain, finishBackground, runCalls, runOption } from './settle.ts';
@@ -30,6 +33,8 @@ export interface Thrown {
 export interface Invocation {
   readonly plannedCall: PlannedCall;
   readonly atMs: number;
+  /** With services: the origins of the IDs in the call's run. */
+  readonly ids?: IdOrigins | undefined;
 }
 
 export type RunEvent = HistoryEvent<Invocation, unknown>;
@@ -41,12 +46,14 @@ export interface ObjectFactory {
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
+  readonly ignored?: Ignored;
   /** Null unless the test has services. */
   readonly generatedValues?: GeneratedValues | null;
 }
 
 export interface Subject extends ObjectFactory {
   readonly invariant: Invariant | undefined;
+  readonly comparesData: () => boolean;
   /**
    * Returns whether a result or error, such as "busy", is always allowed and means that the call
    * had no effect.
@@ -58,7 +65,9 @@ export interface Subject extends ObjectFactory {
   readonly onLateReturn: (method: string) => void;
 }
 
-export interface Run {
+export interface Run extends Readonly<
+  Pick<World, 'skippedMs' | 'hasLedServer' | 'hasLagged' | 'hasWritten' | 'isConcurrent'>
+> {
   readonly plan: Plan;
   readonly trace: readonly ExecutedStep[];
   readonly history: readonly RunEvent[];
@@ -67,6 +76,8 @@ export interface Run {
   readonly uncaughtErrors: readonly unknown[];
   /** Why `invariant` does not hold, or null. */
   readonly invariantError: string | null;
+  /** The data that the calls wrote, or null if it is not compared. */
+  readonly changes: readonly Change[] | null;
   /** The events that were still pending when the run ended. */
   readonly pendingEvents: readonly PendingEvent[];
   /** False if the run was stopped at the step limit. */
@@ -108,15 +119,21 @@ async function executeOnce(
   const object = await createObject(subject, world);
   world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
   const clients = new Clients(subject, world, object);
+  const isConcurrent = world.services !== null && hasMode(plan, 'concurrent');
+  world.isConcurrent = isConcurrent;
   clients.begin(plan.calls);
   let hasFinished = await runCalls(world, schedule, () => clients.activeCount === 0);
   const isDone = (): boolean => hasFinished && clients.activeCount === 0;
   if (isDone()) world.services?.heal();
-  if (isDone() && (plan.last.length > 0 || subject.invariant !== undefined)) {
+  if (
+    isDone() &&
+    (plan.last.length > 0 || subject.invariant !== undefined || subject.comparesData())
+  ) {
     await finishBackground(world, schedule);
     clients.begin(plan.last);
     hasFinished = await runCalls(world, defaultSchedule, () => clients.activeCount === 0);
   }
+  world.isConcurrent = false;
   // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
   if (world.isReal && clients.activeCount === 0 && !(await drain(world)))
     world.limitsReached.add('background');
@@ -127,17 +144,24 @@ async function executeOnce(
   const { looked: hasReadClock, drew: hasUsedRandomness, waited: hasSetTimer } = world;
   const { history, tracePositions } = clients;
   const pendingEvents = [...world.pending];
+  const changes = (isDone() && (await world.services?.readChanges())) || null;
   const invariantError =
     subject.invariant !== undefined && isDone()
       ? await checkInvariant(subject.invariant, world, object, history)
       : null;
   return {
-    plan: new RecordedPlan(plan, trace, pendingEvents),
+    plan: isConcurrent ? plan : new RecordedPlan(plan, trace, pendingEvents),
     trace,
     history,
     tracePositions,
     uncaughtErrors: [...world.loose],
     invariantError,
+    changes,
+    isConcurrent,
+    skippedMs: world.skippedMs,
+    hasLedServer: world.hasLedServer,
+    hasLagged: world.hasLagged,
+    hasWritten: world.hasWritten,
     pendingEvents,
     hasFinished,
     limitsReached: new Set(world.limitsReached),
@@ -211,6 +235,7 @@ export async function createObject(
   const outcome = await runOption(world, 'object', () => make(slow));
   if (outcome.status === 'rejected') throw outcome.reason;
   world.setupSteps = world.trace.length;
+  if (world.services !== null) await world.services.beginCalls();
   const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);
@@ -229,6 +254,8 @@ export async function invokeMethod(
   onReturn?.(result);
   const world = currentWorld();
   if (!world?.services) return result;
+  for (const [digits] of inspect(plannedCall.call.slice(1)).matchAll(/\d+/g))
+    world.ids.passedIn.add(digits);
   world.activeCalls++;
   try {
     return await toPlainResult(await result);
@@ -293,7 +320,8 @@ class Clients {
   async #call(plannedCall: PlannedCall, process: number): Promise<number> {
     const startStep = this.#world.trace.length - 1;
     const atMs = this.#world.nowMs;
-    this.#record({ process, type: 'invoke', time: atMs, input: { plannedCall, atMs } });
+    const ids = this.#world.services === null ? undefined : this.#world.ids;
+    this.#record({ process, type: 'invoke', time: atMs, input: { plannedCall, atMs, ids } });
     // Final calls run without contention, so `mayRefuse` does not apply to them.
     const isRefusal = (outcome: unknown): boolean =>
       plannedCall.client !== FINAL_CLIENT && this.#subject.mayRefuse(outcome);
@@ -312,7 +340,7 @@ class Clients {
       output = toThrown(error);
       note = String(error);
     }
-    this.#subject.generatedValues?.observe([plannedCall.call[0], output], this.#world);
+    this.#subject.generatedValues?.observe(plannedCall.call[0], output, this.#world);
     // A lost connection can also make later calls fail.
     const hadFault = (): boolean =>
       trace.slice(services === null ? startStep : 0).some(({ mishap }) => mishap !== null);

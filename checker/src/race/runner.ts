@@ -1,16 +1,21 @@
 /** Executes plans against the object under test, and checks each run. */
 
-import type { Oracle } from './check-run.ts';
+import type { FailureKind, Oracle } from './check-run.ts';
 import { UndecidedError, checkRun, findHang } from './check-run.ts';
 import { snapshot } from './copy.ts';
+import { DataCheck } from './data-check.ts';
+import { DataComparison } from './data-comparison.ts';
 import { EvidenceTracker } from './evidence.ts';
 import { GeneratedValues } from './generated-values.ts';
+import { Ignored } from './ignored.ts';
 import type { Limit } from './limits.ts';
 import { DEFAULT_STEP_LIMITS, Limits } from './limits.ts';
+import { Observations } from './observations.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './pending-event.ts';
 import type { Call, Plan } from './plan.ts';
-import { createReplaySchedule } from './plan.ts';
+import { createReplaySchedule, hasMode } from './plan.ts';
+import { realNow } from './real-calls.ts';
 import { toComparable } from './results.ts';
 import type { Invocation, ObjectFactory, Run, Subject } from './run.ts';
 import { execute } from './run.ts';
@@ -26,6 +31,12 @@ const DEFAULT_MAX_DELAY_MS = 60_000;
 const SERVICE_MAX_DELAY_MS = 100;
 /** A repeated sequence pauses at least this long, so that results which depend on time differ. */
 const REPETITION_PAUSE_MS = 10;
+/** Real I/O has its own timing, so a failure gets several attempts to repeat. */
+export const REAL_REPEATS = 5;
+/** A failure with real concurrency gets at least `min` attempts, and up to `max` within `ms`. */
+const CONCURRENT_REPEATS = { min: 30, max: 500, ms: 3_000 } as const;
+/** Repetitions end when they have waited this long for timers in real time. */
+const REPEATED_WAIT_MS = 3_000;
 
 /** The model of a test that checks only an invariant. */
 const ANY_RESULT: Oracle<unknown, unknown>['model'] = {
@@ -54,6 +65,8 @@ export class Runner {
   readonly evidence: EvidenceTracker;
   readonly sequentialModel: SequentialModel | null;
   readonly oracle: Oracle<unknown, unknown>;
+  readonly dataCheck: DataCheck | null;
+  readonly observations: Observations;
   /** With services: the latest run, if one of its calls never returned. */
   lastHang: FailedRun | null = null;
   readonly #test: AnyRaceOptions;
@@ -63,6 +76,7 @@ export class Runner {
   #modelFacts = 0;
   /** The step limits under which the model has cached its results. */
   #modelLimits = this.limits.steps;
+  #modelIdColumns = 0;
   /** The limit on message delays. Unset while a saved failure is replayed exactly. */
   #delayLimitMs: number | undefined;
   /** Message delays are injected only after the code under test has read the clock. */
@@ -76,7 +90,11 @@ export class Runner {
     const services =
       test.services === undefined
         ? null
-        : new Services(parseServices(test.services), hasSpecification);
+        : new Services(
+            parseServices(test.services),
+            hasSpecification,
+            test.lateMs ?? SERVICE_MAX_DELAY_MS,
+          );
     const listedMethods =
       typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
     this.#test = test;
@@ -94,6 +112,18 @@ export class Runner {
       unusedServices: services?.unused ?? new Set(),
     });
     this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
+    const { generatedValues } = this;
+    const ignored = new Ignored(test.ignore);
+    this.observations = new Observations(
+      generatedValues === null
+        ? undefined
+        : (method, left, right) =>
+            generatedValues.isAlike(
+              method,
+              ignored.omitFrom(method, left),
+              ignored.omitFrom(method, right),
+            ),
+    );
     const factory: ObjectFactory = {
       prepare:
         services === null
@@ -102,11 +132,13 @@ export class Runner {
       make: requireMethods('object', test.object, this.methods),
       knownFacts: this.knownFacts,
       limits: this.limits,
+      ignored,
       generatedValues: this.generatedValues,
     };
     this.#subject = {
       ...factory,
       invariant,
+      comparesData: () => services?.data.isEnabled === true,
       mayRefuse: test.mayRefuse ?? (() => false),
       capture: model === undefined ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
@@ -116,6 +148,15 @@ export class Runner {
       model === undefined
         ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
         : null;
+    const ownModel = hasSpecification ? null : this.sequentialModel;
+    this.dataCheck =
+      services &&
+      new DataCheck(
+        ownModel ?? new SequentialModel({ ...factory, generatedValues: null }, false),
+        new DataComparison(ignored, services.data.unreadable),
+        ownModel !== null,
+      );
+    this.compareData(test.compareData === true);
     this.oracle = {
       model: (this.sequentialModel?.model ?? model) as Oracle<unknown, unknown>['model'],
       outputOf: this.sequentialModel?.outputOf as Oracle<unknown, unknown>['outputOf'],
@@ -131,6 +172,10 @@ export class Runner {
     if (this.#test.invariant === undefined) return;
     const { invariantError } = await this.#execute({ calls: [], last: [], order: [] });
     if (invariantError === null) return;
+    if (this.services?.clock.hasSkipped === true && !this.services.clock.isRealTime) {
+      this.useRealTime();
+      return this.checkInitialState();
+    }
     throw new TypeError(
       `race: \`invariant\` fails before any call is made: ${invariantError}. Check the invariant and \`reset\`.`,
     );
@@ -141,9 +186,47 @@ export class Runner {
     this.#delayLimitMs = this.#lateMs;
   }
 
+  /** Sets whether later runs compare the data that they write. */
+  compareData(isEnabled: boolean): void {
+    if (this.services !== null) this.services.data.isEnabled = isEnabled;
+  }
+
+  /** Makes all later runs, including the sequential ones, wait for their timers. */
+  useRealTime(): void {
+    if (this.services !== null) this.services.clock.isRealTime = true;
+    this.#clearModels();
+  }
+
+  #clearModels(): void {
+    this.sequentialModel?.clearCache('outdated');
+    this.dataCheck?.model.clearCache('outdated');
+  }
+
+  /** Runs a plan with real I/O until it has a failure of the given kind, or of any kind. */
+  async repeat(plan: Plan, kind?: FailureKind): Promise<FailedRun | null> {
+    const { min, max, ms } = hasMode(plan, 'concurrent')
+      ? CONCURRENT_REPEATS
+      : { min: REAL_REPEATS, max: REAL_REPEATS, ms: 0 };
+    const [startMs, hasWaitedLong] = [realNow(), this.watchWaiting()];
+    for (let count = 0; count < (realNow() - startMs < ms ? max : min); count++) {
+      const { run, fault } = await this.attemptOnce(plan);
+      if (fault !== null && fault.kind === (kind ?? fault.kind)) return { run, fault };
+      if (hasWaitedLong()) break;
+    }
+    return null;
+  }
+
+  /** Returns a function that tells whether runs have since waited for the clock for more than `ms`. */
+  watchWaiting(ms = REPEATED_WAIT_MS): () => boolean {
+    const waitedMs = (): number => this.services?.clock.waitedMs ?? 0;
+    const startMs = waitedMs();
+    return () => waitedMs() - startMs > ms;
+  }
+
   addPassedRun(run: Run): void {
     this.#hasReadClock ||= run.hasReadClock;
     this.evidence.addRun(run);
+    if (this.services !== null) this.observations.addRun(run);
   }
 
   randomSchedule(seed: number, overlapsRequests = false): Schedule {
@@ -188,10 +271,18 @@ export class Runner {
 
   /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
+    const idColumns = this.services?.rowIds.columnCount;
     const run = await this.#execute(plan, schedule);
     const fault = await this.check(run);
+    // The origins of the IDs in a newly discovered column are known only from the next run on.
+    if (fault?.kind === 'violation' && idColumns !== this.services?.rowIds.columnCount)
+      return this.attemptOnce(run.plan);
     const model = this.sequentialModel;
-    if (fault?.kind === 'violation' && this.services !== null && model !== null)
+    if (
+      (fault?.kind === 'violation' || fault?.kind === 'data') &&
+      this.services !== null &&
+      model !== null
+    )
       return { run, fault: await this.recheck(run, 0) };
     const facts = this.knownFacts.size;
     if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
@@ -207,16 +298,26 @@ export class Runner {
    * repeats the calls once more.
    */
   async recheck(run: Run, round: number): Promise<CheckedRun['fault']> {
-    const pauseMs = Math.max(REPETITION_PAUSE_MS, run.trace.at(-1)?.atMs ?? 0);
+    const isWaitedFor = this.services?.clock.isShared || this.services?.clock.isRealTime;
+    const pauseMs = Math.max(REPETITION_PAUSE_MS, isWaitedFor ? 0 : (run.trace.at(-1)?.atMs ?? 0));
     await this.sequentialModel?.withRepetitions({ round, pauseMs }, () => this.check(run));
-    return this.check(run);
+    return this.check(run, round);
   }
 
-  async check(run: Run): Promise<CheckedRun['fault']> {
-    if (this.#modelLimits !== this.limits.steps) this.sequentialModel?.clearCache('outdated');
+  async check(run: Run, round = 0): Promise<CheckedRun['fault']> {
+    const idColumns = this.services?.rowIds.columnCount ?? 0;
+    if (this.#modelLimits !== this.limits.steps || this.#modelIdColumns !== idColumns)
+      this.#clearModels();
+    this.#modelIdColumns = idColumns;
     this.#modelLimits = this.limits.steps;
     try {
-      return await checkRun(this.oracle, run);
+      const fault = await checkRun(this.oracle, run);
+      if (fault !== null || this.dataCheck === null) return fault;
+      // A call that failed or was refused may leave harmless traces, such as a log entry.
+      const isRegular =
+        run.history.every(({ type }) => type !== 'fail') &&
+        run.trace.every(({ mishap }) => mishap === null);
+      return isRegular || this.#test.compareData ? await this.dataCheck.check(run, round) : null;
     } catch (error) {
       if (error instanceof UndecidedError) {
         this.evidence.markUndecided(run);

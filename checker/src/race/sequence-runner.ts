@@ -6,7 +6,7 @@ import { FINAL_CLIENT } from './plan.ts';
 import { toComparable } from './results.ts';
 import type { Invocation, ObjectFactory } from './run.ts';
 import { invokeMethod, hasNewestObject, createObject, toThrown } from './run.ts';
-import { finishBackground, runCalls } from './settle.ts';
+import { drain, finishBackground, runCalls } from './settle.ts';
 import { World } from './world.ts';
 
 /**
@@ -15,6 +15,12 @@ import { World } from './world.ts';
  */
 export const isFinalCall = (invocation: Invocation | null): boolean =>
   invocation?.plannedCall.client === FINAL_CLIENT;
+
+/** A final step of a sequence, whose result is the data that the calls wrote. */
+export const READ_DATA: Invocation = {
+  plannedCall: { id: `${FINAL_CLIENT}0`, client: FINAL_CLIENT, call: ['(data)'] },
+  atMs: 0,
+};
 
 /** The result of a sequential call, or `waits` if the call never returns. */
 export type CallResult = { readonly output: unknown } | 'waits';
@@ -88,6 +94,11 @@ export class SequenceRunner {
       );
     if (isFinalCall(lastCall) && !isFinalCall(parent?.lastCall ?? null))
       await finishBackground(world);
+    if (lastCall === READ_DATA) {
+      await drain(world);
+      const result = { output: await world.services?.readChanges() };
+      return { state, object, world, result, outcomes };
+    }
     const {
       id,
       call: [method],
@@ -101,10 +112,12 @@ export class SequenceRunner {
       } catch (error) {
         output = toThrown(error);
       }
+      const { ignored } = this.#subject;
+      if (ignored !== undefined) output = ignored.omitFrom(method, output);
       sequence.result = { output };
       if (world.services === null) return;
-      sequence.outcomes = [...outcomes, [method, output]];
-      this.#subject.generatedValues?.observe([method, output], world);
+      sequence.outcomes = [...outcomes, [method, output, world.ids, id]];
+      this.#subject.generatedValues?.observe(method, output, world);
     };
     void world.inside(world.services === null ? '' : id, call);
     await runCalls(world, defaultSchedule, () => sequence.result !== 'waits');

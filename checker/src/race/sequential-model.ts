@@ -102,7 +102,7 @@ export class SequentialModel {
       a === b ||
       (a.id === b.id &&
         (a.actual ?? []).every(([, output], index) => output === b.actual?.[index]?.[1])),
-    step: (state, input, output) => {
+    step: (state, input, returned) => {
       const key = keyOf(input.plannedCall.call);
       const phasePrefix = isFinalCall(input) ? 'then ' : '';
       const cacheKey = `${phasePrefix}${this.#readsClock ? `${input.atMs} ` : ''}${key}`;
@@ -111,9 +111,12 @@ export class SequentialModel {
       const { result } = next;
       if (result === undefined) throw new UncachedSequence(() => this.#learn(next));
       if (result === 'waits') return ILLEGAL;
-      const { generatedValues } = this.#subject;
+      const { generatedValues, ignored } = this.#subject;
+      const { id, call } = input.plannedCall;
+      const output =
+        returned !== UNKNOWN && ignored ? ignored.omitFrom(call[0], returned) : returned;
       if (generatedValues)
-        return this.#compare(generatedValues, state, next, [input.plannedCall.call[0], output]);
+        return this.#compare(generatedValues, state, next, [call[0], output, input.ids, id]);
       return output === UNKNOWN || isDeepStrictEqual(result.output, output) ? next : ILLEGAL;
     },
   };
@@ -145,6 +148,12 @@ export class SequentialModel {
     } finally {
       this.#repetition = null;
     }
+  }
+
+  /** Returns the result of the last call in a new execution of the sequence that led to `state`. */
+  async executeAgain(state: ModelState, seed: number): Promise<unknown> {
+    const { result } = await new SequenceRunner(this.#subject, 'immediate', seed).runTo(state);
+    return this.outputOf({ ...state, result });
   }
 
   #createState(parent: ModelState | null, lastCall: Invocation | null): ModelState {
@@ -240,7 +249,8 @@ const displayValueOf = (result: CallResult): unknown =>
 
 const keys = new WeakMap<Call, string>();
 
-function keyOf(call: Call): string {
+/** Returns a text that is equal for equal calls. */
+export function keyOf(call: Call): string {
   let key = keys.get(call);
   if (key === undefined) {
     const isSimple = call.every((value) => typeof value === 'string' || Number.isInteger(value));

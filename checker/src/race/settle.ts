@@ -36,9 +36,12 @@ export const settle = (world: World, schedule = defaultSchedule): Promise<boolea
  * `schedule` first. Any remaining work then finishes in the default order.
  */
 export async function finishBackground(world: World, schedule = defaultSchedule): Promise<void> {
-  if (await settle(world, schedule)) return;
-  world.limitsReached.add('background');
-  await settle(world);
+  const end = world.services?.clock.beginBackground();
+  if (!(await settle(world, schedule))) {
+    world.limitsReached.add('background');
+    await settle(world);
+  }
+  end?.();
 }
 
 /** Delivers all pending messages, but fires no timer. Returns false at the step limit. */

@@ -53,6 +53,8 @@ export async function shrink(context: ShrinkContext, original: FailedRun): Promi
   for (let size = Infinity; shrinker.size < size && !shrinker.isBudgetExhausted;) {
     size = shrinker.size;
     await shrinker.removeCalls();
+    // A run with real concurrency has no schedule.
+    if (original.run.isConcurrent) break;
     // Remove calls first. Simplifying the schedule takes many runs and can make calls harder to
     // remove.
     await shrinker.removeCallWithNewSchedule();
@@ -62,7 +64,7 @@ export async function shrink(context: ShrinkContext, original: FailedRun): Promi
   }
   const isCutShort = shrinker.isBudgetExhausted;
   await shrinker.renumber();
-  await shrinker.removeRedundantSteps();
+  if (!original.run.isConcurrent) await shrinker.removeRedundantSteps();
   if (isCutShort) context.onLimit();
   return shrinker.best;
 }

@@ -59,7 +59,8 @@ class WorldClock implements VirtualClock {
 
   read(): number {
     const virtualMs = this.#world.look();
-    return this.#world.services?.readClock(this.epochMs, virtualMs) ?? virtualMs;
+    const { services } = this.#world;
+    return services === null ? virtualMs : services.clock.read() - this.epochMs;
   }
 
   readNanos(): bigint {

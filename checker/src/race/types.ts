@@ -69,8 +69,8 @@ export interface ServiceOptions {
   /** Allows an address other than a loopback address. Default: `false`. */
   readonly allowRemote?: boolean;
   /**
-   * How long to wait for a request that no lock blocks, and for `reset`, in milliseconds. After that
-   * the result is inconclusive. Default: `30000`.
+   * How long to wait for a request that no lock blocks, for `reset`, and for the server's clock, in
+   * milliseconds. After that the result is inconclusive. Default: `30000`.
    */
   readonly timeoutMs?: number;
 }
@@ -110,6 +110,18 @@ export interface RaceOptions<C extends object, I = unknown> {
    * compared only if `reference` or `model` is set. Default: none.
    */
   readonly invariant?: (object: NoInfer<C>, calls: readonly CompletedCall[]) => unknown;
+  /**
+   * Whether the tables, keys and files that the calls wrote must equal those of a sequential order.
+   * Requires `services`. Default: only if the results never vary, as with status 204, and the test
+   * has no `then`, `invariant`, `reference` or `model`.
+   */
+  readonly compareData?: boolean;
+  /**
+   * The result fields, tables, columns, keys and files that are not compared, such as `list.total`,
+   * `audit_log` or `*.updated_at`. A result field starts with its method. `*` matches any text.
+   * Default: none.
+   */
+  readonly ignore?: readonly string[];
   /**
    * Creates a reference implementation that returns the correct results when called sequentially.
    * Its clock shows the invocation time of each call. Default: a fresh instance of the object under

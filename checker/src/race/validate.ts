@@ -21,6 +21,7 @@ interface UncheckedOptions {
   readonly keep?: unknown;
   readonly services?: unknown;
   readonly reset?: unknown;
+  readonly ignore?: unknown;
 }
 
 /** Each client is identified by a letter, and the last letter is reserved for the final calls. */
@@ -62,7 +63,11 @@ export function validateRaceOptions({
   if (!Number.isInteger(seed))
     throw optionError(`\`seed\` must be an integer, not ${String(seed)}`);
   validateOptionTypes(otherOptions, OPTION_TYPES);
-  const { exhaustive = false, keep = false, services, reset } = otherOptions;
+  const { exhaustive = false, keep = false, services, reset, ignore = [] } = otherOptions;
+  if (!Array.isArray(ignore) || !ignore.every((path) => typeof path === 'string'))
+    throw optionError(
+      `\`ignore\` must be a list of fields or tables, such as ['list.total', 'audit_log'], not ${formatValue(ignore)}`,
+    );
   if (services !== undefined && reset === undefined)
     throw optionError(
       "`services` needs `reset`, a function that restores the data before each run, such as () => pool.query('truncate bookings')",
@@ -84,6 +89,7 @@ const OPTION_TYPES = {
   invariant: 'function',
   mayRefuse: 'function',
   inMemory: 'boolean',
+  compareData: 'boolean',
   allowInconclusive: 'boolean',
   replay: 'string',
   name: 'string',

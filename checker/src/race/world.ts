@@ -5,6 +5,8 @@
 
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { runOutsideMicrotasks, sleepRealTime, drainMicrotasks } from './event-loop.ts';
+import type { Change } from './changes.ts';
+import { IdOrigins } from './id-origins.ts';
 import type { Limit, StepLimits } from './limits.ts';
 import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { RealCall } from './real-calls.ts';
@@ -54,8 +56,16 @@ export interface RealServices {
   settle(world: World, isWaiting: () => boolean): Promise<void>;
   /** Injects no further faults in this run, and delivers the responses that were held back. */
   heal(): void;
-  /** Returns the milliseconds since `epochMs` that the application's clock shows. */
-  readClock(epochMs: number, virtualMs: number): number;
+  /** Is called when the object has been created. */
+  beginCalls(): Promise<void>;
+  /** Returns the data that the calls have changed, or null if it is not compared. */
+  readChanges(): Promise<readonly Change[] | null>;
+  readonly clock: {
+    /** Returns the Unix time that the application's clock shows. */
+    read(): number;
+    /** Returns a function that ends the background work. */
+    beginBackground(): () => void;
+  };
   /** Returns whether the calling code keeps real timers, as a database driver does. */
   usesRealTimers(isImmediate: boolean): boolean;
 }
@@ -199,6 +209,15 @@ export class World {
   isConcurrent = false;
   /** Whether a run with services waits for its timers instead of skipping time. */
   isRealTime = false;
+  /** With services: the time that the calls skipped, which a replay in real time would take. */
+  skippedMs = 0;
+  /** Whether a server received a request while its clock was behind the application's. */
+  hasLedServer = false;
+  /** Whether the run was so slow that a key may have expired before its virtual time was up. */
+  hasLagged = false;
+  /** Whether a call has sent a request that can change data. */
+  hasWritten = false;
+  #ids: IdOrigins | undefined;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
   /** For each value of an auto-increment column, the calls that have received it. */
@@ -230,6 +249,10 @@ export class World {
    */
   inside<T>(owner: string, run: () => T): T {
     return scopeStorage.run({ world: this, owner }, run);
+  }
+
+  get ids(): IdOrigins {
+    return (this.#ids ??= new IdOrigins());
   }
 
   /** The ID of the call whose code is running. */
@@ -340,6 +363,10 @@ export class World {
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
+      if (this.isConcurrent) {
+        await this.#executeTogether(ready);
+        continue;
+      }
       const forcesFairness = schedule.isFair !== true && this.trace.length >= fairFromStep;
       if (forcesFairness && !isDefault && ready.length > 1) this.limitsReached.add('schedule');
       const choice = forcesFairness ? chooseEarliest(ready) : schedule.next(ready, this.nowMs);
@@ -406,6 +433,15 @@ export class World {
       ({ kind, of }) =>
         kind === 'call' || (isBatched && kind === previous.kind && of === previous.of),
     );
+  }
+
+  /** Starts all calls and delivers all messages at once. If there are none, fires the next timer. */
+  async #executeTogether(ready: readonly PendingEvent[]): Promise<void> {
+    if (first(ready).dueMs !== null)
+      return runOutsideMicrotasks(() => this.#executeStep({ turn: first(ready) }, null));
+    for (const [index, turn] of ready.entries())
+      if (turn.dueMs === null && this.#pending.includes(turn))
+        this.#executeStep({ turn }, index === 0 ? null : 0);
   }
 
   #executeStep({ turn, lateMs = 0, mishap = null }: Choice, ticks: number | null): void {

@@ -16,6 +16,18 @@ export class Embedded {
     this.#settings = settings;
   }
 
+  get name(): string {
+    return this.#settings.name;
+  }
+
+  /** Reads rows through PGlite's `query` method. */
+  readonly query = async (sql: string): Promise<unknown[][]> => {
+    const { query } = this.#originals;
+    if (query === undefined) throw new Error('it has no query method');
+    const { rows } = (await query(sql)) as { rows: object[] };
+    return rows.map((row) => Object.values(row));
+  };
+
   install(replacements: Replacements): void {
     const target = this.#settings.target as Record<string, Method>;
     const names = listMethods(target).filter(

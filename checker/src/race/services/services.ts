@@ -4,7 +4,8 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import { drainMicrotasks, sleepRealTime } from '../event-loop.ts';
+import type { Change } from '../changes.ts';
+import { drainMicrotasks } from '../event-loop.ts';
 import type { PendingEvent, RequestFault } from '../pending-event.ts';
 import { defaultSchedule } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
@@ -15,6 +16,7 @@ import type { RealServices, World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
+import { EffectReader } from './effects.ts';
 import { Embedded } from './embedded.ts';
 import { Files } from './files.ts';
 import type { Host, Message, Origin } from './host.ts';
@@ -22,10 +24,13 @@ import { isTest } from './host.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
 import { Parties } from './parties.ts';
+import { RowIds } from './row-ids.ts';
 import { Server } from './server.ts';
+import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
 import { createRedactor, wrap } from './text.ts';
 import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
+import { WrittenData } from './written-data.ts';
 
 /** A call that never returned still holds connections, so that no further run is possible. */
 export class UnrecoverableError extends Error {
@@ -39,18 +44,19 @@ export class UnrecoverableError extends Error {
 interface Offer {
   readonly message: Message;
   event?: PendingEvent;
+  isWithdrawn?: boolean;
 }
 
 /** How long a run waits for untracked work before it concludes that a call never returns. */
-const PATIENCE_MS = { long: 2_000, auto: 1_000, short: 10 } as const;
+const PATIENCE_MS = { last: 5_000, long: 2_000, auto: 1_000, short: 10 } as const;
 /** The number of event loop iterations before a wait starts to sleep. */
 const SPINS_MAX = 50;
 const SLEEP_MS_MAX = 20;
 /** Bounds the retries of an application whose blocked requests are canceled at the end of a run. */
 const CANCEL_ROUNDS = 10;
+const DRAIN_STEPS_MAX = 5_000;
 const DRIVER_TIMERS_MAX = 100;
 const RESET_AFTER_HANG_MS = 5_000;
-const CLOCK_LEAD_MS_MAX = 500;
 const CLOSE_TIMEOUT_MS = 2_000;
 
 export class Services implements Host, RealServices {
@@ -61,6 +67,15 @@ export class Services implements Host, RealServices {
   readonly unused: Set<string>;
   readonly redact: (text: string) => string;
   readonly usesRealTimers = usesRealTimers;
+  readonly clock: SharedClock;
+  readonly data: WrittenData;
+  readonly rowIds = new RowIds();
+  /** Whether a call that seemed to hang has been completed by work outside the scheduler's control. */
+  hasLateWork = false;
+  readonly #effects = new EffectReader();
+  /** The requests that have had their turn, but wait for the clock or for a read of the data. */
+  readonly #delayed: Promise<unknown>[] = [];
+  readonly #lateMs: number;
   readonly #settings: readonly ServiceSettings[];
   readonly #servers: readonly Server[];
   readonly #embedded: readonly Embedded[];
@@ -81,12 +96,13 @@ export class Services implements Host, RealServices {
   #failure: { readonly error: unknown } | null = null;
   #hasHungCalls = false;
   #wakeCount = 0;
-  /** The real time at which the servers reach the latest time that the application has read. */
-  #catchUpMs = 0;
-  #clockOffsetMs = 0;
+  #hasBegunCalls = false;
+  /** The real and the virtual time at which no real work was last in progress. */
+  #quiet = { realMs: 0, virtualMs: 0 };
 
   /** `allowsHangs` tells whether the test has a specification that lets a call wait forever. */
-  constructor(settings: readonly ServiceSettings[], allowsHangs: boolean) {
+  constructor(settings: readonly ServiceSettings[], allowsHangs: boolean, lateMs: number) {
+    this.#lateMs = lateMs;
     this.#allowsHangs = allowsHangs;
     this.#settings = settings;
     this.redact = createRedactor(settings);
@@ -106,6 +122,21 @@ export class Services implements Host, RealServices {
     );
     this.#timeoutMs =
       Math.max(0, ...settings.map(({ timeoutMs }) => timeoutMs)) || DEFAULT_TIMEOUT_MS;
+    this.clock = new SharedClock(this.#servers, this.#timeoutMs);
+    this.data = new WrittenData(
+      settings.filter((each) => each.kind === 'directory'),
+      this.#embedded,
+    );
+  }
+
+  /** Describes the limits that the connections have reached. */
+  get limits(): string[] {
+    return this.#servers.flatMap(({ limits }) => [...limits]);
+  }
+
+  /** Whether code that is not part of the test, such as a worker, has used a service. */
+  get hasOtherUsers(): boolean {
+    return this.#servers.some(({ otherRequests }) => otherRequests > 0);
   }
 
   async open(): Promise<void> {
@@ -142,12 +173,15 @@ export class Services implements Host, RealServices {
     const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
     await withinTime(this.#parties.runReset(reset), limitMs, stalled);
     await this.#waitUntilQuiet();
+    await this.#effects.load(this.#servers);
+    await this.clock.beginRun(world);
     this.world = world;
     world.services = this;
     world.isReal = true;
     this.#faults.clear();
     this.#hasFault = false;
-    this.#firedDriverTimers = this.#clockOffsetMs = 0;
+    this.#firedDriverTimers = 0;
+    world.hasWritten = world.ids.isOpaque = this.#embedded.length > 0;
     for (const { name, faults, losesResponses } of this.#settings) {
       this.#faults
         .set(`${name} question`, [...faults])
@@ -157,15 +191,28 @@ export class Services implements Host, RealServices {
     for (const embedded of this.#embedded) embedded.beginRun(slow);
   }
 
+  async beginCalls(): Promise<void> {
+    await this.rowIds.beginCalls();
+    await this.data.beginCalls();
+    this.#hasBegunCalls = true;
+    this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
+  }
+
+  readChanges(): Promise<readonly Change[] | null> {
+    return this.data.readChanges();
+  }
+
   /** Lets the remaining work of the current run finish, and releases its locks. */
   async finishRun(): Promise<void> {
     const { world } = this;
     if (world === null) return;
     this.heal();
+    this.clock.finishRun();
+    this.#hasBegunCalls = world.isConcurrent = false;
     let isDrained = false;
     for (let round = 0; round < CANCEL_ROUNDS; round++) {
       await settle(world);
-      isDrained = await drain(world, STEPS_MAX);
+      isDrained = await drain(world, DRAIN_STEPS_MAX);
       const servers = this.#servers.filter(({ blocked }) => blocked.length > 0);
       // Without an unfinished call, a blocked request belongs to a background worker.
       if (world.activeCalls === 0 || servers.length === 0) break;
@@ -175,13 +222,14 @@ export class Services implements Host, RealServices {
       world.activeCalls > 0 && world.pending.length === 0 && !this.#allowsHangs;
     if (isStuck()) {
       const { patience } = this;
-      this.patience = 'long';
+      this.patience = 'last';
       await world.run(
         defaultSchedule,
         () => world.activeCalls === 0,
         world.trace.length + STEPS_MAX,
       );
       this.patience = patience;
+      this.hasLateWork ||= world.activeCalls === 0;
     }
     const isRecovered = isDrained && !isStuck();
     this.#hasHungCalls = world.activeCalls > 0;
@@ -217,33 +265,33 @@ export class Services implements Host, RealServices {
     }
   }
 
-  /**
-   * An SQL statement may compare the application's time with `now()`. The application's clock is then
-   * never behind the real one, and `settle` lets the real one catch up with a small lead.
-   */
-  readClock(epochMs: number, virtualMs: number): number {
-    if (!this.#servers.some(({ settings }) => settings.protocol.hasClock)) return virtualMs;
-    const realMs = outsideSimulation(() => Date.now()) - epochMs;
-    this.#clockOffsetMs = Math.max(this.#clockOffsetMs, realMs - virtualMs);
-    const leadMs = virtualMs + this.#clockOffsetMs - realMs;
-    if (leadMs > 0 && leadMs <= CLOCK_LEAD_MS_MAX) this.#catchUpMs = realNow() + leadMs;
-    return realMs + leadMs;
-  }
-
   async settle(world: World, isWaiting: () => boolean): Promise<void> {
     this.#background.beginStep();
+    this.clock.advance();
+    for (const delayed of this.#delayed.splice(0)) await delayed;
+    const hasMessage = (): boolean => world.pending.some(({ dueMs }) => dueMs === null);
+    const isReady = (): boolean => {
+      if (!world.isConcurrent) return false;
+      const busyMs = Math.min(this.#lateMs, realNow() - this.#quiet.realMs);
+      const isTimerDue =
+        world.firstTimerMs <= Math.max(world.nowMs, this.#quiet.virtualMs + busyMs);
+      return this.#offers.size > 0 || hasMessage() || isTimerDue;
+    };
+    const sleep = (ms: number): Promise<void> => this.#alarm.sleep(Math.min(ms, SLEEP_MS_MAX));
     for (let idleSinceMs = Infinity; ;) {
-      await this.#waitUntilQuiet();
-      if (this.#offers.size > 0 && this.#catchUpMs > realNow())
-        await sleepRealTime(this.#catchUpMs - realNow() + 1);
+      await this.#waitUntilQuiet(isReady);
       this.#flush();
-      if (!isWaiting() || world.pending.some(({ dueMs }) => dueMs === null)) return;
+      if (hasMessage() || isReady()) return;
+      this.#quiet = { realMs: realNow(), virtualMs: world.nowMs };
       // A driver's timeouts matter only after a fault. Otherwise they could only cause false alarms.
-      const mayFire = this.#hasFault && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
+      const mayFire = isWaiting() && this.#hasFault && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
       if (mayFire && this.#background.fireDriverTimer(world.firstTimerMs)) {
-        this.#firedDriverTimers++;
+        this.clock.advance(true);
+        if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real work');
         continue;
       }
+      if (await this.clock.awaitTimer(isWaiting(), sleep)) continue;
+      if (!isWaiting()) return;
       idleSinceMs = Math.min(idleSinceMs, realNow());
       if (world.pending.length > 0 || realNow() - idleSinceMs >= this.#patienceMs) return;
       await this.#alarm.sleep(2);
@@ -251,19 +299,20 @@ export class Services implements Host, RealServices {
   }
 
   get #patienceMs(): number {
-    if (this.patience !== 'auto') return PATIENCE_MS[this.patience];
+    if (this.patience !== 'auto') return PATIENCE_MS[this.hasLateWork ? 'last' : this.patience];
     const isExplained = this.#servers.some(
       ({ connections, blocked, settings }) =>
         (blocked.length > 0 && settings.protocol.waitText !== undefined) ||
         [...connections].some(({ outbox }) => outbox.release !== null),
     );
-    return PATIENCE_MS[isExplained ? 'short' : 'auto'];
+    return PATIENCE_MS[isExplained ? 'short' : this.hasLateWork ? 'last' : 'auto'];
   }
 
-  async #waitUntilQuiet(): Promise<void> {
+  async #waitUntilQuiet(canStop = (): boolean => false): Promise<void> {
     const startMs = realNow();
     for (let round = 0; ; round++) {
       await drainMicrotasks();
+      if (this.#failure === null && canStop()) return;
       const wakes = this.#wakeCount;
       const [cause, needsPolling] = await this.#findRunningWork();
       if (this.#failure !== null) throw this.#failure.error;
@@ -320,6 +369,7 @@ export class Services implements Host, RealServices {
     this.wake();
     return () => {
       this.#offers.delete(offer);
+      offer.isWithdrawn = true;
       if (offer.event !== undefined) world?.remove(offer.event);
     };
   }
@@ -340,7 +390,12 @@ export class Services implements Host, RealServices {
           this.#hasFault = true;
           world?.faults.set(service.name, 1);
         }
-        offer.message.fire(fault);
+        const ready = world && outsideSimulation(() => this.#prepare(world, offer.message));
+        if (ready === null) offer.message.fire(fault);
+        else
+          this.#delayed.push(
+            ready.then(() => offer.isWithdrawn || offer.message.fire(fault)).catch(this.fail),
+          );
       };
       if (world === null) {
         fire(null);
@@ -367,6 +422,22 @@ export class Services implements Host, RealServices {
         }),
       );
     }
+  }
+
+  /** Records a message whose turn has come. Returns a promise if it must not be delivered yet. */
+  #prepare(world: World, message: Message): Promise<unknown> | null {
+    const server = this.#servers.find(({ settings }) => settings === message.service);
+    if (message.kind !== 'question') {
+      if (server && this.#hasBegunCalls) this.rowIds.noteResponse(world, message, server);
+      return null;
+    }
+    const effects = this.#effects.of(message);
+    const caughtUp = this.clock.beforeRequest(message, effects, server);
+    if (!this.#hasBegunCalls) return caughtUp;
+    world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
+    this.rowIds.noteRequest(world, message, effects);
+    const read = server && this.data.beforeRequest(message, effects, server);
+    return read ? Promise.all([caughtUp, read]) : caughtUp;
   }
 
   wake(): void {

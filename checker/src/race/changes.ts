@@ -1,0 +1,27 @@
+/** Describes what the calls of a run did to the data of its services. */
+
+export type Row = Readonly<Record<string, unknown>>;
+
+/** The change to one table, key or file. An updated row is both removed and added. */
+export interface Change {
+  readonly service: string;
+  readonly name: string;
+  readonly isTable: boolean;
+  readonly idColumns: readonly string[];
+  readonly added: readonly Row[];
+  readonly removed: readonly Row[];
+}
+
+/** Returns the rows of `rows` that `others` lacks, counting duplicates. */
+export function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
+  const textOf = (row: Row): string =>
+    JSON.stringify(row, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
+  const counts = new Map<string, number>();
+  for (const text of others.map(textOf)) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return rows.filter((row) => {
+    const text = textOf(row);
+    const count = counts.get(text) ?? 0;
+    counts.set(text, count - 1);
+    return count <= 0;
+  });
+}

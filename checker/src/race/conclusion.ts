@@ -1,0 +1,48 @@
+/** Describes what a search with services that found no failure has left unchecked. */
+
+import { describeLongWait } from './hints.ts';
+import type { AnyRaceOptions } from './options.ts';
+import type { Runner } from './runner.ts';
+
+/** Returns why a pass would be inconclusive, each reason with its remedy. */
+export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
+  const { services, observations, dataCheck } = runner;
+  if (services === null) return [];
+  const gaps: string[] = [];
+  if (observations.isAllRejected(test.invariant !== undefined || test.compareData === true))
+    gaps.push(
+      `${observations.rejections.join(', and ')}. Check the URLs, the credentials and the data that \`reset\` creates.`,
+    );
+  if (test.compareData === true && dataCheck?.hasCompared === false)
+    gaps.push(
+      `${['`compareData` found no written data to compare', ...dataLimits(runner)].join('; ')}. Check \`reset\` and \`ignore\`, or use \`invariant\`.`,
+    );
+  return gaps;
+}
+
+export const describeClockGap = (waitMsMax: number): string =>
+  `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${describeLongWait(waitMsMax)}`;
+
+function dataLimits({ services, dataCheck }: Runner): string[] {
+  if (services?.data.isEnabled !== true || dataCheck === null) return [];
+  const varying = [...dataCheck.comparison.varying].join(', ');
+  return [
+    ...[...services.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
+    ...(varying === ''
+      ? []
+      : [`data that varies without concurrency was not compared: ${varying}`]),
+  ].map(services.redact);
+}
+
+export function serviceLimits(runner: Runner): string[] {
+  const { services, observations, generatedValues, dataCheck } = runner;
+  if (services === null) return [];
+  const limits = [...services.limits, ...observations.rejections, ...dataLimits(runner)];
+  const untraced = [...(generatedValues?.untracedPaths ?? [])].join(', ');
+  if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
+  if (observations.hasLedServer)
+    limits.push('timers skipped time that did not pass on the servers');
+  if (services.data.isEnabled && dataCheck?.hasCompared === false)
+    limits.push('the results never varied, and no written data could be compared');
+  return limits;
+}

@@ -1,0 +1,70 @@
+/** Checks that some valid sequential order of a run's calls writes the same data as the run. */
+
+import type { Model } from '../index.ts';
+import { ILLEGAL, UNKNOWN, checkOperations, operationsOf, verifyWitness } from '../index.ts';
+import type { Failure } from './check-run.ts';
+import { TRIES_MAX, UndecidedError, retryUntilCached, sortByReturn } from './check-run.ts';
+import type { Change } from './changes.ts';
+import type { DataComparison } from './data-comparison.ts';
+import type { Invocation, Run } from './run.ts';
+import type { ModelState } from './sequence-runner.ts';
+import { READ_DATA } from './sequence-runner.ts';
+import type { SequentialModel } from './sequential-model.ts';
+import { UncachedSequence } from './sequential-model.ts';
+
+export class DataCheck {
+  readonly model: SequentialModel;
+  readonly comparison: DataComparison;
+  /** Whether a run has written data that was compared. */
+  hasCompared = false;
+  readonly #comparesResults: boolean;
+  /** For each sequence, the last round in which it was repeated. */
+  readonly #rounds = new WeakMap<object, number>();
+
+  /** If `comparesResults` is true, one order must explain both the results and the data. */
+  constructor(model: SequentialModel, comparison: DataComparison, comparesResults: boolean) {
+    this.model = model;
+    this.comparison = comparison;
+    this.#comparesResults = comparesResults;
+  }
+
+  /** In each `round`, a sequence with other data is repeated once, to find generated values. */
+  async check({ history, changes }: Run, round: number): Promise<Failure | null> {
+    if (changes === null) return null;
+    const { comparison, model: sequential } = this;
+    let difference: string | null = null;
+    const model: Model<ModelState, Invocation, unknown> = {
+      ...sequential.model,
+      step: (state, input, output) => {
+        const isCompared = this.#comparesResults && input !== READ_DATA;
+        const next = sequential.model.step(state, input, isCompared ? output : UNKNOWN);
+        if (next === ILLEGAL || input !== READ_DATA) return next;
+        const expected = sequential.outputOf(next) as readonly Change[];
+        const found = comparison.findDifference(expected, changes);
+        if (found === null) return next;
+        difference ??= found;
+        if ((this.#rounds.get(expected) ?? -1) >= round) return ILLEGAL;
+        throw new UncachedSequence(async () => {
+          this.#rounds.set(expected, round);
+          const repeated = await sequential.executeAgain(next, round + 2);
+          comparison.learn(expected, (repeated ?? expected) as readonly Change[]);
+        });
+      },
+    };
+    const process = history.length;
+    const operations = operationsOf<Invocation, unknown>([
+      ...history,
+      { process, type: 'invoke', input: READ_DATA },
+      { process, type: 'ok', output: null },
+    ]);
+    const verdict = await retryUntilCached(() => {
+      difference = null;
+      const isValid = verifyWitness(model, operations, sortByReturn(operations)) === undefined;
+      return isValid ? 'linearizable' : checkOperations(model, operations).verdict;
+    }, TRIES_MAX);
+    this.hasCompared ||= comparison.hasComparableData(changes);
+    if (verdict === 'linearizable') return null;
+    if (verdict === 'unknown' || difference === null) throw new UndecidedError();
+    return { kind: 'data', error: difference };
+  }
+}
