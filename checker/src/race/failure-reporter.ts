@@ -117,7 +117,7 @@ export class FailureReporter {
 
   /** Throws a failure, unless it disappears in real time. All later runs then stay in real time. */
   async #throwIfReal(
-    { clock }: Services,
+    { clock, hasOtherUsers }: Services,
     failure: FailedRun,
     notes: readonly string[],
     isReplay: boolean,
@@ -131,6 +131,16 @@ export class FailureReporter {
     const { message } = this.#createError(failure, headline, notes);
     const { skippedMs } = failure.run;
     const needsReplay = clock.hasSkipped && !clock.isRealTime;
+    // The keys that a run creates expire in virtual time, so for them the two clocks agree.
+    const isLongExpiry =
+      skippedMs > TEST_MS &&
+      failure.run.trace.some(({ turn }) => /has\s+expired\)/.test(turn.tell())) &&
+      !hasOtherUsers &&
+      !clock.hasGivenUp;
+    if (needsReplay && isLongExpiry) {
+      const note = `The key expired in virtual time. These ${skippedMs} ms were not replayed in real time.`;
+      throw this.#createError(failure, headline, [note, ...notes], file);
+    }
     if (needsReplay) clock.hasGivenUp = skippedMs >= clock.waitMsMax;
     if (needsReplay && !clock.hasGivenUp) {
       if (skippedMs > TEST_MS / 2)

@@ -32,12 +32,19 @@ export class Observations {
   addRun({ history, hasWritten, hasLedServer }: Run): void {
     this.hasLedServer ||= hasLedServer;
     this.hasWritten ||= hasWritten;
+    const latest = new Map<string, unknown>();
     for (const operation of operationsOf(history)) {
       if (operation.return === null) continue;
       const { call, client } = operation.input.plannedCall;
       const [[method], key, { output }] = [call, keyOf(call), operation];
       if (!this.#firstResults.has(key)) this.#firstResults.set(key, output);
-      this.hasVaried ||= !this.#isAlike(method, this.#firstResults.get(key), output);
+      const first = this.#firstResults.get(key);
+      // A generated value reveals a race only if calls can share it, as in a find-or-create method.
+      const isShared = latest.has(key) && isDeepStrictEqual(latest.get(key), output);
+      this.hasVaried ||= isShared
+        ? !isDeepStrictEqual(first, output)
+        : !this.#isAlike(method, first, output);
+      latest.set(key, output);
       if (client !== FINAL_CLIENT && this.#rejections.get(method) !== null)
         this.#rejections.set(method, rejectionOf(output));
     }

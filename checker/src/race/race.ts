@@ -301,7 +301,10 @@ class Search {
       for (let scheduler = new ExhaustiveScheduler(), isFirst = true; ;) {
         if (runs >= runsMax) throw new Error(describeIncompleteSearch(runs));
         const [facts, steps] = [knownFacts.size, limits.steps];
-        const attempt = await this.#runner.attempt(plan, scheduler.schedule);
+        const attempt = await this.#runner.attempt(
+          plan,
+          this.#runner.limitIdling(scheduler.schedule),
+        );
         await this.#record(attempt, ++runs);
         // Only the first run shows how many steps a case needs. Later ones prolong its retry loops.
         limits.adapt(attempt.run.limitsReached, isFirst);

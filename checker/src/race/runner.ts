@@ -19,7 +19,7 @@ import { realNow } from './real-calls.ts';
 import { toComparable } from './results.ts';
 import type { Invocation, ObjectFactory, Run, Subject } from './run.ts';
 import { execute } from './run.ts';
-import { createRandomSchedule, withDelayLimit } from './schedules.ts';
+import { createRandomSchedule, withDelayLimit, withIdleLimit } from './schedules.ts';
 import { NondeterminismError, SequentialModel } from './sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
@@ -233,7 +233,16 @@ export class Runner {
     // A delay would move the application's clock ahead of its database's, so services need `lateMs`.
     const lateMs = this.#test.lateMs ?? (this.services === null ? Infinity : 0);
     const longestMs = Number.isFinite(lateMs) ? Math.floor(lateMs) : DEFAULT_MAX_DELAY_MS;
-    return createRandomSchedule(seed, this.#hasReadClock ? longestMs : 0, overlapsRequests);
+    return this.limitIdling(
+      createRandomSchedule(seed, this.#hasReadClock ? longestMs : 0, overlapsRequests),
+    );
+  }
+
+  /** Where time is waited for, a call does not start after a long timer, such as an unused timeout. */
+  limitIdling(schedule: Schedule): Schedule {
+    if (this.services === null) return schedule;
+    const { clock } = this.services;
+    return withIdleLimit(schedule, () => (clock.isWaitedFor ? (this.#lateMs ?? 0) : Infinity));
   }
 
   /** Executes and checks a plan. A failure at a step limit must also occur with a higher limit. */
@@ -298,7 +307,7 @@ export class Runner {
    * repeats the calls once more.
    */
   async recheck(run: Run, round: number): Promise<CheckedRun['fault']> {
-    const isWaitedFor = this.services?.clock.isShared || this.services?.clock.isRealTime;
+    const isWaitedFor = this.services?.clock.isWaitedFor;
     const pauseMs = Math.max(REPETITION_PAUSE_MS, isWaitedFor ? 0 : (run.trace.at(-1)?.atMs ?? 0));
     await this.sequentialModel?.withRepetitions({ round, pauseMs }, () => this.check(run));
     return this.check(run, round);

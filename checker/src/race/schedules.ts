@@ -104,6 +104,21 @@ export function createRandomSchedule(
   };
 }
 
+/** Restricts a schedule so that no call waits to start for longer than `limitMs()`. */
+export function withIdleLimit(schedule: Schedule, limitMs: () => number): Schedule {
+  return {
+    ...schedule,
+    next(ready, nowMs): Choice {
+      const starts = ready.filter(({ kind }) => kind === 'call').map(({ sinceMs }) => sinceMs);
+      const deadlineMs = Math.max(nowMs, Math.min(...starts) + limitMs());
+      return schedule.next(
+        ready.filter(({ dueMs }) => (dueMs ?? 0) <= deadlineMs),
+        nowMs,
+      );
+    },
+  };
+}
+
 /** Restricts a schedule so that time does not advance past `limitMs` after any undelivered message. */
 export function withDelayLimit(schedule: Schedule, limitMs: number): Schedule {
   return {

@@ -220,8 +220,6 @@ export class World {
   #ids: IdOrigins | undefined;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
-  /** For each value of an auto-increment column, the calls that have received it. */
-  readonly generatedIds = new Map<string, Set<string>>();
   stepLimits: StepLimits = DEFAULT_STEP_LIMITS;
   /** The number of steps that created the object. They do not count toward the step limits. */
   setupSteps = 0;

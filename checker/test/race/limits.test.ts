@@ -74,7 +74,8 @@ describe('the step limits of race', () => {
         },
       };
     };
-    const search = race({ ...SEARCH, runs: 5, clients: 2, object, calls: { add: [] } });
+    const replay = '[["add"]] [["add"]] @ A1 B1 A1:db.put?';
+    const search = race({ object, calls: { add: [] }, replay });
     expect(await messageOf(search)).toMatch(verdict);
   });
 

@@ -277,9 +277,6 @@ export class Connection {
         () => void this.socket.destroy(error),
       );
     }
-    const ids = host.world?.generatedIds;
-    for (const { id } of response.generatedIds ?? [])
-      ids?.set(id, (ids.get(id) ?? new Set<string>()).add(origin.owner));
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)
       this.#answer(exchange, response, () => this.#tap.deliver(response.bytes));

@@ -93,6 +93,11 @@ export class SharedClock {
     this.#hasLockTimeout = servers.some(({ settings }) => /lock_timeout/.test(settings.url.search));
   }
 
+  /** Whether all skipped time has to pass in reality. */
+  get isWaitedFor(): boolean {
+    return this.isShared || this.isRealTime;
+  }
+
   async beginRun(world: World): Promise<void> {
     for (const server of this.#run === null ? this.#servers : [])
       if (server.settings.protocol.name === 'redis')
@@ -233,7 +238,7 @@ export class SharedClock {
 
   get #holdsResponse(): boolean {
     return this.#servers.some(({ connections }) =>
-      [...connections].some(({ release }) => release !== null),
+      [...connections].some(({ outbox }) => outbox.release !== null),
     );
   }
 

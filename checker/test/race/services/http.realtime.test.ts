@@ -90,7 +90,8 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
       running--;
       return redis.incr(id);
     };
-    expect([await search(op, { ...options, runs: 20 }), runningMax]).toEqual([PASSED, 1]);
+    const replay = '[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.exists= B1:redis.exists=';
+    expect([await search(op, { ...options, replay }), runningMax]).toEqual([PASSED, 1]);
   });
 
   it('calls a server that was listening before the race', async () => {
