@@ -2,6 +2,7 @@
 
 import type { CheckableOutcome } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
+import { MESSAGE_STORM } from '../lab/run/storm.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import { CLIENT_ANOMALIES } from '../systems/kvpaxos/testing/history/check.ts';
 import { clientChecksFor, modelOverrideFor } from '../systems/kvpaxos/testing/model-override.ts';
@@ -39,9 +40,9 @@ export function keyValueChecks(
   recorded: RunRecord['judgement'] | null = null,
 ): Pick<CheckableOutcome, 'model' | 'witness' | 'complaint' | 'undecided'> {
   const checks = clientChecksFor(history);
-  if (typeof recorded?.anomaly !== 'string' || !Object.hasOwn(CLIENT_ANOMALIES, recorded.anomaly))
-    return checks;
+  if (typeof recorded?.anomaly !== 'string') return checks;
   const { anomaly, explanation: sentence, core } = recorded;
+  if (anomaly !== MESSAGE_STORM && !Object.hasOwn(CLIENT_ANOMALIES, anomaly)) return checks;
   return { complaint: { anomaly, sentence, core }, ...checks };
 }
 

@@ -94,6 +94,7 @@ const ANOMALY_PHRASES: Readonly<Record<string, string>> = {
   'wrong-watch-events': 'reported wrong events to a watch',
   'wrong-committed-offset': 'listed an incorrect committed offset',
   unavailable: 'failed a request that had to succeed',
+  'message-storm': 'caused a message storm',
   'node-crash': 'exited unexpectedly',
   'protocol-error': 'sent a message that violates the protocol',
 };

@@ -21,6 +21,7 @@ import { describeModelError } from './model-error.ts';
 import type { AnyModel, Operation as OperationInput } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
 import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
+import { MESSAGE_STORM } from './storm.ts';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -97,9 +98,9 @@ function anomalyOf(failure: RunFailure): string {
 
 /**
  * Matches the failure signatures that stay the same when client timing changes: `crash`,
- * `liveness`, and prefixed names such as `invariant:ID`.
+ * `liveness`, `message-storm`, and prefixed names such as `invariant:ID`.
  */
-const STABLE_SIGNATURE = /^(crash|liveness|.+:.+)$/;
+const STABLE_SIGNATURE = new RegExp(`^(crash|liveness|${MESSAGE_STORM}|.+:.+)$`);
 
 /**
  * Returns whether two signatures from nondeterministic runs may have the same cause. One bug can
@@ -355,14 +356,16 @@ export function checkRun(
   if (failure !== undefined && failure.kind !== 'liveness') {
     return violation(anomalyOf(failure), describeFailure(failure), []);
   }
-  if (outcome.complaint !== undefined) {
-    const { anomaly, sentence, core } = outcome.complaint;
-    return violation(anomaly, sentence, core);
-  }
+  const { complaint } = outcome;
+  const reported = complaint && violation(complaint.anomaly, complaint.sentence, complaint.core);
+  if (reported !== undefined && reported.anomaly !== MESSAGE_STORM) return reported;
+  // A storm or a stall must not hide a wrong result.
+  const stall =
+    reported ?? (failure && violation(anomalyOf(failure), describeFailure(failure), []));
   const checkResult = isLinearizabilityOnly(guarantees)
     ? nameLostWrite(outcome, checkRunHistory(outcome, statesMax ?? STATES_MAX))
     : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax);
-  if (failure === undefined) {
+  if (stall === undefined) {
     const reason = undecidedReason(outcome);
     if (reason !== null) return downgradeToUnknown(checkResult, reason);
     if (outcome.property === undefined || checkResult.verdict !== 'linearizable')
@@ -375,7 +378,7 @@ export function checkRun(
   }
   if (checkResult.verdict === 'violation') return checkResult;
   const { gaveUp: _, ...otherFields } = checkResult;
-  return { ...otherFields, ...violation(anomalyOf(failure), describeFailure(failure), []) };
+  return { ...otherFields, ...stall };
 }
 
 /**

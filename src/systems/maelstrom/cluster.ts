@@ -8,6 +8,7 @@
 import { hashInt, hashToUnitInterval, mix, mixString, newHash } from '../../base/hash.ts';
 import type { LogLine } from '../../lab/run/log.ts';
 import type { RunOptions } from '../../lab/run/outcome.ts';
+import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
@@ -40,10 +41,11 @@ const LOG_LINES_MAX = 20_000;
 /** Thrown when a run reaches its step limit. */
 export class StepLimitError extends Error {}
 
-/** Thrown when the nodes send more messages than the run can deliver. */
+/** Thrown when the nodes cause a storm, or send more messages than the run can deliver. */
 export class FloodError extends Error {}
 
 export interface ClusterHooks {
+  readonly countOperations: () => number;
   readonly onResponse: (message: Message) => void;
   readonly isPartitioned: (from: number, to: number) => boolean;
 }
@@ -57,6 +59,7 @@ export class Cluster {
   readonly scheduler = new Scheduler();
   readonly nodes: readonly Node[];
   readonly network: Network;
+  readonly storm: StormDetector;
   readonly hash = newHash();
   readonly log: LogLine[] = [];
   /** The number of messages sent with and without a client at one end. */
@@ -92,6 +95,7 @@ export class Cluster {
     this.nodes = sandboxes.map((sandbox, id) => new Node(id, definition.names[id] ?? '', sandbox));
     this.#nodeByName = new Map(this.nodes.map((node) => [node.name, node]));
     this.network = new Network(this.scheduler, scenario, definition, options);
+    this.storm = new StormDetector(clusterAllowance(this.nodes.length));
     let draws = 0;
     this.#services = newServices((limit) =>
       Math.floor(hashToUnitInterval(scenario.seed, ++draws) * limit),
@@ -250,7 +254,8 @@ export class Cluster {
       if (message.dest === SETUP_CLIENT) this.#onSetupResponse(node, message.body);
       else this.send(message, node);
     }
-    if (this.messageCounts.servers > this.#messagesMax()) throw this.#floodError();
+    if (this.storm.violation !== null || this.messageCounts.servers > this.#messagesMax())
+      throw this.#floodError();
   }
 
   collectLog(node: Node): void {
@@ -286,6 +291,7 @@ export class Cluster {
     if (sender !== undefined && isInternal) {
       const type = typeOf(message.body);
       sender.sentCounts.set(type, (sender.sentCounts.get(type) ?? 0) + 1);
+      this.storm.record(this.scheduler.nowMs, this.#hooks.countOperations(), type, from, dest);
       if (receiver !== undefined) sender.peerMessages++;
     }
     if (receiver !== undefined) {

@@ -55,6 +55,7 @@ export class Run {
   ) {
     [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
     const cluster = (this.#cluster = new Cluster(definition, sandboxes, scenario, options, {
+      countOperations: () => this.#clients.driver.responders.length,
       onResponse: (message) => this.#clients.receive(message),
       isPartitioned: (from, to) => this.#faults?.isPartitioned(from, to) === true,
     }));
@@ -74,7 +75,7 @@ export class Run {
       if (error instanceof NodeError)
         return this.#outcome({ anomaly: error.anomaly, sentence: error.message, core: [] });
       if (!(error instanceof StepLimitError || error instanceof FloodError)) throw error;
-      const outcome = this.#outcome(this.#findViolation());
+      const outcome = this.#outcome(this.#findViolation() ?? this.#cluster.storm.violation);
       if (error instanceof FloodError) return { ...outcome, undecided: error.message };
       return { ...outcome, isCutShort: true };
     }

@@ -7,6 +7,8 @@ import type { Slow, PendingEvent, World } from 'linlab/porcupine/race';
 import { inVirtualTime, mayWait, detectRealIo } from 'linlab/porcupine/race';
 import { hashHex, mix, mixString, newHash } from '../../base/hash.ts';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
+import type { CustomViolation } from '../../lab/run/custom-violation.ts';
+import { REPETITION_ALLOWANCE, StormDetector } from '../../lab/run/storm.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
@@ -23,6 +25,9 @@ import { countPlannedOperations } from '../../lab/scenario/size.ts';
 /** The default step limit of a run is a base amount plus an amount per operation. */
 const BASE_STEPS = 1_000;
 const STEPS_PER_OPERATION = 200;
+
+/** The share of a run's requests that must be repetitions for the run to be a storm. */
+const REPEATED_SHARE_MIN = 0.8;
 
 const NO_DEPENDENCY =
   'the object never called a slow() dependency; wrap its dependencies in slow(), or remove `faults`';
@@ -174,6 +179,32 @@ function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): 
   return [{ kind: 'liveness', atMs, detail }];
 }
 
+/**
+ * Looks for a storm among the requests that each call has repeated. Distinct requests do not count,
+ * because they can multiply legitimately, as in the traversal of a tree.
+ */
+function findStorm({ world, clients }: Execution): CustomViolation | null {
+  const events = [...world.trace.map(({ turn }) => turn), ...world.pending];
+  const requests = events.filter(({ kind }) => kind === 'question');
+  const calls = clients.driver.history.filter(({ type }) => type === 'invoke');
+  const storm = new StormDetector(REPETITION_ALLOWANCE);
+  const seen = new Set<string>();
+  let [invoked, repeated] = [0, 0];
+  for (const request of requests.sort((left, right) => left.sinceMs - right.sinceMs)) {
+    const { sinceMs, owner, of: dependency } = request;
+    while ((calls[invoked]?.time ?? Infinity) <= sinceMs) invoked++;
+    const text = request.tell();
+    const key = `${owner} ${text}`;
+    if (seen.has(key)) {
+      repeated++;
+      storm.record(sinceMs, invoked, text, 'the object', dependency);
+    }
+    // Requests with abbreviated arguments may differ.
+    if (!text.includes('…')) seen.add(key);
+  }
+  return repeated >= REPEATED_SHARE_MIN * requests.length ? storm.violation : null;
+}
+
 /** Returns an event's description in the fixed wording that saved trace hashes depend on. */
 function hashedDescription(event: PendingEvent): string {
   const description = event.tell();
@@ -227,10 +258,12 @@ export async function execute(
     latency.deviations.some(({ kind }) => kind === 'drop');
   const hasOnlyErrors =
     error !== null && !isDisturbed && !history.some(({ type }) => type === 'ok');
+  const storm = hasFinished ? null : findStorm(execution);
   return {
     history: history as unknown as RunOutcome['history'],
     model,
     failures,
+    ...(storm && { complaint: storm }),
     ...(hasFinished ? {} : { isCutShort: true }),
     ...(isSerialized ? { undecided: SERIALIZED } : {}),
     ...(usesDependency || faultPeriods.length === 0 ? {} : { ineffectiveFaults }),

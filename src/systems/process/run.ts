@@ -95,20 +95,25 @@ function livenessFailure(
   return { kind: 'liveness', atMs, detail };
 }
 
+/** A run in progress, for a host that may end it early. */
+export interface StartedRun {
+  readonly driver: ClientDriver;
+  readonly outcomeSoFar: () => RunOutcome;
+}
+
 /** `prefix` is prepended to every key. `onStart` is called at the run's time 0. */
 export async function runScenario(
   definition: ProcessDefinition,
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
-  onStart?: () => void,
+  onStart?: (run: StartedRun) => void,
 ): Promise<RunOutcome> {
   const plannedFaults = requireSupportedFaults(scenario.faults);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
   cluster.clearLog();
-  onStart?.();
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const onResponse = (): void => triggers.record({ event: 'answers' }, clock.nowMs());
   const clients = new ProcessClients({
@@ -124,6 +129,23 @@ export async function runScenario(
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
   faults.onWipe = (index) => observer.forget(index);
+  const outcomeSoFar = (): RunOutcome => ({
+    history: driver.history as unknown as RunOutcome['history'],
+    failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
+    ...observer.outcome(),
+    nodeNames: cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
+    ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
+    traceHash: null,
+    steps: 0,
+    virtualMs: driver.history.at(-1)?.time ?? 0,
+    faultsBegun: faults.periods.length,
+    faultPeriods: faults.periods,
+    ineffectiveFaults: faults.ineffective(),
+    ...cluster.log((ms) => clock.msAt(ms)),
+    trace: null,
+    deviations: null,
+  });
+  onStart?.({ driver, outcomeSoFar });
   observer.start();
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
@@ -143,25 +165,12 @@ export async function runScenario(
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
   const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster));
-  const failures = [
-    observer.monitor.failure,
-    isStalled ? livenessFailure(failed, scenario, cluster, failedAtMs) : null,
-  ];
+  const outcome = outcomeSoFar();
+  const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
   return {
-    history: driver.history as unknown as RunOutcome['history'],
-    failures: failures.filter((failure) => failure !== null),
-    ...observer.outcome(),
+    ...outcome,
+    failures: [...outcome.failures, ...stall],
     ...(undecided === null ? {} : { undecided }),
-    nodeNames: cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
-    ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
-    traceHash: null,
-    steps: 0,
     virtualMs: lastResponseMs,
-    faultsBegun: faults.periods.length,
-    faultPeriods: faults.periods,
-    ineffectiveFaults: faults.ineffective(),
-    ...cluster.log((ms) => clock.msAt(ms)),
-    trace: null,
-    deviations: null,
   };
 }

@@ -66,6 +66,7 @@ export class Connection {
   ): Connection {
     const [network, { world }] = [networkOf(process), process];
     const machine = network.route(process, host, address);
+    network.count('connect', process.machine.id, machine);
     const client = new Connection(process, network.ephemeralPort(), machine, address.port);
     client.isLoopback = network.resolveHost(host) === LOOPBACK;
     const report = (isAccepted: boolean, afterMs: number): void =>

@@ -12,6 +12,7 @@ import { startWatchdog } from '../object/watchdog.ts';
 import { Cluster } from '../process/cluster.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
 import { nodeRolesOf } from '../process/roles.ts';
+import type { StartedRun } from '../process/run.ts';
 import { assertSupported, runScenario } from '../process/run.ts';
 import { mapStack } from './compile.ts';
 import { tryOr } from './disk.ts';
@@ -89,7 +90,7 @@ class SimulatedRun {
   readonly #options: RunOptions;
   #platform: SimulatedPlatform | null = null;
   #uncaughtError: string | null = null;
-  #hasStarted = false;
+  #started: StartedRun | null = null;
 
   constructor(definition: ProcessDefinition, scenario: Scenario, options: RunOptions) {
     [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
@@ -99,12 +100,13 @@ class SimulatedRun {
     this.#platform = new SimulatedPlatform(environment, this.#definition, this.#scenario);
     const cluster = await Cluster.startOn(this.#definition, this.#platform);
     await cluster.renumberFromLeader();
-    const onStart = (): void => {
-      this.#hasStarted = true;
+    const onStart = (run: StartedRun): void => {
+      this.#started = run;
       const messages = this.#options.trace === true ? [] : null;
       Object.assign(this.#platform?.network ?? {}, {
         startedMs: environment.world.nowMs,
         messages,
+        countOperations: () => run.driver.responders.length,
       });
     };
     const outcome = await runScenario(this.#definition, cluster, this.#scenario, '', onStart);
@@ -122,7 +124,7 @@ class SimulatedRun {
     const { name = '' } = nodeRolesOf(this.#definition)[crash.node] ?? {};
     const [cause = ''] = crash.stack.split('\n');
     const verb = cause === ENDLESS_LOOP ? 'loops forever' : `threw ${cause}`;
-    const atMs = this.#hasStarted
+    const atMs = this.#started
       ? Math.max(0, Math.round(crash.atMs - (network?.startedMs ?? 0)))
       : 0;
     return [
@@ -162,20 +164,24 @@ class SimulatedRun {
         ? reason
         : new HostError('setup', `${name}: ${String(reason)}`, reason);
     }
-    if (result === null && !world.isCutShort)
+    const storm = network?.storm.violation ?? null;
+    if (result === null && !world.isCutShort && storm === null)
       throw new HostError(
         'unsupported',
         `${name}: a callback waits for something outside the simulation. Use --host live`,
       );
-    const outcome = result?.status === 'fulfilled' ? result.value : EMPTY_OUTCOME;
-    mixString(world.hash, JSON.stringify(outcome.history));
+    const finished = result?.status === 'fulfilled' ? result.value : EMPTY_OUTCOME;
+    mixString(world.hash, JSON.stringify(finished.history));
+    // An unfinished run may already have violated an invariant or returned a wrong result.
+    const outcome = (result === null ? this.#started?.outcomeSoFar() : null) ?? finished;
     return {
       ...outcome,
       model,
       failures: [...crashes, ...outcome.failures],
+      ...(storm && { complaint: storm }),
       traceHash: hashHex(world.hash),
       steps: world.steps,
-      ...(result === null ? { isCutShort: true } : {}),
+      ...(result === null && storm === null ? { isCutShort: true } : {}),
       ...(network === null || network.messages === null ? {} : { messages: network.messages }),
       ...(this.#uncaughtError === null ? {} : { uncaughtError: this.#uncaughtError }),
     };

@@ -5,6 +5,7 @@
 
 import { isIP } from 'node:net';
 import type { RecordedMessage } from '../../lab/run/recorded-message.ts';
+import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { NodeAddress } from '../process/definition.ts';
 import type {
@@ -70,6 +71,9 @@ export class SimulatedNetwork implements Network {
   carriesUdp = false;
   /** The virtual time at which the clients started. */
   startedMs = 0;
+  readonly storm: StormDetector;
+  /** Returns the number of operations that the clients have invoked. */
+  countOperations = (): number => 0;
   readonly #environment: Environment;
   readonly #layout: ClusterLayout;
   readonly #scenario: Scenario;
@@ -93,6 +97,7 @@ export class SimulatedNetwork implements Network {
     [this.#environment, this.#layout, this.#scenario] = [environment, layout, scenario];
     networks.set(environment, this);
     this.addresses = this.peerAddresses = addressesOf(layout, () => LOOPBACK);
+    this.storm = new StormDetector(clusterAllowance(this.addresses.length));
     this.splitsChunks = maySplit && scenario.noise !== null;
     for (const { id, ports } of this.addresses)
       for (const port of Object.values(ports)) this.#owners.set(port, id);
@@ -230,6 +235,14 @@ export class SimulatedNetwork implements Network {
     return { ms, isDropped };
   }
 
+  /** Counts a message or a connection attempt, and ends the run if the traffic has become a storm. */
+  count(kind: string, from: number, to: number): void {
+    const { world, machines } = this.#environment;
+    const nameOf = (id: number): string => machines[id]?.name ?? 'a client';
+    this.storm.record(world.nowMs, this.countOperations(), kind, nameOf(from), nameOf(to));
+    if (this.storm.violation !== null) world.isOver = true;
+  }
+
   /**
    * Records a message between two nodes for the report. Returns a function that records its
    * arrival, or null if the run is not traced.
@@ -239,6 +252,7 @@ export class SimulatedNetwork implements Network {
     to: number,
     describe: () => readonly [type: string, content: string],
   ): ((lost?: 'partition' | 'crash') => void) | null {
+    this.count('data', from, to);
     if (this.messages === null || this.messages.length >= MESSAGES_MAX) return null;
     if (!this.#isBetweenNodes(from, to)) return null;
     const nowMs = (): number =>

@@ -65,8 +65,19 @@ it.each([
   expect(code).toBe(exitCode);
 });
 
-it('names a node that floods the network and shows its log', async () => {
-  const { code, stdout } = await test('floods', '-w broadcast --cases 1');
+it('reports and replays the storm of nodes that forward every value again', async () => {
+  const { code, stdout, out } = await test('floods', '-w broadcast --cases 1 --no-shrink');
+  expect(stdout).toMatch(/message-storm[^]*`share` from n\d to n\d/);
+  expect(code).toBe(1);
+  const replay = await cli.run('replay', `${out}/findings/01-message-storm.json`, '--json');
+  expect(JSON.parse(replay.stdout)).toMatchObject({
+    anomaly: 'message-storm',
+    matchesExpected: true,
+  });
+});
+
+it('names a node that floods the network at a steady rate and shows its log', async () => {
+  const { code, stdout } = await test('floods', '-w broadcast --node-count 2 --cases 1');
   expect(stdout).toMatch(/n\d floods the network: .* `share` messages[^]*sharing again/);
   expect(code).toBe(2);
 });

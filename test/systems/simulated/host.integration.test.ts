@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { SimulatedNetwork } from '../../../src/systems/simulated/network.ts';
 import type { Step } from './systems.ts';
 import { agents, runAgents, scenarioWith } from './systems.ts';
@@ -42,6 +43,33 @@ describe('a failing node', () => {
     await expect(agents({ args: ['no port'] }).start('sim')).rejects.toThrow(
       /node \d exited[^]*RangeError: Port should be/,
     );
+  });
+});
+
+describe('heavy traffic', () => {
+  it('is a storm with a repeatable trace if each datagram causes two more', async () => {
+    const outcome = await runAgents([
+      [0, 'echoTwice'],
+      [0, 'echoTwice', 1],
+      [0, 'sendDatagram'],
+      [1000, 'pid'],
+    ]);
+    expect(checkRun(outcome).signature).toBe('message-storm');
+    expect([outcome.results.length, outcome.undecided]).toEqual([3, undefined]);
+  });
+
+  it('is no storm if it is one burst', async () => {
+    expect(checkRun(await runAction('burst')).verdict).toBe('linearizable');
+  });
+});
+
+it('a run that reaches its step limit keeps its history', async () => {
+  const host = await agents().start('sim');
+  const calls = [0, 1e6].map((afterMs) => ({ afterMs, kind: 'call', path: 'pid', node: 0 }));
+  const outcome = await host.execute(scenarioWith(calls, { replicas: 2 }), { stepsMax: 1000 });
+  expect(outcome).toMatchObject({
+    isCutShort: true,
+    history: [{ type: 'invoke' }, { type: 'ok' }],
   });
 });
 

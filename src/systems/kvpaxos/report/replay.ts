@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { checkRun } from '../../../lab/run/check-run.ts';
 import { sessionMapping } from '../../../lab/run/guarantees.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
+import { MESSAGE_STORM } from '../../../lab/run/storm.ts';
 import { runRecord } from '../../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../../lab/run/system.ts';
 import type { RunReportOptions } from '../../../report/run-section.ts';
@@ -52,6 +53,8 @@ function statesOf(record: RunRecord, code: ProtocolRules | null): ReplicaStateSo
       'Stepping through states requires the system to be loaded. Generate the report from the scenario file with --system.';
     return { kind: 'none', why };
   }
+  if (record.judgement.anomaly === MESSAGE_STORM)
+    return { kind: 'none', why: 'A message storm has too many pending events to show its states.' };
   if (steps > WATCHED_STEPS_MAX) {
     const [limit, total] = [WATCHED_STEPS_MAX, steps].map((count) => count.toLocaleString('en'));
     const why = `This run has ${String(total)} steps, but states are shown only for runs of up to ${String(limit)} steps. Shrink the scenario first.`;

@@ -189,7 +189,7 @@ interface Difference {
 function findDifferences(code: ProtocolRules, scenario: Scenario): Difference[] {
   const differences: Difference[] = [];
   let [nth, next] = [0, 0];
-  for (const { entry, rules } of observeRun(scenario, code, CORRECT_CODE)) {
+  for (const { entry, rules } of observeRun(scenario, code, CORRECT_CODE, { omitsStates: true })) {
     nth++;
     const step = 'step' in entry ? entry.step : next;
     if ('step' in entry) next = step + 1;

@@ -124,12 +124,14 @@ const NO_DETAILS: StepDetails = { thrown: null, seen: [], clients: [], rules: []
 
 /**
  * Runs a scenario and yields each step with the resulting state. Each step also lists the rules
- * whose results differ from those of `reference` for the same arguments.
+ * whose results differ from those of `reference` for the same arguments. Capturing the states
+ * scans the event queue at every step; `omitsStates` avoids that cost.
  */
 export function* observeRun(
   scenario: Scenario,
   code: ProtocolRules,
   reference: ProtocolRules,
+  { omitsStates = false } = {},
 ): ObservedRun {
   /**
    * The rule calls whose results differed from `reference`, keyed by the index of the trace entry
@@ -167,8 +169,12 @@ export function* observeRun(
     // Capture every replica, because disk activity and faults can change a replica that did not
     // take a step.
     const states: ActorStates = {
-      seen: world.nodes.map((node) => observeReplica(world, actors, node, code, reference)),
-      clients: world.clients.map((client) => observeClient(world, actors, client)),
+      seen: omitsStates
+        ? []
+        : world.nodes.map((node) => observeReplica(world, actors, node, code, reference)),
+      clients: omitsStates
+        ? []
+        : world.clients.map((client) => observeClient(world, actors, client)),
     };
     if (entries.length === 0 && pendingStep !== null) pendingStep = withStates(pendingStep, states);
     for (const [index, entry] of entries.entries()) {

@@ -298,6 +298,7 @@ function onInvoke(world: World, event: WorldEvent & { kind: 'invoke' }): Schedul
   lane.sends = 0;
   lane.responses = 0;
   world.operationsInFlight++;
+  world.operationsInvoked++;
   if (isOverloaded(world, client)) markDisrupted(world, world.nowMs);
   if (world.phase === 'running') {
     const { process } = lane;
@@ -394,10 +395,11 @@ function nextEventAction(world: World): ScheduledAction | null {
   }
 }
 
-/** Ends the run if it has exhausted its step budget. */
+/** Ends the run if it has become a message storm or exhausted its step budget. */
 function enforceStepBudget(world: World): void {
   const { steps, nowMs } = world;
   if (steps > TRACED_STEPS_MAX) world.entries = null;
+  if (world.storm.violation !== null) world.phase = 'closing';
   const status = checkStepBudget(world.budget, steps, nowMs);
   if (status === 'goes-on' || world.phase === 'closing') return;
   world.phase = 'closing';

@@ -24,6 +24,7 @@ import type {
   RunOutcome,
   TraceEntry,
 } from '../../../../lab/run/outcome.ts';
+import { clusterAllowance, StormDetector } from '../../../../lab/run/storm.ts';
 import type { SentFrame } from '../type-extensions.ts';
 import { clientChecksFor } from '../model-override.ts';
 import { isFullStack, writeOrderOf } from '../full-stack.ts';
@@ -105,6 +106,7 @@ export interface World {
   frames: number;
   steps: number;
   readonly budget: StepBudget;
+  readonly storm: StormDetector;
   /** Whether the run was truncated because it exhausted its step budget. */
   isTruncated: boolean;
   /** Number of times a replica became leader. */
@@ -133,6 +135,7 @@ export interface World {
   /** The cluster's configured load limits. */
   readonly limits: Settings;
   operationsInFlight: number;
+  operationsInvoked: number;
   /** The state of the final liveness check, or null before the cluster has healed. */
   liveness: LivenessCheck | null;
   /** Number of workload operations that have not completed. */
@@ -252,6 +255,7 @@ export function newWorld(
     frames: 0,
     steps: 0,
     budget: newBudget(scenario, options.stepsMax ?? null),
+    storm: new StormDetector(clusterAllowance(clusterSize(scenario))),
     isTruncated: false,
     terms: 0,
     lastTermMs: 0,
@@ -266,6 +270,7 @@ export function newWorld(
     recoveryMs: recoveryMs(scenario),
     limits: limitsOf(scenario),
     operationsInFlight: 0,
+    operationsInvoked: 0,
     liveness: null,
     remainingOperations: scenario.clients.reduce(
       (sum, client) => sum + client.operations.length,
@@ -368,6 +373,7 @@ export function sendFrame(
   const frame = world.frames++;
   const from = sender.endpoint;
   const linkSeq = nextLinkSeq(sender, to);
+  world.storm.record(world.nowMs, world.operationsInvoked, message.kind, from.name, to.name);
   const deliveryPlan = planDelivery(world.network, world.nowMs, from, to, message);
   if (deliveryPlan.because !== 'sent')
     markDisrupted(world, deliveryPlan.arrivals.at(-1) ?? world.nowMs);
@@ -396,6 +402,7 @@ export function outcomeOf(world: World): RunOutcome {
   const context = { clocks, ...(world.wire === null ? {} : writeOrderOf(scenario)) };
   return {
     history: world.history,
+    ...(world.storm.violation && { complaint: world.storm.violation }),
     ...clientChecksFor(world.history, context),
     failures: world.failures,
     traceHash: world.trace === null ? null : hashHex(world.trace.hash),

@@ -1,7 +1,7 @@
 // Tests the simulator's step budget, which grows with virtual time and the number of operations.
 // Exceeding it gives an unknown verdict, or a livelock if virtual time has stopped advancing.
 
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { CORRECT_CODE } from '../../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import {
@@ -54,6 +54,22 @@ describe('the step budget', () => {
     const outcome = outcomeOf(world);
     expect(outcome.isCutShort).toBeUndefined();
     expect(checkRun(outcome)).toMatchObject({ verdict: 'violation', signature: 'liveness' });
+  });
+
+  it('replicas that send two messages for each one end the run early as a storm', () => {
+    const scenario = { ...LONG_IDLE_SCENARIO, replicas: 2, cluster: {} };
+    const { trace } = simulate(scenario, CORRECT_CODE, { trace: true, stepsMax: 20 });
+    const [send] = (trace ?? []).flatMap((entry) =>
+      entry.kind === 'replica' ? entry.effects.filter((effect) => effect.kind === 'send') : [],
+    );
+    assert(send !== undefined);
+    const world = newWorld(scenario, { hash: false, stepsMax: 20_000 });
+    for (let action = nextAction(world); action !== null; action = nextAction(world))
+      applyResult(world, action, { kind: 'replica', effects: [send, send], digest: null });
+    const outcome = outcomeOf(world);
+    expect([checkRun(outcome).signature, outcome.isCutShort]).toEqual(['message-storm', undefined]);
+    const { signature } = checkRun({ ...outcome, history: [...NON_LINEARIZABLE_HISTORY] });
+    expect(signature).toBe('value-never-written');
   });
 
   it('exceeding the budget is not reported as a livelock while virtual time advances', () => {
