@@ -15,11 +15,8 @@ type Records = Start['disk']['records'];
 interface AcceptorCommitments {
   life: number;
   promised: { readonly ballot: Ballot; readonly atMs: number } | null;
-  /**
-   * The ballot of the last heartbeat that the acceptor acknowledged, and the time of the
-   * acknowledgment.
-   */
-  heard: { readonly ballot: Ballot; readonly atMs: number } | null;
+  /** The ballot of the last heartbeat that the acceptor acknowledged. */
+  heard: Ballot | null;
   /** The ballot of the latest acceptance for each slot. */
   readonly accepted: Map<number, Ballot>;
 }
@@ -58,7 +55,7 @@ export function recordCommitments(commitments: Commitments, entry: ReplicaEntry)
   for (const effect of entry.effects) if (effect.kind === 'live') startGeneration(acceptor, effect);
   for (const message of sentPeerMessages(entry)) {
     if (message.kind === 'promise') raisePromise(acceptor, message.ballot, entry.atMs);
-    if (message.kind === 'heard') acceptor.heard = { ballot: message.ballot, atMs: entry.atMs };
+    if (message.kind === 'heard') acceptor.heard = message.ballot;
     if (message.kind !== 'accepted') continue;
     raisePromise(acceptor, message.ballot, entry.atMs);
     for (const slot of message.slots) acceptor.accepted.set(slot, message.ballot);
@@ -141,7 +138,7 @@ export function describeLostCommitments(
     ...(slots.length > 0 ? [`its acceptance of ${slotNames(slots)}`] : []),
   ];
   if (parts.length > 0) return joinWithAnd(parts);
-  const leaseBallot = acceptor.heard?.ballot;
+  const leaseBallot = acceptor.heard ?? undefined;
   // With lease reads enabled, acknowledging a heartbeat grants a lease.
   if (reads !== 'lease' || !isMissing(leaseBallot)) return null;
   return `ballot ${ballotName(leaseBallot)}, to which it granted a lease`;

@@ -4,7 +4,7 @@
 import type { Configuration } from '../../protocol/configuration.ts';
 import type { Ballot, Command, EffectOf, MessageOf, Report, ReplicaEntry } from './traces.ts';
 import { replicaName } from './names.ts';
-import { ballotName, isBelow, sentPeerMessages, sameCommand } from './traces.ts';
+import { ballotName, isBelow, sameCommand } from './traces.ts';
 
 /** Identifies an acceptor by its replica ID and generation (`life`). */
 export interface Acceptor {
@@ -79,8 +79,6 @@ export interface PaxosTracker {
   readonly configurationsByBallot: Map<string, Configuration>;
   /** The slot below which each replica has compacted its log. */
   readonly compactedBelow: Map<number, number>;
-  /** The start of every term, in order. */
-  readonly terms: EffectOf<'lead'>[];
   readonly leaders: Map<number, Ballot>;
   /** The number of times each acceptance was delivered. */
   readonly deliveryCounts: Map<string, number>;
@@ -99,7 +97,6 @@ export function newPaxosTracker(): PaxosTracker {
     receivedPromises: new Map(),
     configurationsByBallot: new Map(),
     compactedBelow: new Map(),
-    terms: [],
     leaders: new Map(),
     deliveryCounts: new Map(),
     highestBallot: null,
@@ -289,7 +286,6 @@ function recordEffect(
     case 'lead':
       tracker.configurationsByBallot.set(ballotName(effect.ballot), effect.configuration);
       tracker.leaders.set(replica, effect.ballot);
-      tracker.terms.push(effect);
       if (tracker.highestBallot === null || isBelow(tracker.highestBallot, effect.ballot)) {
         tracker.highestBallot = effect.ballot;
       }
@@ -340,63 +336,6 @@ export function trackStep(tracker: PaxosTracker, entry: ReplicaEntry): ChosenTwi
     first ??= conflict;
   }
   return first;
-}
-
-/**
- * Finds a term with an older configuration but a higher ballot than the given term, or returns
- * null. No such term may exist, because commands accepted by the older voters would outrank every
- * command chosen in the given term.
- */
-export function findOutrankingTerm(
-  { terms }: PaxosTracker,
-  { ballot, configuration }: EffectOf<'lead'>,
-): EffectOf<'lead'> | null {
-  const above = terms.filter((other) => {
-    return other.configuration.number < configuration.number && isBelow(ballot, other.ballot);
-  });
-  return above.at(-1) ?? null;
-}
-
-/**
- * Finds an earlier slot of the same ballot that is not chosen and that the acceptor has not
- * accepted. Returns null if there is no such gap.
- */
-function findGapBefore(
-  { proposals, chosen }: PaxosTracker,
-  { replica, life }: Acceptor,
-  { ballot, slot }: Proposal,
-): number | null {
-  for (let before = slot - 1; before >= 0 && !chosen.has(before); before--) {
-    const matching = proposals.get(before)?.find((proposal) => sameBallot(proposal.ballot, ballot));
-    if (matching === undefined) return null;
-    const hasAccepted = matching.acceptors.some(
-      (acceptor) => acceptor.replica === replica && acceptor.life === life,
-    );
-    if (!hasAccepted) return before;
-  }
-  return null;
-}
-
-/**
- * Describes the acceptances in a step that skip an earlier slot of the same ballot. The step must
- * already have been passed to `trackStep`.
- */
-export function describeAcceptancesBeyondGap(tracker: PaxosTracker, entry: ReplicaEntry): string[] {
-  const { replica } = entry;
-  return sentPeerMessages(entry).flatMap((message) => {
-    const slot = message.kind === 'accepted' ? message.slots[0] : undefined;
-    if (message.kind !== 'accepted' || slot === undefined) return [];
-    const { ballot, life } = message;
-    const own = tracker.proposals
-      .get(slot)
-      ?.find((proposal) => sameBallot(proposal.ballot, ballot));
-    const before = own === undefined ? null : findGapBefore(tracker, { replica, life }, own);
-    if (before === null) return [];
-    const gap = `without having accepted slot ${String(before)}, which is undecided`;
-    return [
-      `${replicaName(replica)} accepts slot ${String(slot)} of ballot ${ballotName(ballot)} ${gap}`,
-    ];
-  });
 }
 
 /**

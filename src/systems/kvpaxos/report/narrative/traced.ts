@@ -4,8 +4,8 @@
 import type { TraceEntry } from '../../../../lab/run/outcome.ts';
 import type { SentFrame } from '../../testing/type-extensions.ts';
 import type { RunRecord } from '../../../../lab/run/record.ts';
-import type { Responders } from './responses.ts';
-import { explainWrongResumeSlot, explainResponses } from './responses.ts';
+import type { Terms } from './reads.ts';
+import { describeReads } from './reads.ts';
 import { operationsByRequest } from './operations-by-request.ts';
 import { explainChosenTwice } from './chosen-twice.ts';
 import { describeConfiguration, describeDisk } from './cluster-descriptions.ts';
@@ -15,7 +15,7 @@ import type { FaultNarrator } from './faults.ts';
 import { newFaultNarrator, narrateFault } from './faults.ts';
 import { withHealing } from './healing.ts';
 import type { ChosenTwice, PaxosTracker } from './paxos-tracker.ts';
-import { describeAcceptancesBeyondGap, newPaxosTracker, trackStep } from './paxos-tracker.ts';
+import { describeStuckProposals, newPaxosTracker, trackStep } from './paxos-tracker.ts';
 import type { RunEvent, RunOperation } from '../../../../lab/narrative/events.ts';
 import { processName, replicaName, requestName } from './names.ts';
 import type { OverrideNarrator } from './overrides.ts';
@@ -26,18 +26,7 @@ import {
   narrateTimeoutOverride,
   describeUnusedOverrides,
 } from './overrides.ts';
-import {
-  describeLateTransfer,
-  describeLeaderAnomalies,
-  describeContinuedLeadership,
-} from './leadership.ts';
-import type { SessionNarrator } from './sessions.ts';
-import {
-  describeSnapshotContents,
-  newSessionNarrator,
-  explainStateDivergence,
-  narrateSessions,
-} from './sessions.ts';
+import { describeSessionRemovals, describeSnapshotContents } from './sessions.ts';
 import { narrateOperatorResponse } from './operator.ts';
 import type { Commitments } from './commitments.ts';
 import {
@@ -46,7 +35,6 @@ import {
   recordCommitments,
   describeLostCommitments,
 } from './commitments.ts';
-import { explainStall } from './stuck.ts';
 import type { EffectOf, ReplicaEntry } from './traces.ts';
 import { ballotName } from './traces.ts';
 
@@ -73,12 +61,13 @@ interface Narrator {
   readonly configurations: Set<number>;
   readonly tracker: PaxosTracker;
   readonly commitments: Commitments;
-  readonly sessions: SessionNarrator;
-  readonly responders: Responders;
-  /** The explanation for the latest suspicious response to each request. */
+  /** The removals of sessions that have already been described. */
+  readonly sessionRemovals: Set<string>;
+  readonly terms: Terms;
+  /** The grounds for the latest response of an outdated leader to each request. */
   readonly explanations: Map<string, string>;
-  /** The operations whose responses the narrative should explain. */
-  readonly suspects: ReadonlySet<RunOperation>;
+  /** The conflicting read that completed last, whose response the narrative explains. */
+  readonly suspect: RunOperation | undefined;
 }
 
 function addEvent(narrator: Narrator, atMs: number, text: string | null, isFailure = false): void {
@@ -131,12 +120,6 @@ function narrateStart(narrator: Narrator, entry: ReplicaEntry): void {
   const restartText = `${replicaName(replica)} restarts ${disk}`;
   if (lostCommitments === null) addEvent(narrator, atMs, restartText);
   else addClue(narrator, atMs, restartText);
-  const isEmpty = input.disk.records.length === 0;
-  const generation = entry.effects.find((effect) => effect.kind === 'live')?.life;
-  if (isEmpty && generation !== undefined && generation === narrator.generations.get(replica)) {
-    const text = `${replicaName(replica)} keeps voting in generation ${String(generation)}`;
-    addClue(narrator, atMs, `${text}, although it has lost its earlier votes`);
-  }
 }
 
 function narrateGeneration(
@@ -165,11 +148,7 @@ function narrateConfiguration(
   if (number === 0 || narrator.configurations.has(number)) return;
   narrator.configurations.add(number);
   const description = describeConfiguration(configuration);
-  addEvent(
-    narrator,
-    entry.atMs,
-    `configuration ${String(number)}: ${description}${describeContinuedLeadership(narrator.tracker, entry.replica)}`,
-  );
+  addEvent(narrator, entry.atMs, `configuration ${String(number)}: ${description}`);
 }
 
 function narrateWrite(narrator: Narrator, atMs: number, replica: number): void {
@@ -188,12 +167,13 @@ function narrateEffect(
   const name = replicaName(replica);
   const { leaders } = narrator.faults;
   switch (effect.kind) {
-    case 'lead': {
+    case 'lead':
       leaders.set(replica, effect.ballot.round);
-      const anomalies = describeLeaderAnomalies(narrator.tracker, replica, effect);
-      const text = `${name} becomes leader with ballot ${ballotName(effect.ballot)}${anomalies}`;
-      return anomalies === '' ? addEvent(narrator, atMs, text) : addClue(narrator, atMs, text);
-    }
+      return addEvent(
+        narrator,
+        atMs,
+        `${name} becomes leader with ballot ${ballotName(effect.ballot)}`,
+      );
     case 'follow':
       return leaders.delete(replica)
         ? addEvent(narrator, atMs, `${name} no longer leads`)
@@ -287,24 +267,10 @@ function narrateClient(narrator: Narrator, entry: ClientEntry): void {
     const sessionFlag = narrator.registered.has(session) ? {} : { hasNoSession: true as const };
     narrator.events.push({ kind: 'end', atMs, operation, by, ...sessionFlag });
     const explanation = narrator.explanations.get(name);
-    if (explanation !== undefined && narrator.suspects.has(operation))
+    if (explanation !== undefined && operation === narrator.suspect)
       addDetails(narrator, atMs, [explanation]);
     narrator.inFlight.delete(name);
   }
-}
-
-/** Returns detail lines that explain an invariant violation. */
-function explainInvariant(
-  narrator: Narrator,
-  id: string,
-  entry: ReplicaEntry,
-  conflict: ChosenTwice | null,
-): string[] {
-  if (id === 'chosen-once' && conflict !== null) {
-    return explainChosenTwice(narrator.tracker, conflict, narrator.byRequest, entry);
-  }
-  if (id === 'same-state') return explainStateDivergence(narrator.sessions, entry);
-  return id === 'applied-past-decided' ? explainWrongResumeSlot(narrator.responders, entry) : [];
 }
 
 function narrateFailures(
@@ -316,34 +282,22 @@ function narrateFailures(
   for (const failure of narrator.record.failures) {
     if (failure.kind !== 'invariant' || failure.step !== entry.step) continue;
     addEvent(narrator, entry.atMs, describeFailure(failure, conflict, brokenPromise), true);
-    addDetails(narrator, entry.atMs, explainInvariant(narrator, failure.id, entry, conflict));
+    if (failure.id !== 'chosen-once' || conflict === null) continue;
+    const { tracker, byRequest } = narrator;
+    addDetails(narrator, entry.atMs, explainChosenTwice(tracker, conflict, byRequest, entry));
   }
 }
 
 /** Narrates a replica step: first its effects, then any invariants it violated. */
 function narrateReplicaStep(narrator: Narrator, entry: ReplicaEntry): void {
-  const { tracker, commitments, responders, sessions, byRequest, explanations } = narrator;
+  const { tracker, commitments, terms, sessionRemovals, explanations } = narrator;
   const conflict = trackStep(tracker, entry);
   const brokenPromise = describeBrokenPromise(commitments, entry);
-  for (const [name, text] of explainResponses(
-    responders,
-    tracker,
-    entry,
-    byRequest,
-    sessions.facts,
-  ))
+  for (const [name, text] of describeReads(terms, entry, tracker.highestBallot))
     explanations.set(name, text);
   narrateReplica(narrator, entry);
-  const clues = [
-    ...describeLateTransfer(tracker, commitments, entry),
-    ...describeAcceptancesBeyondGap(tracker, entry),
-  ];
-  for (const text of clues) addClue(narrator, entry.atMs, text);
-  const reportedCount = sessions.reportedSessions.size;
-  for (const text of narrateSessions(sessions, entry)) {
-    if (sessions.reportedSessions.size > reportedCount) addClue(narrator, entry.atMs, text);
-    else addEvent(narrator, entry.atMs, text);
-  }
+  for (const text of describeSessionRemovals(sessionRemovals, entry))
+    addEvent(narrator, entry.atMs, text);
   recordCommitments(commitments, entry);
   narrateFailures(narrator, entry, conflict, brokenPromise);
 }
@@ -361,12 +315,10 @@ function narrateEntry(narrator: Narrator, entry: TraceEntry): void {
   }
 }
 
-/** Selects the conflicting operations to explain: all writes, and the read that completed last. */
-function selectSuspects(core: readonly RunOperation[]): ReadonlySet<RunOperation> {
+function lastReadOf(core: readonly RunOperation[]): RunOperation | undefined {
   const reads = core.filter(({ input }) => input.kind === 'get');
   const end = ({ completeIndex }: RunOperation): number => completeIndex ?? -1;
-  const [last] = reads.sort((left, right) => end(right) - end(left));
-  return new Set(core.filter((operation) => operation.input.kind !== 'get' || operation === last));
+  return reads.sort((left, right) => end(right) - end(left))[0];
 }
 
 /**
@@ -394,10 +346,10 @@ export function eventsFromTrace(
     configurations: new Set(),
     tracker: newPaxosTracker(),
     commitments: newCommitments(),
-    sessions: newSessionNarrator(trace, record.scenario.cluster?.settings),
-    responders: new Map(),
+    sessionRemovals: new Set(),
+    terms: new Map(),
     explanations: new Map(),
-    suspects: selectSuspects(core),
+    suspect: lastReadOf(core),
   };
   for (const entry of trace) narrateEntry(narrator, entry);
   for (const failure of record.failures) {
@@ -406,7 +358,7 @@ export function eventsFromTrace(
       // Split the failure message at the first colon or ", although", so that a long message takes
       // two lines.
       const [description = '', ...rest] = failure.detail.split(/(?::|,(?= although)) (.*)/s, 2);
-      const explanations = explainStall(trace, narrator.tracker, record.scenario.cluster?.settings);
+      const explanations = describeStuckProposals(narrator.tracker);
       addEvent(narrator, failure.atMs, description, true);
       addDetails(narrator, failure.atMs, [...rest, ...explanations]);
     } else addEvent(narrator, failure.atMs, describeFailure(failure, null, null), true);
