@@ -46,7 +46,7 @@ export interface ActorProcess {
   clients: string;
   frameWaitMs: number;
   tamper: Tamper | null;
-  /** The next sequence number of each link, keyed by sender and receiver. */
+  /** The next sequence number of each link, keyed by sender, incarnation and receiver. */
   readonly linkSeqs: Map<string, number>;
   /**
    * Queued actions, in order. The first action is waiting for its input message to arrive from
@@ -110,7 +110,7 @@ function send(
   message: Message,
   format: Format,
 ): void {
-  const link = `${from}>${to}`;
+  const link = `${from}/${String(fromIncarnation)}>${to}`;
   const linkSeq = self.linkSeqs.get(link) ?? 0;
   self.linkSeqs.set(link, linkSeq + 1);
   const header = { run: self.mailbox.run, from, fromIncarnation, to, linkSeq };
@@ -207,9 +207,9 @@ function performAndReport(
   action: ScheduledAction,
   inputHash: number | null,
 ): void {
+  // A replica that crashed without losing its process must not remember anything.
+  if (action.kind === 'replica' && action.input.kind === 'start') self.actors = newActors();
   const result = performAction(self.actors, self.plan, action);
-  // Report the result to the controller first, so that the report travels while this worker sends
-  // its messages to other workers.
   acknowledge(self, command, result, inputHash);
   sendAll(self, action, result);
 }

@@ -20,7 +20,7 @@ interface ResolvedOptions extends PoolOptions {
 export type LockstepOptions = Partial<ResolvedOptions>;
 
 const DEFAULT_OPTIONS: ResolvedOptions = {
-  window: 64,
+  window: 512,
   spares: 2,
   ackTimeoutMs: 10_000,
   startTimeoutMs: 20_000,

@@ -1,8 +1,8 @@
 // Runs one scenario on worker processes in lockstep with the simulator. The simulator's `World`
-// schedules the actions, and a second `World` applies the results that the workers report. The run
-// continues only while both agree, and its outcome comes from the second `World`.
+// schedules the actions, which both a worker and the simulator perform. The run has an outcome only
+// if they agree on every result.
 
-import { assert, unreachable } from '../../../../base/assert.ts';
+import { unreachable } from '../../../../base/assert.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import { HostError } from '../../../../lab/run/system.ts';
 import { ownerOf } from '../library-ids.ts';
@@ -19,6 +19,12 @@ import type { LinkRange, Tamper, WireAction } from './control.ts';
 import { actorOf, assertSameResult } from './divergence.ts';
 import type { WorkerResponse, ProcessPool } from './pool.ts';
 import type { Worker } from './worker.ts';
+
+/**
+ * A new process costs more than a whole run, so a search kills processes in only one of this many
+ * runs. In the others, a crashed replica restarts from its disk within the same process.
+ */
+const THOROUGH_EVERY_RUNS = 32;
 
 interface LockstepRun {
   readonly pool: ProcessPool;
@@ -46,10 +52,10 @@ interface LinkCount {
 }
 
 interface Execution extends LockstepRun {
-  /** The environment that is driven by the workers' results. */
-  readonly world: World;
-  /** The simulator's environment, which is ahead of `world` by the actions in `inFlight`. */
+  /** The simulator's environment, which is ahead of the workers by the actions in `inFlight`. */
   readonly simulated: World;
+  /** Whether a crash kills the replica's process, and its state is compared after every step. */
+  readonly isThorough: boolean;
   readonly actors: Actors;
   readonly plan: ActorPlan;
   readonly inFlight: InFlightAction[];
@@ -198,23 +204,6 @@ function checkFrame(pool: ProcessPool, action: ActorAction, { report }: WorkerRe
   throw pool.abortOnTimeout(`a frame for ${actorOf(action)} never arrived`);
 }
 
-/**
- * Builds an action's result from the effects that the worker reported, which are already known to
- * match the simulator's.
- */
-function resultOf(action: ActorAction, expected: ActionResult, effects: string): ActionResult {
-  if (expected.kind === 'replica') {
-    // The cast is safe because these effects equal the simulator's.
-    const workerEffects = JSON.parse(effects) as typeof expected.effects;
-    const digest = action.kind === 'replica' && action.checkpoint ? expected.digest : null;
-    return { kind: 'replica', effects: workerEffects, digest };
-  }
-  if (expected.kind === 'client') {
-    return { kind: 'client', effects: JSON.parse(effects) as typeof expected.effects };
-  }
-  return expected;
-}
-
 /** Removes the digest from a result unless the original action requested it. */
 function withoutExtraDigest(action: ActorAction, result: ActionResult): ActionResult {
   const keepsDigest = action.kind !== 'replica' || action.checkpoint || result.kind !== 'replica';
@@ -226,7 +215,7 @@ function withoutExtraDigest(action: ActorAction, result: ActionResult): ActionRe
  */
 function dispatch(execution: Execution, action: ActorAction): void {
   const { pool, run, simulated, actors, plan, inFlight } = execution;
-  const checkpointAction = withCheckpoint(action);
+  const checkpointAction = execution.isThorough ? withCheckpoint(action) : action;
   const host = hostOf(execution, actorOf(action));
   const wire = toWireAction(checkpointAction);
   const response = pool.request(host, (serial) => ({ kind: 'grant', run, serial, grant: wire }));
@@ -238,29 +227,20 @@ function dispatch(execution: Execution, action: ActorAction): void {
 }
 
 /**
- * Waits for the oldest action's acknowledgment, compares it with the simulator's result and applies
- * it.
+ * Waits for the oldest action's acknowledgment and compares it with the simulator's result.
  */
 async function confirm(execution: Execution, oldest: InFlightAction): Promise<void> {
-  const { world } = execution;
-  const { step, expected } = oldest;
+  const { action, step, expected } = oldest;
   const response = await oldest.response;
   const { report, effects } = response;
-  checkFrame(execution.pool, oldest.action, response);
+  checkFrame(execution.pool, action, response);
   if (report.kind !== 'ack')
     throw new HostError(
       'socket',
       `expected an ack report from the worker, but received ${report.kind}`,
     );
-  const action = nextAction(world);
-  assert(
-    action !== null && action.kind !== 'kill',
-    'the simulator and the lockstep run scheduled different actions',
-  );
   assertSameResult(action, step, expected, report, effects);
-  const result = resultOf(action, expected, effects);
-  countSent(execution, action, result);
-  applyResult(world, action, result);
+  if (execution.isThorough) countSent(execution, action, expected);
 }
 
 async function confirmAllBut(execution: Execution, count: number): Promise<void> {
@@ -275,20 +255,16 @@ async function performKill(
   execution: Execution,
   action: ScheduledAction & { kind: 'kill' },
 ): Promise<void> {
-  await confirmAllBut(execution, 0);
-  await kill(execution, action);
-  const { world, simulated, actors, plan } = execution;
-  const mirroredAction = nextAction(world);
-  assert(
-    mirroredAction?.kind === 'kill' && mirroredAction.replica === action.replica,
-    'the simulator and the lockstep run scheduled different actions',
-  );
-  applyResult(world, mirroredAction, { kind: 'killed' });
+  const { simulated, actors, plan, isThorough } = execution;
+  if (isThorough) {
+    await confirmAllBut(execution, 0);
+    await kill(execution, action);
+  }
   applyResult(simulated, action, performAction(actors, plan, action));
 }
 
 async function performAll(execution: Execution): Promise<void> {
-  const { simulated, world, window } = execution;
+  const { simulated, window } = execution;
   for (let action = nextAction(simulated); action !== null; action = nextAction(simulated)) {
     if (action.kind === 'kill') {
       await performKill(execution, action);
@@ -299,7 +275,6 @@ async function performAll(execution: Execution): Promise<void> {
     }
   }
   await confirmAllBut(execution, 0);
-  assert(nextAction(world) === null, 'the simulator finished before the lockstep run');
 }
 
 /**
@@ -319,8 +294,9 @@ export async function executeLockstep(
     throw new HostError('process-died', 'no worker process is available for the clients');
   const execution: Execution = {
     ...lockstep,
-    world: newWorld(scenario, { ...options, hash: true }, lockstep.code),
-    simulated: newWorld(scenario, {}, lockstep.code),
+    simulated: newWorld(scenario, { ...options, hash: true }, lockstep.code),
+    // Replays and confirmations request the trace hash, and searches do not.
+    isThorough: options.hash !== false || lockstep.run % THOROUGH_EVERY_RUNS === 1,
     actors: newActors(),
     plan,
     inFlight: [],
@@ -330,11 +306,5 @@ export async function executeLockstep(
   };
   for (const worker of workers) beginRun(execution, worker);
   await performAll(execution).finally(() => lockstep.pool.clearPendingRequests());
-  const outcome = outcomeOf(execution.world);
-  const { traceHash } = outcomeOf(execution.simulated);
-  assert(
-    outcome.traceHash === traceHash,
-    'the trace hash differs from the simulator although all steps matched',
-  );
-  return outcome;
+  return outcomeOf(execution.simulated);
 }

@@ -22,8 +22,8 @@ import { createBatcher, OutQueue } from './out-queue.ts';
 const TICK_MS = 100;
 
 /**
- * Makes V8 optimize only long-running code, because injected crashes kill most workers within a few
- * cases. The flag is set at run time: on the command line it would make Node recompile its built-in
+ * Makes V8 optimize only long-running code, because injected crashes limit the lifetime of
+ * workers. The flag is set at run time: on the command line it would make Node recompile its built-in
  * modules. Node 24 does not support the flag and prints an error.
  */
 const OPTIMIZE_LATE = '--interrupt-budget=2000000';
@@ -37,7 +37,9 @@ interface Peer {
 
 class LockstepProcess {
   readonly #control: Dealer;
-  readonly #sendReport: (lines: string) => void;
+  readonly #reportQueue: OutQueue<string>;
+  /** Reports wait here until all commands are done, because each message wakes the controller. */
+  readonly #reports: string[] = [];
   readonly #data = new Pull({ linger: 0, receiveHighWaterMark: 0 });
   readonly #peers = new Map<string, Peer>();
   readonly #actors: ActorProcess;
@@ -46,8 +48,7 @@ class LockstepProcess {
   constructor(id: string, controlEndpoint: string, code: ProtocolRules) {
     this.#control = new Dealer({ ...UNLIMITED, routingId: id, receiveHighWaterMark: 0 });
     this.#control.connect(controlEndpoint);
-    const reports = new OutQueue<string>(this.#control, () => process.exit(1));
-    this.#sendReport = createBatcher((lines) => reports.push(lines.join('\n')));
+    this.#reportQueue = new OutQueue<string>(this.#control, () => process.exit(1));
     this.#actors = newActorProcess(code, {
       post: (host, bytes) => this.#peers.get(host)?.post(bytes),
       report: (report, effects) => this.#report(report, effects),
@@ -55,7 +56,11 @@ class LockstepProcess {
   }
 
   #report(report: Report, effects: string): void {
-    this.#sendReport(`${JSON.stringify(report)}\n${effects}`);
+    this.#reports.push(JSON.stringify(report), effects);
+  }
+
+  #flushReports(): void {
+    if (this.#reports.length > 0) this.#reportQueue.push(this.#reports.splice(0).join('\n'));
   }
 
   async serve(): Promise<void> {
@@ -63,16 +68,22 @@ class LockstepProcess {
       await this.#data.bind('tcp://127.0.0.1:*');
     } catch (error) {
       this.#report({ kind: 'unfit', code: 'port', message: String(error) }, '');
-      return;
+      return this.#flushReports();
     }
-    setInterval(() => onTick(this.#actors, performance.now()), TICK_MS);
+    setInterval(() => {
+      onTick(this.#actors, performance.now());
+      // A frame that never arrives must not hold back the reports of earlier steps.
+      this.#flushReports();
+    }, TICK_MS);
     this.#report({ kind: 'hello', endpoint: this.#data.lastEndpoint ?? '' }, '');
+    this.#flushReports();
     await this.#readCommands();
   }
 
   async #readCommands(): Promise<void> {
     for await (const [text] of this.#control) {
       for (const command of JSON.parse(String(text)) as ControlCommand[]) this.#onCommand(command);
+      if (!isWaitingForFrames(this.#actors)) this.#flushReports();
     }
   }
 
@@ -88,6 +99,7 @@ class LockstepProcess {
       onFrames(this.#actors);
     }
     this.#isReading = false;
+    this.#flushReports();
   }
 
   #onCommand(command: ControlCommand): void {
