@@ -51,8 +51,8 @@ describe('linlab demo', () => {
     },
   );
 
-  it('passes unmodified kvpaxos over ZeroMQ, catches the mutant and explains its failure', async () => {
-    const { code, stdout } = await cli.run('demo', '--time', '2');
+  it('passes unmodified kvpaxos over ZeroMQ, catches the mutant and explains its failure, however few cases fit in the time', async () => {
+    const { code, stdout } = await cli.run('demo', '--time', '0.001');
     expect(stdout).toContain('✓ unmodified kvpaxos passed, and the mutant was caught');
     expect(stdout).toContain('Verdict: violation');
     expect(stdout).toContain('reports/demo/report.html');

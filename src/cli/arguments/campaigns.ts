@@ -41,12 +41,10 @@ function addDemo(program: Command, context: Context): void {
   program
     .command('demo')
     .description(
-      'run a one-minute demo: unmodified kvpaxos passes, and a copy with a deliberate bug fails',
+      'run a short demo: unmodified kvpaxos passes, and a copy with a deliberate bug fails',
     )
-    // With this seed, the demo finds its injected bug within a few dozen cases, and the
-    // explanation of the failure is short.
     .addOption(seedFlag().default(3))
-    .addOption(timeFlag().default(40))
+    .addOption(timeFlag())
     .addOption(hostFlag().default('zeromq'))
     .option('--out <dir>', 'output directory', 'reports/demo')
     .addOption(jsonFlag())

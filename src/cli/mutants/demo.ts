@@ -1,5 +1,6 @@
-// `linlab demo` runs two campaigns in about a minute. First, unmodified kvpaxos passes over real
-// sockets. Then linlab catches a mutant with one broken rule, shrinks the failure and explains it.
+// `linlab demo` has two parts. First, unmodified kvpaxos passes over real sockets. Then linlab finds
+// a mutant's bug in the simulator, shrinks the failure, confirms it over ZeroMQ and explains it.
+// Both parts are bounded by cases, so the result does not depend on the machine's speed.
 
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { HostName } from '../../lab/run/system.ts';
@@ -29,7 +30,7 @@ import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
 export interface DemoFlags {
   readonly seed: number;
-  readonly time: number;
+  readonly time?: number;
   readonly host: HostName;
   readonly out: string;
   readonly json?: true;
@@ -41,10 +42,18 @@ export interface DemoFlags {
  */
 const MUTANT_NAME = 'kvpaxos:local-reads';
 
-const MUTANT_SECONDS = 45;
+/** The search ends at its first finding, which usually takes a few dozen cases. */
+const MUTANT_CASES_MAX = 5000;
+
+/** Unmodified kvpaxos runs the next number of cases for as long as its pass lacks evidence. */
+const UNMODIFIED_CASES = [8, 32, 128];
+
 const REPLICAS = 3;
 
-type PhaseOptions = Pick<CampaignConfig, 'system' | 'out' | 'secondsMax' | 'findingsMax'>;
+type PhaseOptions = Pick<
+  CampaignConfig,
+  'system' | 'host' | 'out' | 'casesMax' | 'secondsMax' | 'findingsMax'
+>;
 
 async function runPhase(
   io: Io,
@@ -52,7 +61,7 @@ async function runPhase(
   flags: DemoFlags,
   phase: PhaseOptions,
 ): Promise<FinishedCampaign> {
-  const { seed, host } = flags;
+  const [{ seed }, { host }] = [flags, phase];
   const name = phase.system.name;
   const rerunCommand = (cases: number): string =>
     `${io.command} run --system ${name} --host ${host} --seed ${String(seed)} --cases ${String(Math.max(1, cases))}`;
@@ -60,7 +69,6 @@ async function runPhase(
   const execution = { shard: { index: 1, of: 1 }, ...singleWorker, resumed: null, corpus: null };
   const defaults = {
     ...execution,
-    casesMax: null,
     plateauCases: null,
     plateauChance: null,
     replicas: REPLICAS,
@@ -69,7 +77,7 @@ async function runPhase(
     statesMax: null,
     systemGiven: name,
   };
-  const options = { ...phase, ...defaults, seed, host, signal, rerunCommand };
+  const options = { ...phase, ...defaults, seed, signal, rerunCommand };
   return performCampaign(io, { ...options, json: flags.json === true });
 }
 
@@ -143,29 +151,45 @@ interface DemoResults {
   readonly interrupted: boolean;
 }
 
+async function testUnmodified(
+  io: Io,
+  signal: AbortSignal,
+  flags: DemoFlags,
+): Promise<FinishedCampaign> {
+  const { host, time = null } = flags;
+  const phase = { system: CORRECT_STORE, host, out: `${flags.out}/sound`, findingsMax: null };
+  const budgets = time === null ? [...UNMODIFIED_CASES] : [null, ...UNMODIFIED_CASES];
+  for (;;) {
+    const casesMax = budgets.shift() ?? null;
+    const secondsMax = casesMax === null ? time : null;
+    const length = casesMax === null ? `${String(time)} s of` : String(casesMax);
+    if (flags.json !== true)
+      printStderr(io, `1 of 2: unmodified kvpaxos on ${host}, ${length} generated cases`);
+    const campaign = await runPhase(io, signal, flags, { ...phase, casesMax, secondsMax });
+    const { cases, verdicts } = campaign.result;
+    const isTooShort = verdicts.linearizable === cases && !hasPassed(campaign);
+    if (!isTooShort || budgets.length === 0 || signal.aborted) return campaign;
+  }
+}
+
 async function runBothPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
   const signal = io.listenForInterrupt();
   const printsText = flags.json !== true;
   const mutant = mutantSystem();
-  const length = `${String(flags.time)} s of generated cases`;
-  if (printsText) printStderr(io, `1 of 2: unmodified kvpaxos on ${flags.host}, ${length}`);
-  const unmodified = await runPhase(io, signal, flags, {
-    system: CORRECT_STORE,
-    out: `${flags.out}/sound`,
-    secondsMax: flags.time,
-    findingsMax: null,
-  });
+  const unmodified = await testUnmodified(io, signal, flags);
   if (printsText) printPhase(io, hasPassed(unmodified), unmodified);
   if (signal.aborted) return { unmodified, mutated: null, interrupted: true };
   if (printsText)
     printStderr(
       io,
-      `\n2 of 2: the same cases on a mutant with one broken rule: ${mutant.description}`,
+      `\n2 of 2: simulated cases on a mutant with one broken rule: ${mutant.description}`,
     );
   const mutated = await runPhase(io, signal, flags, {
     system: mutant,
     out: flags.out,
-    secondsMax: MUTANT_SECONDS,
+    host: 'sim',
+    casesMax: MUTANT_CASES_MAX,
+    secondsMax: null,
     findingsMax: 1,
   });
   const caught = isCaught(mutated);
