@@ -10,8 +10,15 @@ export function describeMeasurements(
   const latencies = ['median', 'p95', 'p99', 'max']
     .filter((name) => `stableLatencyMs.${name}` in measurements)
     .map((name) => `${name} ${figure(`stableLatencyMs.${name}`)} ms`);
+  const cap =
+    'cappedAtMs' in measurements
+      ? `; limited to ${figure('cappedAtMs', 0.001)} s, which is less than --time-limit`
+      : '';
   return [
-    ['Full test', `${figure('operations')} operations, ${figure('okFraction', 100)} % succeeded`],
+    [
+      'Full test',
+      `${figure('operations')} operations, ${figure('okFraction', 100)} % succeeded${cap}`,
+    ],
     [
       'Messages per operation',
       `${figure('messagesPerOperation.servers')} between servers, ${figure('messagesPerOperation.all')} in all`,

@@ -3,6 +3,7 @@
 import type { RunArtifacts } from '../../lab/run/outcome.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { Cluster } from './cluster.ts';
+import type { MaelstromDefinition } from './definition.ts';
 import { formatJson, isObject } from './json.ts';
 import { readLog } from './node-log.ts';
 import type { RunHistory, Workload } from './workload.ts';
@@ -43,7 +44,11 @@ function formatHistory({ history, isFinalReader }: RunHistory, workload: Workloa
   return lines.map((line) => `${line}\n`).join('');
 }
 
-export function artifactsOf(run: RunHistory, workload: Workload, cluster: Cluster): RunArtifacts {
+export function artifactsOf(
+  run: RunHistory,
+  { workload, settings }: MaelstromDefinition,
+  cluster: Cluster,
+): RunArtifacts {
   const count = (wanted: string): number =>
     run.history.filter(({ type }) => type === wanted).length;
   const operations = count('invoke');
@@ -62,6 +67,7 @@ export function artifactsOf(run: RunHistory, workload: Workload, cluster: Cluste
   return {
     measurements: {
       operations,
+      ...(settings.isFullTestCapped === true ? { cappedAtMs: settings.fullTestMs } : {}),
       okFraction: perOperation(count('ok')),
       'messagesPerOperation.servers': perOperation(servers),
       'messagesPerOperation.all': perOperation(servers + clients),

@@ -226,7 +226,7 @@ export class Run {
       ...(messages === null ? {} : { messages }),
       ...(cluster.log.length === 0 ? {} : { log: cluster.log }),
       deviations: deviations === true ? cluster.network.deviations : null,
-      ...(isMeasured ? { artifacts: artifactsOf(this.#history, workload, cluster) } : {}),
+      ...(isMeasured ? { artifacts: artifactsOf(this.#history, this.#definition, cluster) } : {}),
     };
   }
 }

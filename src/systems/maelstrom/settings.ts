@@ -65,6 +65,8 @@ export interface Settings {
   readonly transactionStepsMax: number;
   readonly writesPerKeyMax: number;
   readonly fullTestMs: number;
+  /** Whether the full test is shorter than `--time-limit`, because of its own limits. */
+  readonly isFullTestCapped?: boolean;
   readonly fullTests: number;
 }
 
@@ -139,5 +141,9 @@ export function parseSettings(
     (1000 * OPERATIONS_MAX) / settings.rate,
     600_000,
   );
-  return { ...settings, fullTestMs: Math.round(fullTestMs) };
+  return {
+    ...settings,
+    fullTestMs: Math.round(fullTestMs),
+    isFullTestCapped: fullTestMs < settings.fullTestMs,
+  };
 }

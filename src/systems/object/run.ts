@@ -17,7 +17,7 @@ import { Clients } from './clients.ts';
 import type { ClientEvent } from '../shared/clients.ts';
 import type { AnyObject } from './definition.ts';
 import { LatencySchedule } from './latency.ts';
-import { Endless, runWithWatchdog } from './watchdog.ts';
+import { BUSY_LIMIT_NOTE, Endless, runWithWatchdog } from './watchdog.ts';
 import { ProgressCheck, StateObserver } from './observer.ts';
 import { Triggers } from '../shared/triggers.ts';
 import { countPlannedOperations } from '../../lab/scenario/size.ts';
@@ -160,7 +160,9 @@ function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): 
   } = execution;
   const { nowMs: atMs, trace, loose } = world;
   if (loopError !== null)
-    return [{ kind: 'liveness', atMs, detail: `the object ${loopError.message}` }];
+    return [
+      { kind: 'liveness', atMs, detail: `the object ${loopError.message}${BUSY_LIMIT_NOTE}` },
+    ];
   if (loose.length > 0) {
     const detail = `${messageOf(loose[0])} (uncaught)`;
     return [{ kind: 'crash', replica: 0, atMs, step: trace.length, detail }];

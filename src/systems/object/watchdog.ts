@@ -14,6 +14,8 @@ import { isMainThread, Worker } from 'node:worker_threads';
 const BUSY_MS_MAX = 2_000;
 /** A lower CPU time limit for functions that have already been stopped once. */
 const REPEAT_BUSY_MS_MAX = 300;
+/** A finding names the limits, because a long computation reaches them too. */
+export const BUSY_LIMIT_NOTE = `; linlab stops code that computes for ${String(BUSY_MS_MAX)} ms without yielding, or for ${String(REPEAT_BUSY_MS_MAX)} ms if it was stopped before`;
 const HEARTBEAT_INTERVAL_MS = 50;
 
 /**

@@ -10,6 +10,9 @@ interface OutputLine {
 
 const LINE_MAX = 500;
 
+/** Coverage patterns see more of a line than the log shows, even if it arrives in several parts. */
+const PARTIAL_LINE_MAX = 2 ** 16;
+
 /** The number of recent lines that are kept when the log is truncated. */
 const LINES_MAX = 5000;
 
@@ -32,7 +35,7 @@ export class OutputLog {
     const [last = '', ...completeLines] = ((this.#partialLines.get(stream) ?? '') + text)
       .split(/\r?\n/)
       .reverse();
-    this.#partialLines.set(stream, last.slice(0, LINE_MAX));
+    this.#partialLines.set(stream, last.slice(0, PARTIAL_LINE_MAX));
     const atMs = this.#now();
     for (const line of completeLines.reverse()) {
       const plain = stripVTControlCharacters(line).trimEnd();

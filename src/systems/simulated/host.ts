@@ -8,7 +8,7 @@ import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.t
 import type { RunningSystem } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { startWatchdog } from '../object/watchdog.ts';
+import { BUSY_LIMIT_NOTE, startWatchdog } from '../object/watchdog.ts';
 import { Cluster } from '../process/cluster.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
 import { nodeRolesOf } from '../process/roles.ts';
@@ -133,7 +133,7 @@ class SimulatedRun {
         replica: NO_REPLICA,
         atMs,
         step: 0,
-        detail: `${name} ${verb}${describeCallers(crash.stack)}`,
+        detail: `${name} ${verb}${describeCallers(crash.stack)}${cause === ENDLESS_LOOP ? BUSY_LIMIT_NOTE : ''}`,
       },
     ];
   }

@@ -66,10 +66,12 @@ it.each([
 });
 
 it('reports and replays the storm of nodes that forward every value again', async () => {
-  const { code, stdout, out } = await test('floods', '-w broadcast --cases 1 --no-shrink');
-  expect(stdout).toMatch(/message-storm[^]*`share` from n\d to n\d/);
+  const system = `maelstrom -w broadcast --bin ${NODES_DIRECTORY}/modes.cjs --node-count 3 -- floods`;
+  const flags = '--seed 1 --cases 1 --workers 1 --no-shrink --out storm'.split(' ');
+  const { code, stdout } = await cli.run('run', '--system', system, ...flags);
+  expect(stdout).toMatch(/message storm[^]*`share` from n\d to n\d/);
   expect(code).toBe(1);
-  const replay = await cli.run('replay', `${out}/findings/01-message-storm.json`, '--json');
+  const replay = await cli.run('replay', 'storm/findings/01-message-storm.json', '--json');
   expect(JSON.parse(replay.stdout)).toMatchObject({
     anomaly: 'message-storm',
     matchesExpected: true,
@@ -80,6 +82,14 @@ it('names a node that floods the network at a steady rate and shows its log', as
   const { code, stdout } = await test('floods', '-w broadcast --node-count 2 --cases 1');
   expect(stdout).toMatch(/n\d floods the network: .* `share` messages[^]*sharing again/);
   expect(code).toBe(2);
+});
+
+it('says when the full test is shorter than --time-limit', async () => {
+  const { stdout } = await test(
+    'reorders-fields',
+    '-w echo --node-count 1 --rate 0.05 --time-limit 700 --cases 1',
+  );
+  expect(stdout).toContain('limited to 600 s');
 });
 
 it('measures the full test on 12 nodes, and writes its history and logs', async () => {

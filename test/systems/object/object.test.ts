@@ -296,7 +296,7 @@ describe('infinite loops', () => {
           kind: 'liveness',
           atMs: 15,
           detail: expect.stringMatching(
-            /^the object loops forever in spin \(test\/systems\/object\/object\.test\.ts:\d+\)$/,
+            /^the object loops forever in spin \(test\/systems\/object\/object\.test\.ts:\d+\); .* 2000 ms/,
           ) as string,
         },
       ]);
