@@ -149,7 +149,7 @@ export async function runScenario(
   observer.start();
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
-  const lastResponseMs = clock.nowMs();
+  const virtualMs = clock.nowMs();
   faults.windDown();
   await injection;
   const failed =
@@ -167,10 +167,6 @@ export async function runScenario(
   const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster));
   const outcome = outcomeSoFar();
   const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
-  return {
-    ...outcome,
-    failures: [...outcome.failures, ...stall],
-    ...(undecided === null ? {} : { undecided }),
-    virtualMs: lastResponseMs,
-  };
+  const failures = [...outcome.failures, ...stall];
+  return { ...outcome, failures, virtualMs, ...(undecided === null ? {} : { undecided }) };
 }

@@ -12,7 +12,7 @@ import type { LinkEvent } from '../type-extensions.ts';
 import { ownerOf } from '../library-ids.ts';
 import { breakConnection, reportReplicaLinks } from './connections.ts';
 import { abstractState } from './abstract-state.ts';
-import { checkStepBudget, TRACED_STEPS_MAX } from './budget.ts';
+import { enforceStepBudget } from './enforce-budget.ts';
 import { checkHungCalls, isOverloaded } from './responsiveness.ts';
 import type { Client } from './client.ts';
 import { CLIENT_ENDPOINT_BASE, findFreeLane, nextOperation, timerKey } from './client.ts';
@@ -34,14 +34,7 @@ import type { Node } from './node.ts';
 import { clockOf, isDown } from './node.ts';
 import { foldAction } from './trace-hash.ts';
 import type { World } from './world.ts';
-import {
-  markDisrupted,
-  recordFailure,
-  fireTriggers,
-  nodeAt,
-  schedule,
-  scheduleNextOperation,
-} from './world.ts';
+import { markDisrupted, fireTriggers, nodeAt, schedule, scheduleNextOperation } from './world.ts';
 
 /** The interval, in steps, at which a replica's state digest is added to the trace hash. */
 const CHECKPOINT_STEPS = 512;
@@ -392,21 +385,6 @@ function nextEventAction(world: World): ScheduledAction | null {
     world.nowMs = item.atMs;
     const action = onEvent(world, item);
     if (action !== null || world.phase === 'closing') return action;
-  }
-}
-
-/** Ends the run if it has become a message storm or exhausted its step budget. */
-function enforceStepBudget(world: World): void {
-  const { steps, nowMs } = world;
-  if (steps > TRACED_STEPS_MAX) world.entries = null;
-  if (world.storm.violation !== null) world.phase = 'closing';
-  const status = checkStepBudget(world.budget, steps, nowMs);
-  if (status === 'goes-on' || world.phase === 'closing') return;
-  world.phase = 'closing';
-  if (status === 'spent') world.isTruncated = true;
-  else {
-    const detail = `the cluster is livelocked: it keeps taking steps without advancing virtual time (${String(steps)} steps)`;
-    recordFailure(world, { kind: 'liveness', atMs: nowMs, detail });
   }
 }
 

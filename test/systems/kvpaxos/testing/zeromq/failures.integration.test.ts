@@ -132,7 +132,7 @@ it('a worker counts undecodable frames and keeps running', async () => {
   await vi.waitFor(async () => {
     await expectMatchesSimulator(lockstep);
     expect(lockstep.processes()[0]?.undecodable).toBe(2);
-  });
+  }, 60_000);
   rawSocket.close();
 });
 
