@@ -189,7 +189,7 @@ describe('buildRunView', () => {
     ).toEqual([]);
   });
 
-  it('shows the leader, the last response, the waiting operations and the cause of a stall', () => {
+  it('shows the leader, the last response, the waiting operations and the start of a stall', () => {
     const url = new URL('../../scenarios/mutants/asks-the-same.json', import.meta.url);
     const scenario = parseScenario(readFileSync(url, 'utf8'), 'a.json');
     const view = failureView(buildRunView(simulateRecord(scenario, 'asks-the-same')));
@@ -198,11 +198,11 @@ describe('buildRunView', () => {
     expect(labels.slice(1)).toContain('put(p, "p") = no response');
     expect(view?.periods.map(({ kind }) => kind)).toContain('leads');
     expect(view?.events.filter(({ kind }) => kind === 'broken')).toMatchObject([
-      { lane: 'r0', label: 'the client kept retrying r0 and tried no other replica' },
+      { lane: 'r1', label: 'the wait begins' },
     ]);
   });
 
-  it('shows a slow operation with all of its attempts and the cause of the delay', () => {
+  it('shows a slow operation with all of its attempts and the start of the delay', () => {
     const url = new URL('../../scenarios/mutants/early-in-vain.json', import.meta.url);
     const scenario = parseScenario(readFileSync(url, 'utf8'), 'a.json');
     const run = simulateRecord(scenario, 'early-in-vain');
@@ -212,7 +212,7 @@ describe('buildRunView', () => {
     expect(view?.operations[0]?.label).toBe('put(x, "a") = took 342 ms');
     expect(view?.messages.filter(({ kind }) => kind === 'request')).toHaveLength(5);
     expect(view?.events.filter(({ kind }) => kind === 'broken')).toMatchObject([
-      { lane: 'r2', label: expect.stringContaining('out-of-order requests') },
+      { lane: 'r2', label: 'the wait begins' },
     ]);
   });
 

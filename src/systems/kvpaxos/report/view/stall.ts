@@ -58,11 +58,11 @@ export function withStallMarker(
   reasons: readonly string[],
   slow: OperationView | undefined,
 ): readonly EventView[] {
-  const [first] = reasons;
+  const [first = 'the wait begins'] = reasons;
   const [blockedOperation = slow] = findStall(view.operations).waiting;
-  if (first === undefined || blockedOperation === undefined) return events;
+  if (blockedOperation === undefined) return events;
   const id = Math.max(-1, ...events.map((event) => event.id)) + 1;
-  const [lane, sentence] = [findBlockingLane(first, view), reasons.join('. ')];
+  const [lane, sentence] = [findBlockingLane(first, view), reasons.join('. ') || first];
   return [
     ...events,
     { id, lane, kind: 'broken', atMs: blockedOperation.callMs, label: first, sentence },
