@@ -29,7 +29,7 @@ export interface ChangeFeed {
   next: number;
   /** One entry for each slot that wrote at least one key. */
   slots: FeedEntry[];
-  /** The total length of all keys and values, in UTF-16 code units. */
+  /** The total size of all keys and values, in UTF-16 code units. */
   units: number;
   /** When the feed has more entries, its older half is discarded. */
   readonly slotsMax: number;
@@ -41,10 +41,13 @@ export function newChangeFeed(slotsMax = 1 << 16): ChangeFeed {
 
 const unitsIn = (key: string, value: string | null): number => key.length + (value?.length ?? 0);
 
+/** The overhead of each key in an entry with several keys, which `slotsMax` does not limit. */
+const KEY_UNITS = 48;
+
 const unitsOf = (entry: FeedEntry): number =>
   'key' in entry
     ? unitsIn(entry.key, entry.value)
-    : entry.changed.reduce((sum, [key, value]) => sum + unitsIn(key, value), 0);
+    : entry.changed.reduce((sum, [key, value]) => sum + KEY_UNITS + unitsIn(key, value), 0);
 
 const expandEntry = (entry: FeedEntry): SlotChanges =>
   'key' in entry ? { slot: entry.slot, changed: [[entry.key, entry.value]] } : entry;
@@ -84,7 +87,8 @@ export function recordChanges(
   const entry = collectEntry(slot, store, written);
   changes.slots.push(entry);
   changes.units += unitsOf(entry);
-  if (changes.slots.length > changes.slotsMax || changes.units > unitsMax) dropOlderHalf(changes);
+  while (changes.slots.length > changes.slotsMax || changes.units > unitsMax)
+    dropOlderHalf(changes);
 }
 
 /**

@@ -8,6 +8,8 @@ interface Leaf {
   readonly values: string[];
   /** The expiry time of each key, or null if the key has no TTL. */
   readonly expiries: (number | null)[];
+  /** The index version in which each entry was written. */
+  readonly versions: number[];
 }
 
 /** A version of the index that never changes. */
@@ -17,9 +19,18 @@ export interface FrozenIndex {
   readonly leafEntriesMax: number;
 }
 
+/** Counts the memory that the index no longer needs but that frozen versions may keep alive. */
+export interface Retention {
+  /** Only data from the versions below this one is counted. */
+  belowVersion: number;
+  /** The total so far. It never decreases. */
+  bytes: number;
+}
+
 export interface OrderedIndex extends FrozenIndex {
   readonly leaves: Leaf[];
   version: number;
+  readonly retention: Retention;
 }
 
 /** Consecutive entries of a frozen index. */
@@ -42,7 +53,7 @@ export interface SliceOptions {
 }
 
 export function newOrderedIndex(leafEntriesMax: number): OrderedIndex {
-  return { leaves: [], leafEntriesMax, version: 0 };
+  return { leaves: [], leafEntriesMax, version: 0, retention: { belowVersion: 0, bytes: 0 } };
 }
 
 /** Returns the index of the last leaf that starts at or before `key`, or 0 if there is none. */
@@ -67,12 +78,34 @@ function findOffset(keys: readonly string[], key: string): number {
   return low;
 }
 
+/** The overheads of a leaf, of an entry in its columns, and of a key with its value. */
+const [LEAF_BYTES, ROW_BYTES, STRINGS_BYTES] = [256, 48, 48];
+
+/** Counts an entry that is about to be overwritten or removed. */
+function retire(
+  { retention }: OrderedIndex,
+  { keys, values, versions }: Leaf,
+  offset: number,
+): void {
+  if ((versions[offset] ?? 0) >= retention.belowVersion) return;
+  retention.bytes +=
+    STRINGS_BYTES + 2 * ((keys[offset]?.length ?? 0) + (values[offset]?.length ?? 0));
+}
+
 /** Returns a leaf that no frozen version shares. Creates the first leaf of an empty index. */
-function ownLeaf({ leaves, version }: OrderedIndex, leafIndex: number): Leaf {
+function ownLeaf({ leaves, version, retention }: OrderedIndex, leafIndex: number): Leaf {
   const leaf = leaves[leafIndex];
   if (leaf?.version === version) return leaf;
-  const { keys = [], values = [], expiries = [] } = leaf ?? {};
-  const copy = { version, keys: [...keys], values: [...values], expiries: [...expiries] };
+  const { keys = [], values = [], expiries = [], versions = [] } = leaf ?? {};
+  if (leaf !== undefined && leaf.version < retention.belowVersion)
+    retention.bytes += LEAF_BYTES + ROW_BYTES * keys.length;
+  const copy = {
+    version,
+    keys: [...keys],
+    values: [...values],
+    expiries: [...expiries],
+    versions: [...versions],
+  };
   leaves[leafIndex] = copy;
   return copy;
 }
@@ -84,9 +117,12 @@ export function putEntry(
   expiryMs: number | null,
 ): void {
   const leafIndex = findLeaf(index.leaves, key);
-  const { version, keys, values, expiries } = ownLeaf(index, leafIndex);
+  const leaf = ownLeaf(index, leafIndex);
+  const { version, keys, values, expiries, versions } = leaf;
   const offset = findOffset(keys, key);
   if (keys[offset] === key) {
+    retire(index, leaf, offset);
+    versions[offset] = version;
     values[offset] = value;
     expiries[offset] = expiryMs;
     return;
@@ -94,6 +130,7 @@ export function putEntry(
   keys.splice(offset, 0, key);
   values.splice(offset, 0, value);
   expiries.splice(offset, 0, expiryMs);
+  versions.splice(offset, 0, version);
   if (keys.length <= index.leafEntriesMax) return;
   const half = keys.length >> 1;
   index.leaves.splice(leafIndex + 1, 0, {
@@ -101,15 +138,18 @@ export function putEntry(
     keys: keys.splice(half),
     values: values.splice(half),
     expiries: expiries.splice(half),
+    versions: versions.splice(half),
   });
 }
 
 /** Removes a key, which must be in the index. */
 export function removeEntry(index: OrderedIndex, key: string): void {
   const leafIndex = findLeaf(index.leaves, key);
-  const { keys, values, expiries } = ownLeaf(index, leafIndex);
+  const leaf = ownLeaf(index, leafIndex);
+  const { keys, values, expiries, versions } = leaf;
   const offset = findOffset(keys, key);
-  for (const column of [keys, values, expiries]) column.splice(offset, 1);
+  retire(index, leaf, offset);
+  for (const column of [keys, values, expiries, versions]) column.splice(offset, 1);
   if (keys.length === 0) index.leaves.splice(leafIndex, 1);
 }
 

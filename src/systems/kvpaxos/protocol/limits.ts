@@ -50,14 +50,27 @@ export function scaleLimit(units: number, { batchUnits }: Pick<Settings, 'batchU
  */
 export const COMMAND_UNITS = 32;
 
-/** Returns the total length of an operation's keys and arguments. */
+/**
+ * Each key of a commit takes as much memory as a command, however short it is. The overhead is not
+ * counted for small commits, and is capped so that any command fits between `IN_FLIGHT_UNITS` and
+ * `HELD_UNITS`.
+ */
+const keyOverhead = (keys: number): number =>
+  keys <= 8 ? 0 : Math.min(keys * COMMAND_UNITS, 1.75 * BATCH_UNITS);
+
+/** Returns the total size of an operation's keys and arguments. */
 export function operationUnits(operation: KvOperation): number {
   const commit = asCommit(operation);
-  return commit === null ? operation.key.length + argumentUnits(operation) : commitUnits(commit);
+  if (commit === null) return operation.key.length + argumentUnits(operation);
+  return (
+    commitUnits(commit) +
+    keyOverhead(Object.keys(commit.if).length + Object.keys(commit.set).length)
+  );
 }
 
 /** Returns the size of a client message, including the fixed overhead. */
 export function clientMessageUnits(message: ClientMessage): number {
+  if (message.kind === 'read') return COMMAND_UNITS + message.key.length;
   return COMMAND_UNITS + (message.kind === 'request' ? operationUnits(message.operation) : 0);
 }
 

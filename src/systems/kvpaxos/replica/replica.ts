@@ -117,6 +117,8 @@ export interface Capacity {
    * units, and are at least as large as the store.
    */
   readonly logUnits: number;
+  /** The heap that open listings may retain. The other limits on clients are proportional to it. */
+  readonly clientBytes: number;
 }
 
 /** The result of comparing a follower's state with the leader's. */
@@ -268,6 +270,7 @@ export function newReplica(
     capacity: {
       quotaBytes: settings.quotaBytes ?? Infinity,
       logUnits: scaleLimit(LOG_UNITS, settings),
+      clientBytes: Infinity,
     },
     role: { kind: 'follower' },
     leader: null,

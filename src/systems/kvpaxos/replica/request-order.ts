@@ -7,6 +7,9 @@ import type { SessionId } from '../protocol/ids.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply } from './outbox.ts';
 import type { Replica, RequestMessage } from './replica.ts';
+import { CLIENT_SHARES, SMALL_REQUEST_UNITS } from '../protocol/client-memory.ts';
+import { clientMessageUnits } from '../protocol/limits.ts';
+import { UNIT_BYTES } from './quota.ts';
 
 /**
  * Returns the map key of a buffered request. The low 16 bits of the sequence number suffice,
@@ -25,19 +28,31 @@ function lastSequence({ sessions, proposedSequences }: Replica, session: Session
   return state === undefined ? null : Math.max(state.last, proposedSequences.get(session) ?? 0);
 }
 
+function hasRoomFor(
+  { outOfOrder, settings, capacity }: Replica,
+  key: number,
+  message: RequestMessage,
+): boolean {
+  if (outOfOrder.size >= settings.pendingMax && !outOfOrder.has(key)) return false;
+  let units = clientMessageUnits(message);
+  if (units <= SMALL_REQUEST_UNITS) return true;
+  for (const buffered of outOfOrder.values()) units += clientMessageUnits(buffered.message);
+  return units * UNIT_BYTES <= CLIENT_SHARES.earlyWrites * capacity.clientBytes;
+}
+
 /**
  * Buffers an out-of-order request, or responds `busy` if the buffer is full. Returns false if the
  * request should be processed now.
  */
 export function bufferIfOutOfOrder(step: Step, message: RequestMessage): boolean {
   const { replica, nowMs } = step;
-  const { outOfOrder, settings } = replica;
+  const { outOfOrder } = replica;
   const { client, request, session, sequence } = message;
   const last = lastSequence(replica, session);
   if (last === null || sequence <= last + 1) return false;
   if (replica.rules.holdsEarly?.(last, sequence) === false) return false;
   const key = sequenceKey(session, sequence);
-  if (outOfOrder.size >= settings.pendingMax && !outOfOrder.has(key)) {
+  if (!hasRoomFor(replica, key, message)) {
     recordCoverage(step, 'refused-busy');
     reply(step, { kind: 'busy', client, request });
     return true;

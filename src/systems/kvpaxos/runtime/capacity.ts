@@ -54,6 +54,7 @@ export function capacityFor(
   const logUnits = Math.min(heapShare / UNIT_BYTES, freeBytes / DISK_BYTES_PER_LOG_UNIT);
   return {
     quotaBytes: settings.quotaBytes ?? Math.floor(room),
+    clientBytes: Math.floor(heapShare / 2),
     logUnits: Math.min(
       scaleLimit(LOG_UNITS, settings),
       Math.max(LOG_UNITS_MIN, Math.floor(logUnits)),

@@ -13,18 +13,14 @@ import type { Counters } from './counters.ts';
 import { reportBadFrame } from './counters.ts';
 import type { Frame, FrameHeader } from './frame.ts';
 import { ANY_CLUSTER, decodeFrame, encodeFrame, NO_REPLICA } from './frame.ts';
-import { FrameQueue } from './frame-queue.ts';
+import type { Route } from './response-queue.ts';
+import { ResponseQueue, SEND_FRAMES_MAX } from './response-queue.ts';
 import type { Authenticator } from './authenticator.ts';
 import { decodeParts, encodePart, isClientMessage } from './frame-parts.ts';
 import { receiveAll } from './receive-loop.ts';
 import type { ClientRole } from './roles.ts';
 import { denialOf } from './roles.ts';
-import {
-  KEEPALIVE_OPTIONS,
-  isIpv6,
-  MESSAGE_BYTES_MAX,
-  RECEIVE_FRAMES_MAX,
-} from './socket-options.ts';
+import { KEEPALIVE_OPTIONS, isIpv6 } from './socket-options.ts';
 import type { Logger } from './logger.ts';
 
 export interface ClientSocketOptions {
@@ -36,43 +32,39 @@ export interface ClientSocketOptions {
   /** Receives the client messages of one frame, except those that the client's role forbids. */
   readonly onMessages: (messages: readonly ClientMessage[]) => void;
   /**
-   * Handles a query outside the Paxos protocol, such as `status`, and returns the response as JSON.
+   * Handles a query outside the Paxos protocol, such as `status`. `respond` takes a function that
+   * returns the response as JSON, and calls it only if there is room for the response.
    */
-  readonly onQuery: (query: string) => string | Promise<string>;
+  readonly onQuery: (query: string, respond: (render: () => string) => void) => void;
+  /** Returns the replica's `Capacity.clientBytes`. */
+  readonly clientBytes: () => number;
 }
 
-/**
- * Maximum number of client routes. Above this limit, the least recently active client is evicted.
- */
+/** The part of `clientBytes` per route. Beyond that, the least recently active client is evicted. */
+const BYTES_PER_ROUTE = 2048;
 const CLIENTS_MAX = 1 << 16;
 
-/** Maximum number of frames that ZeroMQ buffers for a slow client. Further frames are dropped. */
-const SEND_FRAMES_MAX = 1000;
+/**
+ * The limits on incoming frames. A client fills a frame to 1 MiB and adds one request, of which the
+ * largest is a `cas` with two values of 3 MiB. A sender of a larger frame is disconnected.
+ */
+const FRAME_BYTES_MAX = 8 << 20;
+const FRAME_PARTS_MAX = 1 << 16;
+/** Maximum number of unread frames per connection. Further frames stay queued at the client. */
+export const UNREAD_FRAMES_MAX = 16;
 
 /** Denials use the format that every client version can read. */
 const DENIAL_FORMAT: Format = 1;
 
-/**
- * The destination of an outgoing frame: the ZeroMQ routing ID of a client connection, and the frame
- * kind.
- */
-interface Route {
-  readonly name: string;
-  readonly connection: Buffer;
-  readonly kind: 'reply' | 'answer';
-  /** Whether the client supports CRC-32 checksums. */
-  readonly readsCrc: boolean;
-}
-
-function routeOf(connection: Buffer, kind: Route['kind'], readsCrc: boolean): Route {
-  return { name: kind + connection.toString('latin1'), connection, kind, readsCrc };
+function routeOf(connection: Buffer, readsCrc: boolean): Route {
+  return { name: connection.toString('latin1'), connection, readsCrc };
 }
 
 export class ClientSocket {
   readonly #options: ClientSocketOptions;
   readonly #router: Router;
   readonly #routes = new Map<ClientId, Route>();
-  readonly #queue: FrameQueue<Route>;
+  readonly #queue: ResponseQueue;
 
   constructor(options: ClientSocketOptions) {
     this.#options = options;
@@ -80,16 +72,20 @@ export class ClientSocket {
       ...KEEPALIVE_OPTIONS,
       ...options.authenticator?.socketOptions('client'),
       linger: 0,
-      // A ROUTER socket never blocks, so a zero timeout lets the library skip its writability check
-      // before each frame.
+      // A send to a full or closed connection fails at once, instead of dropping the frame.
+      mandatory: true,
       sendTimeout: 0,
       sendHighWaterMark: SEND_FRAMES_MAX,
-      receiveHighWaterMark: RECEIVE_FRAMES_MAX,
-      maxMessageSize: MESSAGE_BYTES_MAX,
+      receiveHighWaterMark: UNREAD_FRAMES_MAX,
+      maxMessageSize: FRAME_BYTES_MAX,
     });
-    this.#queue = new FrameQueue<Route>(async ({ connection, kind, readsCrc }, parts) => {
-      await this.#router.send([connection, encodeFrame(this.#header(kind), parts, readsCrc)]);
-      options.counters.framesOut++;
+    this.#queue = new ResponseQueue({
+      clientBytes: options.clientBytes,
+      encode: ({ readsCrc }, kind, parts) => {
+        options.counters.framesOut++;
+        return encodeFrame(this.#header(kind), parts, readsCrc);
+      },
+      send: ({ connection }, frame) => this.#router.send([connection, frame]),
     });
   }
 
@@ -130,7 +126,7 @@ export class ClientSocket {
     }
     let frame: Frame;
     try {
-      frame = decodeFrame(bytes);
+      frame = decodeFrame(bytes, FRAME_PARTS_MAX);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.#reportDropped(
@@ -152,13 +148,13 @@ export class ClientSocket {
 
   #onMessages(connection: Buffer, role: ClientRole, { parts, readsCrc }: Frame): void {
     const { counters, onMessages } = this.#options;
-    const route = routeOf(connection, 'reply', readsCrc);
+    const route = routeOf(connection, readsCrc);
     const messages: ClientMessage[] = [];
     const collect = (message: ClientMessage): void => {
       counters.messagesIn++;
       const denial = denialOf(role, message);
       if (denial !== null) {
-        this.#queue.push(route.name, route, encodePart(denial, DENIAL_FORMAT));
+        this.#queue.push(route, 'reply', () => encodePart(denial, DENIAL_FORMAT));
         this.#queue.flush();
         return;
       }
@@ -172,21 +168,20 @@ export class ClientSocket {
   }
 
   #onQuery(connection: Buffer, { parts, readsCrc }: Frame): void {
-    const route = routeOf(connection, 'answer', readsCrc);
-    for (const part of parts) {
-      const pendingResponse = Promise.resolve(this.#options.onQuery(Buffer.from(part).toString()));
-      void pendingResponse.then((response) => {
-        this.#queue.push(route.name, route, Buffer.from(response));
-        this.#queue.flush();
-      });
-    }
+    const route = routeOf(connection, readsCrc);
+    const respond = (render: () => string): void => {
+      this.#queue.push(route, 'answer', () => Buffer.from(render()));
+      this.#queue.flush();
+    };
+    for (const part of parts) this.#options.onQuery(Buffer.from(part).toString(), respond);
   }
 
   #updateRoute(client: ClientId, route: Route): void {
     if (this.#routes.get(client) === route) return;
     this.#routes.delete(client);
     this.#routes.set(client, route);
-    if (this.#routes.size <= CLIENTS_MAX) return;
+    if (this.#routes.size <= Math.min(CLIENTS_MAX, this.#options.clientBytes() / BYTES_PER_ROUTE))
+      return;
     for (const oldest of this.#routes.keys()) {
       this.#routes.delete(oldest);
       return;
@@ -199,7 +194,7 @@ export class ClientSocket {
   reply(message: ClientReply, format: Format): void {
     const route = this.#routes.get(message.client);
     if (route === undefined) return;
-    this.#queue.push(route.name, route, encodePart(message, clientFormat(format)));
+    this.#queue.push(route, 'reply', () => encodePart(message, clientFormat(format)));
   }
 
   /** Sends all queued replies, batched into one frame per connection. */

@@ -252,7 +252,7 @@ function readHeader(frame: Buffer): FrameHeader {
 /**
  * Validates a frame and splits it into its header and still-encoded messages. Throws `DecodeError`.
  */
-export function decodeFrame(bytes: Uint8Array): Frame {
+export function decodeFrame(bytes: Uint8Array, partsMax = Infinity): Frame {
   const { buffer, byteOffset } = bytes;
   const frame = Buffer.from(buffer, byteOffset, bytes.byteLength);
   const header = readHeader(frame);
@@ -260,6 +260,7 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   for (let offset = HEADER_BYTES; offset < frame.length;) {
     const end = offset + 4 <= frame.length ? offset + 4 + frame.readUInt32LE(offset) : Infinity;
     if (end > frame.length) throw new DecodeError('truncated message in frame', offset);
+    if (parts.length === partsMax) throw new DecodeError('too many messages in frame', offset);
     parts.push(new Uint8Array(buffer, byteOffset + offset + 4, end - offset - 4));
     offset = end;
   }

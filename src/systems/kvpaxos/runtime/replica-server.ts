@@ -140,7 +140,8 @@ export class ReplicaServer {
     this.#clients = new ClientSocket({
       ...shared,
       onMessages: (messages) => this.#run(() => this.#service.onClientMessages(messages)),
-      onQuery: (question) => this.#onQuery(question),
+      onQuery: (question, send) => this.#onQuery(question, send),
+      clientBytes: () => this.#replica.capacity.clientBytes,
     });
     this.ended = new Promise((resolve) => (this.#resolveEnded = resolve));
   }
@@ -280,13 +281,12 @@ export class ReplicaServer {
     return statusOf(this.#statusContext());
   }
 
-  #onQuery(question: string): string | Promise<string> {
-    if (!isServiceQuery(question)) return handleStatusQuery(question, this.#statusContext());
-    return new Promise((resolve) => {
-      const respond = (answer: unknown): void => resolve(JSON.stringify({ question, answer }));
-      if (this.#hasStarted) this.#run(() => this.#service.onQuery(question, respond));
-      else respond(null);
-    });
+  #onQuery(question: string, send: (render: () => string) => void): void {
+    if (!isServiceQuery(question))
+      return send(() => handleStatusQuery(question, this.#statusContext()));
+    const respond = (answer: unknown): void => send(() => JSON.stringify({ question, answer }));
+    if (this.#hasStarted) this.#run(() => this.#service.onQuery(question, respond));
+    else respond(null);
   }
 
   #handleInput(input: Input): void {

@@ -5,19 +5,21 @@
 import { IN_FLIGHT_UNITS, clientMessageUnits, scaleLimit } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import type { Replica } from '../replica/replica.ts';
+import { CLIENT_SHARES } from '../protocol/client-memory.ts';
+import { UNIT_BYTES } from '../replica/quota.ts';
 
-/**
- * Queued requests may take this share of the size of the log, to bound memory use. Above this limit,
- * clients are asked to retry.
- */
-const WAITING_SHARE = 1 / 4;
+/** The overhead of a queued request. */
+const REQUEST_BYTES = 384;
+
+const bytesOf = (message: ClientMessage | undefined): number =>
+  message === undefined ? 0 : REQUEST_BYTES + UNIT_BYTES * clientMessageUnits(message);
 
 export class AdmissionQueue {
   readonly #replica: Replica;
   readonly #deliver: (message: ClientMessage) => void;
   /** Queued requests in arrival order, keyed by client ID and request ID. */
   readonly #waiting = new Map<string, ClientMessage>();
-  #waitingUnits = 0;
+  #waitingBytes = 0;
   #isAdmitting = false;
 
   constructor(replica: Replica, deliver: (message: ClientMessage) => void) {
@@ -56,20 +58,23 @@ export class AdmissionQueue {
     return this.#waiting.size === 0 && outOfOrder.size === 0 && units < this.#inFlightUnitsMax;
   }
 
-  /** Delivers a request to the replica immediately, or queues it until there is capacity. */
+  /**
+   * Delivers a request to the replica immediately, or queues it until there is capacity. If the queue
+   * is full, the replica receives the request and asks the client to retry.
+   */
   offer(message: ClientMessage): void {
     const mustWait = this.#waiting.size > 0 || this.#isFull();
     if (
       !mustWait ||
       !this.#needsProposal(message) ||
-      this.#waitingUnits >= WAITING_SHARE * this.#replica.capacity.logUnits
+      this.#waitingBytes >= CLIENT_SHARES.queuedRequests * this.#replica.capacity.clientBytes
     ) {
       this.#deliver(message);
       return;
     }
     const key = `${String(message.client)}/${String(message.request)}`;
     // A retried request keeps its position in the queue.
-    if (!this.#waiting.has(key)) this.#waitingUnits += clientMessageUnits(message);
+    this.#waitingBytes += bytesOf(message) - bytesOf(this.#waiting.get(key));
     this.#waiting.set(key, message);
   }
 
@@ -83,7 +88,7 @@ export class AdmissionQueue {
     for (const [key, message] of this.#waiting) {
       if (this.#isFull()) break;
       this.#waiting.delete(key);
-      this.#waitingUnits -= clientMessageUnits(message);
+      this.#waitingBytes -= bytesOf(message);
       this.#deliver(message);
     }
     this.#isAdmitting = false;

@@ -9,7 +9,11 @@ const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
 const isCount = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0;
 
+/** Leaves room for three bounds of the greatest key length, with every character escaped. */
+const QUERY_UNITS_MAX = 20 << 16;
+
 function parseJson(text: string): Fields {
+  if (text.length > QUERY_UNITS_MAX) return {};
   try {
     return fieldsOf(JSON.parse(text));
   } catch {
@@ -19,9 +23,13 @@ function parseJson(text: string): Fields {
 
 function pageRequestOf({ range, withValues }: Fields): PageRequest | null {
   if (typeof range !== 'object' || range === null) return null;
-  const { prefix = '', from = '', to = '' } = fieldsOf(range);
-  const isValid = [prefix, from, to].every((bound) => typeof bound === 'string');
-  return isValid ? { range, withValues: withValues === true } : null;
+  const { prefix = '', from = '', to } = fieldsOf(range);
+  if (typeof prefix !== 'string' || typeof from !== 'string') return null;
+  if (to !== undefined && typeof to !== 'string') return null;
+  return {
+    range: { prefix, from, ...(to === undefined ? {} : { to }) },
+    withValues: withValues === true,
+  };
 }
 
 /** Returns null if the JSON payload is malformed. */

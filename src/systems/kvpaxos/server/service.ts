@@ -18,6 +18,9 @@ import { CatchUpPipeline } from './catch-up-pipeline.ts';
 import { parseChangesQuery, parseViewQuery } from './parse-query.ts';
 import { ViewServer } from './views.ts';
 import { WatchServer } from './watch-server.ts';
+import { isLongRead, rejectionOf } from './large-requests.ts';
+import { CLIENT_SHARES } from '../protocol/client-memory.ts';
+import { UNIT_BYTES } from '../replica/quota.ts';
 
 export interface ServiceHost {
   /** Returns the replica's local time in milliseconds. It must not go backward. */
@@ -26,8 +29,12 @@ export interface ServiceHost {
   perform(effect: Effect): void;
 }
 
-const isForLeader = (message: ClientMessage): message is Request =>
-  message.kind === 'request' || (message.kind === 'read' && message.mode === 'leader');
+const isBatchable = (message: ClientMessage): message is Request =>
+  message.kind === 'request' ||
+  (message.kind === 'read' && message.mode === 'leader' && !isLongRead(message));
+
+/** The overhead of a query that waits for its answer. */
+const QUERY_BYTES = 1024;
 
 export const isServiceQuery = (question: string): boolean => /^(view|changes) /.test(question);
 
@@ -43,6 +50,7 @@ export class ReplicaService {
   readonly #views: ViewServer;
   readonly #watches: WatchServer;
   #lastReadMs = Infinity;
+  #waitingQueryBytes = 0;
 
   /**
    * `replica` must not have started yet. The service numbers its views and reads from `idBase`,
@@ -82,7 +90,8 @@ export class ReplicaService {
     const messages = received.filter(({ client }) => client <= CLIENT_ID_MAX);
     if (
       messages.length > 1 &&
-      messages.every(isForLeader) &&
+      messages.every(isBatchable) &&
+      messages.every((message) => rejectionOf(this.#replica, message) === null) &&
       this.#admission.hasRoomFor(messages)
     ) {
       const nowMs = this.#readClock();
@@ -92,6 +101,8 @@ export class ReplicaService {
 
   #onClientMessage(message: ClientMessage): void {
     const { client, request } = message;
+    const rejection = rejectionOf(this.#replica, message);
+    if (rejection !== null) return this.#host.perform({ kind: 'reply', message: rejection });
     const isStaleRead = message.kind === 'read' && message.mode === 'stale';
     if (!isStaleRead || this.#replica.configuration !== null) return this.#admission.offer(message);
     // The replica has no data yet, so it cannot even report that the key is absent.
@@ -100,20 +111,27 @@ export class ReplicaService {
   }
 
   /**
-   * Handles a `view` or `changes` query, and calls `respond` now or later. The answer to a
-   * malformed query is null.
+   * Handles a `view` or `changes` query, and calls `onAnswer` once, now or later. The answer is null
+   * if the query is malformed, or if it may have to wait and too many queries are waiting.
    */
-  onQuery(question: string, respond: (answer: unknown) => void): void {
+  onQuery(question: string, onAnswer: (answer: unknown) => void): void {
     const nowMs = this.#readClock();
-    if (question.startsWith('view ')) {
-      const query = parseViewQuery(question.slice('view '.length));
-      if (query === null) respond(null);
-      else this.#views.onQuery(query, nowMs, respond);
-    } else {
-      const query = parseChangesQuery(question.slice('changes '.length));
-      if (query === null) respond(null);
-      else this.#watches.onQuery(query, nowMs, respond);
-    }
+    const json = question.slice(question.indexOf(' ') + 1);
+    const query = question.startsWith('view ') ? parseViewQuery(json) : parseChangesQuery(json);
+    if (query === null) return onAnswer(null);
+    // Polls wait much longer than listings, so they must leave some room.
+    const share = CLIENT_SHARES.queries * ('prefix' in query ? 7 / 8 : 1);
+    const isFull = this.#waitingQueryBytes >= share * this.#replica.capacity.clientBytes;
+    if (isFull && ('prefix' in query || 'open' in query)) return onAnswer(null);
+    // Both the text and the parsed query stay in memory.
+    const bytes = QUERY_BYTES + 2 * UNIT_BYTES * question.length;
+    this.#waitingQueryBytes += bytes;
+    const respond = (answer: unknown): void => {
+      this.#waitingQueryBytes -= bytes;
+      onAnswer(answer);
+    };
+    if ('prefix' in query) this.#watches.onQuery(query, nowMs, respond);
+    else this.#views.onQuery(query, nowMs, respond);
   }
 
   /** Starts one heartbeat round for all queued reads. Call it when no more input is waiting. */

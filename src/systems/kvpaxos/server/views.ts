@@ -4,8 +4,7 @@
 // Consensus (2014), section 6.4). It therefore includes every write acknowledged before it was
 // requested. Views need no support from the Paxos protocol.
 
-import type { FrozenIndex } from '../kv/ordered-index.ts';
-import { endPosition, freezeIndex } from '../kv/ordered-index.ts';
+import { endPosition } from '../kv/ordered-index.ts';
 import { VIEW_CLIENT } from '../protocol/ids.ts';
 import type { ClientMessage, ClientReply } from '../protocol/message.ts';
 import type {
@@ -16,6 +15,7 @@ import type {
   ViewUnavailable,
 } from '../protocol/queries.ts';
 import type { Replica } from '../replica/replica.ts';
+import { OpenViews } from './open-views.ts';
 import { readViewPage } from './pages.ts';
 import { withoutSettings } from '../protocol/configuration.ts';
 
@@ -26,13 +26,6 @@ interface PendingOpen {
   readonly respond: Respond;
   readonly sinceMs: number;
 }
-
-/**
- * An open view keeps overwritten values in memory. A view is therefore closed after this time
- * without use, and the least recently used view is closed when there are too many.
- */
-const UNUSED_MS_MAX = 60_000;
-const VIEWS_MAX = 1024;
 
 /** The replica may abandon a read without replying, so it times out after this many elections. */
 const READ_TIMEOUTS = 4;
@@ -47,8 +40,7 @@ export class ViewServer {
   readonly #send: (message: ClientMessage) => void;
   /** The requests that wait for their linearizable read, oldest first. */
   readonly #pendingOpens = new Map<number, PendingOpen>();
-  /** The open views, least recently used first. */
-  readonly #views = new Map<number, { readonly index: FrozenIndex; readonly usedMs: number }>();
+  readonly #views: OpenViews;
   /** Views are not numbered from 0, or a reader could continue in another view after a restart. */
   #lastId: number;
 
@@ -58,13 +50,14 @@ export class ViewServer {
    */
   constructor(replica: Replica, idBase: number, send: (message: ClientMessage) => void) {
     this.#replica = replica;
+    this.#views = new OpenViews(replica);
     this.#lastId = idBase;
     this.#send = send;
   }
 
   onQuery(query: ViewQuery, nowMs: number, respond: Respond): void {
     if ('close' in query) {
-      this.#views.delete(query.close);
+      this.#views.close(query.close);
       respond(null);
     } else if ('view' in query) respond(this.#readPage(query, nowMs));
     else if (query.open === 'stale') respond(this.#open(query.first, nowMs));
@@ -82,18 +75,15 @@ export class ViewServer {
     pending?.respond(kind === 'reply' ? this.#open(pending.first, nowMs) : NO_LEADER);
   }
 
-  /** Times out pending requests and closes unused views. */
+  /** Times out pending requests and closes the views that exceed a limit. */
   expire(nowMs: number): void {
-    if (this.#pendingOpens.size + this.#views.size === 0) return;
-    const { electionMs, retainedEntries = VIEWS_MAX } = this.#replica.settings;
+    this.#views.enforceLimits(nowMs);
+    if (this.#pendingOpens.size === 0) return;
+    const { electionMs } = this.#replica.settings;
     for (const [request, { respond, sinceMs }] of this.#pendingOpens) {
       if (nowMs - sinceMs < READ_TIMEOUTS * electionMs) break;
       this.#pendingOpens.delete(request);
       respond(NO_LEADER);
-    }
-    for (const [view, { usedMs }] of this.#views) {
-      if (this.#views.size <= retainedEntries && nowMs - usedMs < UNUSED_MS_MAX) break;
-      this.#views.delete(view);
     }
   }
 
@@ -103,8 +93,7 @@ export class ViewServer {
     const view = ++this.#lastId;
     const page = first === undefined ? null : readViewPage(store.index, 0, first, settings);
     // A listing that fits in one page needs no view.
-    if (page?.next !== null)
-      this.#views.set(view, { index: freezeIndex(store.index), usedMs: nowMs });
+    if (page?.next !== null) this.#views.open(view, nowMs);
     return {
       view,
       parts: endPosition(store.index),
@@ -121,13 +110,12 @@ export class ViewServer {
     query: Extract<ViewQuery, { readonly view: number }>,
     nowMs: number,
   ): ViewPage | ViewUnavailable {
-    const index = this.#views.get(query.view)?.index;
+    const index = this.#views.use(query.view, nowMs);
     if (index === undefined) {
-      const problem = 'the replica restarted, or closed the view because it was not read in time';
+      const problem =
+        'the replica restarted, or closed the view because it was not read in time or kept too much overwritten data in memory';
       return { problem, isPassing: false };
     }
-    this.#views.delete(query.view);
-    this.#views.set(query.view, { index, usedMs: nowMs });
     return readViewPage(index, query.part, query, this.#replica.settings);
   }
 }

@@ -16,7 +16,8 @@ it.each(['tcp://127.0.0.1:*', 'tcp://[::1]:*'])(
       counters: newCounters(),
       tell: () => undefined,
       onMessages: () => undefined,
-      onQuery: (question) => JSON.stringify({ question, answer: 'here' }),
+      onQuery: (question, respond) => respond(() => JSON.stringify({ question, answer: 'here' })),
+      clientBytes: () => Infinity,
     });
     const endpoint = await replica.listen();
     void replica.receive();

@@ -3,7 +3,10 @@
 
 import { expect, it } from 'vitest';
 import { Connection } from '../../../../src/systems/kvpaxos/runtime/client/connection.ts';
-import { ClientSocket } from '../../../../src/systems/kvpaxos/runtime/client-socket.ts';
+import {
+  ClientSocket,
+  UNREAD_FRAMES_MAX,
+} from '../../../../src/systems/kvpaxos/runtime/client-socket.ts';
 import { newCounters } from '../../../../src/systems/kvpaxos/runtime/counters.ts';
 import { PeerSockets } from '../../../../src/systems/kvpaxos/runtime/peer-sockets.ts';
 import { RECEIVE_FRAMES_MAX } from '../../../../src/systems/kvpaxos/runtime/socket-options.ts';
@@ -62,7 +65,9 @@ it('a replica with a backlog of unread client frames survives a connection reset
     ...commonSocketOptions,
     config: createConfig(0),
     onMessages: () => undefined,
-    onQuery: (question) => JSON.stringify({ question, answer: ++queryCount }),
+    onQuery: (question, respond) =>
+      respond(() => JSON.stringify({ question, answer: ++queryCount })),
+    clientBytes: () => Infinity,
   });
   const { endpoint, reset, connections } = await startRelay(await replica.listen());
   const linkStates: boolean[] = [];
@@ -85,5 +90,5 @@ it('a replica with a backlog of unread client frames survives a connection reset
   expect(linkStates.slice(0, 3)).toEqual([true, false, true]);
   void replica.receive();
   expect(await client.query('hello', 20_000)).not.toBeNull();
-  await waitUntil('the replica has read the backlog', () => queryCount >= RECEIVE_FRAMES_MAX);
+  await waitUntil('the replica has read the backlog', () => queryCount >= UNREAD_FRAMES_MAX);
 });

@@ -19,10 +19,11 @@ async function connectThroughRelay(beforeResponse?: (question: string) => Promis
     ...commonSocketOptions,
     config: createConfig(0),
     onMessages: () => undefined,
-    onQuery: async (question) => {
-      await beforeResponse?.(question);
-      return JSON.stringify({ question, answer: 'here' });
-    },
+    onQuery: (question, respond) =>
+      void Promise.resolve(beforeResponse?.(question)).then(() =>
+        respond(() => JSON.stringify({ question, answer: 'here' })),
+      ),
+    clientBytes: () => Infinity,
   });
   const relay = await startRelay(await replica.listen());
   const client = new Connection({

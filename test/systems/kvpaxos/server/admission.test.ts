@@ -87,6 +87,7 @@ it('the admission queue releases all requests when the replica loses leadership'
 it('requests beyond the memory limit of the admission queue go directly to the replica', () => {
   const { replica, admission, admittedClients } = createLeader();
   replica.acceptor.openUnits = IN_FLIGHT_UNITS;
+  replica.capacity = { ...replica.capacity, clientBytes: 256 << 20 };
   const largePut = put(1);
   for (let client = 1; client <= 70; client++) {
     admission.offer({ ...largePut, client: clientId(client) });

@@ -6,6 +6,7 @@ import { firstConfiguration } from '../../../../src/systems/kvpaxos/protocol/con
 import {
   clientId,
   replicaId,
+  sessionAt,
   slotAt,
   VIEW_CLIENT,
 } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
@@ -17,6 +18,10 @@ import {
 import type { Effect } from '../../../../src/systems/kvpaxos/replica/io.ts';
 import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import { ReplicaService } from '../../../../src/systems/kvpaxos/server/service.ts';
+import { applyOperation, newKvStore } from '../../../../src/systems/kvpaxos/kv/apply.ts';
+import { asOperation } from '../../../../src/systems/kvpaxos/kv/commit.ts';
+import { beginSession } from '../../../../src/systems/kvpaxos/kv/sessions.ts';
+import { OpenViews } from '../../../../src/systems/kvpaxos/server/open-views.ts';
 
 const [SELF, PEER] = [replicaId(0), replicaId(1)];
 const { electionMs, heartbeatMs } = DEFAULT_SETTINGS;
@@ -24,6 +29,7 @@ const { electionMs, heartbeatMs } = DEFAULT_SETTINGS;
 /** Elects replica 0 of two voters. The other voter then stays silent. */
 function electedLeader() {
   const replica = newReplica(SELF, [SELF, PEER], CORRECT_RULES);
+  replica.capacity = { ...replica.capacity, clientBytes: 1 << 20 };
   const effects: Effect[] = [];
   let nowMs = 0;
   const service = new ReplicaService(replica, 0, {
@@ -55,7 +61,7 @@ function electedLeader() {
     service.onInput({ kind: 'timer', timer: 'heartbeat' });
     return replica.role.kind;
   };
-  return { service, effects, heartbeatAfter };
+  return { replica, service, effects, heartbeatAfter };
 }
 
 test('a leader whose process stalled does not step down before it could read the responses', () => {
@@ -96,4 +102,88 @@ test.each([
   const answers: unknown[] = [];
   electedLeader().service.onQuery(question, (answer) => answers.push(answer));
   expect(answers).toEqual([null]);
+});
+
+const LONG = 'v'.repeat(10_000);
+const HUNDRED = Array.from({ length: 100 }, (_, index) => index);
+const WRITE = {
+  kind: 'request',
+  client: clientId(1),
+  session: sessionAt(1),
+  acknowledged: 0,
+} as const;
+
+test('waiting reads and early writes are limited by their total size', () => {
+  const { replica, service } = electedLeader();
+  beginSession(replica.sessions, 1, 0);
+  const operation = { kind: 'put', key: 'k', value: LONG } as const;
+  service.onClientMessages(
+    HUNDRED.map((request) => ({
+      kind: 'read',
+      client: clientId(2),
+      request,
+      key: LONG,
+      mode: 'leader',
+    })),
+  );
+  service.onClientMessages(
+    HUNDRED.map((request) => ({ ...WRITE, request, sequence: request + 2, operation })),
+  );
+  expect([replica.reads.length, replica.outOfOrder.size]).toEqual([7, 13]);
+});
+
+test('a commit with too many keys for the heap is rejected', () => {
+  const { service, effects } = electedLeader();
+  const set = Object.fromEntries(Array.from({ length: 513 }, (_, key) => [key, null]));
+  service.onClientMessages([
+    { ...WRITE, request: 1, sequence: 1, operation: asOperation({ kind: 'commit', if: {}, set }) },
+  ]);
+  expect(effects.at(-1)).toMatchObject({
+    message: { reason: expect.stringContaining('more than 512 keys') },
+  });
+});
+
+test('waiting queries are limited by their total size, and free their room when they end', () => {
+  const { service, heartbeatAfter } = electedLeader();
+  const answers: unknown[] = [];
+  const open = (): void =>
+    service.onQuery(`view {"open":"here","id":"${LONG}"}`, (answer) => answers.push(answer));
+  HUNDRED.forEach(open);
+  expect(answers).toEqual(Array(93).fill(null));
+  for (let beat = 0; beat < 9; beat++) heartbeatAfter(electionMs);
+  open();
+  expect(answers.slice(93)).toMatchObject(Array(8).fill({ isPassing: true }));
+});
+
+function storeWithViews() {
+  const { replica } = electedLeader();
+  const views = new OpenViews(replica);
+  const write = (keys: number, kind: 'put' | 'delete' = 'put'): void => {
+    for (let key = 0; key < keys; key++)
+      applyOperation(replica.store, { kind, key: String(key), value: LONG });
+    views.enforceLimits(0);
+  };
+  write(100);
+  return { replica, views, write, openIds: () => HUNDRED.filter((id) => views.use(id, 0)) };
+}
+
+test('the oldest views are closed when the views retain too much overwritten data', () => {
+  const { views, write, openIds } = storeWithViews();
+  for (let id = 0; id < 5; id++) {
+    views.open(id, 0);
+    write(20);
+  }
+  expect(openIds()).toEqual([3, 4]);
+  write(100, 'delete');
+  expect(openIds()).toEqual([]);
+});
+
+test('views of a large store stay open while a few keys change often, but not once the store is replaced', () => {
+  const { replica, views, write, openIds } = storeWithViews();
+  for (const id of HUNDRED) views.open(id, 0);
+  for (let round = 0; round < 100; round++) write(5);
+  expect(openIds()).toEqual(HUNDRED);
+  replica.store = newKvStore();
+  views.enforceLimits(0);
+  expect(openIds()).toEqual([]);
 });

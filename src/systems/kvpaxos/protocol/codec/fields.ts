@@ -137,7 +137,12 @@ export function writeValues(writer: Writer, values: Values): void {
   });
 }
 
+/** No client sends more keys than this, because distinct keys would exceed its limit on a commit. */
+const VALUES_MAX = 600_000;
+
 export function readValues(reader: Reader): Values {
+  if (readCount({ ...reader }, 2) > VALUES_MAX)
+    throw new DecodeError('too many keys', reader.offset);
   const entries = readList(reader, 2, () => [readString(reader), readNullable(reader, readString)]);
   return Object.fromEntries(entries) as Values;
 }
