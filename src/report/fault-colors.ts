@@ -11,6 +11,7 @@ export const FAULT_COLOR_GROUPS = {
     'upgrade',
     'wrong-folder',
     'change-settings',
+    'move',
   ],
   learn: ['reconfigure', 'transfer', 'second-start'],
   pause: ['pause'],

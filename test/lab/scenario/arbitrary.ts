@@ -176,7 +176,11 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }),
       ...timed,
     }),
-    plainObject({ kind: fc.constant('second-start' as const), target: replica, ...timed }),
+    plainObject({
+      kind: fc.constantFrom('second-start' as const, 'move' as const),
+      target: replica,
+      ...timed,
+    }),
     plainObject({
       kind: fc.constant('reconfigure' as const),
       change: membershipChange(replicas),

@@ -183,8 +183,26 @@ const sent = z.array(
 );
 const frame = count('ID of the message that this step received.').nullable();
 
+const hello = z
+  .exactOptional(
+    z
+      .strictObject({
+        addresses: z.array(count('Number of times that the replica has moved.')),
+        settings: z.exactOptional(
+          z.strictObject({
+            sessionTtlMs: count('Session TTL, in milliseconds.'),
+            pipelineMax: count('Maximum number of unacknowledged requests.'),
+          }),
+        ),
+      })
+      .nullable(),
+  )
+  .describe("The replica's description of the cluster, or null if the replica has stopped.");
+
 const link = z
-  .exactOptional(z.strictObject({ peer: count('Replica at the other end.'), isUp: z.boolean() }))
+  .exactOptional(
+    z.strictObject({ peer: count('Replica at the other end.'), isUp: z.boolean(), hello }),
+  )
   .describe('A connection that broke or was reestablished. If present, it replaces the input.');
 
 export const traceEntrySchema = z.discriminatedUnion('kind', [

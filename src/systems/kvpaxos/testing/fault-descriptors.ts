@@ -315,6 +315,17 @@ export const STORE_FAULTS = {
   'wrong-folder': wrongDirectory,
   'second-start': secondStart,
   'change-settings': changeSettings,
+  move: defineReplicaFault(
+    'move',
+    17,
+    'A crash after which the replica restarts at a new address, if another replica can tell the clients.',
+    {
+      isWorseCrash: true,
+      state: 'down',
+      tell: (_, targetName) =>
+        `${targetName} goes down, and moves to a new address if another replica can tell the clients`,
+    },
+  ),
 } as const satisfies FaultDescriptors;
 
 /**

@@ -64,6 +64,8 @@ declare module '../../../lab/faults/fault.ts' {
     readonly 'second-start': ReplicaFaultFields;
     /** A crash after which the replica restarts with these settings in its configuration file. */
     readonly 'change-settings': { readonly settings: ChangedSettings } & ReplicaFaultFields;
+    /** A crash after which the replica restarts at a new address. */
+    readonly move: ReplicaFaultFields;
     /** An operator requests a membership change, retrying until it completes or the fault ends. */
     readonly reconfigure: { readonly change: Membership } & FaultTiming;
     /** An operator requests a leadership transfer to replica `to`. */
@@ -81,7 +83,7 @@ export const FOLDER_FAULTS = [
 ] as const satisfies readonly FaultKind[];
 
 /** The steps of an operator's procedures. They are generated only as part of a procedure. */
-export const OPERATOR_FAULTS = ['change-settings'] as const satisfies readonly FaultKind[];
+export const OPERATOR_FAULTS = ['change-settings', 'move'] as const satisfies readonly FaultKind[];
 
 /**
  * The kvpaxos fault kinds of version 0.1.0. The package exports this list as `FAULT_KINDS`, and its

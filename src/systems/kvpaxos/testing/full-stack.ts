@@ -9,10 +9,11 @@ import type { RecordedEvent, WatchOperation, WatchRecord } from '../kv/stream-op
 import { asStream, streamOperation, streamResult, watchRecord } from '../kv/stream-operations.ts';
 
 /** Returns whether the simulator must run the server and the client library for this scenario. */
-export function isFullStack({ cluster, clients }: Scenario): boolean {
+export function isFullStack({ cluster, clients, faults }: Scenario): boolean {
   return (
     cluster?.fullStack === true ||
     cluster?.disconnects === true ||
+    faults.some(({ kind }) => kind === 'move') ||
     clients.some(({ operations }) =>
       operations.some(
         (each) => asStream(each.operation) !== null || each.abortAfterMs !== undefined,

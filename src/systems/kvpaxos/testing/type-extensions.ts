@@ -26,6 +26,15 @@ export interface SentFrame {
 export interface LinkEvent {
   readonly peer: number;
   readonly isUp: boolean;
+  /**
+   * The replica's description of the cluster, or null if the replica has stopped. Only clients
+   * receive it, and only in scenarios in which an operator edits the configuration files.
+   */
+  readonly hello?: {
+    /** The address of each replica. */
+    readonly addresses: readonly number[];
+    readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
+  } | null;
 }
 
 /**

@@ -6,11 +6,13 @@ import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import type { Fault } from '../../../../lab/faults/fault.ts';
 import { OPERATOR_FAULTS } from '../faults.ts';
 import { settingsChange } from './settings-change.ts';
+import { moves } from './moves.ts';
 
 type Procedure = (scenario: Scenario, dice: Dice) => Fault[];
 
 const PROCEDURES: Readonly<Record<(typeof OPERATOR_FAULTS)[number], Procedure>> = {
   'change-settings': settingsChange,
+  move: moves,
 };
 
 /**

@@ -8,11 +8,12 @@ import type { SessionEffect, SessionInput, SessionTimer } from '../../client/ses
 import type { WatchEvent } from '../../client/watch.ts';
 import type { ListOperation, WatchOperation } from '../../kv/stream-operations.ts';
 import { asStream, streamResult } from '../../kv/stream-operations.ts';
-import { clientId, replicaId } from '../../protocol/ids.ts';
+import { clientId } from '../../protocol/ids.ts';
 import type { Entry } from '../../protocol/queries.ts';
 import { WatchPositions } from '../full-stack.ts';
 import { FIRST_QUERY_ID, libraryClientId } from '../library-ids.ts';
 import type { ScheduledAction } from '../world/action.ts';
+import { LibraryLinks } from './library-links.ts';
 
 type Complete = (outcome: OperationOutcome) => void;
 
@@ -29,6 +30,7 @@ const sessionTimerOf = (timer: ClientTimer, id: number): [SessionTimer, number] 
 
 export class LibraryActor {
   readonly core: ClientCore;
+  readonly #links: LibraryLinks;
   readonly #timers = new Map<number, PendingTimer>();
   readonly #positions = new WatchPositions();
   #effects: SessionEffect[] = [];
@@ -41,7 +43,9 @@ export class LibraryActor {
       nowMs: () => this.#nowMs,
       newClientId: () => libraryClientId(name, sessions++),
       newRequestId: () => ++this.#lastRequest,
-      send: (to, message) => this.#effects.push({ kind: 'send', to, message }),
+      send: (to, message) => {
+        if (this.#links.reaches(to)) this.#effects.push({ kind: 'send', to, message });
+      },
       query: (to, key) => {
         const request = FIRST_QUERY_ID + queries++;
         host.send(to, { kind: 'read', client: clientId(name), request, key, mode: 'here' });
@@ -51,6 +55,7 @@ export class LibraryActor {
       cancelTimer: (timer, id) => this.#timers.delete(keyOf(...sessionTimerOf(timer, id))),
     };
     this.core = new ClientCore(host, options);
+    this.#links = new LibraryLinks(this.core);
   }
 
   #setTimer(timer: SessionTimer, request: number, afterMs: number, fire: () => void): void {
@@ -61,7 +66,7 @@ export class LibraryActor {
   step({ input, link, nowMs }: ScheduledAction & { readonly kind: 'client' }): SessionEffect[] {
     this.#effects = [];
     this.#nowMs = nowMs;
-    if (link !== null) this.core.onLink(replicaId(link.peer), link.isUp);
+    if (link !== null) this.#links.onEvent(link);
     else if (input.kind === 'invoke') this.#invoke(input);
     else if (input.kind === 'message') this.#receive(input);
     else {

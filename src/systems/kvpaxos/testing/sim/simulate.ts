@@ -88,8 +88,13 @@ function sessionOf(
 
 function libraryOf(
   { libraries }: Actors,
-  { session: name, firstTarget, deadlineMs }: ScheduledAction & { kind: 'client' },
-  { replicas, settings, code }: ActorPlan,
+  {
+    session: name,
+    firstTarget,
+    deadlineMs,
+    initialReplicas: replicas,
+  }: ScheduledAction & { kind: 'client' },
+  { settings, code }: ActorPlan,
   logFormat: Format,
 ): LibraryActor {
   const existing = libraries.get(name);

@@ -51,6 +51,8 @@ export type ScheduledAction =
       readonly nowMs: number;
       /** The cluster's initial format if the client uses the library, or null for a bare session. */
       readonly libraryFormat: Format | null;
+      /** The number of replicas that existed when the library connected. */
+      readonly initialReplicas: number;
       /** If set, the client handles this event instead of `input`. */
       readonly link: LinkEvent | null;
       readonly frame: FrameId | null;

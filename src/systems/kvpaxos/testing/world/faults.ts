@@ -16,6 +16,7 @@ import type { Node } from './node.ts';
 import { crash, isDown } from './node.ts';
 import type { World } from './world.ts';
 import { markDisrupted, nodeAt, schedule } from './world.ts';
+import { moveReplica } from './connections.ts';
 
 /**
  * Events with the same time run in order of sequence number. Subtracting this offset from that
@@ -201,6 +202,7 @@ const FAULT_HANDLERS: {
         node.changedSettings = { ...node.changedSettings, ...fault.settings };
     },
   }),
+  move: crashHandler({ letter: 'c', afterCrash: moveReplica }),
   reconfigure: operatorFaultHandler,
   transfer: operatorFaultHandler,
   pause: {

@@ -55,25 +55,18 @@ export function mayFailWhenHealthy(
   operation: KvOperation,
   error: 'fail' | 'info',
 ): boolean {
-  const { cluster = {}, clients } = scenario;
+  const { cluster = {} } = scenario;
   const settings = strictestSettings(scenario);
   const stream = asStream(operation);
   if (stream !== null) return settings.retainedEntries !== undefined;
-  const isInvalid = (candidate: KvOperation): boolean =>
-    asStream(candidate) === null &&
-    (isTooLong(candidate, settings) || asCommit(candidate)?.ttlMs === 0);
-  // An evicted session or a rejected write ends a session with all its calls. A leader whose clock
-  // is far ahead makes all sessions expire.
+  const isInvalid = isTooLong(operation, settings) || asCommit(operation)?.ttlMs === 0;
+  // An evicted session ends with all its writes. A leader whose clock is far ahead makes all
+  // sessions expire.
   const maySessionEnd =
-    settings.sessionsMax < DEFAULT_SETTINGS.sessionsMax ||
-    cluster.clockOffsetsMs !== undefined ||
-    clients.some(
-      ({ pipeline = 1, operations }) =>
-        pipeline > 1 && operations.some((planned) => isInvalid(planned.operation)),
-    );
+    settings.sessionsMax < DEFAULT_SETTINGS.sessionsMax || cluster.clockOffsetsMs !== undefined;
   if (maySessionEnd || error === 'info') return maySessionEnd;
   const isUnsupported = asCommit(operation) !== null && cluster.software !== undefined;
   const mayExceedQuota =
     settings.quotaBytes !== undefined && operation.kind !== 'get' && operation.kind !== 'delete';
-  return isInvalid(operation) || isUnsupported || mayExceedQuota;
+  return isInvalid || isUnsupported || mayExceedQuota;
 }

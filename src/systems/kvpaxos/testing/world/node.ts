@@ -46,6 +46,9 @@ export interface Node {
   incarnation: number;
   /** Whether the replica has received a `start` input since it was created or last crashed. */
   started: boolean;
+  startedAtMs: number;
+  /** The address at which the replica serves clients. It starts at 0 and increases with each move. */
+  address: number;
   /** Number of active crash faults. The replica is down while this is positive. */
   crashes: number;
   /** Number of active pause faults. */
@@ -116,6 +119,8 @@ export function newNode(id: number, scenario: Scenario): Node {
     sent: new Map(),
     incarnation: 0,
     started: false,
+    startedAtMs: 0,
+    address: 0,
     crashes: 0,
     pauses: 0,
     deferredEvents: [],

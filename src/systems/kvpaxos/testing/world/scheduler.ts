@@ -96,6 +96,7 @@ function clientAction(
     firstTarget,
     deadlineMs,
     nowMs: world.nowMs,
+    initialReplicas: world.hasHellos ? world.scenario.replicas : world.nodes.length,
     libraryFormat: client.usesLibrary ? (world.memberships[0]?.format ?? null) : null,
     link: source.link ?? null,
     frame: source.frame,
@@ -237,7 +238,8 @@ function onStart(
   if (isDown(node) || node.incarnation !== event.incarnation || deferIfPaused(node, item))
     return null;
   node.started = true;
-  if (node.incarnation > 0) reportReplicaLinks(world, node.id, true);
+  node.startedAtMs = world.nowMs;
+  reportReplicaLinks(world, node.id, true);
   markDisrupted(world, world.nowMs);
   const { contents } = recover(node.disk, world.rules);
   node.diskAtStart = copySyncedData(node.disk);
@@ -269,7 +271,8 @@ function onLink(
     return replicaAction(world, node, { kind: 'timer', timer: 'election' }, source);
   }
   const client = world.clients.find(({ endpoint }) => endpoint.number === to);
-  if (client?.usesLibrary !== true || (link.isUp && isDown(nodeAt(world, link.peer)))) return null;
+  const isOutdated = link.isUp && link.hello === undefined && isDown(nodeAt(world, link.peer));
+  if (client?.usesLibrary !== true || isOutdated) return null;
   return clientAction(world, client, { kind: 'timer', timer: 'retry', request: 0 }, source);
 }
 

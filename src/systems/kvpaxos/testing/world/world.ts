@@ -52,6 +52,7 @@ import { foldFrame, newTraceHash } from './trace-hash.ts';
 import type { TriggerTarget, PendingTrigger } from './trigger.ts';
 import { takeDueTargets, collectTriggers } from './trigger.ts';
 import { hashHex } from '../../../../base/hash.ts';
+import { OPERATOR_FAULTS } from '../faults.ts';
 
 /** An active partition. Each blocked link is encoded as `from * replicas + to`. */
 export interface ActivePartition {
@@ -94,6 +95,8 @@ export interface World {
   readonly clientFormat: Format;
   /** Encodes and decodes every message. Null unless the scenario runs the full stack. */
   readonly wire: WireCopier | null;
+  /** Whether replicas describe the cluster to clients. See `LinkEvent.hello`. */
+  readonly hasHellos: boolean;
   readonly invariants: Invariants;
   /** Null if trace hashing is disabled. */
   readonly trace: TraceHash | null;
@@ -245,6 +248,7 @@ export function newWorld(
     healedQuorum: null,
     clientFormat: clientFormat(initialConfiguration(scenario).format),
     wire: isFullStack(scenario) ? new WireCopier() : null,
+    hasHellos: scenario.faults.some(({ kind }) => OPERATOR_FAULTS.some((each) => each === kind)),
     invariants: newInvariants(clusterSize(scenario), hasForerunners),
     trace: options.hash === false ? null : newTraceHash(),
     history: [],
