@@ -176,11 +176,7 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }),
       ...timed,
     }),
-    plainObject({
-      kind: fc.constantFrom('second-start' as const, 'move' as const),
-      target: replica,
-      ...timed,
-    }),
+    plainObject({ kind: fc.constantFrom('second-start', 'move'), target: replica, ...timed }),
     plainObject({
       kind: fc.constant('reconfigure' as const),
       change: membershipChange(replicas),

@@ -13,7 +13,7 @@ import type { ClientReply, ReadMode } from '../protocol/message.ts';
 import type { Settings } from '../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../protocol/settings.ts';
 import { checkCommitSupport, COMMITS_UNSUPPORTED } from './commit-support.ts';
-import type { ClientHost, ClientOptions } from './host.ts';
+import type { ClientHost, ClientOptions, Hello } from './host.ts';
 import type { OperationOutcome } from './outcome.ts';
 import { Queries } from './queries.ts';
 import type { Session, SessionEffect, SessionInput, SessionTimer } from './session.ts';
@@ -60,7 +60,9 @@ export class Calls {
   readonly queries: Queries;
   readonly #host: ClientHost;
   readonly #options: ClientOptions;
-  readonly #settings: Settings;
+  #settings: Settings;
+  /** The settings that each replica last reported. */
+  readonly #reported = new Map<number, NonNullable<Hello['settings']>>();
   readonly #inFlight = new DenseMap<number, Call>();
   /** The calls that the session has not received yet, by request ID and in call order. */
   readonly #waiting = new Map<number, Call>();
@@ -79,7 +81,7 @@ export class Calls {
     this.#options = options;
     this.#settings = { ...DEFAULT_SETTINGS, ...options.settings };
     this.#commitSupport = (options.logFormat ?? Infinity) >= COMMIT_FORMAT ? 'known' : 'unknown';
-    this.#session = this.#newSession(replicaId(options.firstReplica), []);
+    this.#session = this.#newSession(options.replicas, replicaId(options.firstReplica), []);
     this.queries = new Queries(host, this.#session.id);
   }
 
@@ -87,8 +89,8 @@ export class Calls {
     return this.#session;
   }
 
-  #newSession(target: ReplicaId, disconnected: Iterable<ReplicaId>): Session {
-    const { replicas, timing, rules } = this.#options;
+  #newSession(replicas: number, target: ReplicaId, disconnected: Iterable<ReplicaId>): Session {
+    const { timing, rules } = this.#options;
     const session = newSession(this.#host.newClientId(), replicas, target, timing, rules);
     for (const replica of disconnected) session.disconnected.add(replica);
     return Object.assign(session, { inFlight: new DenseMap(session.inFlight) });
@@ -96,10 +98,10 @@ export class Calls {
 
   /** Starts a new session. Only reads may be in flight, because they are safe to repeat in it. */
   #replaceSession(): void {
-    const { inFlight, target, disconnected } = this.#session;
+    const { inFlight, replicas, target, disconnected } = this.#session;
     for (const request of [REGISTRATION, ...inFlight.keys()])
       this.#host.cancelTimer('retry', request);
-    this.#session = this.#newSession(target, disconnected);
+    this.#session = this.#newSession(replicas, target, disconnected);
     for (const read of this.#inFlight.values()) this.#invoke(read);
   }
 
@@ -164,7 +166,7 @@ export class Calls {
     if (this.#commitSupport === 'known' || asCommit(operation) === null) return true;
     if (this.#commitSupport === 'unknown') {
       this.#commitSupport = 'checking';
-      checkCommitSupport(this.queries, this.#options, (isSupported) => {
+      checkCommitSupport(this.queries, this.#session, (isSupported) => {
         this.#commitSupport = isSupported ? 'known' : 'unknown';
         for (const call of isSupported ? [] : this.#waiting.values()) {
           if (asCommit(call.operation) !== null)
@@ -224,6 +226,20 @@ export class Calls {
   /** Handles a reply from a replica. Replies to earlier sessions are ignored. */
   onReply(from: ReplicaId, message: ClientReply): void {
     if (message.client === this.#session.id) this.#step({ kind: 'message', from, message });
+  }
+
+  onHello({ replica, replicas, settings }: Hello): void {
+    this.#session.replicas = Math.max(this.#session.replicas, replicas.length);
+    if (settings === undefined) return;
+    // The replicas disagree during a change, and the lowest value is safe with all of them.
+    const reported = [...this.#reported.set(replica, settings).values()];
+    const lowest = (name: keyof typeof settings): number =>
+      Math.min(...reported.map((each) => each[name]));
+    this.#settings = {
+      ...this.#settings,
+      sessionTtlMs: lowest('sessionTtlMs'),
+      pipelineMax: lowest('pipelineMax'),
+    };
   }
 
   onLink(replica: ReplicaId, isUp: boolean): void {

@@ -7,7 +7,7 @@ import type { ClientReply, ReadMode } from '../protocol/message.ts';
 import type { PageRequest, ViewMode } from '../protocol/queries.ts';
 import type { Call } from './calls.ts';
 import { Calls } from './calls.ts';
-import type { ClientHost, ClientOptions, ClientTimer } from './host.ts';
+import type { ClientHost, ClientOptions, ClientTimer, Hello } from './host.ts';
 import { Listing } from './listing.ts';
 import type { Session } from './session.ts';
 import type { StreamContext } from './stream.ts';
@@ -55,6 +55,11 @@ export class ClientCore {
 
   onAnswer(from: ReplicaId, question: string, answer: unknown): void {
     this.#calls.queries.onAnswer(from, question, answer);
+  }
+
+  /** Adopts new replicas and settings. The host connects to replicas through an `AddressBook`. */
+  onHello(hello: Hello): void {
+    this.#calls.onHello(hello);
   }
 
   /** Reports that the connection to a replica was established or lost. */

@@ -4,8 +4,8 @@
 import type { Configuration } from '../protocol/configuration.ts';
 import { COMMIT_FORMAT } from '../protocol/configuration.ts';
 import { replicaId } from '../protocol/ids.ts';
-import type { ClientOptions } from './host.ts';
 import type { Cancel, Queries } from './queries.ts';
+import type { Session } from './session.ts';
 
 export const COMMITS_UNSUPPORTED =
   'some voters run an older version that does not support commits; upgrade all replicas (see kvpaxos status)';
@@ -16,7 +16,7 @@ export const COMMITS_UNSUPPORTED =
  */
 export function checkCommitSupport(
   queries: Queries,
-  { replicas, timing }: ClientOptions,
+  { replicas, timing }: Session,
   onResult: (isSupported: boolean) => void,
 ): void {
   let [unanswered, hasOldFormat] = [replicas, false];

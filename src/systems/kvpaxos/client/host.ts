@@ -30,8 +30,15 @@ export interface ClientHost {
   cancelTimer(timer: ClientTimer, id: number): void;
 }
 
+/** A replica's description of the cluster, which a client obtains on each new connection. */
+export interface Hello {
+  readonly replica: number;
+  readonly replicas: readonly { readonly id: number; readonly client: string }[];
+  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
+}
+
 export interface ClientOptions {
-  /** Number of replicas in the cluster. */
+  /** Number of replicas in the cluster when the client connected. */
   readonly replicas: number;
   /** ID of the replica to contact first. */
   readonly firstReplica: number;

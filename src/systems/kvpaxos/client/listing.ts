@@ -34,8 +34,8 @@ export class Listing extends Stream<ListedPage> {
     this.#mode = mode;
     this.#request = request;
     // Start with the client's first replica if it is connected, so that listings spare the leader.
-    const { firstReplica, replicas } = context.options;
-    this.#replica = this.replicaAfter(replicaId(firstReplica + replicas - 1));
+    const { replicas } = context.calls.session;
+    this.#replica = this.replicaAfter(replicaId(context.options.firstReplica + replicas - 1));
   }
 
   protected fetch(): void {

@@ -84,7 +84,8 @@ interface PendingRequest {
 
 export interface Session {
   readonly id: ClientId;
-  readonly replicas: number;
+  /** The number of known replicas, whose IDs are consecutive from 0. It can grow. */
+  replicas: number;
   readonly timing: SessionTiming;
   readonly rules: SessionRules;
   /** The replica that receives the next request. */

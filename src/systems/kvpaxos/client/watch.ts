@@ -57,13 +57,13 @@ export class Watch extends Stream<readonly WatchEvent[]> {
   protected fetch(): void {
     const { calls, options, host } = this.context;
     const from = this.#revision;
-    const hasTriedAll = this.#failures >= options.replicas;
+    const hasTriedAll = this.#failures >= calls.session.replicas;
     if (from === null || (hasTriedAll && this.#isForgotten)) return this.#fetchState(null);
     // A revision that no replica has reached may belong to another cluster.
     if (hasTriedAll && !this.#isRevisionKnown) return this.#fetchState(from);
     // The first poll to a replica does not wait for changes, so that a dead replica is skipped
     // quickly. That fails if all replicas are slow or of version 0.2.0, which always waits.
-    const isProbe = !this.#isReplicaAlive && this.#missedProbes < options.replicas;
+    const isProbe = !this.#isReplicaAlive && this.#missedProbes < calls.session.replicas;
     const query = { from, prefix: this.#prefix, isProbe };
     const timeoutMs = isProbe
       ? options.timing.retryMs

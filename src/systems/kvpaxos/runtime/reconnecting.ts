@@ -7,15 +7,10 @@ import type { Dealer, Push } from 'zeromq';
 
 const RETRY_MS = 1000;
 
-/**
- * Replaces the connection with a new one, discarding any buffered messages. `curveServerKey`, in Z85
- * format, replaces the server's public key.
- */
-export function reconnect(socket: Dealer | Push, endpoint: string, curveServerKey?: string): void {
+/** Replaces the connection with a new one, discarding any buffered messages. */
+export function reconnect(socket: Dealer | Push, endpoint: string): void {
   if (socket.closed) return;
   socket.disconnect(endpoint);
-  // zeromq.js prints a warning if an option changes while the socket is connected.
-  if (curveServerKey !== undefined) socket.curveServerKey = curveServerKey;
   socket.connect(endpoint);
 }
 

@@ -6,7 +6,7 @@
  */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
-export class Timers<Name extends string> {
+export class Timers<Name extends string | number> {
   readonly #active = new Map<Name, NodeJS.Timeout>();
   readonly #onTimer: (name: Name) => void;
   readonly #keepsProcessAlive: boolean;

@@ -259,3 +259,11 @@ test('a read continues in the next session when a write ends its session', () =>
   client.result('a');
   expect(client.outcomes).toMatchObject([{ kind: 'info' }, { kind: 'ok', output: 'a' }]);
 });
+
+test('a running client adopts the lowest limit that a replica reports', () => {
+  const client = scriptedClient();
+  for (const [replica, pipelineMax] of [2, 5].entries())
+    client.core.onHello({ replica, replicas: [], settings: { sessionTtlMs: 60_000, pipelineMax } });
+  for (let count = 0; count < 9; count++) client.call(GET);
+  expect(client.sent).toHaveLength(2);
+});

@@ -7,6 +7,7 @@ import { CORRECT_CODE } from '../../../../src/systems/kvpaxos/testing/protocol-r
 import { simulate } from '../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import type { KvOperation } from '../../../../src/systems/kvpaxos/kv/operation.ts';
 import { asOperation } from '../../../../src/systems/kvpaxos/kv/commit.ts';
+import type { Fault } from '../../../../src/lab/faults/fault.ts';
 
 test('pipelined calls cause no retry storm when most messages break their connection', () => {
   const text = readFileSync(new URL('fixtures/retry-storm.json', import.meta.url), 'utf8');
@@ -49,4 +50,31 @@ test.each<[string, KvOperation, NonNullable<Scenario['cluster']>]>([
     (_call, lane) => history.findLast(({ process }) => process === lane)?.type,
   );
   expect(outcomes).toEqual(['ok', 'fail', 'ok', 'fail', 'ok']);
+});
+
+test.each([
+  ['every replica has moved', 0],
+  ['a new replica is the only voter', 1],
+])('a running client is served after %s', (_, spares) => {
+  const faults: Fault[] = [0, 1, 2].map((target) => ({
+    kind: 'move',
+    target,
+    atMs: 300 * (target + 1),
+    forMs: 10,
+  }));
+  if (spares > 0)
+    faults.push({
+      kind: 'reconfigure',
+      change: { kind: 'set', voters: [3] },
+      atMs: 1000,
+      forMs: 1000,
+    });
+  const clients = [{ operations: [0, 3000].map((afterMs) => ({ afterMs, operation: PUT })) }];
+  const { history, failures, trace } = simulate(
+    { ...QUIET, cluster: { spares }, clients, faults },
+    CORRECT_CODE,
+    { trace: true },
+  );
+  expect(JSON.stringify(trace)).toContain('"addresses":[1,1,1');
+  expect([history.at(-1)?.type, failures]).toEqual(['ok', []]);
 });

@@ -92,7 +92,7 @@ it('a follower starts no election if heartbeats arrived while its event loop was
 
 it('a timer eventually fires even if every event loop iteration is slow', async () => {
   const fired: string[] = [];
-  new Timers((name) => fired.push(name)).set('election', 2, 0, 3);
+  new Timers<string>((name) => fired.push(name)).set('election', 2, 0, 3);
   for (let iteration = 0; iteration < 6; iteration++) {
     await nextTurn();
     blockFor(5);

@@ -1,4 +1,4 @@
-// An encrypted cluster in the test process, whose replicas can restart with another configuration.
+// A cluster in the test process, whose replicas can restart with another configuration.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,36 +21,40 @@ type ClientKeys = Omit<ReplicaKeys, 'secret'>;
 /** Changes to the public fields apply to the replicas that start afterward. */
 export class SecuredCluster {
   id = '00000000000000ab';
-  clientKeys: ClientKeys;
+  /** Null disables encryption. */
+  clientKeys: ClientKeys | null;
   readonly replicaKeys: KeyPair[] = [];
   readonly #addresses: ReplicaAddress[] = [];
   readonly #running = new Map<number, RunningReplica>();
   readonly #directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
 
-  private constructor(clientKeys: ClientKeys) {
+  private constructor(clientKeys: ClientKeys | null) {
     this.clientKeys = clientKeys;
   }
 
   /** Starts a cluster that stops at the end of the test. Replica 0 is the only voter. */
-  static async start(size: number, clientKeys: ClientKeys): Promise<SecuredCluster> {
+  static async start(size: number, clientKeys: ClientKeys | null): Promise<SecuredCluster> {
     const cluster = new SecuredCluster(clientKeys);
     onTestFinished(async () => {
       await cluster.stop(...cluster.#running.keys());
       rmSync(cluster.#directory, { recursive: true });
     });
-    const endpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
-    for (let id = 0; id < size; id++) {
-      cluster.#addresses.push({ id, peer: await endpoint(), client: await endpoint() });
-      cluster.replicaKeys.push(newKeyPair());
-    }
+    for (let id = 0; id < size; id++) await cluster.assignAddress(id);
     await cluster.restart(...cluster.#addresses.keys());
     return cluster;
+  }
+
+  /** Gives a new or existing replica new ports and a new key. */
+  async assignAddress(id: number): Promise<void> {
+    const endpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
+    this.#addresses[id] = { id, peer: await endpoint(), client: await endpoint() };
+    this.replicaKeys[id] = newKeyPair();
   }
 
   get #replicas(): ReplicaAddress[] {
     return this.#addresses.map((address) => ({
       ...address,
-      key: this.replicaKeys[address.id]?.public ?? '',
+      ...(this.clientKeys && { key: this.replicaKeys[address.id]?.public ?? '' }),
     }));
   }
 
@@ -71,7 +75,9 @@ export class SecuredCluster {
         dir: join(this.#directory, `${this.id}-${String(id)}`),
         voters: [0],
         replicas: this.#replicas,
-        keys: { secret: this.replicaKeys[id]?.secret ?? '', ...this.clientKeys },
+        ...(this.clientKeys && {
+          keys: { secret: this.replicaKeys[id]?.secret ?? '', ...this.clientKeys },
+        }),
       });
       this.#running.set(id, replica);
     }

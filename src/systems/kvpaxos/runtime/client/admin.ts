@@ -46,9 +46,8 @@ export async function changeCluster(
   timeoutMs: number,
 ): Promise<void> {
   const client = clientId(1 + Math.floor(Math.random() * 0xffff_fffe));
-  const { replica, replicas } = connection.hello;
   const deadline = performance.now() + timeoutMs;
-  let target = replicaId(replica);
+  let target = replicaId(connection.hello.replica);
   // All attempts share one request ID, so that a replica recognizes a retry of the change in
   // progress.
   const request = 1;
@@ -59,7 +58,7 @@ export async function changeCluster(
       });
       connection.send(target, { kind: 'change', client, request, change });
     });
-    const next = nextTarget(reply, target, replicas.length);
+    const next = nextTarget(reply, target, connection.hello.replicas.length);
     if (next === null) {
       throwIfRejected(reply, attempt > 0);
       return waitUntilSettled(connection, change, deadline);

@@ -114,7 +114,8 @@ export interface KvClient {
   /**
    * Iterates over a consistent snapshot of the entries in `range`, in key order. The snapshot
    * includes every write acknowledged before iteration starts. Iteration throws a `KvError` if the
-   * replica that holds the snapshot stops, or if no entry is requested for a minute.
+   * replica that holds the snapshot stops, if no entry is requested for a minute, or if the
+   * entries overwritten since the snapshot take more than about an eighth of that replica's heap.
    */
   entries(range?: KeyRange, options?: CallOptions): AsyncGenerator<Entry, void, undefined>;
   /**

@@ -11,33 +11,83 @@ import { Connection } from './connection.ts';
 import { ConnectionMonitor } from './connection-monitor.ts';
 import { checkSecretKey, parseEndpoints } from './endpoints.ts';
 import { KvError } from './kv-error.ts';
+import { AddressBook } from '../../client/address-book.ts';
+import { Timers } from '../timers.ts';
 
 type OnReply = (from: ReplicaId, reply: ClientReply) => void;
 type OnLink = (replica: ReplicaId, isUp: boolean) => void;
 type OnFatal = (message: string) => void;
+type OnHello = (hello: HelloResponse) => void;
 
-/** A client's connections to all replicas of a cluster. */
+/** The time after which the client tries another address of an unreachable replica. */
+const ATTEMPT_MS = 250;
+
+const hasKey = ({ client }: { readonly client: string }): boolean =>
+  parseKeyedEndpoint(client).key !== null;
+
+/** A client's connections to all replicas of a cluster. It follows replicas that join or move. */
 export class ClusterConnection {
-  readonly hello: HelloResponse;
-  readonly #connections: ReadonlyMap<number, Connection>;
+  readonly #firstHello: HelloResponse;
+  readonly #keys: { readonly secretKey?: string };
+  readonly #connections = new Map<number, Connection>();
+  readonly #addresses: AddressBook;
+  readonly #timers = new Timers<number>((id) => this.#addresses.onTimer(id), {
+    keepsProcessAlive: false,
+  });
   readonly #monitor: ConnectionMonitor;
   #onReply: OnReply = () => undefined;
   #onLink: OnLink = () => undefined;
   #onFatal: OnFatal = () => undefined;
+  #onHello: OnHello = () => undefined;
   isClosed = false;
 
   constructor(hello: HelloResponse, secretKey?: string) {
-    this.hello = hello;
-    const { cluster, format, replicas } = hello;
-    this.#connections = new Map(
-      replicas.map(({ id, client: endpoint }) => {
-        const onReply = (reply: ClientReply): void => this.#onReply(replicaId(id), reply);
-        const onLink = (isUp: boolean): void => this.#onLink(replicaId(id), isUp);
-        const keys = secretKey === undefined ? {} : { secretKey };
-        return [id, new Connection({ endpoint, cluster, format, onReply, onLink, ...keys })];
-      }),
-    );
+    this.#firstHello = hello;
+    this.#keys = secretKey === undefined ? {} : { secretKey };
+    let isRunning = false;
+    const connect = (id: number, endpoint: string): void => {
+      try {
+        this.#connect(id, endpoint);
+      } catch (error) {
+        if (!isRunning) throw error;
+        // No call is waiting for this connection, so an exception would end the process.
+        process.emitWarning(
+          `kvpaxos cannot connect to replica ${String(id)} at ${endpoint}: ${String(error)}`,
+        );
+      }
+    };
+    const setTimer = (id: number, afterMs: number): void => this.#timers.set(id, afterMs);
+    this.#addresses = new AddressBook({ connect, setTimer }, hello.replicas, ATTEMPT_MS);
+    isRunning = true;
     this.#monitor = new ConnectionMonitor(this.#connections, (message) => this.#onFatal(message));
+  }
+
+  /** The description of the cluster when the client connected, with the current list of replicas. */
+  get hello(): HelloResponse {
+    return { ...this.#firstHello, replicas: this.#addresses.replicas };
+  }
+
+  #connect(id: number, endpoint: string): void {
+    const { cluster, format, replicas } = this.#firstHello;
+    const connection = new Connection({
+      endpoint,
+      cluster,
+      format,
+      ...this.#keys,
+      onReply: (reply) => this.#onReply(replicaId(id), reply),
+      onLink: (isUp) => {
+        if (!isUp) this.#addresses.onDisconnected(id);
+        this.#onLink(replicaId(id), isUp);
+      },
+      onHello: (hello) => {
+        // An encrypted client never opens an unencrypted connection.
+        if (this.isClosed || (replicas.every(hasKey) && !hello.replicas.every(hasKey))) return;
+        this.#addresses.onHello(id, hello);
+        this.#onHello(hello);
+      },
+    });
+    this.#connections.get(id)?.close();
+    this.#connections.set(id, connection);
   }
 
   /**
@@ -45,16 +95,19 @@ export class ClusterConnection {
    * replacing the previous handlers. `onFatal` receives an error message when no replica serves the
    * client because its key is rejected or the endpoints belong to another cluster. It is called
    * again each second in which the client sends something, until a replica serves the client again.
-   * Messages sent before such a call may still be delivered.
+   * Messages sent before such a call may still be delivered. `onHello` receives a replica's
+   * description of the cluster whenever a connection is established.
    */
   setHandlers(
     onReply: OnReply,
     onLink: OnLink = () => undefined,
     onFatal: OnFatal = () => undefined,
+    onHello: OnHello = () => undefined,
   ): void {
     this.#onReply = onReply;
     this.#onLink = onLink;
     this.#onFatal = onFatal;
+    this.#onHello = onHello;
   }
 
   /** Sends a message without guaranteeing delivery. Messages to unknown replicas are dropped. */
@@ -93,6 +146,7 @@ export class ClusterConnection {
 
   close(): void {
     this.isClosed = true;
+    this.#timers.cancelAll();
     this.#monitor.close();
     for (const connection of this.#connections.values()) connection.close();
   }

@@ -1,7 +1,6 @@
-// Handles the connection failures that reconnecting cannot fix: a replica has a new key, the
-// client's key is revoked, or the endpoints belong to another cluster.
+// Handles the connection failures that reconnecting cannot fix: the client's key is revoked, or
+// the endpoints belong to another cluster.
 
-import { parseKeyedEndpoint } from '../keys.ts';
 import { DEAD_AFTER_S } from '../socket-options.ts';
 import type { Connection, ConnectionState } from './connection.ts';
 
@@ -15,7 +14,7 @@ function describeRefusal(id: number, state: ConnectionState): string | null {
   return null;
 }
 
-/** Inspects the connections once a second. It sends no messages and keeps no process alive. */
+/** Inspects the connections once a second. It keeps no process alive. */
 export class ConnectionMonitor {
   readonly #connections: ReadonlyMap<number, Connection>;
   readonly #onFatal: (message: string) => void;
@@ -28,25 +27,9 @@ export class ConnectionMonitor {
     this.#connections = connections;
     this.#onFatal = onFatal;
     this.#timer = setInterval(() => {
-      this.#updateServerKeys();
+      for (const connection of connections.values()) connection.repeatUnansweredHello();
       this.#checkForRefusal();
     }, 1000).unref();
-  }
-
-  /**
-   * Offers each connection the keys that the connected replicas list for it. The replicas disagree
-   * during a rolling change, so the connection tries their keys in turn.
-   */
-  #updateServerKeys(): void {
-    const addresses = [...this.#connections.values()].flatMap(({ state }) =>
-      state.kind === 'up' ? (state.hello?.replicas ?? []) : [],
-    );
-    for (const [id, connection] of this.#connections) {
-      const keys = addresses
-        .filter((address) => address.id === id)
-        .flatMap(({ client }) => parseKeyedEndpoint(client).key ?? []);
-      connection.tryNextServerKey([...new Set(keys)]);
-    }
   }
 
   #checkForRefusal(): void {

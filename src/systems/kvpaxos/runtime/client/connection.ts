@@ -8,7 +8,7 @@ import type { Format } from '../../protocol/configuration.ts';
 import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
 import { ANY_CLUSTER, decodeFrame, encodeFrame, NO_REPLICA } from '../frame.ts';
 import { FrameQueue } from '../frame-queue.ts';
-import { curveClientOptions, encodeZ85, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
+import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart, isClientReply } from '../frame-parts.ts';
 import { receiveAll } from '../receive-loop.ts';
 import { connectWithRetry, reconnect } from '../reconnecting.ts';
@@ -41,6 +41,8 @@ export interface ConnectionOptions {
    * Only a connection with this listener maintains its `state`.
    */
   readonly onLink?: (isUp: boolean) => void;
+  /** Receives the replica's description of the cluster after each handshake. Requires `onLink`. */
+  readonly onHello?: (hello: HelloResponse) => void;
 }
 
 export type ConnectionState =
@@ -82,9 +84,6 @@ export class Connection {
   /** Whether the replica advertised CRC-32 support in its latest frame. */
   #readsCrc = false;
   #state: ConnectionState = { kind: 'connecting' };
-  #serverKey: string | null;
-  /** Whether a handshake broke off, which is the only symptom of an outdated server key. */
-  #isServerKeySuspect = false;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
@@ -92,7 +91,6 @@ export class Connection {
     const { endpoint, key } = parseKeyedEndpoint(options.endpoint);
     const keys = key === null ? null : { server: key, secret: secretKey ?? newKeyPair().secret };
     this.#endpoint = endpoint;
-    this.#serverKey = key;
     this.#dealer = new Dealer({
       ...RECONNECT_OPTIONS,
       ...curveClientOptions(keys),
@@ -137,6 +135,8 @@ export class Connection {
   }
 
   #setState(state: ConnectionState): void {
+    // ZeroMQ still delivers events after the socket is closed.
+    if (this.#dealer.closed) return;
     const previous = this.#state.kind;
     const isUp = state.kind === 'up';
     this.#state = state;
@@ -146,12 +146,10 @@ export class Connection {
   #monitor(): void {
     const { events } = this.#dealer;
     events.on('handshake', () => {
-      this.#isServerKeySuspect = false;
       this.#setState({ kind: 'up', hello: null });
-      // A replica's cluster ID and keys change only when it restarts, so one query is enough.
+      // A replica's cluster ID and addresses change only when it restarts, so one query is enough.
       this.#sendQuery('hello');
     });
-    events.on('handshake:error:other', () => (this.#isServerKeySuspect = true));
     events.on('disconnect', () => this.#onDisconnect());
     events.on('connect:retry', () => this.#setState({ kind: 'down' }));
   }
@@ -161,17 +159,9 @@ export class Connection {
     if (this.#state.kind !== 'rejected') this.#setState({ kind: 'down' });
   }
 
-  /**
-   * If the handshake fails with the current server key, reconnects with the next one in `keys`. An
-   * unencrypted connection ignores the call.
-   */
-  tryNextServerKey(keys: readonly string[]): void {
-    if (!this.#isServerKeySuspect || this.#serverKey === null) return;
-    const next = keys[(keys.indexOf(this.#serverKey) + 1) % keys.length];
-    if (next === undefined || next === this.#serverKey) return;
-    this.#isServerKeySuspect = false;
-    this.#serverKey = next;
-    this.#resetConnection(encodeZ85(next));
+  /** Asks the replica again to describe itself, in case it dropped its response under load. */
+  repeatUnansweredHello(): void {
+    if (this.#state.kind === 'up' && this.#state.hello === null) this.#sendQuery('hello');
   }
 
   /**
@@ -198,8 +188,11 @@ export class Connection {
       readonly question: ReplicaQuery;
       readonly answer: unknown;
     };
-    if (question === 'hello' && this.#state.kind === 'up')
-      this.#setState({ kind: 'up', hello: answer as HelloResponse | null });
+    if (question === 'hello' && this.#state.kind === 'up' && answer !== null) {
+      const hello = answer as HelloResponse;
+      this.#setState({ kind: 'up', hello });
+      this.#options.onHello?.(hello);
+    }
     const handlers = this.#pendingQueries.get(question);
     this.#pendingQueries.delete(question);
     for (const handler of handlers ?? []) handler(answer);
@@ -231,6 +224,7 @@ export class Connection {
       const settle = (response: unknown): void => {
         clearTimeout(timer);
         handlers.delete(settle);
+        if (handlers.size === 0) this.#pendingQueries.delete(query);
         resolve(response);
       };
       const timer = setTimeout(settle, Math.min(timeoutMs, TIMER_MS_MAX), null);
@@ -247,11 +241,10 @@ export class Connection {
    * Replaces the connection, discarding its buffered messages. Pending queries are resent
    * here, whereas sessions retry their own requests.
    */
-  #resetConnection(curveServerKey?: string): void {
-    reconnect(this.#dealer, this.#endpoint, curveServerKey);
+  #resetConnection(): void {
+    reconnect(this.#dealer, this.#endpoint);
     this.#onDisconnect();
-    for (const [query, handlers] of this.#pendingQueries)
-      if (handlers.size > 0) this.#sendQuery(query);
+    for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);
   }
 
   close(): void {

@@ -130,6 +130,7 @@ export function liveClientOver(
     (from, reply) => client.core.onReply(from, reply),
     (id, isUp) => client.core.onLink(id, isUp),
     (reason) => client.core.abortAll(reason),
+    (hello) => client.core.onHello(hello),
   );
   return client;
 }

@@ -22,6 +22,9 @@ interface PendingTimer {
   readonly fire: () => void;
 }
 
+/** The timers of connections have IDs above those of queries. */
+const FIRST_LINK_ID = 2 * FIRST_QUERY_ID;
+
 const keyOf = (timer: SessionTimer, id: number): number => 2 * id + (timer === 'retry' ? 0 : 1);
 
 /** Returns the session timer that stands for a timer of the library. */
@@ -55,7 +58,9 @@ export class LibraryActor {
       cancelTimer: (timer, id) => this.#timers.delete(keyOf(...sessionTimerOf(timer, id))),
     };
     this.core = new ClientCore(host, options);
-    this.#links = new LibraryLinks(this.core);
+    this.#links = new LibraryLinks(this.core, (replica, afterMs, fire) =>
+      this.#setTimer('retry', FIRST_LINK_ID + replica, afterMs, fire),
+    );
   }
 
   #setTimer(timer: SessionTimer, request: number, afterMs: number, fire: () => void): void {

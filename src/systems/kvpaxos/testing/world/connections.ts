@@ -15,6 +15,14 @@ function report(world: World, afterMs: number, to: number, link: LinkEvent): voi
   schedule(world, world.nowMs + afterMs, { kind: 'link', to, link });
 }
 
+export function isPartitioned(world: World, from: number, to: number): boolean {
+  if (from >= CLIENT_ENDPOINT_BASE) return false;
+  if (world.healedQuorum !== null)
+    return !(world.healedQuorum.has(from) && world.healedQuorum.has(to));
+  const pair = from * world.nodes.length + to;
+  return world.partitions.some((partition) => partition.blocked.has(pair));
+}
+
 /** Breaks the connection that lost a message between two endpoints. It is soon reestablished. */
 export function breakConnection(world: World, from: number, to: number): void {
   if (world.scenario.cluster?.disconnects !== true) return;

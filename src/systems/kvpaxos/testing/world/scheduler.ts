@@ -10,7 +10,7 @@ import type { DiskEvent } from '../../storage/disk.ts';
 import { copySyncedData, recover } from '../../storage/simulated.ts';
 import type { LinkEvent } from '../type-extensions.ts';
 import { ownerOf } from '../library-ids.ts';
-import { breakConnection, reportReplicaLinks } from './connections.ts';
+import { breakConnection, isPartitioned, reportReplicaLinks } from './connections.ts';
 import { abstractState } from './abstract-state.ts';
 import { enforceStepBudget } from './enforce-budget.ts';
 import { checkHungCalls, isOverloaded } from './responsiveness.ts';
@@ -113,14 +113,6 @@ function dropMessage(
   world.entries?.push({ kind: 'lost', atMs: world.nowMs, frame: event.id.frame, because: reason });
   if (reason === 'partition') breakConnection(world, event.from, event.to);
   return null;
-}
-
-function isPartitioned(world: World, from: number, to: number): boolean {
-  if (from >= CLIENT_ENDPOINT_BASE) return false;
-  if (world.healedQuorum !== null)
-    return !(world.healedQuorum.has(from) && world.healedQuorum.has(to));
-  const pair = from * world.nodes.length + to;
-  return world.partitions.some((partition) => partition.blocked.has(pair));
 }
 
 function deliverToReplica(
