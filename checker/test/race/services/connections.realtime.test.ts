@@ -72,7 +72,7 @@ it.each([`it's "secret"`, 'back\\slash'])(
 it.each([
   ['insert into t select 1 where not exists (select from t)', true],
   ['select app."claim"($1)', true],
-  ['create schema if not exists s; create table if not exists s.t ()', true],
+  ['create schema if not exists s; alter table t add if not exists a int', true],
   ["update t set a = ';commit' where b in (select 1) -- ; commit", true],
   ["insert into t values ('select')", false],
   ['select count(*) from t', false],

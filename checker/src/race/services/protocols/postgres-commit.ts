@@ -18,7 +18,7 @@ const QUOTED =
 
 /** These statements behave the same inside a transaction block. */
 const TRANSACTIONAL =
-  /^[\s(]*(select|insert|update|delete|merge|with|create\s+(table|schema|type|extension|sequence))\b/;
+  /^[\s(]*(select|insert|update|delete|merge|with|(create|alter|drop)\s+(or\s+replace\s+|unique\s+)?(table|index|view|schema|type|extension|sequence|function|trigger))\b(?![^]*\bconcurrently\b)/;
 const WRITE = /\b(insert|update|delete)\b/;
 const READS_OTHER_ROWS = /\b(select|using|join)\b|\bset\b[^]*\bfrom\b/;
 
@@ -30,7 +30,7 @@ export function benefitsFromOverlap(sql: string, routines: Routines): boolean {
   const statements = code.split(';').filter((each) => each.trim() !== '');
   // A remaining quote or comment delimiter shows that the text was not understood.
   if (/['"]|\*\//.test(code) || !statements.every((each) => TRANSACTIONAL.test(each))) return false;
-  if (/\b(create|merge)\s|_advisory_xact_/.test(code)) return true;
+  if (/\b(create|alter|drop|merge)\s|_advisory_xact_/.test(code)) return true;
   if ((code.match(/\b\w+(?=\s*\()/g) ?? []).some((name) => routines.volatileFunctions.has(name)))
     return true;
   return (
