@@ -37,12 +37,12 @@ function dataLimits({ services, dataCheck }: Runner): string[] {
 export function serviceLimits(runner: Runner): string[] {
   const { services, observations, generatedValues, dataCheck } = runner;
   if (services === null) return [];
-  const limits = [...services.limits, ...observations.rejections, ...dataLimits(runner)];
+  const limits = [...observations.rejections, ...dataLimits(runner)];
   const untraced = [...(generatedValues?.untracedPaths ?? [])].join(', ');
   if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
   if (observations.hasLedServer)
     limits.push('timers skipped time that did not pass on the servers');
   if (services.data.isEnabled && dataCheck?.hasCompared === false)
     limits.push('the results never varied, and no written data could be compared');
-  return limits;
+  return [...limits, ...services.limits];
 }

@@ -216,6 +216,12 @@ export class FailureReporter {
 
   /** Returns null if the failure does not recur, as when a slow machine caused it. */
   async #confirmAndShrink(services: Services, original: FailedRun): Promise<FailedRun | null> {
+    const { clock } = services;
+    if (clock.isShared && !clock.isRealTime && original.run.skippedMs > TEST_MS) {
+      // Each attempt would take this long, so the replay in real time is the only one.
+      this.#runner.limits.reached.add('shrinking').add('samples');
+      return original;
+    }
     services.patience = original.fault.kind === 'stuck' ? 'short' : 'auto';
     const confirmed = await this.#repeat(original);
     if (confirmed === null) {

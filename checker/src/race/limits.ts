@@ -8,7 +8,7 @@ const LOW_STEPS = {
   schedule: 150,
   /** The further steps after which a call that is still running counts as blocked. */
   calls: 350,
-  /** The steps that background work may take in each of its two phases. */
+  /** The steps that background work may take under the run's schedule. */
   background: 100,
 } as const;
 

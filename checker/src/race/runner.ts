@@ -74,9 +74,8 @@ export class Runner {
   readonly #lateMs: number | undefined;
   /** The number of facts about dependencies that were known when the model was last reset. */
   #modelFacts = 0;
-  /** The step limits under which the model has cached its results. */
-  #modelLimits = this.limits.steps;
-  #modelIdColumns = 0;
+  /** The conditions under which the models have cached their results. */
+  #modelConditions: readonly unknown[] = [this.limits.steps];
   /** The limit on message delays. Unset while a saved failure is replayed exactly. */
   #delayLimitMs: number | undefined;
   /** Message delays are injected only after the code under test has read the clock. */
@@ -194,10 +193,13 @@ export class Runner {
   /** Makes all later runs, including the sequential ones, wait for their timers. */
   useRealTime(): void {
     if (this.services !== null) this.services.clock.isRealTime = true;
-    this.#clearModels();
   }
 
-  #clearModels(): void {
+  #clearOutdatedModels(): void {
+    const { limits, services } = this;
+    const conditions = [limits.steps, services?.rowIds.columnCount, services?.clock.isWaitedFor];
+    if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
+    this.#modelConditions = conditions;
     this.sequentialModel?.clearCache('outdated');
     this.dataCheck?.model.clearCache('outdated');
   }
@@ -314,11 +316,7 @@ export class Runner {
   }
 
   async check(run: Run, round = 0): Promise<CheckedRun['fault']> {
-    const idColumns = this.services?.rowIds.columnCount ?? 0;
-    if (this.#modelLimits !== this.limits.steps || this.#modelIdColumns !== idColumns)
-      this.#clearModels();
-    this.#modelIdColumns = idColumns;
-    this.#modelLimits = this.limits.steps;
+    this.#clearOutdatedModels();
     try {
       const fault = await checkRun(this.oracle, run);
       if (fault !== null || this.dataCheck === null) return fault;

@@ -1,6 +1,7 @@
 /** Runs the work of a run that no client makes: background work, the `object` factory and `invariant`. */
 
 import { sleepRealTime } from './event-loop.ts';
+import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { Schedule } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
 import type { World } from './world.ts';
@@ -27,9 +28,11 @@ export async function runCalls(
   return hasFinished;
 }
 
-/** Runs background work until it finishes. Returns false at the step limit. */
-export const settle = (world: World, schedule = defaultSchedule): Promise<boolean> =>
-  world.run(schedule, untilIdle, world.trace.length + world.stepLimits.background);
+/** Runs background work until it finishes. Work that has exceeded the limit gets few further steps. */
+export function settle(world: World, schedule = defaultSchedule): Promise<boolean> {
+  const limits = world.limitsReached.has('background') ? DEFAULT_STEP_LIMITS : world.stepLimits;
+  return world.run(schedule, untilIdle, world.trace.length + limits.background);
+}
 
 /**
  * Runs the background work that precedes the final checks. It can race too, so it runs under

@@ -20,6 +20,8 @@ const BACKGROUND_MS = 1_000;
 const FAULT_TIMEOUT_MS = 1_000;
 /** Two measurements of one expiry time differ by up to a round trip. */
 const EXPIRY_SLACK_MS = 25;
+/** After this much waiting, a warning explains why the test may time out. */
+const WARNING_MS = 4_000;
 
 const ABSOLUTE_EXPIRY = /^([ep]x|p?expire)at$/i;
 
@@ -248,6 +250,10 @@ export class SharedClock {
   }
 
   #countWait(run: RunClock, ms: number): void {
+    if (this.waitedMs < WARNING_MS && this.waitedMs + ms >= WARNING_MS)
+      console.warn(
+        "race: this test waits for its timers in real time, because a server's clock or older background work may matter. Shorten its sleeps and expiry times to make it faster.",
+      );
     run.waitedMs += ms;
     this.waitedMs += ms;
   }
