@@ -160,5 +160,6 @@ export function mayWait<S, I>(
       ? { ...operation, input, output: null, call: end, return: end + 1 }
       : { ...operation, input };
   });
-  return checkOperations(blockingModel, taggedOperations).verdict === 'linearizable';
+  // A search that reaches its memory limit has not shown that the operation must return.
+  return checkOperations(blockingModel, taggedOperations).verdict !== 'violation';
 }

@@ -116,9 +116,12 @@ const DEFINITIONS: Readonly<Record<string, string>> = {
     where routine_schema not in ${SYSTEM_SCHEMAS}`,
 };
 
+const CACHED_TEXTS_MAX = 1_000;
+
 /** Classifies requests together with the stored routines and views that they name. */
 export class EffectReader {
   readonly #definitions = new Map<string, string>();
+  readonly #byText = new Map<string, Effects>();
   #isLoaded = false;
 
   async load(servers: readonly Server[]): Promise<void> {
@@ -138,10 +141,14 @@ export class EffectReader {
     if (content === undefined)
       return { ...NONE, isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label) };
     if ('commands' in content) return redisEffects(content.commands);
+    const known = this.#byText.get(content.sql);
+    if (known !== undefined) return known;
     const texts = new Set([content.sql]);
     for (const text of this.#definitions.size === 0 ? [] : texts)
       for (const [word] of text.toLowerCase().matchAll(/\w+/g))
         texts.add(this.#definitions.get(word) ?? '');
-    return sqlEffects([...texts].join(''));
+    const effects = sqlEffects([...texts].join(''));
+    if (this.#byText.size < CACHED_TEXTS_MAX) this.#byText.set(content.sql, effects);
+    return effects;
   }
 }

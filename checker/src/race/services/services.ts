@@ -268,6 +268,7 @@ export class Services implements Host, RealServices {
   async settle(world: World, isWaiting: () => boolean): Promise<void> {
     this.#background.beginStep();
     this.clock.advance();
+    world.hasLedServer ||= this.#embedded.length > 0 && world.skippedMs > 0;
     for (const delayed of this.#delayed.splice(0)) await delayed;
     const hasMessage = (): boolean => world.pending.some(({ dueMs }) => dueMs === null);
     const isReady = (): boolean => {

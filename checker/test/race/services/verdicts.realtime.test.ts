@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
+import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
@@ -14,7 +15,7 @@ import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, sleep } from './search.ts';
-import { startPostgres, startRedis } from './servers.ts';
+import { startMariadb, startPostgres, startRedis } from './servers.ts';
 
 type Service = { op(n: number): unknown; read(): unknown };
 type Options = Partial<RaceOptions<Service>> & Partial<Pick<Service, 'read'>>;
@@ -223,6 +224,30 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       replay: ONE_CALL,
     });
     expect(Math.min(...spans)).toBeGreaterThan(145);
+  });
+});
+
+describe.skipIf(missing('mariadb'))('verdicts with MariaDB', () => {
+  it('compares the rows that the calls wrote', async () => {
+    const server = await startMariadb();
+    const pool = mysql.createPool(server.url);
+    onTestFinished(() => pool.end().then(() => server.stop()));
+    await pool.query('create table seats (id int auto_increment primary key, n int)');
+    service = { services: [server.url], reset: () => pool.query('delete from seats') };
+    const insert = async (n: number) => {
+      const [{ insertId }] = await pool.query<mysql.ResultSetHeader>(
+        'insert into `seats` (n) values (?)',
+        [n],
+      );
+      return insertId;
+    };
+    const book = async (n: number) => {
+      const [rows] = await pool.query<mysql.RowDataPacket[]>('select n from seats');
+      if (rows.length === 0) await insert(n);
+    };
+    const replay = `${TWO_CALLS} @ data A1 B1 A1:mysql.insert.seats?`;
+    expect(await search(book, { replay })).toContain('In seats, the calls wrote {n: 1}, {n: 2}.');
+    expect(await search(insert, { compareData: true })).toBe(PASSED);
   });
 });
 
