@@ -12,7 +12,6 @@ export type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readon
 
 export type Ballot = EffectOf<'lead'>['ballot'];
 export type Command = EffectOf<'decide'>['command'];
-export type Snapshot = EffectOf<'save-snapshot'>['snapshot'];
 /** An acceptance that a promise reports for one slot. */
 export type Report = MessageOf<'promise'>['accepted'][number];
 
