@@ -52,10 +52,11 @@ export class DataCheck {
       },
     };
     const process = history.length;
+    const time = history.at(-1)?.time ?? 0;
     const operations = operationsOf<Invocation, unknown>([
       ...history,
-      { process, type: 'invoke', input: READ_DATA },
-      { process, type: 'ok', output: null },
+      { process, time, type: 'invoke', input: READ_DATA },
+      { process, time, type: 'ok', output: null },
     ]);
     const verdict = await retryUntilCached(() => {
       difference = null;

@@ -32,6 +32,7 @@ import { UnrecoverableError } from './services/services.ts';
 import { StalledError } from './services/wait.ts';
 import type { FailedRun } from './shrink.ts';
 import { shrink } from './shrink.ts';
+import { SETUP_OWNER } from './world.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
 const SHRINK_MS = { min: 1_000, max: 3_000 } as const;
@@ -47,6 +48,20 @@ const SAMPLES = 30;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
+
+/**
+ * Returns whether the skipped time of a failure also passed for its services. That holds for a Redis
+ * key that expired in virtual time, and for the object's own intervals over files whose times nobody read.
+ */
+function usesOneClock({ run: { trace }, fault }: FailedRun, hasOnlyFiles: boolean): boolean {
+  if (!hasOnlyFiles) return trace.some(({ turn }) => /has\s+expired\)/.test(turn.tell()));
+  return (
+    fault.kind !== 'invariant' &&
+    trace.every(({ turn: { kind, label, owner } }) =>
+      kind === 'timer' ? owner === SETUP_OWNER : !label.endsWith('stat?'),
+    )
+  );
+}
 
 export class FailureReporter {
   /** The file in which a failure is saved, or null. */
@@ -117,7 +132,7 @@ export class FailureReporter {
 
   /** Throws a failure, unless it disappears in real time. All later runs then stay in real time. */
   async #throwIfReal(
-    { clock, hasOtherUsers }: Services,
+    { clock, hasOtherUsers, hasOnlyFiles }: Services,
     failure: FailedRun,
     notes: readonly string[],
     isReplay: boolean,
@@ -131,14 +146,9 @@ export class FailureReporter {
     const { message } = this.#createError(failure, headline, notes);
     const { skippedMs } = failure.run;
     const needsReplay = clock.hasSkipped && !clock.isRealTime;
-    // The keys that a run creates expire in virtual time, so for them the two clocks agree.
-    const isLongExpiry =
-      skippedMs > TEST_MS &&
-      failure.run.trace.some(({ turn }) => /has\s+expired\)/.test(turn.tell())) &&
-      !hasOtherUsers &&
-      !clock.hasGivenUp;
-    if (needsReplay && isLongExpiry) {
-      const note = `The key expired in virtual time. These ${skippedMs} ms were not replayed in real time.`;
+    const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
+    if (needsReplay && isLong && usesOneClock(failure, hasOnlyFiles)) {
+      const note = `This failure skipped ${skippedMs} ms, which were not replayed in real time.`;
       throw this.#createError(failure, headline, [note, ...notes], file);
     }
     if (needsReplay) clock.hasGivenUp = skippedMs >= clock.waitMsMax;

@@ -200,7 +200,7 @@ class Search {
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
     ];
-    const reached = remarks.map((remark) => `; ${remark}`).join('');
+    const reached = remarks.map((remark) => `; ${remark.replace(/\.$/, '')}`).join('');
     process.stderr.write(
       `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n`,
     );

@@ -39,7 +39,7 @@ export function settle(world: World, schedule = defaultSchedule): Promise<boolea
  * `schedule` first. Any remaining work then finishes in the default order.
  */
 export async function finishBackground(world: World, schedule = defaultSchedule): Promise<void> {
-  const end = world.services?.clock.beginBackground();
+  const end = world.services?.beginBackground();
   if (!(await settle(world, schedule))) {
     world.limitsReached.add('background');
     await settle(world);

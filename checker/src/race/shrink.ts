@@ -48,8 +48,12 @@ const REAL_ALTERNATIVE_SCHEDULES = 8;
 /** The shrinking budget, in scheduling steps summed over all runs. */
 const STEPS_MAX = 100_000;
 
+/** A failure that skips at most this much time is quick to confirm. */
+const SHORT_SKIP_MS = 1_000;
+
 export async function shrink(context: ShrinkContext, original: FailedRun): Promise<FailedRun> {
   const shrinker = new Shrinker(context, original);
+  await shrinker.removeSkippedTime();
   for (let size = Infinity; shrinker.size < size && !shrinker.isBudgetExhausted;) {
     size = shrinker.size;
     await shrinker.removeCalls();
@@ -110,6 +114,21 @@ class Shrinker {
   get #plan(): Plan {
     const { calls, last, order } = this.best.run.plan;
     return { calls, last, order };
+  }
+
+  /** Tries to fire timers only when nothing else is ready, because skipped time is replayed in real time. */
+  async removeSkippedTime(): Promise<void> {
+    const { trace, skippedMs } = this.best.run;
+    if (skippedMs <= SHORT_SKIP_MS) return;
+    const timers = [...trace.map(({ turn }) => turn), ...this.best.run.pendingEvents].filter(
+      ({ kind }) => kind === 'timer',
+    );
+    const order = this.#plan.order
+      .filter((step) => !timers.some(({ name }) => name === step.name))
+      .map((step) => ({ ...step, lateMs: 0 }));
+    const { run, fault } = await this.#try({ ...this.#plan, order });
+    if (fault?.kind === this.best.fault.kind && run.skippedMs < skippedMs)
+      this.best = { run, fault };
   }
 
   async removeCalls(): Promise<void> {
@@ -254,6 +273,7 @@ class Shrinker {
     if (plan.calls.length === 0 || this.isBudgetExhausted) return false;
     const { run, fault } = await this.#try(plan, schedule);
     if (fault?.kind !== this.best.fault.kind) return false;
+    if (run.skippedMs > Math.max(SHORT_SKIP_MS, this.best.run.skippedMs)) return false;
     if (allowSameSize ? sizeOf(run) > this.size : sizeOf(run) >= this.size) return false;
     this.best = { run, fault };
     return true;

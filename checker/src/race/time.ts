@@ -59,8 +59,7 @@ class WorldClock implements VirtualClock {
 
   read(): number {
     const virtualMs = this.#world.look();
-    const { services } = this.#world;
-    return services === null ? virtualMs : services.clock.read() - this.epochMs;
+    return this.#world.services?.readClock(this.epochMs) ?? virtualMs;
   }
 
   readNanos(): bigint {

@@ -60,12 +60,10 @@ export interface RealServices {
   beginCalls(): Promise<void>;
   /** Returns the data that the calls have changed, or null if it is not compared. */
   readChanges(): Promise<readonly Change[] | null>;
-  readonly clock: {
-    /** Returns the Unix time that the application's clock shows. */
-    read(): number;
-    /** Returns a function that ends the background work. */
-    beginBackground(): () => void;
-  };
+  /** Returns the milliseconds since `epochMs` that the application's clock shows. */
+  readClock(epochMs: number): number;
+  /** Returns a function that ends the background work. */
+  beginBackground(): () => void;
   /** Returns whether the calling code keeps real timers, as a database driver does. */
   usesRealTimers(isImmediate: boolean): boolean;
 }
@@ -220,6 +218,8 @@ export class World {
   #ids: IdOrigins | undefined;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
+  /** @deprecated This map is always empty. */
+  readonly generatedIds = new Map<string, Set<string>>();
   stepLimits: StepLimits = DEFAULT_STEP_LIMITS;
   /** The number of steps that created the object. They do not count toward the step limits. */
   setupSteps = 0;

@@ -28,7 +28,7 @@ describe('the step limits of race', () => {
   it('explores as many interleavings after a long setup as without one', async () => {
     const search = (lines: number) =>
       race({
-        async object(slow) {
+        async object(slow: Slow) {
           const { db, log } = createStore(slow);
           await log(lines);
           return { add: () => db.add() };

@@ -134,6 +134,10 @@ export class Services implements Host, RealServices {
     return this.#servers.flatMap(({ limits }) => [...limits]);
   }
 
+  get hasOnlyFiles(): boolean {
+    return this.#settings.every(({ kind }) => kind === 'directory');
+  }
+
   /** Whether code that is not part of the test, such as a worker, has used a service. */
   get hasOtherUsers(): boolean {
     return this.#servers.some(({ otherRequests }) => otherRequests > 0);
@@ -198,6 +202,14 @@ export class Services implements Host, RealServices {
     this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
   }
 
+  readClock(epochMs: number): number {
+    return this.clock.read() - epochMs;
+  }
+
+  beginBackground(): () => void {
+    return this.clock.beginBackground();
+  }
+
   readChanges(): Promise<readonly Change[] | null> {
     return this.data.readChanges();
   }
@@ -209,9 +221,13 @@ export class Services implements Host, RealServices {
     this.heal();
     this.clock.finishRun();
     this.#hasBegunCalls = world.isConcurrent = false;
+    // The object is about to be discarded, so its intervals need not run.
+    const isIdle = (): boolean =>
+      world.activeCalls === 0 &&
+      world.pending.every(({ owner, label }) => owner === SETUP_OWNER && label === 'interval');
     let isDrained = false;
     for (let round = 0; round < CANCEL_ROUNDS; round++) {
-      await settle(world);
+      if (!isIdle()) await settle(world);
       isDrained = await drain(world, DRAIN_STEPS_MAX);
       const servers = this.#servers.filter(({ blocked }) => blocked.length > 0);
       // Without an unfinished call, a blocked request belongs to a background worker.
