@@ -216,7 +216,7 @@ export class Connection {
     if (this.#sharedRuns <= 0 && !this.transaction.isProtected) return true;
     if (settings.faults.length > 0 || settings.losesResponses)
       limits.add(
-        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code.`,
+        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code. Give the calls their own connections.`,
       );
     return false;
   }

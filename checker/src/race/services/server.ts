@@ -13,6 +13,7 @@ import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
 import type { Monitor, Request, Response, SessionStates } from './protocols/protocol.ts';
 import { UnsupportedError } from './protocols/protocol.ts';
+import { Reader } from './protocols/reader.ts';
 import { tappedSockets } from './tap.ts';
 import { withinTime } from './wait.ts';
 
@@ -42,7 +43,7 @@ export class Server implements ConnectionContext {
   readonly connections = new Set<Connection>();
   /** Describes each limit of the scheduling that the race has reached. */
   readonly limits = new Set<string>();
-  /** The number of socket writes by code that is not part of the test. */
+  /** The number of socket writes with which code outside the test has used the server's data. */
   otherRequests = 0;
   monitor: Monitor | null = null;
   readonly #bySocket = new WeakMap<Socket, Connection>();
@@ -124,15 +125,33 @@ export class Server implements ConnectionContext {
   }
 
   /** Counts a write, and returns the origin under which it is sent. */
-  admit(origin: Origin): Origin {
+  admit(origin: Origin, bytes: Buffer): Origin {
     const isLoop = origin.party === 'reaction' && ++this.#reactionCount > REACTIONS_MAX;
     if (origin.party !== 'other' && !isLoop) return origin;
-    this.otherRequests++;
-    if (this.host.world !== null)
+    const usesData = this.#usesData(bytes);
+    if (usesData) this.otherRequests++;
+    if (usesData && this.host.world !== null)
       this.limits.add(
         `Code that the test did not start sent requests to ${this.settings.name}, which were not scheduled. To schedule a worker, start it in \`object\`.`,
       );
     return { ...origin, party: 'other' };
+  }
+
+  /** Returns false for a driver's own traffic, such as a health check or the end of an idle connection. */
+  #usesData(bytes: Buffer): boolean {
+    const { protocol, url } = this.settings;
+    const [codec, reader] = [protocol.createCodec(url), new Reader()];
+    reader.push(bytes);
+    try {
+      if (!protocol.startsRequest(bytes)) return false;
+      for (;;) {
+        const request = reader.next(() => codec.readRequest(reader));
+        if (request === null) return reader.flush().length > 0;
+        if (request.kind === 'scheduled') return true;
+      }
+    } catch {
+      return true;
+    }
   }
 
   intercept(socket: Socket, origin: Origin, isNew: boolean): Connection | undefined {

@@ -201,7 +201,7 @@ export class Sockets {
           typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
         ),
       );
-      const sender = server.admit(origin);
+      const sender = server.admit(origin, bytes);
       const connection = server.route(socket, sender, bytes, this.#unused.delete(socket));
       if (connection === undefined) return writeNatively();
       connection.write(bytes, sender);

@@ -176,7 +176,7 @@ describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
     onTestFinished(() => sql.end());
     const op = () => {
       const query = sql`select pg_sleep(600)`.execute();
-      setTimeout(() => query.cancel(), 50);
+      setTimeout(() => void query.cancel(), 50);
       return query.catch(({ code }) => code);
     };
     expect(await replay(op, returning('57014'))).toBe(PASSED);

@@ -50,6 +50,7 @@ export class Reader {
   }
 
   *take(length: number): Parser<Buffer> {
+    if (!(length >= 0)) throw new RangeError(`a message has the invalid length ${length}`);
     const bytes = yield* this.peek(length);
     this.#position += length;
     return bytes;
