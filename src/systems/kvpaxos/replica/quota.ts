@@ -7,7 +7,7 @@ import { asCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { operationDescriptor } from '../kv/operations.ts';
 import { valuesWrittenBy } from '../kv/operation-arguments.ts';
-import { commandUnits } from '../protocol/limits.ts';
+import { COMMAND_UNITS, commandUnits, operationUnits } from '../protocol/limits.ts';
 import type { Step } from './outbox.ts';
 import type { Replica } from './replica.ts';
 
@@ -36,10 +36,15 @@ function growthOf(store: KvStore, operation: KvOperation): number {
   return isAppended ? (value?.length ?? 0) * UNIT_BYTES : growthBy(key, value);
 }
 
+/** Returns whether the store has room even if each of so many code units were a new key. */
+const surelyFits = ({ store, capacity }: Replica, units: number): boolean =>
+  storeBytes(store) + units * (KEY_BYTES + UNIT_BYTES) <= capacity.quotaBytes;
+
 /** Returns the reason why the leader must refuse a write, or null. */
-export function quotaError({ store, capacity }: Replica, operation: KvOperation): string | null {
+export function quotaError(replica: Replica, operation: KvOperation): string | null {
+  if (surelyFits(replica, COMMAND_UNITS + operationUnits(operation))) return null;
+  const { store, capacity } = replica;
   const { quotaBytes } = capacity;
-  if (quotaBytes === Infinity) return null;
   const [growth, usedBytes] = [growthOf(store, operation), storeBytes(store)];
   if (growth <= 0 || usedBytes + growth <= quotaBytes) return null;
   return `the write would exceed the storage quota: ${String(usedBytes)} of ${String(quotaBytes)} bytes are in use; delete keys or raise the quota`;
@@ -49,11 +54,12 @@ export function quotaError({ store, capacity }: Replica, operation: KvOperation)
 export function isRoomReserved({ replica, gathered = [] }: Step, operation: KvOperation): boolean {
   const { store, capacity, acceptor, role } = replica;
   if (capacity.quotaBytes === Infinity || role.kind !== 'leader') return false;
+  let units = acceptor.openUnits + COMMAND_UNITS + operationUnits(operation);
+  for (const { command } of gathered) units += commandUnits(command);
+  if (surelyFits(replica, units)) return false;
   const growth = growthOf(store, operation);
+  if (growth <= 0) return false;
   let room = capacity.quotaBytes - storeBytes(store) - growth;
-  // A large store has room even if every code unit in flight were a new key.
-  const units = gathered.reduce((sum, { command }) => sum + commandUnits(command), 0);
-  if (growth <= 0 || (acceptor.openUnits + units) * (KEY_BYTES + UNIT_BYTES) <= room) return false;
   for (const { entry } of role.proposals.values()) {
     const { command } = entry;
     if (command.kind === 'request') room -= Math.max(0, growthOf(store, command.operation));
