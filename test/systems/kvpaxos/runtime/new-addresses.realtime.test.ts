@@ -4,6 +4,7 @@ import { expect, it, vi } from 'vitest';
 import type { Change } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { changeCluster } from '../../../../src/systems/kvpaxos/runtime/client/admin.ts';
+import type { WatchEvent } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { clientOver } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { newKeyPair } from '../../../../src/systems/kvpaxos/runtime/keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
@@ -38,8 +39,8 @@ it.each([
       expect(await store.get('log')).toBe(log);
       expect((await store.entries().next()).value).toEqual(['log', log]);
       // Restarted replicas may no longer have the change.
-      const { value: event } = await watch.next();
-      expect(event?.kind === 'state' ? [...event.entries] : event?.changes).toEqual([['log', log]]);
+      const event = (await watch.next()).value as WatchEvent;
+      expect(event.kind === 'state' ? [...event.entries] : event.changes).toEqual([['log', log]]);
     };
 
     await change({ kind: 'set', voters: [0, 1, 2].map(replicaId) });
