@@ -4,6 +4,16 @@ import { describeLongWait } from './hints.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Runner } from './runner.ts';
 
+/** Returns whether the test leaves it to `race` whether to compare the written data. */
+export const decidesOnData = ({
+  compareData,
+  then,
+  invariant,
+  reference,
+  model,
+}: AnyRaceOptions): boolean =>
+  (compareData ?? then ?? invariant ?? reference ?? model) === undefined;
+
 /** Returns why a pass would be inconclusive, each reason with its remedy. */
 export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
   const { services, observations, dataCheck } = runner;
@@ -24,17 +34,17 @@ export const describeClockGap = (waitMsMax: number): string =>
   `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${describeLongWait(waitMsMax)}`;
 
 function dataLimits({ services, dataCheck }: Runner): string[] {
-  if (services?.data.isEnabled !== true || dataCheck === null) return [];
+  if (services?.gate.data.isEnabled !== true || dataCheck === null) return [];
   const varying = [...dataCheck.comparison.varying].join(', ');
   return [
-    ...[...services.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
+    ...[...services.gate.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
     ...(varying === ''
       ? []
       : [`data that varies without concurrency was not compared: ${varying}`]),
   ].map(services.redact);
 }
 
-export function serviceLimits(runner: Runner): string[] {
+export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
   const { services, observations, generatedValues, dataCheck } = runner;
   if (services === null) return [];
   const limits = [...observations.rejections, ...dataLimits(runner)];
@@ -42,7 +52,12 @@ export function serviceLimits(runner: Runner): string[] {
   if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
   if (observations.hasLedServer)
     limits.push('timers skipped time that did not pass on the servers');
-  if (services.data.isEnabled && dataCheck?.hasCompared === false)
+  if (services.gate.data.isEnabled && dataCheck?.hasCompared === false)
     limits.push('the results never varied, and no written data could be compared');
+  const constant = observations.constantMethods.join(', ');
+  if (observations.hasVaried && constant !== '' && decidesOnData(test))
+    limits.push(
+      `the results of ${constant} never varied, so set \`compareData\` unless another method reads that data`,
+    );
   return [...limits, ...services.limits];
 }

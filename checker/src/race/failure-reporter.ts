@@ -28,7 +28,7 @@ import { REAL_REPEATS, TimedOutError } from './runner.ts';
 import { failureFilePath, saveFailure } from './saved-failures.ts';
 import { UnstableResultError } from './sequential-model.ts';
 import type { Services } from './services/services.ts';
-import { UnrecoverableError } from './services/services.ts';
+import { UnrecoverableError } from './services/unrecoverable-error.ts';
 import { StalledError } from './services/wait.ts';
 import type { FailedRun } from './shrink.ts';
 import { shrink } from './shrink.ts';

@@ -2,6 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../index.ts';
+import type { GeneratedValues } from './generated-values.ts';
+import type { Ignored } from './ignored.ts';
 import { FINAL_CLIENT } from './plan.ts';
 import type { Run } from './run.ts';
 import { keyOf } from './sequential-model.ts';
@@ -13,20 +15,29 @@ function rejectionOf(output: unknown): number | null {
   return typeof status === 'number' && status >= 400 && status < 500 ? status : null;
 }
 
-type IsAlike = (method: string, left: unknown, right: unknown) => boolean;
-
 export class Observations {
-  /** Whether two calls with the same arguments had different results. */
-  hasVaried = false;
   hasWritten = false;
   hasLedServer = false;
-  readonly #isAlike: IsAlike;
+  readonly #values: GeneratedValues | null;
+  readonly #ignored: Ignored;
+  /** The methods for which two calls with the same arguments had different results. */
+  readonly #varied = new Set<string>();
   readonly #firstResults = new Map<string, unknown>();
   /** For each method of the concurrent clients, its 4xx status, or null if it had any other result. */
   readonly #rejections = new Map<string, number | null>();
 
-  constructor(isAlike: IsAlike = (_, left, right) => isDeepStrictEqual(left, right)) {
-    this.#isAlike = isAlike;
+  constructor(values: GeneratedValues | null, ignored: Ignored) {
+    this.#values = values;
+    this.#ignored = ignored;
+  }
+
+  get hasVaried(): boolean {
+    return this.#varied.size > 0;
+  }
+
+  /** The methods of the concurrent clients whose results never varied. */
+  get constantMethods(): string[] {
+    return [...this.#rejections.keys()].filter((method) => !this.#varied.has(method));
   }
 
   addRun({ history, hasWritten, hasLedServer }: Run): void {
@@ -36,14 +47,16 @@ export class Observations {
     for (const operation of operationsOf(history)) {
       if (operation.return === null) continue;
       const { call, client } = operation.input.plannedCall;
-      const [[method], key, { output }] = [call, keyOf(call), operation];
+      const [[method], key] = [call, keyOf(call)];
+      const output = this.#ignored.omitFrom(method, operation.output);
       if (!this.#firstResults.has(key)) this.#firstResults.set(key, output);
       const first = this.#firstResults.get(key);
       // A generated value reveals a race only if calls can share it, as in a find-or-create method.
       const isShared = latest.has(key) && isDeepStrictEqual(latest.get(key), output);
-      this.hasVaried ||= isShared
-        ? !isDeepStrictEqual(first, output)
-        : !this.#isAlike(method, first, output);
+      const isAlike =
+        isDeepStrictEqual(first, output) ||
+        (!isShared && this.#values?.isAlike(method, first, output));
+      if (!isAlike) this.#varied.add(method);
       latest.set(key, output);
       if (client !== FINAL_CLIENT && this.#rejections.get(method) !== null)
         this.#rejections.set(method, rejectionOf(output));

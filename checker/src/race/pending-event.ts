@@ -105,6 +105,16 @@ export const defaultSchedule: Schedule = {
   joins: () => null,
 };
 
+/** Chooses the event that would occur first on a network with a fixed latency of 1 ms. */
+export function chooseEarliest(ready: readonly PendingEvent[]): Choice {
+  const arrivalMs = ({ dueMs, sinceMs }: PendingEvent): number => dueMs ?? sinceMs + 1;
+  const turn = ready.reduce(
+    (best, candidate) => (arrivalMs(candidate) < arrivalMs(best) ? candidate : best),
+    first(ready),
+  );
+  return turn.dueMs === null ? { turn, lateMs: 1 } : { turn };
+}
+
 /** Returns the first item. Throws if the list is empty. */
 export function first<T>(items: readonly T[]): T {
   const [item] = items;

@@ -5,7 +5,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
-import { describeClockGap, serviceGaps, serviceLimits } from './conclusion.ts';
+import { decidesOnData, describeClockGap, serviceGaps, serviceLimits } from './conclusion.ts';
 import { InconclusiveError } from './evidence.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
 import { FailureReporter } from './failure-reporter.ts';
@@ -58,9 +58,7 @@ const EXHAUSTIVE_CASE_COUNT = 100;
  * After a search with services, its cases run again with real concurrency: at least `minRuns` times, and
  * then for this share of the search's time. Their timers are real until they have taken `realTimeMs`.
  */
-const CONCURRENT = { minRuns: 15, timeShare: 0.2, realTimeMs: 500 } as const;
-/** If more failed runs than this were too slow for their keys, the cause is not a passing stall. */
-const LAGGED_RUNS_MAX = 3;
+const CONCURRENT = { minRuns: 30, timeShare: 0.2, realTimeMs: 500 } as const;
 
 /**
  * Tests an asynchronous object for race conditions by calling it from concurrent clients under many
@@ -103,7 +101,6 @@ class Search {
   readonly #passed: { readonly plan: Plan; readonly skippedMs: number }[] = [];
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
   #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
-  #laggedRuns = 0;
   #concurrentRuns = 0;
 
   constructor(test: AnyRaceOptions, name: string | null) {
@@ -178,7 +175,7 @@ class Search {
         `${result.runs} runs are too few to find a race. Set \`runs\` to at least ${minRuns}.`,
       );
     if (gaps.length > 0 && this.#test.allowInconclusive !== true)
-      throw new InconclusiveError(gaps, evidence);
+      throw new InconclusiveError([...gaps, ...(services?.limits ?? [])], evidence);
     const warning = isReplay
       ? null
       : this.#runner.evidence.weakEvidenceWarning(
@@ -191,12 +188,15 @@ class Search {
     const runs = `${result.runs} ${result.runs === 1 ? 'run' : 'runs'}`;
     const paths = this.#runner.generatedValues?.learnedPaths ?? [];
     const generated = paths.length === 0 ? '' : `; generated values in ${paths.join(', ')}`;
-    const limits = [...describeLimits(this.#runner.limits.reached), ...serviceLimits(this.#runner)];
+    const limits = [
+      ...describeLimits(this.#runner.limits.reached),
+      ...serviceLimits(this.#test, this.#runner),
+    ];
     const remarks = [
       ...(this.#concurrentRuns > 0
         ? [`${this.#concurrentRuns} more runs with real concurrency`]
         : []),
-      ...(services?.data.isEnabled && dataCheck?.hasCompared ? ['written data compared'] : []),
+      ...(services?.gate.data.isEnabled && dataCheck?.hasCompared ? ['written data compared'] : []),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
     ];
@@ -332,7 +332,7 @@ class Search {
     const { run, fault } = attempt;
     const runner = this.#runner;
     const isTentative = fault?.kind === 'data' && this.#test.compareData !== true;
-    if (fault !== null && run.hasLagged && this.#laggedRuns++ < LAGGED_RUNS_MAX)
+    if (fault !== null && run.hasLagged && (await runner.repeat(run.plan, fault.kind)) === null)
       return void runner.limits.reached.add('lag');
     if (isTentative && runNumber !== null)
       this.#dataFailure = { failure: { run, fault }, runNumber };
@@ -346,9 +346,9 @@ class Search {
   }
 
   get #needsData(): boolean {
-    const { compareData, then, invariant, reference, model } = this.#test;
-    const hasOwnCheck = (then ?? invariant ?? reference ?? model) !== undefined;
-    return compareData ?? (!hasOwnCheck && !this.#runner.observations.hasVaried);
+    return decidesOnData(this.#test)
+      ? !this.#runner.observations.hasVaried
+      : this.#test.compareData === true;
   }
 
   async #reportDataFailure(): Promise<void> {

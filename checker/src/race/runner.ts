@@ -111,18 +111,8 @@ export class Runner {
       unusedServices: services?.unused ?? new Set(),
     });
     this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
-    const { generatedValues } = this;
     const ignored = new Ignored(test.ignore);
-    this.observations = new Observations(
-      generatedValues === null
-        ? undefined
-        : (method, left, right) =>
-            generatedValues.isAlike(
-              method,
-              ignored.omitFrom(method, left),
-              ignored.omitFrom(method, right),
-            ),
-    );
+    this.observations = new Observations(this.generatedValues, ignored);
     const factory: ObjectFactory = {
       prepare:
         services === null
@@ -137,7 +127,7 @@ export class Runner {
     this.#subject = {
       ...factory,
       invariant,
-      comparesData: () => services?.data.isEnabled === true,
+      comparesData: () => services?.gate.data.isEnabled === true,
       mayRefuse: test.mayRefuse ?? (() => false),
       capture: model === undefined ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
@@ -147,14 +137,7 @@ export class Runner {
       model === undefined
         ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
         : null;
-    const ownModel = hasSpecification ? null : this.sequentialModel;
-    this.dataCheck =
-      services &&
-      new DataCheck(
-        ownModel ?? new SequentialModel({ ...factory, generatedValues: null }, false),
-        new DataComparison(ignored, services.data.unreadable),
-        ownModel !== null,
-      );
+    this.dataCheck = this.#createDataCheck(factory, ignored, hasSpecification);
     this.compareData(test.compareData === true);
     this.oracle = {
       model: (this.sequentialModel?.model ?? model) as Oracle<unknown, unknown>['model'],
@@ -164,6 +147,20 @@ export class Runner {
           ? ({ plannedCall: { call }, atMs }, answeredMs) => input(call, { atMs, answeredMs })
           : (invocation: Invocation) => invocation,
     };
+  }
+
+  #createDataCheck(
+    factory: ObjectFactory,
+    ignored: Ignored,
+    hasSpecification: boolean,
+  ): DataCheck | null {
+    if (this.services === null) return null;
+    const ownModel = hasSpecification ? null : this.sequentialModel;
+    return new DataCheck(
+      ownModel ?? new SequentialModel({ ...factory, generatedValues: null }, false),
+      new DataComparison(ignored, this.services.gate.data.unreadable),
+      ownModel !== null,
+    );
   }
 
   /** Throws if `invariant` fails without any call, because it would then fail in every run. */
@@ -187,7 +184,7 @@ export class Runner {
 
   /** Sets whether later runs compare the data that they write. */
   compareData(isEnabled: boolean): void {
-    if (this.services !== null) this.services.data.isEnabled = isEnabled;
+    if (this.services !== null) this.services.gate.data.isEnabled = isEnabled;
   }
 
   /** Makes all later runs, including the sequential ones, wait for their timers. */
@@ -197,7 +194,11 @@ export class Runner {
 
   #clearOutdatedModels(): void {
     const { limits, services } = this;
-    const conditions = [limits.steps, services?.rowIds.columnCount, services?.clock.isWaitedFor];
+    const conditions = [
+      limits.steps,
+      services?.gate.rowIds.columnCount,
+      services?.clock.isWaitedFor,
+    ];
     if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
     this.#modelConditions = conditions;
     this.sequentialModel?.clearCache('outdated');
@@ -282,11 +283,11 @@ export class Runner {
 
   /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
-    const idColumns = this.services?.rowIds.columnCount;
+    const idColumns = this.services?.gate.rowIds.columnCount;
     const run = await this.#execute(plan, schedule);
     const fault = await this.check(run);
     // The origins of the IDs in a newly discovered column are known only from the next run on.
-    if (fault?.kind === 'violation' && idColumns !== this.services?.rowIds.columnCount)
+    if (fault?.kind === 'violation' && idColumns !== this.services?.gate.rowIds.columnCount)
       return this.attemptOnce(run.plan);
     const model = this.sequentialModel;
     if (

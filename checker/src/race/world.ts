@@ -20,7 +20,7 @@ import type {
   PendingEvent,
   TurnKind,
 } from './pending-event.ts';
-import { defaultSchedule, first } from './pending-event.ts';
+import { chooseEarliest, defaultSchedule, first } from './pending-event.ts';
 import { isThenable, thenableKind } from './values.ts';
 
 /** The maximum number of consecutive waits for real I/O before a pending event gets to run. */
@@ -491,20 +491,7 @@ export class World {
 /** The end condition for background work, for which no call is waiting. */
 export const untilIdle = (): boolean => false;
 
-/** Chooses the event that would occur first on a network with a fixed latency of 1 ms. */
-function chooseEarliest(ready: readonly PendingEvent[]): Choice {
-  const arrivalMs = ({ dueMs, sinceMs }: PendingEvent): number => dueMs ?? sinceMs + 1;
-  const turn = ready.reduce(
-    (best, candidate) => (arrivalMs(candidate) < arrivalMs(best) ? candidate : best),
-    first(ready),
-  );
-  return turn.dueMs === null ? { turn, lateMs: 1 } : { turn };
-}
-
-function last<T>(items: readonly T[]): T {
-  const item = items.at(-1);
-  return item ?? first(items);
-}
+const last = <T>(items: readonly T[]): T => items.at(-1) ?? first(items);
 
 /**
  * Returns the pseudorandom number in [0, 1) at `index` in the sequence for `seed`. The constants

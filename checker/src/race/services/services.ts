@@ -16,30 +16,21 @@ import type { RealServices, World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
-import { EffectReader } from './effects.ts';
 import { Embedded } from './embedded.ts';
 import { Files } from './files.ts';
+import { Gate } from './gate.ts';
 import type { Host, Message, Origin } from './host.ts';
 import { isTest } from './host.ts';
+import { describeMessage } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
 import { Parties } from './parties.ts';
-import { RowIds } from './row-ids.ts';
 import { Server } from './server.ts';
 import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
-import { createRedactor, wrap } from './text.ts';
+import { createRedactor } from './text.ts';
+import { UnrecoverableError } from './unrecoverable-error.ts';
 import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
-import { WrittenData } from './written-data.ts';
-
-/** A call that never returned still holds connections, so that no further run is possible. */
-export class UnrecoverableError extends Error {
-  constructor() {
-    super(
-      'a call never returns, even without concurrency. Check `reset` and the arguments in `calls`.',
-    );
-  }
-}
 
 interface Offer {
   readonly message: Message;
@@ -68,13 +59,9 @@ export class Services implements Host, RealServices {
   readonly redact: (text: string) => string;
   readonly usesRealTimers = usesRealTimers;
   readonly clock: SharedClock;
-  readonly data: WrittenData;
-  readonly rowIds = new RowIds();
+  readonly gate: Gate;
   /** Whether a call that seemed to hang has been completed by work outside the scheduler's control. */
   hasLateWork = false;
-  readonly #effects = new EffectReader();
-  /** The requests that have had their turn, but wait for the clock or for a read of the data. */
-  readonly #delayed: Promise<unknown>[] = [];
   readonly #lateMs: number;
   readonly #settings: readonly ServiceSettings[];
   readonly #servers: readonly Server[];
@@ -96,7 +83,6 @@ export class Services implements Host, RealServices {
   #failure: { readonly error: unknown } | null = null;
   #hasHungCalls = false;
   #wakeCount = 0;
-  #hasBegunCalls = false;
   /** The real and the virtual time at which no real work was last in progress. */
   #quiet = { realMs: 0, virtualMs: 0 };
 
@@ -123,10 +109,7 @@ export class Services implements Host, RealServices {
     this.#timeoutMs =
       Math.max(0, ...settings.map(({ timeoutMs }) => timeoutMs)) || DEFAULT_TIMEOUT_MS;
     this.clock = new SharedClock(this.#servers, this.#timeoutMs);
-    this.data = new WrittenData(
-      settings.filter((each) => each.kind === 'directory'),
-      this.#embedded,
-    );
+    this.gate = new Gate(settings, this.#servers, this.#embedded, this.clock);
   }
 
   /** Describes the limits that the connections have reached. */
@@ -177,8 +160,7 @@ export class Services implements Host, RealServices {
     const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
     await withinTime(this.#parties.runReset(reset), limitMs, stalled);
     await this.#waitUntilQuiet();
-    await this.#effects.load(this.#servers);
-    await this.clock.beginRun(world);
+    await this.gate.beginRun(world);
     this.world = world;
     world.services = this;
     world.isReal = true;
@@ -196,9 +178,7 @@ export class Services implements Host, RealServices {
   }
 
   async beginCalls(): Promise<void> {
-    await this.rowIds.beginCalls();
-    await this.data.beginCalls();
-    this.#hasBegunCalls = true;
+    await this.gate.beginCalls();
     this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
   }
 
@@ -211,7 +191,7 @@ export class Services implements Host, RealServices {
   }
 
   readChanges(): Promise<readonly Change[] | null> {
-    return this.data.readChanges();
+    return this.gate.data.readChanges();
   }
 
   /** Lets the remaining work of the current run finish, and releases its locks. */
@@ -219,8 +199,8 @@ export class Services implements Host, RealServices {
     const { world } = this;
     if (world === null) return;
     this.heal();
-    this.clock.finishRun();
-    this.#hasBegunCalls = world.isConcurrent = false;
+    this.gate.finishRun();
+    world.isConcurrent = false;
     // The object is about to be discarded, so its intervals need not run.
     const isIdle = (): boolean =>
       world.activeCalls === 0 &&
@@ -285,7 +265,7 @@ export class Services implements Host, RealServices {
     this.#background.beginStep();
     this.clock.advance();
     world.hasLedServer ||= this.#embedded.length > 0 && world.skippedMs > 0;
-    for (const delayed of this.#delayed.splice(0)) await delayed;
+    await this.gate.waitForDelayed();
     const hasMessage = (): boolean => world.pending.some(({ dueMs }) => dueMs === null);
     const isReady = (): boolean => {
       if (!world.isConcurrent) return false;
@@ -398,7 +378,7 @@ export class Services implements Host, RealServices {
       `${origin.owner} ${service.name} ${label}`;
     const offers = [...this.#offers].filter(({ event }) => event === undefined || world === null);
     for (const offer of offers.sort((a, b) => keyOf(a).localeCompare(keyOf(b), 'en'))) {
-      const { kind, label, origin, service, describe } = offer.message;
+      const { kind, label, origin, service } = offer.message;
       const fire = (fault: RequestFault | null): void => {
         if (!this.#offers.delete(offer)) return;
         if (fault !== null) {
@@ -407,25 +387,13 @@ export class Services implements Host, RealServices {
           this.#hasFault = true;
           world?.faults.set(service.name, 1);
         }
-        const ready = world && outsideSimulation(() => this.#prepare(world, offer.message));
-        if (ready === null) offer.message.fire(fault);
-        else
-          this.#delayed.push(
-            ready.then(() => offer.isWithdrawn || offer.message.fire(fault)).catch(this.fail),
-          );
+        this.gate.pass(world, offer.message, () => offer.isWithdrawn || offer.message.fire(fault));
       };
       if (world === null) {
         fire(null);
         continue;
       }
-      const isRequest = kind === 'question';
       if (origin.owner !== SETUP_OWNER) this.unused.delete(service.name);
-      const tell = (): string => {
-        const [text = '', ...notes] = describe().map((line) => wrap(this.redact(line)));
-        const remarks =
-          isRequest && origin.place !== null ? [...notes, `at ${origin.place}`] : notes;
-        return [text, ...remarks.map((remark) => `  (${remark})`)].join('\n');
-      };
       const mishaps =
         offer.message.mayFail === false ? [] : (this.#faults.get(`${service.name} ${kind}`) ?? []);
       offer.event = origin.run(() =>
@@ -434,27 +402,11 @@ export class Services implements Host, RealServices {
           label: `${service.name}.${label}`,
           of: service.name,
           mishaps,
-          tell,
+          tell: () => describeMessage(offer.message, this.redact),
           fire,
         }),
       );
     }
-  }
-
-  /** Records a message whose turn has come. Returns a promise if it must not be delivered yet. */
-  #prepare(world: World, message: Message): Promise<unknown> | null {
-    const server = this.#servers.find(({ settings }) => settings === message.service);
-    if (message.kind !== 'question') {
-      if (server && this.#hasBegunCalls) this.rowIds.noteResponse(world, message, server);
-      return null;
-    }
-    const effects = this.#effects.of(message);
-    const caughtUp = this.clock.beforeRequest(message, effects, server);
-    if (!this.#hasBegunCalls) return caughtUp;
-    world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
-    this.rowIds.noteRequest(world, message, effects);
-    const read = server && this.data.beforeRequest(message, effects, server);
-    return read ? Promise.all([caughtUp, read]) : caughtUp;
   }
 
   wake(): void {

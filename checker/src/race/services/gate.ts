@@ -1,0 +1,81 @@
+/** Records each message whose turn has come, and holds a request until the clock and the data are ready. */
+
+import type { World } from '../world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import { EffectReader } from './effects.ts';
+import type { Embedded } from './embedded.ts';
+import type { Message } from './host.ts';
+import type { ServiceSettings } from './options.ts';
+import { RowIds } from './row-ids.ts';
+import type { Server } from './server.ts';
+import type { SharedClock } from './shared-clock.ts';
+import { WrittenData } from './written-data.ts';
+
+export class Gate {
+  readonly data: WrittenData;
+  readonly rowIds = new RowIds();
+  readonly #servers: readonly Server[];
+  readonly #clock: SharedClock;
+  readonly #effects = new EffectReader();
+  readonly #delayed: Promise<unknown>[] = [];
+  #hasBegunCalls = false;
+
+  constructor(
+    settings: readonly ServiceSettings[],
+    servers: readonly Server[],
+    embedded: readonly Embedded[],
+    clock: SharedClock,
+  ) {
+    this.#servers = servers;
+    this.#clock = clock;
+    this.data = new WrittenData(
+      settings.filter((each) => each.kind === 'directory'),
+      embedded,
+    );
+  }
+
+  async beginRun(world: World): Promise<void> {
+    await this.#effects.load(this.#servers);
+    await this.#clock.beginRun(world);
+  }
+
+  async beginCalls(): Promise<void> {
+    await this.rowIds.beginCalls();
+    await this.data.beginCalls();
+    this.#hasBegunCalls = true;
+  }
+
+  finishRun(): void {
+    this.#clock.finishRun();
+    this.#hasBegunCalls = false;
+  }
+
+  pass(world: World | null, message: Message, deliver: () => unknown): void {
+    const ready = world && outsideSimulation(() => this.#prepare(world, message));
+    if (ready === null) return void deliver();
+    const delivered = ready.then(deliver);
+    // `waitForDelayed` reports the error.
+    delivered.catch(() => undefined);
+    this.#delayed.push(delivered);
+  }
+
+  async waitForDelayed(): Promise<void> {
+    for (const delayed of this.#delayed.splice(0)) await delayed;
+  }
+
+  /** Returns a promise if the message must not be delivered yet. */
+  #prepare(world: World, message: Message): Promise<unknown> | null {
+    const server = this.#servers.find(({ settings }) => settings === message.service);
+    if (message.kind !== 'question') {
+      if (server && this.#hasBegunCalls) this.rowIds.noteResponse(world, message, server);
+      return null;
+    }
+    const effects = this.#effects.of(message);
+    const caughtUp = this.#clock.beforeRequest(message, effects, server);
+    if (!this.#hasBegunCalls) return caughtUp;
+    world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
+    this.rowIds.noteRequest(world, message, effects);
+    const read = server && this.data.beforeRequest(message, effects, server);
+    return read ? Promise.all([caughtUp, read]) : caughtUp;
+  }
+}
