@@ -11,10 +11,11 @@ import type {
 } from '../scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine';
 import type { Part } from './parts.ts';
-import { partsOf, withParts } from './parts.ts';
+import { partsOf, sizeOf, withParts } from './parts.ts';
 import { renumberOverrides } from './processes.ts';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
+import { removePreservingTimes } from './times.ts';
 
 /**
  * The number of other seeds to try when removing an operation, fault or override from a scenario
@@ -84,8 +85,31 @@ export async function resetFirstReplicas(state: ShrinkState): Promise<void> {
   }
 }
 
+/** `reduceClients` removes up to this many idle clients one at a time. */
+const FEW_IDLE_CLIENTS = 4;
+
+/**
+ * Tries to remove many clients without operations at once. Random choices depend on the clients'
+ * numbers, so it also tries other seeds.
+ */
+export async function removeIdleClients(state: ShrinkState): Promise<void> {
+  const { current } = state;
+  const active = current.clients.flatMap(({ operations }, index) => (operations.length > 0 ? index : []));
+  if (active.length === 0 || current.clients.length - active.length <= FEW_IDLE_CLIENTS) return;
+  const clients = current.clients
+    .map((plan, index) => ({ firstReplica: index % current.replicas, ...plan }))
+    .filter((_, index) => active.includes(index));
+  const overrides = renumberOverrides(current.overrides, current.clients, clients, (index) =>
+    active.includes(index) ? active.indexOf(index) : null,
+  );
+  for (let attempt = 0; attempt <= (usesRandomness(state) ? RESEEDS : 0); attempt++) {
+    if (await tryCandidate(state, { ...current, clients, overrides, seed: current.seed + attempt })) return;
+  }
+}
+
 /** Tries to remove each client, or else to move its operations to another client. */
 export async function reduceClients(state: ShrinkState): Promise<void> {
+  await removeIdleClients(state);
   for (let index = state.current.clients.length - 1; index >= 0; index--) {
     const { clients, overrides } = state.current;
     if (clients.length === 1) return;
@@ -185,6 +209,24 @@ function hasRandomDelivery(scenario: Scenario): boolean {
 function usesRandomness({ current: scenario, shrinking }: ShrinkState): boolean {
   if (hasRandomDelivery(scenario) || shrinking.endingAsUsual(scenario) !== scenario) return true;
   return scenario.faults.some(({ kind }) => kind === 'tear' || kind === 'damage');
+}
+
+/** A scenario with more operations than this usually fails in several places. */
+const MANY_OPERATIONS = 50;
+
+/**
+ * Removes faults, noise and then operations from a scenario with many operations. The order matters, because
+ * the few operations that remain later depend on the exact timing that every fault contributes to.
+ */
+export async function removeFaultsUnderLoad(state: ShrinkState): Promise<void> {
+  if (sizeOf(state.current).operations <= MANY_OPERATIONS) return;
+  await minimize(
+    state.current.faults,
+    (faults) => tryCandidate(state, { ...state.current, faults }),
+    () => isBudgetExhausted(state),
+  );
+  await removeNoise(state);
+  await removePreservingTimes(state);
 }
 
 /** Runs delta debugging (ddmin) over operations, faults and overrides together. */

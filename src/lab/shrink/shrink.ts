@@ -29,6 +29,8 @@ import {
   reduceLinks,
   convertToOverrides,
   removeParts,
+  removeFaultsUnderLoad,
+  removeIdleClients,
   removeWithOtherSeeds,
   removeNoise,
   resetFirstReplicas,
@@ -146,7 +148,10 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
     hasImproved = false;
     for (const candidate of generatedCase.arbitrary.shrink(draft, undefined)) {
       if (++attempts > INTEGRATED_ATTEMPTS) return;
-      if (!(await tryCandidate(state, generatedCase.interpret(candidate.value_)))) continue;
+      const scenario = generatedCase.interpret(candidate.value_);
+      // Runs are slowest now, and later passes simplify whichever parts remain.
+      if (countParts(scenario) >= countParts(state.current)) continue;
+      if (!(await tryCandidate(state, scenario))) continue;
       draft = candidate.value_;
       hasImproved = true;
       break;
@@ -161,7 +166,9 @@ const COARSE_PASSES: readonly Pass[] = [
   simplifyCluster,
   dropFaultKinds,
   reduceReplicas,
+  removeFaultsUnderLoad,
   removeParts,
+  removeIdleClients,
   rescheduleWithoutNoise,
   removePreservingTimes,
   reduceKeys,
