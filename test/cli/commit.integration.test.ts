@@ -18,7 +18,15 @@ afterAll(() => {
 });
 
 const SCENARIO = resolve(import.meta.dirname, '../../scenarios/mutants/no-dedup.json');
-const CAMPAIGN = ['run', '--host', 'sim', '--workers', '1', '--system', 'kvpaxos:local-reads'];
+const CAMPAIGN = [
+  'run',
+  '--host',
+  'sim',
+  '--workers',
+  '1',
+  '--system',
+  join(import.meta.dirname, 'fixtures/stable-local-reads.ts'),
+];
 const SIZE = ['--findings', '1', '--cases', '80', '--seed', '1', '--out', 'found'];
 
 /** A fake commit hash that does not exist in the test repository. */

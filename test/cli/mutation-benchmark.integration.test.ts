@@ -22,6 +22,7 @@ import {
 } from '../../src/schemas/mutation-benchmark.ts';
 import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
+import { withStableCases } from './fixtures/stable-cases.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -162,7 +163,7 @@ describe('mutation benchmark on correct variants', () => {
   });
 
   it('prints the case number of each false alarm and exits with code 1', async () => {
-    const mutant = findSystem('kvpaxos:answer-when-proposed') ?? CORRECT_STORE;
+    const mutant = withStableCases(findSystem('kvpaxos:answer-when-proposed') ?? CORRECT_STORE);
     const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: mutant.faults });
     const expected = Array.from({ length: 20 }, (_, index) => {
       const { signature } = checkRun(simulate(generateScenario(generator, 1, index), mutant.code));

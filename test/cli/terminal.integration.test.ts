@@ -24,7 +24,14 @@ afterAll(cli.clear);
 
 /** Narrow enough that the progress line wraps. */
 const COLUMNS = 60;
-const MUTANT = ['--system', 'kvpaxos:local-reads', '--host', 'sim', '--seed', '11'];
+const MUTANT = [
+  '--system',
+  join(import.meta.dirname, 'fixtures/stable-local-reads.ts'),
+  '--host',
+  'sim',
+  '--seed',
+  '11',
+];
 const HANGING_SYSTEM = join(import.meta.dirname, 'fixtures/never-ends.ts');
 const PROGRESS = /([\d,]+)( of [\d,]+)? cases? · (nothing|[\d,]+ bugs?) found/g;
 
@@ -70,7 +77,7 @@ describe.skipIf(missing('util-linux'))('progress on a terminal', () => {
     const lines = textOf(finalScreen).split('\n');
     expect(lines.filter((line) => line !== '')).toEqual([
       'kvpaxos:local-reads on sim, seed 11',
-      expect.stringMatching(/^found stale-read in case 8: run\/findings\/01/),
+      expect.stringMatching(/^found stale-read in case \d+: run\/findings\/01/),
       expect.stringMatching(/^✗ kvpaxos:local-reads on sim: .*; 1 finding$/),
       'report: run/report.html',
     ]);

@@ -94,7 +94,9 @@ const FEW_IDLE_CLIENTS = 4;
  */
 export async function removeIdleClients(state: ShrinkState): Promise<void> {
   const { current } = state;
-  const active = current.clients.flatMap(({ operations }, index) => (operations.length > 0 ? index : []));
+  const active = current.clients.flatMap(({ operations }, index) =>
+    operations.length > 0 ? index : [],
+  );
   if (active.length === 0 || current.clients.length - active.length <= FEW_IDLE_CLIENTS) return;
   const clients = current.clients
     .map((plan, index) => ({ firstReplica: index % current.replicas, ...plan }))
@@ -103,7 +105,8 @@ export async function removeIdleClients(state: ShrinkState): Promise<void> {
     active.includes(index) ? active.indexOf(index) : null,
   );
   for (let attempt = 0; attempt <= (usesRandomness(state) ? RESEEDS : 0); attempt++) {
-    if (await tryCandidate(state, { ...current, clients, overrides, seed: current.seed + attempt })) return;
+    if (await tryCandidate(state, { ...current, clients, overrides, seed: current.seed + attempt }))
+      return;
   }
 }
 
@@ -212,14 +215,17 @@ function usesRandomness({ current: scenario, shrinking }: ShrinkState): boolean 
 }
 
 /** A scenario with more operations than this usually fails in several places. */
-const MANY_OPERATIONS = 50;
+const MANY_OPERATIONS = 60;
+
+export const hasManyOperations = (scenario: Scenario): boolean =>
+  sizeOf(scenario).operations > MANY_OPERATIONS;
 
 /**
  * Removes faults, noise and then operations from a scenario with many operations. The order matters, because
  * the few operations that remain later depend on the exact timing that every fault contributes to.
  */
 export async function removeFaultsUnderLoad(state: ShrinkState): Promise<void> {
-  if (sizeOf(state.current).operations <= MANY_OPERATIONS) return;
+  if (!hasManyOperations(state.current)) return;
   await minimize(
     state.current.faults,
     (faults) => tryCandidate(state, { ...state.current, faults }),

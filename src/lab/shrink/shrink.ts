@@ -29,6 +29,7 @@ import {
   reduceLinks,
   convertToOverrides,
   removeParts,
+  hasManyOperations,
   removeFaultsUnderLoad,
   removeIdleClients,
   removeWithOtherSeeds,
@@ -148,10 +149,7 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
     hasImproved = false;
     for (const candidate of generatedCase.arbitrary.shrink(draft, undefined)) {
       if (++attempts > INTEGRATED_ATTEMPTS) return;
-      const scenario = generatedCase.interpret(candidate.value_);
-      // Runs are slowest now, and later passes simplify whichever parts remain.
-      if (countParts(scenario) >= countParts(state.current)) continue;
-      if (!(await tryCandidate(state, scenario))) continue;
+      if (!(await tryCandidate(state, generatedCase.interpret(candidate.value_)))) continue;
       draft = candidate.value_;
       hasImproved = true;
       break;
@@ -363,7 +361,9 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   state.matchesTarget = (actual) =>
     actual === signature || (actual !== null && acceptsSignature?.(actual) === true);
   state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
-  if (generatedCase !== undefined && !isLowBudget) await shrinkDraft(state, generatedCase);
+  // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
+  if (generatedCase !== undefined && !isLowBudget && !hasManyOperations(scenario))
+    await shrinkDraft(state, generatedCase);
   if (!(isLowBudget && (await shrinkOnLowBudget(state, request.failed))))
     await shrinkThoroughly(state, request);
   const finished = !isBudgetExhausted(state);

@@ -14,6 +14,8 @@ const EXCLUDED_FILES =
   /\/(describe|digest|invariants|coverage-points|model|describe-commit|operation-arguments|stream-operations)\.ts$/;
 
 export interface Mutant extends Edit {
+  /** If set, the search skips failures with other signatures. */
+  readonly signature?: RegExp;
   /**
    * Has the form `path:line number: mutated line`. The path is relative to the kvpaxos directory.
    */

@@ -43,11 +43,11 @@ function runCase(index: number, change: number | null): string | null {
   }
 }
 
-function search({ change, cases }: SearchRequest): SearchResponse {
+function search({ change, cases, wanted }: SearchRequest): SearchResponse {
   const reachedIn = new Map<number, number[]>();
   for (const index of cases) {
     const signature = runCase(index, change);
-    if (signature !== null)
+    if (signature !== null && wanted?.test(signature) !== false)
       return { finding: { index, as: signature }, reachedIn, reachedDuringLoad };
     for (const mutation of change === null ? reachedSites : []) {
       if (reachedIn.get(mutation)?.push(index) === undefined) reachedIn.set(mutation, [index]);

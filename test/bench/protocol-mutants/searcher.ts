@@ -122,13 +122,13 @@ export async function* searchMutants(
         `Unmodified kvpaxos fails case ${String(baselineFailure.index)}: ${baselineFailure.as}`,
       );
     }
-    for (const [change, { name }] of mutants.entries()) {
+    for (const [change, { name, signature }] of mutants.entries()) {
       if (shared.isTerminated) shared = new SearchWorker(program, null, saved);
       // Module-level constants are evaluated only once, so mutating one requires a new worker.
       const isConstant = baseline.reachedDuringLoad.includes(change);
       const thread = isConstant ? new SearchWorker(program, change, saved) : shared;
       const cases = isConstant ? allCases : (baseline.reachedIn.get(change) ?? []);
-      const { finding } = await thread.search({ change, cases });
+      const { finding } = await thread.search({ change, cases, wanted: signature });
       if (isConstant) await thread.terminate();
       const found = finding === null ? null : finding.index + 1;
       yield { mutant: name, casesMax, reached: cases.length, found, as: finding?.as ?? null };

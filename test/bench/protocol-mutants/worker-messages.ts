@@ -15,6 +15,7 @@ export interface SearchRequest {
   /** The mutation to activate, or null for unmodified kvpaxos. */
   readonly change: number | null;
   readonly cases: readonly number[];
+  readonly wanted?: RegExp | undefined;
 }
 
 export interface SearchResponse {

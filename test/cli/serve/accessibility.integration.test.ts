@@ -74,7 +74,7 @@ async function serveAll(): Promise<void> {
   emptyServer = await startTestServer(cli, 'empty');
   const flags = [
     '--system',
-    'kvpaxos:local-reads',
+    join(import.meta.dirname, '../fixtures/stable-local-reads.ts'),
     '--host',
     'sim',
     '--seed',

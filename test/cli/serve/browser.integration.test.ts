@@ -55,7 +55,7 @@ const eventually = <T>(getValue: () => Promise<T>) =>
 function startCampaign(name: string): ProcessHandle {
   const flags = [
     '--system',
-    'kvpaxos:local-reads',
+    join(import.meta.dirname, '../fixtures/stable-local-reads.ts'),
     '--host',
     'sim',
     '--seed',

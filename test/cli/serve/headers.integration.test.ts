@@ -132,7 +132,7 @@ beforeAll(async () => {
   );
   server = await startTestServer(cli, 'reports', '--system', HANGING_SYSTEM);
   csrfToken = await fetchCsrfToken(`${server.url}campaign?name=no-dedup`);
-}, 120_000);
+});
 afterAll(async () => {
   await server.stop();
   cli.clear();

@@ -40,7 +40,7 @@ function copyCampaign(name: string): string {
 beforeAll(async () => {
   await addFailedCampaign(cli);
   sharedServer = await startTestServer(cli, 'reports');
-}, 120_000);
+});
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0)) await cleanup();
 });

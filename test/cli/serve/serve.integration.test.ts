@@ -51,7 +51,7 @@ beforeAll(async () => {
   await addFailedCampaign(cli);
   await cli.run('run', ...sim, '--cases', '5', '--out', 'reports/demo/sound');
   server = await startTestServer(cli, 'reports');
-}, 120_000);
+});
 afterAll(async () => {
   await server.stop();
   cli.clear();

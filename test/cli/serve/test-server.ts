@@ -50,8 +50,9 @@ export async function addFailedCampaign(cli: CliHarness): Promise<void> {
   const folder = join(cli.folder, 'reports/no-dedup');
   const copyOptions = { recursive: true, preserveTimestamps: true };
   if (existsSync(cachePath)) return cpSync(cachePath, folder, copyOptions);
+  const system = join(import.meta.dirname, '../fixtures/stable-no-dedup.ts');
   const sim = ['--host', 'sim', '--seed', '2', '--workers', '1', '--cases', '20'];
-  await cli.run('run', ...sim, '--system', 'kvpaxos:no-dedup', '--out', 'reports/no-dedup');
+  await cli.run('run', ...sim, '--system', system, '--out', 'reports/no-dedup');
   // Publish the copy with an atomic rename, because other test processes may read it.
   const temporaryPath = `${cachePath}-${String(process.pid)}`;
   cpSync(folder, temporaryPath, copyOptions);

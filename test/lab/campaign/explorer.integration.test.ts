@@ -34,11 +34,12 @@ import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../../src/lab/genera
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import { parseProgress } from '../../../src/builtin/formats.ts';
 import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { withStableCases } from '../../cli/fixtures/stable-cases.ts';
 
 const mutant = findSystem('kvpaxos:stale-snapshot');
 if (mutant === undefined) throw new Error('no such mutant');
 /** This mutant fails often and shrinks quickly, so the tests can also compare findings. */
-const MUTANT_SYSTEM: SystemUnderTest = { ...mutant, hosts: ['sim'] };
+const MUTANT_SYSTEM: SystemUnderTest = { ...withStableCases(mutant), hosts: ['sim'] };
 const SEED = 5;
 const CASES = 2 * EPOCH_CASES + 40;
 const strategies: readonly CampaignStrategy[] = [...PORTFOLIO, NOVELTY];

@@ -114,10 +114,10 @@ const mutantOf = (path: string, line: string): Mutant =>
 const signatures = new Map<string, string | null>();
 
 beforeAll(async () => {
-  const mutants = BUGS.map(([name, path, expression, text]): Mutant => {
+  const mutants = BUGS.map(([name, path, expression, text, signature]): Mutant => {
     const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').lastIndexOf(expression);
     expect(start, name).toBeGreaterThan(0);
-    return { name, path, start, end: start + expression.length, text };
+    return { name, path, start, end: start + expression.length, text, signature };
   });
   mutants.push(...MUTATIONS.map(([path, line]) => mutantOf(path, line)));
   for await (const { mutant, as } of searchMutants(mutants, 3000)) {
@@ -146,7 +146,7 @@ it('cases with listings, watches and broken connections have the same trace over
     faults: FAULT_KINDS,
     ...EXTENDED_STORE_CASES,
   });
-  const scenarios = Array.from({ length: 300 }, (_, index) =>
+  const scenarios = Array.from({ length: 600 }, (_, index) =>
     generateScenario(generator, 52, index),
   ).filter((scenario) =>
     ['list-entries', 'watch-keys', 'disconnects', 'crash'].every((word) =>

@@ -40,7 +40,10 @@ const findMutant = (path: string, line: string): Mutant =>
 const signatureByMutant = new Map<string, string | null>();
 
 beforeAll(async () => {
-  const mutants = MUTATIONS.map(([, path, line]) => findMutant(path, line));
+  const mutants = MUTATIONS.map(([id, path, line]) => ({
+    ...findMutant(path, line),
+    signature: new RegExp(id),
+  }));
   for await (const { mutant, as } of searchMutants(mutants, 3000))
     signatureByMutant.set(mutant, as);
 }, 600_000);
