@@ -19,7 +19,7 @@ import { Outbox } from './outbox.ts';
 import type { Codec, Monitor, Received, Request, Response, Session } from './protocols/protocol.ts';
 import { Reader } from './protocols/reader.ts';
 import { Tap } from './tap.ts';
-import { TransactionOwner } from './transaction.ts';
+import { INTERRUPTED, TransactionOwner } from './transaction.ts';
 
 export interface ConnectionContext {
   readonly host: Host;
@@ -257,7 +257,10 @@ export class Connection {
     await this.#link.ownWork;
     if (request.cancels !== undefined) await this.#context.prepareCancel(request.cancels, origin);
     const fault = chosenFault !== null && this.#mayFail(exchange) ? chosenFault : null;
-    const response = fault === 'refused' ? null : await this.#send(exchange, fault === null);
+    const isAdmitted = this.transaction.admit(exchange);
+    if (!isAdmitted) this.#context.limits.add(INTERRUPTED);
+    const isSent = isAdmitted && fault !== 'refused';
+    const response = isSent ? await this.#send(exchange, fault === null) : null;
     this.#isExecuting = false;
     this.#cancelTimeout?.();
     this.endBlocking = null;

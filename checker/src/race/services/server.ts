@@ -16,6 +16,7 @@ import { UnsupportedError } from './protocols/protocol.ts';
 import { Reader } from './protocols/reader.ts';
 import { tappedSockets } from './tap.ts';
 import { withinTime } from './wait.ts';
+import { awaitClaims } from './transaction.ts';
 
 /**
  * A new request gets this long before the server is asked about it. By then, PostgreSQL has checked
@@ -338,6 +339,8 @@ export class Server implements ConnectionContext {
   }
 
   async finishRun(): Promise<void> {
+    const open = [...this.connections].filter(({ isClosed }) => !isClosed);
+    if (this.otherRequests > 0) await awaitClaims(open.map(({ transaction }) => transaction));
     for (const connection of this.connections) await connection.finishRun();
     this.monitor?.expiry?.finishRun();
     if (this.#reactionCount <= REACTIONS_MAX) this.#reactionCount = 0;

@@ -1,11 +1,45 @@
 /** Tracks who owns the open transaction of one connection. */
 
+import { realNow } from '../real-calls.ts';
+import type { Exchange } from './exchange.ts';
 import type { Party } from './host.ts';
+import { isTest } from './host.ts';
+import { Alarm } from './wait.ts';
+
+/** How long the end of a run waits for other code to continue a transaction. */
+const CLAIM_MS = 1000;
+
+export const INTERRUPTED =
+  'Other code used a connection after `race` had rolled back its open transaction, so `race` closed that connection. Give the calls their own pool.';
+
+/**
+ * Gives other code time to continue a transaction that seems to be a call's. A shared pool runs a
+ * waiting callback, and all that follows from it, in the context of the call that released a connection.
+ */
+export async function awaitClaims(owners: readonly TransactionOwner[]): Promise<void> {
+  const untilMs = realNow() + CLAIM_MS;
+  while (owners.some(({ party }) => party === 'call') && realNow() < untilMs)
+    await new Alarm().sleep(5);
+}
 
 export class TransactionOwner {
   /** Null outside a transaction. It is `call` only while no other code has taken part. */
   party: Party | null = null;
   #requestCount = 0;
+  #wasRolledBack = false;
+
+  /**
+   * Returns whether a request may go to the server. One that may continue a transaction which has
+   * been rolled back must fail, or the rest of that transaction would commit without its start.
+   */
+  admit(exchange: Exchange): boolean {
+    if (!this.#wasRolledBack || exchange.request.kind !== 'scheduled') return true;
+    this.#wasRolledBack = false;
+    return (
+      isTest(exchange) ||
+      /^\s*(begin|start transaction|rollback|multi)\b/i.test(exchange.request.describe())
+    );
+  }
 
   /** Records an answered request. `isOpen` tells whether a transaction is open after it. */
   record(party: Party, isOpen: boolean): void {
@@ -30,6 +64,7 @@ export class TransactionOwner {
     if (this.party !== 'call') return false;
     const isProven = !hasOtherCode || this.#requestCount > 1;
     this.record('other', !isProven);
+    this.#wasRolledBack = isProven;
     return isProven;
   }
 }
