@@ -59,6 +59,9 @@ const SCENARIOS_WITHOUT_MUTANT: Readonly<Record<string, string>> = {
     'A rule controls whether decisions are sent, but no rule controls their starting slot.',
   'one-batch-a-heartbeat':
     'A rule selects proposals for retransmission, but no rule controls the number or timing of the batches.',
+  'promises-released-together': 'kvpaxos was correct, but the simulator reordered its messages.',
+  'restart-with-other-settings': 'No rule can read the local settings of a replica.',
+  'abandoned-snapshot-transfer': 'No rule controls when a snapshot transfer is given up.',
 };
 
 describe('regression scenarios of kvpaxos', () => {

@@ -237,7 +237,8 @@ export function offerSnapshot(step: Step, to: ReplicaId, fromSlot: Slot): void {
 
 /**
  * Sends the requested snapshot chunk. If that snapshot is no longer available, sends the first
- * chunk of another snapshot.
+ * chunk of another snapshot. A peer with another `chunkEntries` may have split the same state into
+ * more chunks.
  */
 export function onSnapshotNext(
   step: Step,
@@ -245,7 +246,9 @@ export function onSnapshotNext(
   message: MessageOf<'snapshot-next'>,
 ): void {
   const isRequested = (snapshot: Snapshot | null): boolean =>
-    snapshot?.header.slot === message.slot && snapshot.header.digest === message.digest;
+    snapshot?.header.slot === message.slot &&
+    snapshot.header.digest === message.digest &&
+    message.index < snapshot.header.chunks;
   const requested = [outgoingSnapshot(step, from), step.replica.snapshot].find(isRequested) ?? null;
   if (requested === null) offerSnapshot(step, from, slotAt(0));
   else sendChunk(step, from, requested, message.index);
@@ -283,8 +286,13 @@ export function onSnapshot(step: Step, from: ReplicaId, message: MessageOf<'snap
   const hasNoState = replica.configuration === null;
   if (!hasNoState && !replica.rules.mayInstall(header.slot, replica.log.nextToApply)) {
     recordCoverage(step, 'snapshot-stale');
-    // A transfer of a newer snapshot from another peer must continue.
-    if ((replica.incoming?.header.slot ?? 0) <= replica.log.nextToApply) replica.incoming = null;
+    // A transfer of a newer snapshot from another peer continues unless it has stalled. Until it
+    // ends, this replica requests no commands.
+    if (
+      (replica.incoming?.header.slot ?? 0) <= replica.log.nextToApply ||
+      supersedes(step, message)
+    )
+      replica.incoming = null;
     return;
   }
   if (supersedes(step, message)) {
