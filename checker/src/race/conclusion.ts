@@ -27,6 +27,17 @@ export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
     gaps.push(
       `${['`compareData` found no written data to compare', ...dataLimits(runner)].join('; ')}. Check \`reset\` and \`ignore\`, or use \`invariant\`.`,
     );
+  // Calls that take and release a lock change nothing, and that has been compared.
+  const hasHiddenData = services.gate.data.unreadable.size > 0 || dataCheck?.hasChanged === true;
+  if (
+    decidesOnData(test) &&
+    observations.hasOnlyAcknowledgments &&
+    hasHiddenData &&
+    dataCheck?.hasCompared === false
+  )
+    gaps.push(
+      `${['the results show only that the calls succeeded, and their data could not be compared', ...dataLimits(runner)].join('; ')}. Read the data in \`then\` or \`invariant\`. If a race would make a call throw or hang, set \`compareData: false\`.`,
+    );
   return gaps;
 }
 

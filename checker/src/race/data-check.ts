@@ -17,6 +17,8 @@ export class DataCheck {
   readonly comparison: DataComparison;
   /** Whether a run has written data that was compared. */
   hasCompared = false;
+  /** Whether a run has changed data, even if all of it had to be left out. */
+  hasChanged = false;
   readonly #comparesResults: boolean;
   /** For each sequence, the last round in which it was repeated. */
   readonly #rounds = new WeakMap<object, number>();
@@ -63,6 +65,7 @@ export class DataCheck {
       const isValid = verifyWitness(model, operations, sortByReturn(operations)) === undefined;
       return isValid ? 'linearizable' : checkOperations(model, operations).verdict;
     }, TRIES_MAX);
+    this.hasChanged ||= changes.length > 0;
     this.hasCompared ||= comparison.hasComparableData(changes);
     if (verdict === 'linearizable') return null;
     if (verdict === 'unknown' || difference === null) throw new UndecidedError();

@@ -15,9 +15,14 @@ interface Entry {
   readonly fields: readonly (readonly [path: string, value: string])[];
 }
 
+/** The exact times in a field, before and after an execution. */
+type Times = Map<string, { readonly added: number[]; readonly removed: number[] }>;
+
 const HOUR_MS = 3_600_000;
-/** Times are compared in whole hours. The shift keeps round durations away from a boundary. */
+/** Rows are matched with their times in whole hours. The shift keeps round durations away from a boundary. */
 const HOUR_SHIFT_MS = 1_350_000;
+/** A stored time may be rounded to seconds. */
+const TIME_SLACK_MS = 2_000;
 const ROWS_SHOWN = 4;
 const VALUE_LENGTH_MAX = 60;
 
@@ -28,15 +33,21 @@ export class DataComparison {
   readonly varying = new Set<string>();
   readonly #ignored: Ignored;
   readonly #unreadable: ReadonlyMap<string, unknown>;
+  readonly #clock: { readonly longestRunMs: number };
   readonly #startMs = Date.now();
 
-  constructor(ignored: Ignored, unreadable: ReadonlyMap<string, unknown>) {
+  constructor(
+    ignored: Ignored,
+    unreadable: ReadonlyMap<string, unknown>,
+    clock: { readonly longestRunMs: number },
+  ) {
+    this.#clock = clock;
     this.#ignored = ignored;
     this.#unreadable = unreadable;
   }
 
   hasComparableData(changes: readonly Change[]): boolean {
-    return this.#entriesOf(changes).length > 0;
+    return this.#entriesOf(changes).length > 0 || this.#shiftedTimes([], changes).length > 0;
   }
 
   /** Describes the first difference, or returns null if there is none. */
@@ -63,12 +74,38 @@ export class DataComparison {
       const [wanted, found] = [rowsOf(left, isAdded), rowsOf(right, isAdded)];
       return `In ${group}, the calls ${isAdded ? 'wrote' : 'deleted'} ${listRows(found, wanted)}. One at a time, they ${isAdded ? 'write' : 'delete'} ${listRows(wanted, found)}.`;
     }
-    return null;
+    const [path, shiftMs = 0] = this.#shiftedTimes(expected, actual)[0] ?? [];
+    if (path === undefined) return null;
+    return `In ${path}, the calls wrote a time that is ${Math.round(Math.abs(shiftMs) / 1000)} s ${shiftMs < 0 ? 'earlier' : 'later'} than if they run one at a time.`;
+  }
+
+  /** Returns the fields whose times differ by more than any two readings of the clock can. */
+  #shiftedTimes(
+    expected: readonly Change[],
+    actual: readonly Change[],
+  ): [path: string, shiftMs: number][] {
+    const toleranceMs = Date.now() - this.#startMs + this.#clock.longestRunMs + TIME_SLACK_MS;
+    const [left, right]: [Times, Times] = [new Map(), new Map()];
+    this.#entriesOf(expected, left);
+    this.#entriesOf(actual, right);
+    return [...new Set([...left.keys(), ...right.keys()])].flatMap((path) => {
+      // A row that only the other execution changed still has its old time.
+      const timesAfter = (own: Times, other: Times): number[] =>
+        [...(own.get(path)?.added ?? []), ...(other.get(path)?.removed ?? [])].sort(
+          (a, b) => a - b,
+        );
+      const [wanted, found] = [timesAfter(left, right), timesAfter(right, left)];
+      const shiftMs = found
+        .map((ms, at) => ms - (wanted[at] ?? ms))
+        .find((ms) => Math.abs(ms) > toleranceMs);
+      return shiftMs === undefined || wanted.length !== found.length ? [] : [[path, shiftMs]];
+    });
   }
 
   /** Excludes whatever differs between two executions of the same sequential calls. */
   learn(first: readonly Change[], second: readonly Change[]): void {
     if (this.findDifference(first, second) === null) return;
+    for (const [path] of this.#shiftedTimes(first, second)) this.varying.add(path);
     const sides = [this.#entriesOf(first), this.#entriesOf(second)];
     const references = findNewReferences(sides);
     for (const [group, left, right] of byGroup(sides)) {
@@ -94,19 +131,26 @@ export class DataComparison {
     }
   }
 
-  #entriesOf(changes: readonly Change[]): Entry[] {
+  /** Also collects the exact times in `times`. */
+  #entriesOf(changes: readonly Change[], times: Times = new Map()): Entry[] {
     return changes.flatMap(({ service, name, isTable, idColumns, added, removed }) => {
       const group = isTable ? name : groupOf(name);
       const isOmitted = (path: string): boolean =>
         this.varying.has(group + path) || this.#ignored.has(name + path);
       if (isOmitted('') || this.#unreadable.has(name) || this.#unreadable.has(service)) return [];
       if (!isTable && this.varying.has(prefixOf(group))) return [];
-      const flatten = (path: string, value: unknown): Entry['fields'] => {
+      const flatten = (path: string, value: unknown, isAdded: boolean): Entry['fields'] => {
         if (isOmitted(path)) return [];
-        if (!isReference(value) || types.isDate(value))
-          return [[group + path, this.#format(value)]];
+        if (!isReference(value) || types.isDate(value)) {
+          const ms = recentTimeOf(value, this.#startMs);
+          if (Number.isNaN(ms)) return [[group + path, String(value)]];
+          const known = times.get(group + path) ?? { added: [], removed: [] };
+          times.set(group + path, known);
+          known[isAdded ? 'added' : 'removed'].push(ms);
+          return [[group + path, formatOffset(ms - this.#startMs)]];
+        }
         return Object.entries(value).flatMap(([key, field]) =>
-          flatten(Array.isArray(value) ? path : `${path}.${key}`, field),
+          flatten(Array.isArray(value) ? path : `${path}.${key}`, field, isAdded),
         );
       };
       const toEntry = (row: Row, isAdded: boolean): Entry => {
@@ -119,7 +163,7 @@ export class DataComparison {
           : newColumns.map((column) => String(row[column]));
         const fields = Object.entries(group === name || isNewKey ? row : { key: name, ...row })
           .filter(([column]) => !newColumns.includes(column))
-          .flatMap(([column, value]) => flatten(`.${column}`, value))
+          .flatMap(([column, value]) => flatten(`.${column}`, value, isAdded))
           .sort((a, b) => (a.join() < b.join() ? -1 : 1));
         return { group, isAdded, newIds, fields };
       };
@@ -135,13 +179,11 @@ export class DataComparison {
       return entries;
     });
   }
+}
 
-  #format(value: unknown): string {
-    const offsetMs = recentTimeOf(value, this.#startMs) - this.#startMs;
-    if (Number.isNaN(offsetMs)) return String(value);
-    const hours = Math.floor((offsetMs + HOUR_SHIFT_MS) / HOUR_MS);
-    return hours === 0 ? 'now' : `now ${hours > 0 ? '+' : '-'} ${Math.abs(hours)} h`;
-  }
+function formatOffset(offsetMs: number): string {
+  const hours = Math.floor((offsetMs + HOUR_SHIFT_MS) / HOUR_MS);
+  return hours === 0 ? 'now' : `now ${hours > 0 ? '+' : '-'} ${Math.abs(hours)} h`;
 }
 
 const groupOf = (key: string): string => key.replaceAll(GENERATED_PART, '*');

@@ -15,6 +15,21 @@ function rejectionOf(output: unknown): number | null {
   return typeof status === 'number' && status >= 400 && status < 500 ? status : null;
 }
 
+const ACKNOWLEDGMENT = /^(|ok|created|accepted|success|20\d)$/i;
+
+/** Returns whether a result says only that the call succeeded, as `undefined` and status 204 do. */
+function isAcknowledgment(output: unknown, depth = 2): boolean {
+  if (typeof output !== 'object' || output === null)
+    return ACKNOWLEDGMENT.test(String(output ?? ''));
+  return (
+    depth > 0 &&
+    !Array.isArray(output) &&
+    Object.entries(output).every(
+      ([name, value]) => name === 'ok' || name === 'success' || isAcknowledgment(value, depth - 1),
+    )
+  );
+}
+
 export class Observations {
   hasWritten = false;
   hasLedServer = false;
@@ -33,6 +48,13 @@ export class Observations {
 
   get hasVaried(): boolean {
     return this.#varied.size > 0;
+  }
+
+  get hasOnlyAcknowledgments(): boolean {
+    return (
+      !this.hasVaried &&
+      [...this.#firstResults.values()].every((output) => isAcknowledgment(output))
+    );
   }
 
   /** The methods of the concurrent clients whose results never varied. */

@@ -32,7 +32,8 @@ import { validatePlanMethods, validateRaceOptions } from './validate.ts';
  */
 const BUDGETS = {
   simulated: { runs: 1_000, ms: 1_500, minRuns: 0, recommendedRuns: 250, callsPerClient: 3 },
-  services: { runs: 300, ms: 2_500, minRuns: 20, recommendedRuns: 50, callsPerClient: 2 },
+  // The runs with real concurrency bring the time to 2.5 seconds.
+  services: { runs: 300, ms: 2_100, minRuns: 20, recommendedRuns: 50, callsPerClient: 2 },
 } as const;
 /**
  * A search that has reached its limit continues up to this many runs while its result would be

@@ -158,7 +158,7 @@ export class Runner {
     const ownModel = hasSpecification ? null : this.sequentialModel;
     return new DataCheck(
       ownModel ?? new SequentialModel({ ...factory, generatedValues: null }, false),
-      new DataComparison(ignored, this.services.gate.data.unreadable),
+      new DataComparison(ignored, this.services.gate.data.unreadable, this.services.clock),
       ownModel !== null,
     );
   }

@@ -162,7 +162,7 @@ export interface RaceOptions<C extends object, I = unknown> {
   readonly clients?: number;
   /**
    * The number of runs. Default: `1000`, or as many as fit in 1.5 seconds if that is fewer. With
-   * `services`, it is `300`, or as many as fit in 2.5 seconds, but at least 20. With `exhaustive`, the default limit is `100000`.
+   * `services`, it is `300`, or as many as fit in 2.1 seconds, but at least 20. With `exhaustive`, the default limit is `100000`.
    */
   readonly runs?: number;
   /** The integer seed for generating cases and schedules. Default: a new random seed each time. */

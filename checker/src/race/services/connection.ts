@@ -235,6 +235,7 @@ export class Connection {
       label: `${request.label}?`,
       origin,
       content: request.content,
+      isUncommitted: this.transaction.isProtected,
       mayFail: this.#mayFail(exchange),
       describe: () => [request.describe(), ...notes],
       fire,

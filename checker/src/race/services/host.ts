@@ -34,6 +34,8 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   readonly origin: Origin;
   /** Whether a fault may be injected. Default: true. */
   readonly mayFail?: boolean;
+  /** Whether the request runs in a transaction that outlasts the calls. */
+  readonly isUncommitted?: boolean;
   readonly content?: Content | undefined;
   readonly generatedIds?: readonly GeneratedId[] | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */

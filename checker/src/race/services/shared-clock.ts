@@ -81,6 +81,8 @@ export class SharedClock {
   hasGivenUp = false;
   /** The real time that all runs have spent waiting. */
   waitedMs = 0;
+  /** The most virtual time that had passed in any run when the application read its clock. */
+  longestRunMs = 0;
   readonly waitMsMax: number;
   readonly #servers: readonly Server[];
   readonly #hasSql: boolean;
@@ -119,6 +121,7 @@ export class SharedClock {
     const run = this.#run;
     if (run === null) return unixNow();
     this.advance();
+    this.longestRunMs = Math.max(this.longestRunMs, run.virtualMs);
     if (!(this.#hasSql || this.isShared || run.world.isRealTime))
       return run.epochMs + run.virtualMs;
     if (run.leadMs <= SMALL_LEAD_MS) run.readMs = run.floorMs;

@@ -124,7 +124,11 @@ export class WrittenData {
   }
 
   /** Returns a promise if the request must wait until the data that it changes has been read. */
-  beforeRequest({ content }: Message, effects: Effects, server: Server): Promise<unknown> | null {
+  beforeRequest(
+    { content, isUncommitted }: Message,
+    effects: Effects,
+    server: Server,
+  ): Promise<unknown> | null {
     const { monitor, settings } = server;
     const { name: service, protocol } = settings;
     if (monitor === null || content === undefined) {
@@ -133,6 +137,8 @@ export class WrittenData {
     }
     const reads = effects.written.flatMap((name) => {
       const isTable = 'sql' in content;
+      if (isTable && isUncommitted === true)
+        this.unreadable.set(bareName(name), 'it is written in a transaction that no call commits');
       const id = `${service} ${isTable ? name.replaceAll(/["`]/g, '').replace(/^public\./, '') : `${content.database} ${name}`}`;
       const source = isTable
         ? (this.#tables.get(id) ??

@@ -92,6 +92,26 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect(limits).toEqual(['data that varies without concurrency was not compared: orders.token']);
   });
 
+  it('finds a lost update of a deadline', async () => {
+    const reset = () => pool.query(`${clear} insert into orders (token) values (null)`);
+    const extend = async (from?: Date) =>
+      void (await row("update orders set at = coalesce($1, at) + '2 minutes'", from));
+    expect(await search(async () => extend((await row('table orders')).at), { reset })).toMatch(
+      /In orders\.at, the calls wrote a time that is \d+ s earlier/,
+    );
+    expect(await search(() => extend(), { reset })).toBe(PASSED);
+  });
+
+  it('is inconclusive if neither the results nor the data can be observed', async () => {
+    const client = await pool.connect();
+    await client.query('begin');
+    onTestFinished(() => client.query('rollback').then(() => client.release()));
+    const reset = () => client.query(clear);
+    const op = async () => void (await client.query('update tally set n = n + 1'));
+    expect(await search(op, { reset })).toMatch(/^race: inconclusive.*tally.*no call commits/);
+    expect(await search(op, { reset, compareData: false })).toBe(PASSED);
+  });
+
   it('ignores a field of a result', async () => {
     const op = async () => ({ own: await add(), all: [await row('select n from tally')] });
     const replay = `${TWO_CALLS} @ A1 B1 A1:pg.select.tally?`;
