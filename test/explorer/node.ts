@@ -11,6 +11,8 @@ import type {
   PeerMessage,
 } from '../../src/systems/kvpaxos/protocol/message.ts';
 import type { RecoveredRecord } from '../../src/systems/kvpaxos/protocol/record.ts';
+import type { ClusterSettings } from '../../src/systems/kvpaxos/protocol/cluster-settings.ts';
+import { clusterSettingsOf } from '../../src/systems/kvpaxos/protocol/cluster-settings.ts';
 import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
 import type { Snapshot } from '../../src/systems/kvpaxos/protocol/snapshot.ts';
 import type { Invariants } from '../../src/systems/kvpaxos/replica/invariants.ts';
@@ -201,10 +203,17 @@ const describeViolation = ({
   readonly detail: string;
 }) => `r${String(replica)} ${detail}`;
 
+/** Keeps a lease of a few ticks, which `clusterSettingsOf` rounds up to a millisecond. */
+export const exactSettings = ({ settings }: NodeConfig): ClusterSettings => ({
+  ...clusterSettingsOf(settings),
+  leaseMs: settings.leaseMs,
+});
+
 function start(draft: Draft, isDoubtful: boolean): void {
   const { config, records, snapshot } = draft;
   const { id } = draft.replica;
   draft.replica = newReplica(id, config.replicas, config.rules, config.settings);
+  Object.assign(draft.replica, { requestedSettings: exactSettings(config) });
   draft.starts++;
   observeStart(draft.observer, id);
   const bases = records.map((record) => (record.kind === 'identity' ? record.base : 0));

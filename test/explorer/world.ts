@@ -32,7 +32,7 @@ import {
   recordTimeout,
 } from './history.ts';
 import type { DiskLoss, Stimulus } from './node.ts';
-import { corruptibleSlots, newNode } from './node.ts';
+import { corruptibleSlots, exactSettings, newNode } from './node.ts';
 import type { Budget, Implementation, Configuration } from './types.ts';
 
 export interface World {
@@ -130,12 +130,10 @@ export function initialWorld(context: ExplorerContext): Outcome {
   const { configuration, cache } = context;
   const { voters, requests, budget, tickMs } = configuration;
   const { replicas } = cache.config;
-  const membership = firstConfiguration(
-    replicas.slice(0, voters),
-    undefined,
-    undefined,
-    cache.config.settings,
-  );
+  const membership = {
+    ...firstConfiguration(replicas.slice(0, voters)),
+    settings: exactSettings(cache.config),
+  };
   const snapshot = initialSnapshot(membership, requests, Math.floor(tickMs));
   const transitions = replicas.map((id) => {
     const isVoter = id < voters;

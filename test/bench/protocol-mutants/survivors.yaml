@@ -28,8 +28,8 @@ slower:
 equivalent:
   "replica/step.ts: input.message.kind !== 'request' &&": 'Both code paths send the proposals for a client message within the same step.'
   'replica/replica.ts: export function isServing(replica: Replica, usesReadIndex = true): boolean {': 'The correct rule ignores this argument.'
-  "replica/reads.ts: if (settings.reads === 'lease' || !leader.isLeaseGivenUp) {": 'The leader records a lease that is never checked, or that its successor revokes.'
-  "replica/reads.ts: if (settings.reads !== 'lease' && !leader.isLeaseGivenUp) {": 'The leader grants no lease to itself. It rejects pre-votes while it leads, and steps down when it makes a promise.'
+  'replica/reads.ts: if (leaseMs > 0 || !leader.isLeaseGivenUp) {': 'The leader records a lease that is never checked, or that its successor revokes.'
+  'replica/reads.ts: if (!(leaseMs > 0 && !leader.isLeaseGivenUp)) {': 'The leader grants no lease to itself. It rejects pre-votes while it leads, and steps down when it makes a promise.'
   'paxos/proposer.ts: for (const slot of log.decided.keys()) if (slot >= end) ;': 'Every quorum has a member that accepted each decided slot, so the promises already cover those slots.'
   'kv/commit.ts: leftEntries.length === rightEntries.length ||': 'Commands with the same client, request and sequence number always contain the same commit.'
   'replica/replica.ts: return client * 0x10_0000 - (request & 0xf_ffff);': 'The request keys change, but remain unique.'
@@ -50,7 +50,7 @@ off-by-one:
   'replica/request-order.ts: if (nowMs - sinceMs <= afterMs) return;': 'An out-of-order request stays buffered slightly longer, at most until the client retries it.'
   'replica/leader.ts: for (const { heardAtMs } of leader.followers.values()) if (nowMs - heardAtMs <= silentMs) count++;': 'An unresponsive voter still counts as reachable at the exact timeout.'
   'kv/expiry.ts: if (expiries.queue.length > Math.max(QUEUE_MIN, 2 * expiries.at.size)) rebuildQueue(expiries);': 'The expiry queue is rebuilt one entry later.'
-  'kv/changes.ts: if (changes.slots.length >= changes.slotsMax || changes.units > unitsMax) dropOlderHalf(changes);': 'The change feed discards old entries one slot earlier.'
+  'kv/changes.ts: while (changes.slots.length >= changes.slotsMax || changes.units > unitsMax)': 'The change feed discards old entries one slot earlier.'
   'paxos/acceptor.ts: for (let at = fromSlot; at <= acceptor.openFrom && sum <= units; at = nextSlot(at)) {': 'One slot is counted twice, so the acceptor sends decisions instead of a promise at a slightly lower size.'
 
 # These mutants affect only coverage points and descriptive text.

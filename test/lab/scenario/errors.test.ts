@@ -235,7 +235,7 @@ describe('errors in cluster settings', () => {
       '{ clocksPerMille: 5 }',
       '3:28: cluster.clocksPerMille: expected a list of clock drifts in thousandths; got 5',
     ],
-    ['{ software: 4 }', '3:22: cluster.software: expected one of 1, 2, 3; got 4'],
+    ['{ software: 5 }', '3:22: cluster.software: expected one of 1, 2, 3, 4; got 5'],
     [
       '{ settings: { reads: leases } }',
       '3:31: cluster.settings.reads: expected one of log, index, lease; got "leases"; did you mean "lease"?',

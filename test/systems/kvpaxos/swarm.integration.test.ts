@@ -69,7 +69,7 @@ const BUGS = [
   ],
   [
     'a key with a TTL never expires',
-    'replica/execute.ts',
+    'replica/state-machine.ts',
     'replica.timeMs + commit.ttlMs',
     '2 ** 45',
     /^expired-late/,

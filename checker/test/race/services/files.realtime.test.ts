@@ -1,7 +1,7 @@
 /** Tests the scheduling of `node:fs` in a listed directory. */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile, readdir, rename, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +70,7 @@ describe('race with files', () => {
   });
 
   it('is inconclusive if the calls use another directory', async () => {
-    expect(await search(increment, join(directory, 'other'))).toMatch(
+    expect(await search(() => readdir(directory), join(directory, 'other'))).toMatch(
       /^race: inconclusive[^]*no call sent a request to the service fs/,
     );
   });

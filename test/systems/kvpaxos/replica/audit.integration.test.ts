@@ -8,7 +8,7 @@ import { searchMutants } from '../../../bench/protocol-mutants/searcher.ts';
 
 const MUTATIONS = [
   ['books-right', 'paxos/acceptor.ts', 'if (previous !== undefined) ;'],
-  ['books-right', 'replica/execute.ts', 'if (session !== null) break;'],
+  ['books-right', 'replica/state-machine.ts', 'if (session !== null) return;'],
   ['limits-kept', 'kv/commit.ts', 'key.length >= keyUnitsMax'],
   ['answer-owed', 'replica/reads.ts', 'if (read.id === id) ;'],
   ['answer-owed', 'replica/requests.ts', "if (role.kind !== 'leader') return true;"],
@@ -23,7 +23,7 @@ const MUTATIONS = [
   ['change-as-asked', 'replica/membership.ts', '?.life !== voter.life'],
   ['change-as-asked', 'replica/membership.ts', "change.kind === 'replace' || change.remove"],
   ['change-as-asked', 'replica/membership.ts', 'changeRequester.client === client'],
-  ['reign-ends', 'replica/membership.ts', 'NEWEST_FORMAT && isBusy'],
+  ['reign-ends', 'replica/settings.ts', 'NEWEST_FORMAT && isBusy'],
   ['gets-on', 'replica/election.ts', "reason === 'refused-during-lease'"],
   ['snapshot-whole', 'replica/snapshots.ts', 'if (state === null) return true;'],
   ['liveness', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],

@@ -72,3 +72,14 @@ test('continues a transfer after another peer offers an outdated snapshot', () =
   expect(offerSnapshot(replica, 1, 0, 20)).toEqual([]);
   expect(replica.incoming?.header.slot).toBe(40);
 });
+
+test('offers its own first chunk to a peer that asks for a chunk beyond the last', () => {
+  const replica = startedReplica();
+  const slot = slotAt(40);
+  const header = { slot, configuration, round: 0, timeMs: 0, chunks: 1, digest: 7 };
+  replica.snapshot = { header, chunks: [{ entries: [], sessions: [] }] };
+  const message = { kind: 'snapshot-next', slot, digest: 7, index: 1 } as const;
+  expect(step(replica, { kind: 'message', from: replicaId(0), message }, 10)).toContainEqual(
+    expect.objectContaining({ message: expect.objectContaining({ header, index: 0 }) }),
+  );
+});
