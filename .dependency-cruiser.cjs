@@ -154,6 +154,10 @@ const allow = {
   'src/report': [CHECKER_API, 'src/(base|platform|lab)'],
   'src/schemas': [CHECKER_API, 'src/(base|lab)'],
   'src/builtin': [CHECKER_API, 'src/(lab|report|schemas|systems)'],
+  'src/runner': [
+    'checker/src/(|page/|text/)index.ts',
+    'src/(base|platform|lab|report|schemas|builtin|systems/(maelstrom|process))',
+  ],
   'src/cli': ['checker/src/(|formats/|page/|text/)index.ts', 'src/'],
   'src/index.ts': ['checker/src/index.ts', 'src/'],
 };
@@ -198,8 +202,7 @@ module.exports = {
     {
       name: 'no-imports-from-cli',
       severity: 'error',
-      comment: 'testSystem is an entry point that writes the same files as the commands.',
-      from: { pathNot: '^src/(cli/|test-system[.]ts)' },
+      from: { pathNot: '^src/cli/' },
       to: { path: '^src/cli/' },
     },
     {
@@ -221,7 +224,7 @@ module.exports = {
       name: 'redis-only-behind-its-backend',
       comment: 'These packages are optional, so only the Redis backend may load them.',
       severity: 'error',
-      from: { path: '^(src|checker)/', pathNot: '^src/cli/queue/' },
+      from: { path: '^(src|checker)/', pathNot: '^src/runner/queue/' },
       to: { path: 'node_modules/(bullmq|ioredis)' },
     },
     {

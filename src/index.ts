@@ -1,8 +1,8 @@
 // The public API of linlab, for defining systems under test, running campaigns from tests and
 // building tools. The linearizability checker is a separate package, porcupine-ts.
 
+import type { CampaignOptions } from './lab/campaign/options.ts';
 import type { GeneratorSettings } from './lab/generate/generate.ts';
-import type { CampaignOptions } from './lab/campaign/library.ts';
 import type { CampaignRequest, CampaignResult } from './lab/campaign/campaign.ts';
 import { runLibraryCampaign } from './lab/campaign/library.ts';
 import { strategiesOf } from './lab/generate/generate.ts';
@@ -261,7 +261,7 @@ export type {
 export { describeEvidence } from './lab/campaign/evidence.ts';
 export type { Evidence } from './lab/campaign/evidence.ts';
 export type { EvidenceGap } from './lab/campaign/inconclusive.ts';
-export type { CampaignOptions } from './lab/campaign/library.ts';
+export type { CampaignOptions } from './lab/campaign/options.ts';
 export { InconclusiveError } from './lab/campaign/library.ts';
 /**
  * Runs a test campaign and resolves to its result, including any violations. Rejects if the system

@@ -1,22 +1,19 @@
 // Runs a campaign inside a test, and reports a failure as an error that any test runner can show.
 
 import { resolve } from 'node:path';
-import { Writable } from 'node:stream';
 import { inspect } from 'node:util';
 import { formatScenario } from './builtin/formats.ts';
 import { narrateRun } from './builtin/reports.ts';
-import { withDefaultWorkload } from './builtin/systems.ts';
-import { chooseFaults } from './cli/arguments/faults.ts';
-import { addFinding, campaignOutput, closeFolder, openFolder } from './cli/campaign/folder.ts';
-import { groupHostErrors } from './cli/campaign/host-errors.ts';
-import { fileNameFor } from './cli/io/files.ts';
-import type { Io } from './cli/io/io.ts';
-import { guaranteesFor } from './cli/scenario/execute.ts';
+import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
+import { resolveOptions } from './lab/campaign/options.ts';
+import { campaignVerdict } from './lab/campaign/verdict.ts';
+import { replayScenario } from './lab/replay/replay.ts';
+import { addFinding, campaignOutput, closeFolder, openFolder } from './runner/campaign/folder.ts';
+import { groupHostErrors } from './runner/campaign/host-errors.ts';
+import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult } from './lab/campaign/campaign.ts';
 import { runCampaign } from './lab/campaign/campaign.ts';
-import { ignoredOptions } from './lab/campaign/ignored-options.ts';
-import { isInconclusive } from './lab/campaign/inconclusive.ts';
-import { campaignRequest, InconclusiveError } from './lab/campaign/library.ts';
+import { InconclusiveError, withUndecidedCases } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
 import type { CampaignStrategy } from './lab/generate/strategies.ts';
 import { describeRate } from './lab/run/rate.ts';
@@ -28,8 +25,8 @@ import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { GUARANTEES } from './lab/scenario/guarantee.ts';
 import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
 import { MODULE_PLACEHOLDER } from './report/report.ts';
-import { checkScenarioNames, loadScenario } from './cli/load/load-file.ts';
-import { repeatScenario } from './cli/scenario/repeat.ts';
+import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
+import type { Workspace } from './runner/workspace.ts';
 
 /** The options of `testSystem`. */
 export interface TestOptions {
@@ -53,7 +50,10 @@ export interface TestOptions {
   readonly allowInconclusive?: boolean | undefined;
   /** The directory for the files of a failure. A pass writes nothing. Default: `reports/NAME-SEED`. */
   readonly out?: string | undefined;
-  /** Runs this scenario file instead of generated cases. Default: none. */
+  /**
+   * Runs this scenario file instead of generated cases. If its failure does not recur, nearby schedules
+   * are searched for 1 second, or within `cases` and `seconds`. Default: none.
+   */
   readonly replay?: string | undefined;
   /** Stops the campaign after the current case. The promise then rejects. Default: none. */
   readonly signal?: AbortSignal | undefined;
@@ -103,6 +103,8 @@ const OPTIONS = Object.keys({
 
 /** A failure on real processes may not recur in every run. */
 const REAL_TIME_REPLAYS = 10;
+/** The search near a saved failure must fit into a test runner's default timeout. */
+const SEARCH_SECONDS = 1;
 
 function validate(system: SystemUnderTest, options: TestOptions): void {
   if (typeof system?.start !== 'function')
@@ -151,18 +153,13 @@ function validate(system: SystemUnderTest, options: TestOptions): void {
   }
 }
 
-function silentIo(): Io {
-  const sink = new Writable({ write: (_chunk, _encoding, done) => done() });
-  return {
-    stdout: sink,
-    stderr: sink,
-    env: {},
-    cwd: process.cwd(),
-    command: 'npx linlab',
-    readStdin: () => Promise.resolve(new Uint8Array()),
-    listenForInterrupt: () => new AbortController().signal,
-  };
-}
+const workspace = (): Workspace => ({
+  stderr: process.stderr,
+  env: {},
+  cwd: process.cwd(),
+  command: 'npx linlab',
+  readStdin: () => Promise.resolve(new Uint8Array()),
+});
 
 /** Writes the same files as `linlab run`, and returns the paths of the first scenario and the report. */
 async function saveFailure(
@@ -170,7 +167,7 @@ async function saveFailure(
   options: TestOptions,
 ): Promise<{ scenario: string | null; report: string | null }> {
   const { system, seed, cases, others } = result;
-  const io = silentIo();
+  const io = workspace();
   const path = options.out ?? `reports/${fileNameFor(system)}-${String(seed)}`;
   const folder = await openFolder(io, {
     path,
@@ -228,36 +225,31 @@ async function violationError(
   return new ViolationError(lines.join('\n'), finding?.record ?? null, scenario, report);
 }
 
-/** Adds the cases without a verdict to the reasons why a campaign is inconclusive. */
-function withUndecidedCases(result: CampaignResult): CampaignResult {
-  const { verdicts, unknowns, broken, cases, inconclusive = [] } = result;
-  if (verdicts.unknown === 0) return result;
-  const cause = broken[0]?.message ?? unknowns[0]?.record.judgement.explanation ?? '';
-  const reason = `${String(verdicts.unknown)} of ${String(cases)} cases have no verdict (${cause})`;
-  const gaps = [
-    { reason, remedy: 'fix the cause, or examine them with `linlab run`', mayBeChance: false },
-    ...inconclusive,
-  ];
-  return { ...result, inconclusive: gaps, vacuous: gaps.map((gap) => gap.reason) };
-}
-
 async function replay(system: SystemUnderTest, file: string, options: TestOptions): Promise<void> {
-  const { host = defaultHost(system), guarantees, signal } = options;
-  const io = silentIo();
+  const {
+    host = defaultHost(system),
+    guarantees,
+    signal,
+    cases,
+    seconds = cases === undefined ? SEARCH_SECONDS : Infinity,
+  } = options;
+  const io = workspace();
   const scenario = await loadScenario(io, file);
   checkScenarioNames(io, scenario, system);
-  const { record } = await repeatScenario(
+  const { verdict, record, nearby, broken } = await replayScenario({
     system,
     host,
     scenario,
-    guarantees ?? guaranteesFor(scenario),
-    host === 'live' ? REAL_TIME_REPLAYS : 1,
-    signal ?? new AbortController().signal,
-  );
-  const { verdict, anomaly, explanation } = record.judgement;
+    guarantees,
+    signal,
+    times: host === 'live' ? REAL_TIME_REPLAYS : 1,
+    runsMax: cases,
+    msMax: 1000 * seconds,
+  });
+  const { anomaly, explanation } = record.judgement;
   if (verdict === 'violation') {
     const lines = [
-      `${system.name} failed in the replay of ${file}: ${String(anomaly)}`,
+      `${system.name} failed in ${nearby === null ? 'the replay of' : 'a schedule near'} ${file}: ${String(anomaly)}`,
       '',
       ...narrateRun(record),
     ];
@@ -265,7 +257,9 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   }
   signal?.throwIfAborted();
   if (verdict === 'unknown')
-    throw new Error(`The replay of ${file} has no verdict: ${explanation}`);
+    throw new Error(
+      `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : 'no nearby schedule completed a call and reached a verdict'}`,
+    );
 }
 
 /**
@@ -286,46 +280,34 @@ export async function testSystem(
 ): Promise<void> {
   validate(system, options);
   if (options.replay !== undefined) return replay(system, options.replay, options);
-  const {
-    cases,
-    seconds,
-    seed,
-    host = defaultHost(system),
-    strategies,
-    guarantees,
-    shrink,
-    signal,
-  } = options;
-  const names = options.faults?.length === 0 ? ['none'] : options.faults;
-  const { faults, leftOut = [] } = await chooseFaults(system, host, names).catch((error: Error) => {
-    throw new TypeError(
-      error.message.replace(/^--faults/, 'testSystem').replace('--faults', 'the option'),
-      { cause: error },
-    );
-  });
-  for (const { fault, why } of leftOut) warnIgnoredOption('testSystem', `faults: ${fault}`, why);
-  for (const [, why] of await ignoredOptions(system, undefined, strategies, host))
-    warnIgnoredOption('testSystem', 'strategies', why);
-  const limits = { ...(faults && { faults }), ...(strategies && { strategies }) };
-  const request = {
-    host,
-    seed,
-    casesMax: cases,
-    secondsMax: seconds,
-    findingsMax: 1,
-    limits,
-    guarantees,
-    shrink,
-    signal,
-  };
-  const result = withUndecidedCases(
-    await runCampaign(campaignRequest({ ...request, system: withDefaultWorkload(system) })),
+  const { cases, seconds, seed, host, faults, strategies, guarantees, shrink, signal } = options;
+  const request = await resolveOptions(
+    {
+      system: withDefaultWorkload(system),
+      host,
+      seed,
+      casesMax: cases,
+      secondsMax: seconds,
+      findingsMax: 1,
+      limits: {
+        ...(faults && { faults: faults.filter((kind: string) => kind !== 'none') }),
+        ...(strategies && { strategies }),
+      },
+      guarantees,
+      shrink,
+      signal,
+    },
+    {
+      lenient: ['strategies'],
+      knownFaults: KNOWN_FAULTS,
+      reject: (_option, why) => new TypeError(`testSystem: ${why}`),
+      warn: (option, why, value) =>
+        warnIgnoredOption('testSystem', value === undefined ? option : `${option}: ${value}`, why),
+    },
   );
-  if (result.verdicts.violation > 0) throw await violationError(result, options);
+  const result = await runCampaign(request);
+  const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
+  if (verdict === 'violation') throw await violationError(result, options);
   signal?.throwIfAborted();
-  if (
-    result.verdicts.unknown > 0 ||
-    isInconclusive({ ...result, allowInconclusive: options.allowInconclusive })
-  )
-    throw new InconclusiveError(result);
+  if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
 }

@@ -4,13 +4,17 @@ import type { CheckableOutcome } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { MESSAGE_STORM } from '../lab/run/storm.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
+import { FAULT_KINDS } from '../systems/kvpaxos/testing/faults.ts';
 import { CLIENT_ANOMALIES } from '../systems/kvpaxos/testing/history/check.ts';
 import { clientChecksFor, modelOverrideFor } from '../systems/kvpaxos/testing/model-override.ts';
 import { isKvpaxosSystem, kvpaxos } from '../systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, SYSTEMS } from '../systems/kvpaxos/testing/registry.ts';
+import { PROCESS_FAULTS } from '../systems/process/definition.ts';
 
-export { FAULT_KINDS as BUILT_IN_FAULTS } from '../systems/kvpaxos/testing/faults.ts';
 export { withDefaultWorkload } from '../systems/kvpaxos/testing/default-workload.ts';
+
+/** The fault kinds of all hosts. */
+export const KNOWN_FAULTS: readonly string[] = [...PROCESS_FAULTS, ...FAULT_KINDS];
 
 /** The system for a scenario that names none. */
 export const DEFAULT_SYSTEM = CORRECT_STORE.name;

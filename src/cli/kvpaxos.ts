@@ -3,7 +3,7 @@
 // directory.
 
 import { bytesOfStream } from 'linlab/porcupine/text';
-import { EXIT } from './io/exit-codes.ts';
+import { EXIT } from '../runner/exit-codes.ts';
 import type { Io } from './io/io.ts';
 import { runStoreProgram } from './store/program.ts';
 

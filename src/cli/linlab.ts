@@ -3,11 +3,11 @@
 // directory.
 
 import { bytesOfStream } from 'linlab/porcupine/text';
-import { EXIT } from './io/exit-codes.ts';
+import { EXIT } from '../runner/exit-codes.ts';
 import type { Io } from './io/io.ts';
 import { printStderr } from './io/io.ts';
 import { program, reportFailure } from './main.ts';
-import { recordUncaughtError } from './load/uncaught.ts';
+import { recordUncaughtError } from '../runner/load/uncaught.ts';
 
 /**
  * How long the process waits for cleanup after a command. It then exits even if sockets or timers

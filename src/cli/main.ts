@@ -9,12 +9,12 @@ import { addReportCommands } from './arguments/reports.ts';
 import { addScenarioCommands } from './arguments/scenarios.ts';
 import type { Context } from './io/context.ts';
 import { failureOf } from './io/errors.ts';
-import type { ExitCode } from './io/exit-codes.ts';
-import { EXIT } from './io/exit-codes.ts';
+import type { ExitCode } from '../runner/exit-codes.ts';
+import { EXIT } from '../runner/exit-codes.ts';
 import { exitCodes } from './arguments/help.ts';
 import type { Io } from './io/io.ts';
 import { colorsFor, sanitizeOutput, printJson, printStderr } from './io/io.ts';
-import { VERSION } from './version.ts';
+import { VERSION } from '../runner/version.ts';
 
 const EXIT_CODES = exitCodes({
   [EXIT.linearizable]: 'success: linearizable, or all requested guarantees hold',

@@ -1,6 +1,7 @@
 // Renders the body of a campaign report: the overall result, each finding with its run, and
 // statistics.
 
+import { corpusResultsWith, campaignVerdict } from '../lab/campaign/verdict.ts';
 import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
 import { describeFailingCases, sortFindings } from './campaign/findings.ts';
@@ -16,8 +17,7 @@ import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts'
 import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { describeRate } from '../lab/run/rate.ts';
 import type { CampaignFinding, CampaignSummary, ReportedFinding } from './campaign-summary.ts';
-import type { CorpusSummary } from './corpus-section.ts';
-import { corpusSection, overallResult } from './corpus-section.ts';
+import { corpusSection } from './corpus-section.ts';
 import { describeStopReason } from './stop-reason.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
@@ -30,28 +30,18 @@ import {
   systemTitle,
 } from './verdict.ts';
 import { count, escapeInvisible } from './view/format.ts';
-import { describeGaps, isInconclusive } from '../lab/campaign/inconclusive.ts';
+import { describeGaps } from '../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { withNodeNames } from '../lab/narrative/names.ts';
-
-/** Returns the saved regression scenarios (the corpus) that failed. */
-export function failedCorpusResults({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
-  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'violation');
-}
-
-/** Returns the corpus scenarios whose verdict is `unknown`. */
-export function unknownCorpusResults({ corpus = [] }: CampaignSummary): readonly CorpusSummary[] {
-  return corpus.map(overallResult).filter(({ verdict }) => verdict === 'unknown');
-}
 
 /** Summarizes the results of the corpus scenarios. Returns an empty string if none were run. */
 export function describeCorpusResults(campaign: CampaignSummary): string {
   const { corpus = [] } = campaign;
   if (corpus.length === 0) return '';
-  const failing = failedCorpusResults(campaign).length;
+  const failing = corpusResultsWith('violation', campaign).length;
   const scenarios = count(corpus.length, 'corpus scenario');
-  const unknownCount = unknownCorpusResults(campaign).length;
+  const unknownCount = corpusResultsWith('unknown', campaign).length;
   const unknown = unknownCount === 0 ? '' : `, ${String(unknownCount)} unknown`;
   const failureSummary =
     failing === 0 ? `${scenarios}, none failed` : `${String(failing)} of ${scenarios} failed`;
@@ -79,18 +69,16 @@ function renderHeadline(
   reports: readonly (ReportedFinding | null)[],
 ): Markup {
   const { system, cases, findings, verdicts, vacuous = [] } = campaign;
-  const isUnknown =
-    verdicts.unknown + unknownCorpusResults(campaign).length > 0 || isInconclusive(campaign);
-  const corpusFailures = failedCorpusResults(campaign).length;
-  const kind =
-    findings.length + corpusFailures > 0 ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
+  const kind = campaignVerdict(campaign);
   const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[kind];
   const findingCount = count(findings.length, 'finding');
   const badge =
     kind === 'violation'
       ? findings.length > 0
         ? findingCount
-        : describeCorpusResults(campaign)
+        : verdicts.violation > 0
+          ? count(verdicts.violation, 'violation')
+          : describeCorpusResults(campaign)
       : kind === 'linearizable'
         ? 'no findings'
         : vacuous.length > 0

@@ -1,6 +1,7 @@
 // Formats the results of corpus scenarios across commits, as text for the terminal and as a table
 // for the report.
 
+import { overallResult } from '../lab/campaign/verdict.ts';
 import type { Verdict } from '../lab/run/check-run.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
@@ -35,19 +36,6 @@ export interface CorpusSummary {
    * now passes.
    */
   readonly nearby?: { readonly verdict: Verdict; readonly signature: string | null } | undefined;
-}
-
-/**
- * Returns a saved scenario's overall result. A scenario that passes may also be retried with
- * slightly different timings. If those retries did not pass, their verdict and signature are
- * returned instead.
- */
-export function overallResult<T extends Pick<CorpusSummary, 'verdict' | 'signature' | 'nearby'>>(
-  result: T,
-): T {
-  const { nearby } = result;
-  if (nearby === undefined || nearby.verdict === 'holds') return result;
-  return { ...result, verdict: nearby.verdict, signature: nearby.signature };
 }
 
 const SHORT_HASH_LENGTH = 10;

@@ -15,7 +15,7 @@ import { mutationSection } from './mutation-section.ts';
 import type { ReportedRun } from './plugin.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 
-export { describeStatus, overallResult } from './corpus-section.ts';
+export { describeStatus } from './corpus-section.ts';
 export type { ComparedCampaign } from './compare-section.ts';
 export { formatSettingsWarning, describeCampaignDifferences } from './compare-section.ts';
 export type { Comparison } from './comparison.ts';

@@ -153,6 +153,10 @@ export const campaignSchema = z
       ),
     ...assessmentFields,
     shard: shardSchema.optional(),
+    missingShards: z
+      .array(z.int().min(1))
+      .optional()
+      .describe('Shards whose results a merged campaign lacks.'),
     ended: stopReasonSchema.optional(),
     corpus: z
       .array(corpusSchema)
@@ -276,7 +280,7 @@ export const shrinkSchema = z
     shrunk: sizeSchema,
     shrinkRuns: count('Number of runs used for shrinking.'),
     shrinkMs: nonNegativeNumber('Wall-clock duration of shrinking in milliseconds.'),
-    confirmed: z.strictObject({ zeromq: z.boolean().nullable() }),
+    confirmed: findingSchema.shape.confirmed,
     rate: rateSchema.optional(),
     rateBefore: rateSchema.optional(),
     parting: divergenceSchema,

@@ -2,6 +2,7 @@
 // machine crash. Batch results from remote workers use the same schema for their totals.
 
 import * as z from 'zod';
+import type { RunOutcome } from '../lab/run/outcome.ts';
 import { corpusSchema } from './corpus.ts';
 import type { CampaignState } from '../lab/campaign/campaign.ts';
 import { CAMPAIGN_STRATEGIES } from '../lab/generate/strategies.ts';
@@ -48,6 +49,18 @@ const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     ...counterFields,
   });
 
+/** A worker's run. JSON loses its coverage, which the totals of the batch already count. */
+const checkedRunSchema = z
+  .strictObject({
+    outcome: z
+      .looseObject({ history: z.array(z.unknown()), faultPeriods: z.array(z.unknown()) })
+      .transform(
+        (outcome) => ({ ...outcome, marks: new Map(), states: null }) as unknown as RunOutcome,
+      ),
+    judgement: checkResultSchema,
+  })
+  .nullable();
+
 export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
     sum: totalsSchema(scenarioSchema),
@@ -55,7 +68,7 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       z.strictObject({
         case: count('Case number.'),
         signature: z.string(),
-        judged: z.null(),
+        judged: checkedRunSchema,
       }),
     ),
     undecided: z
@@ -63,7 +76,7 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
         z.strictObject({
           case: count('Case number.'),
           judgement: checkResultSchema,
-          judged: z.null(),
+          judged: checkedRunSchema,
         }),
       )
       .default([]),

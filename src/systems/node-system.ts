@@ -24,6 +24,10 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   return {
     ...live,
     hosts: ['sim', 'live'],
+    capabilities: {
+      ...live.capabilities,
+      sim: { isExpensive: true, runsServers: true, allowsWorkers: true, confirmsOn: 'live' },
+    },
     isServer: true,
     noise: ['delayMsMax'],
     otherFaults: PROCESS_FAULTS,

@@ -5,11 +5,11 @@
 
 import { tmpdir } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { parseRedisAddress } from '../../src/cli/queue/address.ts';
-import { fingerprintOf } from '../../src/cli/queue/fingerprint.ts';
-import { redisBackend } from '../../src/cli/queue/redis-backend.ts';
-import { VERSION } from '../../src/cli/version.ts';
-import { workerPool } from '../../src/cli/workers/worker-pool.ts';
+import { parseRedisAddress } from '../../src/runner/queue/address.ts';
+import { fingerprintOf } from '../../src/runner/queue/fingerprint.ts';
+import { redisBackend } from '../../src/runner/queue/redis-backend.ts';
+import { VERSION } from '../../src/runner/version.ts';
+import { workerPool } from '../../src/runner/workers/worker-pool.ts';
 import type { Backend } from '../../src/lab/campaign/backend.ts';
 import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../src/lab/campaign/campaign.ts';

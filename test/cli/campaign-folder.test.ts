@@ -4,16 +4,17 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FolderOptions } from '../../src/cli/campaign/folder.ts';
+import { expectationOf } from '../../src/cli/scenario/update-expected.ts';
+import type { FolderOptions } from '../../src/runner/campaign/folder.ts';
 import {
   addFinding,
   campaignOutput,
   closeFolder,
   findingOutputs,
   openFolder,
-} from '../../src/cli/campaign/folder.ts';
-import { loadFinding } from '../../src/cli/campaign/state.ts';
-import { executeOnce, expectationOf } from '../../src/cli/scenario/execute.ts';
+} from '../../src/runner/campaign/folder.ts';
+import { loadFinding } from '../../src/runner/campaign/state.ts';
+import { executeOnce } from '../../src/lab/replay/execute.ts';
 import type { Io } from '../../src/cli/io/io.ts';
 import { EMPTY_SUM } from '../../src/lab/campaign/batch.ts';
 import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';

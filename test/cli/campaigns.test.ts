@@ -3,8 +3,9 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { exitCodeOf } from '../../src/cli/io/exit-codes.ts';
-import { progressLine, secondsLeft, shortProgressLine } from '../../src/cli/output/progress.ts';
+import { secondsLeft } from '../../src/lab/campaign/progress.ts';
+import { exitCodeOf } from '../../src/runner/exit-codes.ts';
+import { progressLine, shortProgressLine } from '../../src/cli/output/progress.ts';
 import type { Progress } from '../../src/lab/campaign/campaign.ts';
 import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';

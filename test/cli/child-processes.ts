@@ -5,8 +5,8 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { ownProgram } from '../../src/cli/workers/own-program.ts';
-import { sourceFlags } from '../../src/cli/workers/source-flags.ts';
+import { ownProgram } from '../../src/runner/workers/own-program.ts';
+import { sourceFlags } from '../../src/runner/workers/source-flags.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isCaught, hasPassed } from '../../src/cli/mutants/demo.ts';
-import type { FinishedCampaign } from '../../src/cli/campaign/campaign.ts';
+import type { FinishedCampaign } from '../../src/runner/campaign/campaign.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

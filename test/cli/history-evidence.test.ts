@@ -1,8 +1,8 @@
 // Tests the warnings of `check` and `recheck`, and that file format detection ignores key order.
 
 import { afterAll, describe, expect, it } from 'vitest';
-import { executeOnce } from '../../src/cli/scenario/execute.ts';
-import { detectFileKind } from '../../src/cli/load/load-file.ts';
+import { executeOnce } from '../../src/lab/replay/execute.ts';
+import { detectFileKind } from '../../src/runner/load/load-file.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { importModule } from '../../src/cli/load/import-module.ts';
+import { importModule } from '../../src/runner/load/import-module.ts';
 import { HostError } from '../../src/lab/run/system.ts';
 import { ROOT, spawnLinlab } from './child-processes.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { sourceFlags } from '../../src/cli/workers/source-flags.ts';
+import { sourceFlags } from '../../src/runner/workers/source-flags.ts';
 import { ROOT } from './child-processes.ts';
 
 interface Coverage {

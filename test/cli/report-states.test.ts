@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { findingReport } from '../../src/cli/output/report-parts.ts';
+import { findingReport } from '../../src/runner/report-parts.ts';
 import { codeOf } from '../../src/systems/kvpaxos/report/replay.ts';
 import { guaranteeRows } from '../../src/report/guarantees-section.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';

@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { StringDecoder } from 'node:string_decoder';
-import { quoteArgument } from '../../src/cli/output/format.ts';
+import { quoteArgument } from '../../src/runner/replay-command.ts';
 import { linlabArgv } from './child-processes.ts';
 
 export const CTRL_C = '\u0003';

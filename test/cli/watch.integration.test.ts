@@ -4,8 +4,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { campaignStatus } from '../../src/cli/campaign/status.ts';
-import { isAlive } from '../../src/cli/campaign/live-file.ts';
+import { campaignStatus } from '../../src/runner/campaign/status.ts';
+import { isAlive } from '../../src/runner/campaign/live-file.ts';
 import type { LiveOutput, WatchOutput } from '../../src/schemas/live.ts';
 import { parseLive, parseWatch } from '../../src/schemas/live.ts';
 import { createCliHarness } from './cli-harness.ts';

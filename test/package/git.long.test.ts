@@ -2,7 +2,7 @@
 
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { VERSION } from '../../src/cli/version.ts';
+import { VERSION } from '../../src/runner/version.ts';
 import { missing } from '../setup/prerequisites.ts';
 import { expectModulesToLoad, LINLAB, Project, specifiersOf } from './project.ts';
 import { CHECKOUT } from './tarballs.ts';

@@ -3,7 +3,7 @@
 import { cpSync, existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { VERSION } from '../../src/cli/version.ts';
+import { VERSION } from '../../src/runner/version.ts';
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
 import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 import { freePort } from '../cli/queue/redis.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { VERSION } from '../../src/cli/version.ts';
+import { VERSION } from '../../src/runner/version.ts';
 import { sharedFixture } from '../setup/shared-fixture.ts';
 
 export const CHECKOUT = resolve(import.meta.dirname, '../..');

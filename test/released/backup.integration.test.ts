@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ownProgram } from '../../src/cli/workers/own-program.ts';
+import { ownProgram } from '../../src/runner/workers/own-program.ts';
 import { freePort } from '../cli/queue/redis.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { spawnProgram, until } from '../cli/child-processes.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from 'linlab/client';
 import { formatMetrics } from 'linlab/replica';
-import { ownProgram } from '../../src/cli/workers/own-program.ts';
+import { ownProgram } from '../../src/runner/workers/own-program.ts';
 import { findCluster } from '../../src/systems/kvpaxos/runtime/client/cluster.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';

@@ -4,7 +4,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from 'linlab/client';
-import { ownProgram } from '../../src/cli/workers/own-program.ts';
+import { ownProgram } from '../../src/runner/workers/own-program.ts';
 import { formatConfig, parseConfig } from '../../src/systems/kvpaxos/schemas/config.ts';
 import { findCluster } from '../../src/systems/kvpaxos/runtime/client/cluster.ts';
 import { NEWEST_FORMAT } from '../../src/systems/kvpaxos/protocol/configuration.ts';

@@ -1,11 +1,11 @@
-// Replaces src/cli/workers/own-program.ts during tests. Child processes start from precompiled bundles,
+// Replaces src/runner/workers/own-program.ts during tests. Child processes start from precompiled bundles,
 // which is about five times faster, and systems under test share the modules that their process has
 // already loaded.
 
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { OwnProgram } from '../../src/cli/workers/own-program.ts';
+import type { OwnProgram } from '../../src/runner/workers/own-program.ts';
 
 /** The environment variable that holds the directory of the precompiled programs. */
 export const PROGRAMS_ENV = 'LINLAB_TEST_PROGRAMS';

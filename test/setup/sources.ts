@@ -13,7 +13,7 @@ export const ROOT = resolve(import.meta.dirname, '../..');
 /** The environment variable that holds the directory of the compiled sources. */
 const COMPILED_SOURCES_ENV = 'LINLAB_TEST_SOURCES';
 
-/** The test replacement for src/cli/workers/own-program.ts. */
+/** The test replacement for src/runner/workers/own-program.ts. */
 export const OWN_PROGRAM = join(import.meta.dirname, 'own-program.ts');
 
 const SOURCE = /\/src\/.*\.ts$/;

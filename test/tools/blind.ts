@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
 import { explainBrokenRule } from '../../src/systems/kvpaxos/report/explanation/broken-rule.ts';
-import { guaranteesFor } from '../../src/cli/scenario/execute.ts';
+import { guaranteesFor } from '../../src/lab/replay/execute.ts';
 import { sessionMapping } from '../../src/lab/run/guarantees.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';

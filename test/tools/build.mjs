@@ -20,7 +20,7 @@ const manifest = manifestOf(root);
 const ENTRIES = [
   'cli/linlab',
   'cli/kvpaxos',
-  'cli/workers/worker-main',
+  'runner/workers/worker-main',
   'systems/kvpaxos/testing/registry',
   'systems/kvpaxos/testing/live/process-main',
   'systems/kvpaxos/testing/zeromq/find-rules',

@@ -4,12 +4,8 @@
 // Usage: npm run tool -- expected
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import {
-  describeMismatches,
-  expectationOf,
-  buildCheckedRecord,
-} from '../../src/cli/scenario/execute.ts';
-import { withExpected } from '../../src/cli/scenario/update-expected.ts';
+import { describeMismatches, buildCheckedRecord } from '../../src/lab/replay/execute.ts';
+import { withExpected, expectationOf } from '../../src/cli/scenario/update-expected.ts';
 import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';

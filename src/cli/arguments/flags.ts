@@ -11,7 +11,7 @@ import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { GUARANTEES } from '../../lab/scenario/guarantee.ts';
 import { findClosestName } from '../../base/nearest.ts';
-import { CliError } from '../io/errors.ts';
+import { CliError } from '../../runner/errors.ts';
 import { parseDurationSeconds } from './until.ts';
 
 /** Describes a default that the command chooses at run time. Only the help text changes. */

@@ -1,9 +1,9 @@
 // Finds the first commit on which a scenario fails by running `git bisect` in a temporary worktree.
 // Git handles merges and skipped commits, and a probe function tests each commit.
 
+import { CliError } from '../../runner/errors.ts';
 import type { BisectOutput } from '../../schemas/output.ts';
-import { CliError } from '../io/errors.ts';
-import type { ProgramResult } from './run-program.ts';
+import type { ProgramResult } from '../../runner/run-program.ts';
 import type { ProbeResult } from './probe.ts';
 import type { Worktree } from './worktree.ts';
 import { throwIfInterrupted } from './worktree.ts';

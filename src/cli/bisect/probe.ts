@@ -4,10 +4,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HostName } from '../../lab/run/system.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { ownProgram } from '../workers/own-program.ts';
-import type { ProgramResult } from './run-program.ts';
-import { sourceFlags } from '../workers/source-flags.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { ownProgram } from '../../runner/workers/own-program.ts';
+import type { ProgramResult } from '../../runner/run-program.ts';
+import { sourceFlags } from '../../runner/workers/source-flags.ts';
 import type { Worktree } from './worktree.ts';
 
 export type ProbeResult =

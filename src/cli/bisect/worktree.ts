@@ -15,10 +15,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import type { ProgramResult } from './run-program.ts';
-import { runProgram } from './run-program.ts';
+import { CliError } from '../../runner/errors.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import type { ProgramResult } from '../../runner/run-program.ts';
+import { runProgram } from '../../runner/run-program.ts';
 
 const NODE_MODULES = 'node_modules';
 

@@ -2,7 +2,9 @@
 
 import { relative, resolve, sep } from 'node:path';
 import { realpathSync } from 'node:fs';
+import { pluralize } from '../../base/numbers.ts';
 import { formatScenario } from '../../builtin/formats.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { BisectOutput } from '../../schemas/output.ts';
 import { defaultHost } from '../../lab/run/system.ts';
 import { findSystem } from '../../builtin/systems.ts';
@@ -11,13 +13,11 @@ import { bisect } from '../bisect/bisect.ts';
 import { isLinlabRepository, probeCommit } from '../bisect/probe.ts';
 import { Worktree } from '../bisect/worktree.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
-import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
-import { loadSystem } from '../load/load-system.ts';
-import { pluralize } from '../output/format.ts';
+import { checkScenarioNames, loadScenario } from '../../runner/load/load-file.ts';
+import { loadSystem } from '../../runner/load/load-system.ts';
 
 export interface BisectFlags {
   readonly good: string;

@@ -2,7 +2,7 @@
 
 import type { SpecName } from '../../schemas/specs.ts';
 import type { Context } from '../io/context.ts';
-import { readText } from '../io/files.ts';
+import { readText } from '../../runner/files.ts';
 import { parseRenameFlag } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {

@@ -10,14 +10,14 @@ import {
   withDisplayLabels,
 } from '../../report/report.ts';
 import type { CompareOutput } from '../../schemas/compare.ts';
-import { loadCampaignSummary } from '../campaign/summary.ts';
+import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Context } from '../io/context.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { displayPath, writeText } from '../io/files.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { displayPath, writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson } from '../io/io.ts';
 import { tableLines } from '../output/text-table.ts';
-import { VERSION } from '../version.ts';
+import { VERSION } from '../../runner/version.ts';
 
 export interface CompareFlags {
   readonly out?: string;

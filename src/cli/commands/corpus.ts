@@ -4,12 +4,12 @@
 import { basename } from 'node:path';
 import { describeStatus } from '../../report/report.ts';
 import type { CorpusFolderOutput, StatusOutput } from '../../schemas/output.ts';
-import { readStatus, summarizeCorpusStatus } from '../campaign/corpus-status.ts';
-import { listCorpusFiles } from '../campaign/corpus.ts';
+import { readStatus, summarizeCorpusStatus } from '../../runner/campaign/corpus-status.ts';
+import { listCorpusFiles } from '../../runner/campaign/corpus.ts';
 import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson } from '../io/io.ts';
-import { loadSystem } from '../load/load-system.ts';
+import { loadSystem } from '../../runner/load/load-system.ts';
 
 export interface CorpusFlags {
   readonly system?: string;

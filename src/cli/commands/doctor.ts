@@ -8,7 +8,7 @@ import { LOOPBACK_PROBE, createPortsProbe } from '../../doctor/ports.ts';
 import { SERVER_PROBES } from '../../doctor/servers.ts';
 import { ZEROMQ_PROBE } from '../../builtin/systems.ts';
 import type { Context } from '../io/context.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { SERVE_PORT } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson } from '../io/io.ts';

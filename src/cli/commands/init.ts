@@ -2,11 +2,11 @@
 
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { CliError } from '../../runner/errors.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
 import type { Io } from '../io/io.ts';
 import { print } from '../io/io.ts';
-import { writeText } from '../io/files.ts';
+import { writeText } from '../../runner/files.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 

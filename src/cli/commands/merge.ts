@@ -8,13 +8,14 @@ import { NO_COVERAGE } from '../../lab/campaign/coverage.ts';
 import type { Finding, OtherFailure } from '../../lab/campaign/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { firstUnknowns } from '../../lab/campaign/unknown.ts';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseScenario } from '../../builtin/formats.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseCampaign } from '../../schemas/output.ts';
-import { groupHostErrors } from '../campaign/host-errors.ts';
-import { reportUnsavedFindings } from '../campaign/campaign.ts';
+import { groupHostErrors } from '../../runner/campaign/host-errors.ts';
 import {
   addFinding,
   addUnknown,
@@ -24,21 +25,20 @@ import {
   campaignOutput,
   closeFolder,
   openFolder,
-} from '../campaign/folder.ts';
-import { loadFinding } from '../campaign/state.ts';
-import { exitCodeOfCampaign } from '../campaign/status.ts';
+} from '../../runner/campaign/folder.ts';
+import { loadFinding } from '../../runner/campaign/state.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import { mergeCorpusResults } from '../campaign/corpus.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { readText } from '../io/files.ts';
+import { mergeCorpusResults } from '../../runner/campaign/corpus.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { readText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson, printStderr } from '../io/io.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import { printCampaign } from '../output/print-campaign.ts';
-import { loadOtherFailure } from '../campaign/other-failures.ts';
-import { loadUnknownCase } from '../campaign/unknown-cases.ts';
+import { loadOtherFailure } from '../../runner/campaign/other-failures.ts';
+import { loadUnknownCase } from '../../runner/campaign/unknown-cases.ts';
 import { assessEvidence } from '../../lab/campaign/inconclusive.ts';
+import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
 
 export interface MergeFlags {
   readonly out: string;
@@ -276,9 +276,11 @@ export async function mergeCommand(
   for (const unknown of unknowns) addUnknown(io, folder, unknown);
   const allowInconclusive =
     flags.allowInconclusive ?? parts.every(({ campaign }) => campaign.allowInconclusive === true);
+  const missing = missingShards(parts);
   const output = {
     ...campaignOutput(io, folder, result, allowInconclusive),
     ...mergeShardCorpora(parts),
+    ...(missing.length > 0 && { missingShards: missing }),
   };
   const rerunCommand = unshardedCommand(first, result.cases);
   const broken = groupHostErrors(result);
@@ -295,13 +297,9 @@ export async function mergeCommand(
   reportUnsavedFindings(io, finished, (text) =>
     flags.json === true ? printStderr(io, text) : print(io, text),
   );
-  const missing = missingShards(parts);
   if (missing.length > 0) {
     printStderr(io, `missing: shard ${missing.join(', ')} of ${String(first.shard.of)}`);
   }
   if (closeResult.problem !== null) return setExitCode(EXIT.internal);
-  // Ignore the stop reason, so that merging interrupted shards does not exit with the code for an
-  // interrupt.
-  const code = exitCodeOfCampaign({ ...output, ended: undefined });
-  setExitCode(code === EXIT.linearizable && missing.length > 0 ? EXIT.unknown : code);
+  setExitCode(EXIT[campaignVerdict(output)]);
 }

@@ -4,9 +4,9 @@ import type { CheckableOutcome, RunCheckResult } from '../../lab/run/check-run.t
 import { sessionMapping } from '../../lab/run/guarantees.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseHistory, parseRun } from '../../builtin/formats.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import { readText } from '../io/files.ts';
+import { readText } from '../../runner/files.ts';
 import { printStderr } from '../io/io.ts';
 import type { HistoryFlags, HistoryCheckOptions } from '../history/history-check.ts';
 import {
@@ -14,7 +14,7 @@ import {
   printCheckedHistory,
   checkOptionsFromFlags,
 } from '../history/history-check.ts';
-import { detectFileKind } from '../load/load-file.ts';
+import { detectFileKind } from '../../runner/load/load-file.ts';
 import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';
 

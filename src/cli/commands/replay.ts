@@ -1,8 +1,10 @@
 // `linlab replay` runs a saved scenario again and checks the result.
 
 import { resolve } from 'node:path';
-import type { VariationResult } from '../../lab/replay/search.ts';
-import { isPass, isSavedFailure, searchVariations } from '../../lab/replay/search.ts';
+import { pluralize } from '../../base/numbers.ts';
+import type { NearbyResult, ReplayResult } from '../../lab/replay/replay.ts';
+import { replayScenario } from '../../lab/replay/replay.ts';
+import { isSavedFailure } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
@@ -20,39 +22,27 @@ import {
 import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
 import { splitExplanation } from '../../lab/narrative/transactions.ts';
 import { formatSummarySentence, extractRuleDescription } from '../../report/verdict.ts';
+import { CliError } from '../../runner/errors.ts';
+import { formatLargerBudgetFlag, exhaustedBudgetOf } from '../../runner/replay-command.ts';
 import type { ReplayOutput } from '../../schemas/output.ts';
-import { makeInterruptible } from '../scenario/event-loop-yield.ts';
-import { withCommit } from '../io/commit.ts';
+import { makeInterruptible } from '../../runner/event-loop-yield.ts';
+import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
 import { emitTest } from '../scenario/emit-test.ts';
-import { CliError } from '../io/errors.ts';
-import {
-  describeMismatches,
-  executeOnce,
-  expectationOf,
-  guaranteesFor,
-  whyHashNotCompared,
-} from '../scenario/execute.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT, exitCodeOfVerdict } from '../io/exit-codes.ts';
-import { isSameFile, readText, displayPath, writeText } from '../io/files.ts';
+import { describeMismatches, whyHashNotCompared } from '../../lab/replay/execute.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT, exitCodeOfVerdict } from '../../runner/exit-codes.ts';
+import { isSameFile, readText, displayPath, writeText } from '../../runner/files.ts';
 import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
 import { messageLines } from '../output/message-lines.ts';
-import { detectFileKind, loadScenario, loadScenarioSystem } from '../load/load-file.ts';
-import { describeNearby, nearbyOutput } from '../output/nearby.ts';
-import { repeatScenario } from '../scenario/repeat.ts';
-import { findingReport, MODULE_PLACEHOLDER } from '../output/report-parts.ts';
-import { withExpected, withSchedule } from '../scenario/update-expected.ts';
-import {
-  pluralize,
-  formatGuaranteeResults,
-  formatLargerBudgetFlag,
-  colorVerdict,
-  exhaustedBudgetOf,
-} from '../output/format.ts';
+import { detectFileKind, loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
+import { describeNearby } from '../output/nearby.ts';
+import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
+import { withExpected, withSchedule, expectationOf } from '../scenario/update-expected.ts';
+import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
 import { verdictLabel } from '../../lab/run/check-run.ts';
 
 export interface ReplayFlags {
@@ -85,7 +75,7 @@ interface Replay {
 function replayOutput(
   record: RunRecord,
   { expected }: Scenario,
-  nearby: VariationResult | null,
+  nearby: NearbyResult | null,
 ): ReplayOutput {
   const { verdict, anomaly } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
@@ -105,7 +95,7 @@ function replayOutput(
     matchesExpected: matches,
     ...(guarantees === undefined ? {} : { guarantees }),
     ...(isHashSkipped ? { hashCompared: false } : {}),
-    ...(nearby === null ? {} : { nearby: nearbyOutput(nearby) }),
+    ...(nearby === null ? {} : { nearby }),
   };
 }
 
@@ -237,35 +227,12 @@ async function checkFlags(replay: Replay): Promise<void> {
   }
 }
 
-/**
- * If a saved failure now passes, searches for a slightly different schedule that still fails.
- * Returns null if the search is skipped.
- */
-async function searchIfPassed(replay: Replay, exact: RunRecord): Promise<VariationResult | null> {
-  const { io, flags, scenario, system, host, signal } = replay;
-  const needsSearch =
-    isSavedFailure(scenario, host, flags.guarantee) && isPass(exact.judgement.verdict);
-  if (!needsSearch || flags.exact === true || signal.aborted) return null;
-  if (flags.json !== true) {
-    printStderr(io, 'the saved schedule passes; searching nearby schedules (--exact skips this)');
-  }
-  return searchVariations({
-    system: makeInterruptible(system),
-    scenario,
-    host,
-    guarantees: flags.guarantee,
-    statesMax: flags.checkBudget,
-    stepsMax: flags.stepBudget,
-    signal,
-    ...flags.budget,
-  });
-}
-
-async function printNearby(replay: Replay, nearby: VariationResult | null): Promise<void> {
+async function printNearby(replay: Replay, nearby: NearbyResult | null): Promise<void> {
   const { io, flags, scenario, signal } = replay;
   if (nearby === null || signal.aborted) return;
-  print(io, describeNearby(nearbyOutput(nearby), scenario.expected?.signature ?? null));
-  if (nearby.failure === null || flags.update === true || !(await isUpdatable(replay))) return;
+  print(io, describeNearby(nearby, scenario.expected?.signature ?? null));
+  if (nearby.verdict !== 'violation' || flags.update === true || !(await isUpdatable(replay)))
+    return;
   const instead =
     flags.times !== undefined
       ? ' instead of --times'
@@ -302,29 +269,16 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
   printStderr(io, `${out} ${description}`);
 }
 
-function exitCodeFor(
-  { verdict, matchesExpected, nearby }: ReplayOutput,
-  flags: ReplayFlags,
-): ExitCode {
-  if (flags.expected !== true) return exitCodeOfVerdict(nearby?.verdict ?? verdict);
-  if (matchesExpected === true) return EXIT.linearizable;
-  // An `unknown` verdict, for example after a step limit was reached, does not contradict the
-  // expected result.
-  return verdict === 'unknown' ? EXIT.unknown : EXIT.violation;
-}
-
 /**
  * Returns the reason why `--update` must not change the file, or null if it may. Only a conclusive
  * replay may replace a saved failure.
  */
 function updateObstacle(
   { scenario, host, signal }: Replay,
-  exact: RunRecord,
-  nearby: VariationResult | null,
+  { verdict, exact, nearby }: ReplayResult,
 ): string | null {
   if (signal.aborted) return 'the replay was interrupted';
-  if (!isSavedFailure(scenario, host) || (nearby?.failure ?? null) !== null) return null;
-  const { verdict } = nearby === null ? exact.judgement : nearbyOutput(nearby);
+  if (!isSavedFailure(scenario, host) || nearby?.verdict === 'violation') return null;
   if (verdict === 'unknown') return 'the replay was inconclusive';
   return exact.traceHash === null
     ? 'there is no new schedule, and these runs have no trace hash'
@@ -332,26 +286,28 @@ function updateObstacle(
 }
 
 /** Applies `--update` and prints the result. */
-async function finishReplay(
-  replay: Replay,
-  exact: RunRecord,
-  nearby: VariationResult | null,
-): Promise<ReplayOutput> {
+async function finishReplay(replay: Replay, result: ReplayResult): Promise<ReplayOutput> {
   const { io, file, flags, scenario, system } = replay;
-  const failure = nearby?.failure ?? null;
-  const obstacle = updateObstacle(replay, exact, nearby);
+  const { exact, record: displayedRun, nearby, rate, signatures, broken } = result;
+  const failure = displayedRun === exact ? null : displayedRun;
+  const obstacle = updateObstacle(replay, result);
   const updated =
     flags.update === true && obstacle === null ? await updateFile(replay, exact, failure) : null;
-  const displayedRun = failure ?? exact;
   const output =
     updated === null
       ? replayOutput(exact, scenario, nearby)
       : replayOutput(displayedRun, updated, nearby);
-  if (flags.json === true) printJson(io, output);
+  if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
     printReplay(io, system, displayedRun, updated ?? displayedRun.scenario);
+    if (flags.times !== undefined) {
+      print(io, `reproduced in ${describeRate(rate)}`);
+      for (const [signature, runs] of signatures)
+        print(io, `  ${signature}: ${pluralize(runs, 'run')}`);
+    }
     await printNearby(replay, nearby);
   }
+  if (broken > 0) printStderr(io, `${pluralize(broken, 'run')} without a verdict: the host failed`);
   if (flags.update === true) {
     printStderr(
       io,
@@ -363,39 +319,11 @@ async function finishReplay(
   return output;
 }
 
-async function replayOnce(replay: Replay): Promise<ExitCode> {
-  const { io, file, flags, scenario, system, host } = replay;
-  const { guarantee, checkBudget = null, stepBudget: stepsMax } = flags;
-  const limits = stepsMax === undefined ? {} : { stepsMax };
-  const exact = await executeOnce(system, host, scenario, guarantee, checkBudget, limits);
-  const nearby = await searchIfPassed(replay, exact);
-  const displayedRun = nearby?.failure ?? exact;
-  if (flags.report !== undefined)
-    await writeReport(io, flags.report, file, displayedRun, system, flags);
-  const output = await finishReplay(replay, exact, nearby);
-  if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, displayedRun);
-  return exitCodeFor(output, flags);
-}
-
-async function replayRepeatedly(replay: Replay, times: number): Promise<ExitCode> {
-  const { io, flags, scenario, system, host, signal } = replay;
-  const guarantees = flags.guarantee ?? guaranteesFor(scenario);
-  const results = await repeatScenario(system, host, scenario, guarantees, times, signal);
-  const { rate, record, signatures, unknowns, broken } = results;
-  const nearby = await searchIfPassed(replay, record);
-  const output = replayOutput(record, scenario, nearby);
-  if (flags.json === true) printJson(io, { ...output, rate });
-  else {
-    const displayedRun = nearby?.failure ?? record;
-    printReplay(io, system, displayedRun, displayedRun.scenario);
-    print(io, `reproduced in ${describeRate(rate)}`);
-    for (const [signature, runs] of signatures)
-      print(io, `  ${signature}: ${pluralize(runs, 'run')}`);
-    await printNearby(replay, nearby);
-  }
-  if (broken > 0) printStderr(io, `${pluralize(broken, 'run')} without a verdict: the host failed`);
-  const code = exitCodeFor(output, flags);
-  return code === EXIT.linearizable && unknowns + broken > 0 ? EXIT.unknown : code;
+function exitCodeOfExpectation({ verdict, matchesExpected }: ReplayOutput): ExitCode {
+  if (matchesExpected === true) return EXIT.linearizable;
+  // An `unknown` verdict, for example after a step limit was reached, does not contradict the
+  // expected result.
+  return verdict === 'unknown' ? EXIT.unknown : EXIT.violation;
 }
 
 export async function replayCommand(
@@ -417,7 +345,30 @@ export async function replayCommand(
     signal,
   };
   await checkFlags(replay);
-  const { times } = flags;
-  const code = await (times === undefined ? replayOnce(replay) : replayRepeatedly(replay, times));
+  const result = await replayScenario({
+    system: makeInterruptible(system),
+    scenario,
+    host: replay.host,
+    guarantees: flags.guarantee,
+    statesMax: flags.checkBudget,
+    stepsMax: flags.stepBudget,
+    times: flags.times,
+    isExact: flags.exact,
+    ...flags.budget,
+    signal,
+    onSearch() {
+      if (flags.json !== true)
+        printStderr(
+          io,
+          'the saved schedule passes; searching nearby schedules (--exact skips this)',
+        );
+    },
+  });
+  if (flags.report !== undefined)
+    await writeReport(io, flags.report, file, result.record, system, flags);
+  const output = await finishReplay(replay, result);
+  if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, result.record);
+  const code =
+    flags.expected === true ? exitCodeOfExpectation(output) : exitCodeOfVerdict(result.verdict);
   setExitCode(signal.aborted ? EXIT.interrupted : code);
 }

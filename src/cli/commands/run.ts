@@ -1,40 +1,40 @@
 // `linlab run` runs a campaign of generated scenarios against one system.
 
-import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { pluralize } from '../../base/numbers.ts';
 import type { Shard } from '../../lab/campaign/campaign.ts';
+import { resolveOptions } from '../../lab/campaign/options.ts';
+import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
-import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
+import { capabilitiesOf } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
-import type { CampaignConfig } from '../campaign/campaign.ts';
+import type { CampaignConfig } from '../../runner/campaign/campaign.ts';
 import {
   newCampaignId,
   performCampaign,
   formatResumeHint,
-  reportUnsavedFindings,
-} from '../campaign/campaign.ts';
-import { fileNameFor } from '../io/files.ts';
-import { chooseFaults } from '../arguments/faults.ts';
-import { loadResumable } from '../campaign/state.ts';
-import { exitCodeOfCampaign } from '../campaign/status.ts';
+} from '../../runner/campaign/campaign.ts';
+import { CliError } from '../../runner/errors.ts';
+import { fileNameFor } from '../../runner/files.ts';
+import { loadResumable } from '../../runner/campaign/state.ts';
+import { exitCodeOfCampaign } from '../../runner/campaign/status.ts';
+import { quoteArgument } from '../../runner/replay-command.ts';
+import { commandLine } from '../arguments/front-end.ts';
 import type { Context } from '../io/context.ts';
-import type { Corpus } from '../campaign/corpus.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import type { Corpus } from '../../runner/campaign/corpus.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { selectHost, strategyArgs } from '../arguments/flags.ts';
 import type { StopConditions } from '../arguments/until.ts';
 import { mergeStopConditions, NO_CONDITIONS } from '../arguments/until.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
-import { loadSystem } from '../load/load-system.ts';
-import type { RedisAddress } from '../queue/address.ts';
-import { parseRedisAddress } from '../queue/address.ts';
-import { pluralize, quoteArgument } from '../output/format.ts';
-import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
-import { supportedStrategies } from '../../lab/generate/generate.ts';
-import { generatorSettingsFor } from '../../lab/run/system.ts';
+import { loadSystem } from '../../runner/load/load-system.ts';
+import type { RedisAddress } from '../../runner/queue/address.ts';
+import { parseRedisAddress } from '../../runner/queue/address.ts';
+import { newProgressView } from '../output/progress.ts';
+import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
 
 export interface RunFlags {
   readonly system: string;
@@ -70,9 +70,6 @@ export interface RunFlags {
 
 /** The default duration of a campaign. */
 const DEFAULT_SECONDS = 60;
-
-/** Keeps random seeds short enough to type. */
-const SEED_LIMIT = 2 ** 32;
 
 /**
  * Below either threshold, a simulated campaign is too short to be worth the startup time of worker
@@ -139,15 +136,12 @@ export function casesOfShard(cases: number, { index, of }: Shard): number {
  */
 function chooseWorkerCount(
   flags: Pick<RunFlags, 'workers'>,
-  { operations }: SystemUnderTest,
+  system: SystemUnderTest,
   host: HostName,
   { casesMax, secondsMax }: Pick<CampaignConfig, 'casesMax' | 'secondsMax'>,
 ): number {
   if (flags.workers !== undefined) {
-    // A user-defined system (one that declares `operations`) can use several workers on the `live`
-    // host, because each worker starts its own nodes.
-    const hasNodesPerWorker = host === 'live' && operations !== undefined;
-    if (host === 'sim' || hasNodesPerWorker || flags.workers === 1) return flags.workers;
+    if (capabilitiesOf(system, host).allowsWorkers || flags.workers === 1) return flags.workers;
     const text = `--workers must be 1 for this system on the ${host} host, which starts its own processes, but received ${String(flags.workers)}`;
     throw new CliError('arguments', text, '--workers');
   }
@@ -167,28 +161,26 @@ function parseBackend({ backend }: Pick<RunFlags, 'backend'>, host: HostName): R
   throw new CliError('arguments', text, '--backend');
 }
 
-/**
- * Returns the requested strategies that the host supports. The `live` host cannot reorder individual
- * messages, and it observes events only for a system that declares them.
- */
-async function strategiesOnHost(
+/** Resolves the flags that depend on what the system supports. */
+async function resolveFlags(
+  io: Io,
   system: SystemUnderTest,
   host: HostName,
-  requested: readonly CampaignStrategy[],
-): Promise<readonly CampaignStrategy[]> {
-  if (host !== 'live') return requested;
-  if (requested.includes(NOVELTY)) {
-    const text =
-      '--strategy novelty needs internal states, which the live host cannot observe. Choose another strategy or host';
-    throw new CliError('arguments', text, '--strategy');
-  }
-  const available = supportedStrategies(await generatorSettingsFor(system, host, 1));
-  const supported = requested.filter(
-    (strategy) => strategy !== NOVELTY && available.includes(strategy),
+  flags: Pick<RunFlags, 'seed' | 'replicas' | 'hasReplicas' | 'strategy' | 'faults'>,
+): Promise<Pick<CampaignConfig, 'seed' | 'replicas' | 'strategies' | 'faults' | 'leftOut'>> {
+  const named = (flags.faults?.join() === 'none' ? [] : flags.faults) as FaultKind[] | undefined;
+  const { seed, replicas, limits, leftOut } = await resolveOptions(
+    {
+      system,
+      host,
+      seed: flags.seed,
+      replicas: flags.hasReplicas === true ? flags.replicas : (system.nodes ?? flags.replicas),
+      limits: { strategies: flags.strategy, ...(named && { faults: named }) },
+    },
+    commandLine(io),
   );
-  if (supported.length > 0) return supported;
-  const text = `--strategy ${requested.join(',')} needs a host that controls the schedule, but the host is live. Choose another strategy or host`;
-  throw new CliError('arguments', text, '--strategy');
+  const { strategies = flags.strategy, faults } = limits;
+  return { seed, replicas, strategies, ...(faults && { faults }), ...(leftOut && { leftOut }) };
 }
 
 function corpusOptions({ corpus, recordStatus, exact }: RunFlags): Corpus | null {
@@ -223,7 +215,8 @@ async function newCampaignOptions(
   flags: RunFlags,
 ): Promise<CampaignConfig> {
   const host = selectHost(system, flags.host);
-  const seed = flags.seed ?? randomInt(SEED_LIMIT);
+  const resolved = await resolveFlags(io, system, host, flags);
+  const { seed, replicas } = resolved;
   const shard = flags.shard ?? UNSHARDED;
   const shardSuffix = shard.of === 1 ? '' : `-${String(shard.index)}of${String(shard.of)}`;
   const { cases, findings: findingsMax, seconds, ...plateaus } = stopConditions(flags);
@@ -231,7 +224,6 @@ async function newCampaignOptions(
   const stopLimits = [cases, seconds, plateauCases, plateauChance];
   const redis = parseBackend(flags, host);
   const corpus = corpusOptions(flags);
-  const replicas = system.nodes ?? flags.replicas;
   const hasLimit = stopLimits.some((limit) => limit !== null);
   const limits = {
     casesMax: cases === null ? null : casesOfShard(cases, shard),
@@ -242,21 +234,16 @@ async function newCampaignOptions(
   return {
     system,
     host,
-    seed,
     shard,
     ...limits,
-    ...(await chooseFaults(system, host, flags.faults)),
+    ...resolved,
     out: flags.out ?? `reports/${fileNameFor(system.name)}-${String(seed)}${shardSuffix}`,
-    json: flags.json === true,
-    isVerbose: flags.verbose === true,
     printsLogs: flags.logStderr === true,
     rerunCommand: (cases) =>
       formatRerunCommand(io, { ...flags, replicas, corpus }, redis, host, seed, cases),
-    replicas,
     allowInconclusive: flags.allowInconclusive,
     shrink: flags.shrink,
     id: newCampaignId(),
-    strategies: await strategiesOnHost(system, host, flags.strategy),
     guarantees: flags.guarantee ?? LINEARIZABLE,
     statesMax: flags.checkBudget ?? null,
     workers: chooseWorkerCount(flags, system, host, limits),
@@ -290,23 +277,20 @@ async function resumedCampaignOptions(
   const budget = statesMax === null ? {} : { checkBudget: statesMax };
   const corpus = corpusOptions(flags);
   const corpusFlags = { corpus: corpus ?? resumed.settings.corpus };
-  const chosenFaults = await chooseFaults(system, host, faultsNamed);
   const faults = faultsNamed === undefined ? {} : { faults: faultsNamed };
   const searchFlags = { ...faults, strategy: strategies, guarantee: guarantees };
   const rerunFlags = { ...systemFlags, ...budget, ...corpusFlags, ...searchFlags };
-  const savedSettings = { system, host, seed, shard, replicas, guarantees, strategies };
+  const savedSettings = { system, host, shard, guarantees };
   return {
     id,
     ...savedSettings,
     ...limits,
-    ...chosenFaults,
+    ...(await resolveFlags(io, system, host, { ...searchFlags, seed, replicas })),
     systemGiven,
     resumed,
     ...(faultsNamed === undefined ? {} : { faultsNamed }),
     allowInconclusive,
     out: folder,
-    json: flags.json === true,
-    isVerbose: flags.verbose === true,
     rerunCommand: (cases) => formatRerunCommand(io, rerunFlags, redis, host, seed, cases),
     workers: chooseWorkerCount(flags, system, host, limits),
     redis,
@@ -321,8 +305,13 @@ function describeWorkers({ workers, redis }: CampaignConfig): string {
   return workers === 1 ? '' : `, ${String(workers)} processes`;
 }
 
-async function runAndReport({ io, setExitCode }: Context, options: CampaignConfig): Promise<void> {
-  const { system, host, seed, json, resumed } = options;
+async function runAndReport(
+  { io, setExitCode }: Context,
+  options: CampaignConfig,
+  { json, verbose }: RunFlags,
+): Promise<void> {
+  const { system, host, seed, resumed, signal } = options;
+  if (json && verbose) warnNoEffect(io, '--verbose', '--json prints no progress');
   if (!json) {
     const workersNote = describeWorkers(options);
     const resumeNote =
@@ -332,8 +321,11 @@ async function runAndReport({ io, setExitCode }: Context, options: CampaignConfi
   if (!json && system.impossible !== undefined) {
     printStderr(io, `faults: ${options.faults?.join(', ') || 'none'}`);
   }
-  for (const { why } of options.leftOut ?? []) printStderr(io, `skipped fault: ${why}`);
-  const finished = await performCampaign(io, options);
+  const finished = await performCampaign(
+    io,
+    options,
+    await newProgressView(io, json === true, signal, verbose),
+  );
   const { result, output } = finished;
   if (json) printJson(io, output);
   else {
@@ -347,27 +339,11 @@ async function runAndReport({ io, setExitCode }: Context, options: CampaignConfi
   setExitCode(exitCodeOfCampaign(output));
 }
 
-async function warnAboutFlags(io: Io, flags: RunFlags, options: CampaignConfig): Promise<void> {
-  const replicas = flags.hasReplicas === true ? flags.replicas : undefined;
-  for (const [option, reason] of await ignoredOptions(
-    options.system,
-    replicas,
-    flags.strategy,
-    options.host,
-  )) {
-    warnNoEffect(io, `--${option}`, reason);
-  }
-  if (flags.verbose === true && options.json) {
-    warnNoEffect(io, '--verbose', '--json prints no progress');
-  }
-}
-
 export async function runCommand(context: Context, flags: RunFlags): Promise<void> {
   const { io } = context;
   const options =
     flags.resume === undefined
       ? await newCampaignOptions(io, await loadSystem(io, flags.system), flags)
       : await resumedCampaignOptions(io, flags.resume, flags);
-  await warnAboutFlags(io, flags, options);
-  await runAndReport(context, options);
+  await runAndReport(context, options, flags);
 }

@@ -4,13 +4,13 @@
 import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { CliError } from '../../runner/errors.ts';
 import type { ServingOutput } from '../../schemas/live.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { isFolder, displayPath } from '../io/files.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { isFolder, displayPath } from '../../runner/files.ts';
 import { print, printJson, printStderr } from '../io/io.ts';
-import { loadSystem } from '../load/load-system.ts';
+import { loadSystem } from '../../runner/load/load-system.ts';
 import { allowedHostHeaders, isLoopback, generateToken, urlOf } from '../serve/guard.ts';
 import { Replays } from '../serve/replays.ts';
 

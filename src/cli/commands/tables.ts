@@ -2,6 +2,7 @@
 
 import { dirname, join } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
+import { pluralize } from '../../base/numbers.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost } from '../../lab/run/system.ts';
@@ -14,19 +15,18 @@ import {
   runTables,
   mutationTable,
 } from '../../report/report.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { MutationBenchmarkOutput } from '../../schemas/mutation-benchmark.ts';
 import { parseMutationBenchmark } from '../../schemas/mutation-benchmark.ts';
-import { loadCampaignSummary } from '../campaign/summary.ts';
+import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
 import { findRegressions } from '../mutants/mutation-baseline.ts';
-import { executeOnce } from '../scenario/execute.ts';
-import { isFolder, readText, writeText } from '../io/files.ts';
+import { executeOnce } from '../../lab/replay/execute.ts';
+import { isFolder, readText, writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printData, warnNoEffect } from '../io/io.ts';
-import { findingReport, MODULE_PLACEHOLDER } from '../output/report-parts.ts';
-import { detectFileKind, loadReportable, loadScenarioSystem } from '../load/load-file.ts';
-import { pluralize } from '../output/format.ts';
+import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
+import { detectFileKind, loadReportable, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { withPlugin } from '../../builtin/reports.ts';
 
 export type TableFormat = 'csv' | 'json';

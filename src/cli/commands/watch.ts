@@ -5,21 +5,28 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { pluralize } from '../../base/numbers.ts';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
+import { CliError } from '../../runner/errors.ts';
+import { quoteArgument } from '../../runner/replay-command.ts';
 import type { LiveOutput, WatchOutput } from '../../schemas/live.ts';
 import type { CampaignOutput, FindingOutput, UndecidedCaseOutput } from '../../schemas/output.ts';
-import { PROGRESS_FILE } from '../campaign/folder.ts';
-import type { CampaignStatus } from '../campaign/status.ts';
-import { campaignStatus, EXIT_CAMPAIGN_DIED, exitCodeOfCampaign } from '../campaign/status.ts';
+import { PROGRESS_FILE } from '../../runner/campaign/folder.ts';
+import type { CampaignStatus } from '../../runner/campaign/status.ts';
+import {
+  campaignStatus,
+  EXIT_CAMPAIGN_DIED,
+  exitCodeOfCampaign,
+} from '../../runner/campaign/status.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { isFolder, displayPath } from '../io/files.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { isFolder, displayPath } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
 import { newProgressView } from '../output/progress.ts';
-import { pluralize, colorVerdict, quoteArgument, verdictCounts } from '../output/format.ts';
+import { colorVerdict, verdictCounts } from '../output/format.ts';
 
 const POLL_INTERVAL_MS = 250;
 
@@ -83,9 +90,7 @@ function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode:
   const guarantees = campaign.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
   const counts = { verdicts: { ...verdicts, holds: verdicts.holds ?? 0 }, guarantees };
   const text = `${system} on ${host}: ${verdictCounts(counts)}; ${pluralize(findings.length, 'finding')}`;
-  const hasViolation = findings.length > 0 || exitCode === EXIT.violation;
-  const isInconclusive = exitCode === EXIT.unknown;
-  const verdict = hasViolation ? 'violation' : isInconclusive ? 'unknown' : 'linearizable';
+  const verdict = campaignVerdict(campaign);
   print(io, colorVerdict(colorsFor(io, io.stdout), verdict, text));
   if (exitCode === EXIT.interrupted)
     print(io, `  the campaign was interrupted${resumeHint(io, folder)}`);

@@ -1,14 +1,14 @@
 // `linlab worker` runs the cases of campaigns that were started elsewhere with `run --backend`.
 
 import { availableParallelism } from 'node:os';
+import { pluralize, formatDecimal } from '../../base/numbers.ts';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
 import type { Context } from '../io/context.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { print, printStderr } from '../io/io.ts';
-import { parseRedisAddress } from '../queue/address.ts';
-import { runQueueWorker } from '../queue/queue-worker.ts';
-import { pluralize, formatDecimal } from '../output/format.ts';
+import { parseRedisAddress } from '../../runner/queue/address.ts';
+import { runQueueWorker } from '../../runner/queue/queue-worker.ts';
 
 export interface WorkerFlags {
   readonly backend: string;

@@ -9,7 +9,7 @@ import {
 } from 'linlab/porcupine/formats';
 import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
-import { CliError } from '../io/errors.ts';
+import { CliError } from '../../runner/errors.ts';
 
 /** Returns the history in linlab's format. Throws CliError if that format cannot hold it. */
 export function toLinlabHistory(history: HistoryFile, name: string): string {

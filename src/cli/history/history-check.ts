@@ -14,6 +14,7 @@ import {
 import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { nilWarnings } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
+import { pluralize } from '../../base/numbers.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { GuaranteeResult, SessionMapping } from '../../lab/run/guarantees.ts';
 import type { CheckableOutcome, Verdict } from '../../lab/run/check-run.ts';
@@ -22,12 +23,12 @@ import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import type { SpecName } from '../../schemas/specs.ts';
 import { parseHistory } from '../../builtin/formats.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { exitCodeOfVerdict } from '../io/exit-codes.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { exitCodeOfVerdict } from '../../runner/exit-codes.ts';
 import { toLinlabHistory, isForeignHistory, readForeignHistory } from './foreign-history.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson } from '../io/io.ts';
-import { pluralize, formatGuaranteeResults, colorVerdict } from '../output/format.ts';
+import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
 import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 
 /** The output of `check --json` and `recheck --json`. */

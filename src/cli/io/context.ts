@@ -1,6 +1,6 @@
 // The context passed to every command: process I/O and a callback that sets the exit code.
 
-import type { ExitCode } from './exit-codes.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
 import type { Io } from './io.ts';
 
 export interface Context {

@@ -5,31 +5,10 @@ import { CommanderError } from 'commander';
 import type { HistoryError } from 'linlab/porcupine';
 import { InputError } from '../../base/input-error.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { ErrorOutput } from '../../schemas/output.ts';
-import type { ExitCode } from './exit-codes.ts';
-import { EXIT } from './exit-codes.ts';
-
-/** An expected command failure, such as a bad argument, with a message for the user. */
-export class CliError extends Error {
-  override readonly name = 'CliError';
-  /** A stable, machine-readable code, such as `arguments`, `system`, `file` or `disk`. */
-  readonly code: string;
-  /** The flag or path that caused the error, or null if there is none. */
-  readonly where: string | null;
-  readonly exitCode: ExitCode;
-
-  constructor(
-    code: string,
-    message: string,
-    where: string | null = null,
-    exitCode: ExitCode = EXIT.refused,
-  ) {
-    super(message);
-    this.code = code;
-    this.where = where;
-    this.exitCode = exitCode;
-  }
-}
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 
 export interface Failure {
   readonly output: ErrorOutput;

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import pc from 'picocolors';
 import { printable } from 'linlab/porcupine/text';
+import type { Workspace } from '../../runner/workspace.ts';
 
 export type OutputStream = NodeJS.WritableStream & {
   readonly isTTY?: boolean;
@@ -16,21 +17,11 @@ export type Colors = Readonly<Record<Color, (text: string) => string>> & {
   readonly isColorSupported: boolean;
 };
 
-export interface Io {
+export interface Io extends Workspace {
   /** Receives command results only. */
   readonly stdout: OutputStream;
   /** Receives progress, warnings and errors. */
   readonly stderr: OutputStream;
-  /** Reads standard input to the end. */
-  readonly readStdin: () => Promise<Uint8Array>;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /**
-   * The absolute working directory. Path arguments and printed paths are relative to this
-   * directory.
-   */
-  readonly cwd: string;
-  /** The command that starts this program, such as `npx linlab`, for use in printed hints. */
-  readonly command: string;
   /**
    * Enables graceful shutdown: the first interrupt aborts the returned signal, and the second exits
    * the process. Until this is called, any interrupt exits immediately. `message` is printed after

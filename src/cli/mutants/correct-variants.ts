@@ -1,22 +1,22 @@
 // `linlab mutants --correct-variants` counts false alarms. It tests versions of kvpaxos that are
 // modified like the mutants but have no bug.
 
+import { pluralize, formatDecimal } from '../../base/numbers.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import { countAlarms } from '../../lab/benchmark/false-alarms.ts';
+import { CliError } from '../../runner/errors.ts';
 import type { CorrectVariantRow, CorrectVariantsOutput } from '../../schemas/mutation-benchmark.ts';
 import type { KvpaxosSystem } from '../../systems/kvpaxos/testing/system.ts';
 import { SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
-import { makeInterruptible } from '../scenario/event-loop-yield.ts';
+import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { writeText } from '../io/files.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
-import { pluralize, formatDecimal } from '../output/format.ts';
 
 export interface VariantFlags {
   readonly cases: number;

@@ -2,6 +2,8 @@
 // a mutant's bug in the simulator, shrinks the failure, confirms it over ZeroMQ and explains it.
 // Both parts are bounded by cases, so the result does not depend on the machine's speed.
 
+import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { HostName } from '../../lab/run/system.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
@@ -9,24 +11,19 @@ import { narrateRun } from '../../builtin/reports.ts';
 import type { KvpaxosSystem } from '../../systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
-import { describeHostErrors } from '../campaign/host-errors.ts';
-import type { CampaignConfig, FinishedCampaign } from '../campaign/campaign.ts';
-import { newCampaignId, performCampaign, reportUnsavedFindings } from '../campaign/campaign.ts';
+import { describeHostErrors } from '../../runner/campaign/host-errors.ts';
+import type { CampaignConfig, FinishedCampaign } from '../../runner/campaign/campaign.ts';
+import { newCampaignId, performCampaign } from '../../runner/campaign/campaign.ts';
 import type { Context } from '../io/context.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
-import { formatReplayCommand } from '../output/replay-command.ts';
-import {
-  pluralize,
-  formatDecimal,
-  describeConfirmed,
-  describeSize,
-  colorVerdict,
-  verdictCounts,
-} from '../output/format.ts';
+import { formatReplayCommand } from '../../runner/replay-command.ts';
+import { describeConfirmed, describeSize, colorVerdict, verdictCounts } from '../output/format.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { newProgressView } from '../output/progress.ts';
+import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
 
 export interface DemoFlags {
   readonly seed: number;
@@ -78,22 +75,15 @@ async function runPhase(
     systemGiven: name,
   };
   const options = { ...phase, ...defaults, seed, signal, rerunCommand };
-  return performCampaign(io, { ...options, json: flags.json === true });
+  return performCampaign(io, options, await newProgressView(io, flags.json === true, signal));
 }
 
 /**
  * Returns whether every case was linearizable and the campaign exercised the system enough for that
  * result to be meaningful.
  */
-export function hasPassed({
-  result,
-  folder,
-  output,
-}: Pick<FinishedCampaign, 'result' | 'folder' | 'output'>): boolean {
-  const { cases, verdicts, broken } = result;
-  const allPassed = verdicts.linearizable === cases && broken.length === 0;
-  const hasEvidence = cases > 0 && output.vacuous === undefined;
-  return hasEvidence && allPassed && folder.findings.length === 0;
+export function hasPassed({ output }: Pick<FinishedCampaign, 'output'>): boolean {
+  return campaignVerdict(output) === 'linearizable';
 }
 
 /**
@@ -232,5 +222,5 @@ export async function demoCommand({ io }: Context, flags: DemoFlags): Promise<Ex
   if (phases.some(({ closeResult }) => closeResult.problem !== null)) return EXIT.internal;
   if (interrupted) return EXIT.interrupted;
   if (ok) return EXIT.linearizable;
-  return unmodified.folder.findings.length > 0 ? EXIT.violation : EXIT.unknown;
+  return campaignVerdict(unmodified.output) === 'violation' ? EXIT.violation : EXIT.unknown;
 }

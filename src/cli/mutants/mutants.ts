@@ -2,29 +2,31 @@
 // it measures how many cases it takes to find the bug and how far the failure shrinks. With
 // `--correct-variants`, it counts false alarms on modified but correct systems instead.
 
+import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { resolveOptions } from '../../lab/campaign/options.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import type { Spread, Trial, MutantSummary } from '../../lab/benchmark/mutation-benchmark.ts';
 import { runTrial, summarizeTrials } from '../../lab/benchmark/mutation-benchmark.ts';
 import { renderMutationReport } from '../../report/report.ts';
+import { CliError } from '../../runner/errors.ts';
+import { quoteArgument } from '../../runner/replay-command.ts';
 import type { MutationBenchmarkOutput } from '../../schemas/mutation-benchmark.ts';
 import { parseMutationBenchmark } from '../../schemas/mutation-benchmark.ts';
 import { CORRECT_STORE, SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
-import { makeInterruptible } from '../scenario/event-loop-yield.ts';
+import { makeInterruptible } from '../../runner/event-loop-yield.ts';
+import { commandLine } from '../arguments/front-end.ts';
 import type { Context } from '../io/context.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { readText, writeText } from '../io/files.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { readText, writeText } from '../../runner/files.ts';
 import { strategyArgs } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
-import { loadSystem, unknownSystemError } from '../load/load-system.ts';
-import { VERSION } from '../version.ts';
-import { pluralize, formatDecimal, quoteArgument } from '../output/format.ts';
+import { loadSystem, unknownSystemError } from '../../runner/load/load-system.ts';
+import { VERSION } from '../../runner/version.ts';
 import { findRegressions } from './mutation-baseline.ts';
 import { measureFalseAlarms, findCorrectVariants } from './correct-variants.ts';
-import { ignoredOptions } from '../../lab/campaign/ignored-options.ts';
 
 export interface MutantsFlags {
   readonly twins?: true;
@@ -196,9 +198,10 @@ async function warnAboutIgnoredFlags(
 ): Promise<void> {
   for (const system of systems) {
     const replicas = hasReplicas ? flags.replicas : undefined;
-    for (const [option, reason] of await ignoredOptions(system, replicas, flags.strategy)) {
-      warnNoEffect(io, `--${option}`, reason);
-    }
+    await resolveOptions(
+      { system, replicas, limits: { strategies: flags.strategy } },
+      commandLine(io),
+    );
     if (replicas !== undefined && replicas < (system.replicas ?? 0)) {
       warnNoEffect(io, '--replicas', `${system.name} needs ${String(system.replicas)} replicas`);
     }

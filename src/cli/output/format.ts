@@ -1,7 +1,5 @@
 // Formats scenarios, findings and campaign statistics for command output.
 
-import { shellQuote as quotedWord } from '../../base/shell.ts';
-import { printable } from 'linlab/porcupine';
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
 import type { Coverage } from '../../lab/campaign/coverage.ts';
 import { newCoverageByStrategy } from '../../lab/campaign/coverage-attribution.ts';
@@ -11,27 +9,13 @@ import { EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/batch.ts';
 import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import { describeRate } from '../../lab/run/rate.ts';
-import type { RunRecord } from '../../lab/run/record.ts';
-import type { ExhaustedBudget, Verdict } from '../../lab/run/check-run.ts';
+import type { Verdict } from '../../lab/run/check-run.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { countPlannedOperations } from '../../lab/scenario/size.ts';
-import type { FindingOutput } from '../../schemas/output.ts';
 import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
+import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
-import { pluralize, formatDecimal, formatPercent } from './numbers.ts';
-
-export { pluralize, formatDecimal, formatPercent };
-
-export function shrunkSize(scenario: Scenario): FindingOutput['shrunk'] {
-  return {
-    operations: countPlannedOperations(scenario),
-    faults: scenario.faults.length,
-    overrides: scenario.overrides.length,
-    replicas: scenario.replicas,
-    clients: scenario.clients.length,
-  };
-}
+import { pluralize, formatDecimal, formatPercent } from '../../base/numbers.ts';
 
 export function describeSize(scenario: Scenario): string {
   const { operations, faults, overrides, replicas, clients } = shrunkSize(scenario);
@@ -147,21 +131,6 @@ function describeReplay({ confirmed, rate, scenario }: Confirmation): string {
   }
 }
 
-/** Escapes unprintable characters with the `$'…'` quoting of bash and zsh. */
-function quoteAnsiC(argument: string): string {
-  const escaped = argument
-    .replace(/[\\']/g, '\\$&')
-    .replaceAll('\n', '\\n')
-    .replaceAll('\t', '\\t');
-  return `$'${printable(escaped.replaceAll('\r', '\\r'))}'`;
-}
-
-/** Quotes a command-line argument if a shell would otherwise split or interpret it. */
-export function quoteArgument(argument: string): string {
-  if (/[\n\t]/.test(argument) || printable(argument) !== argument) return quoteAnsiC(argument);
-  return quotedWord(argument);
-}
-
 /**
  * Summarizes a campaign's coverage in one line. `marks` lists all of the system's coverage points.
  */
@@ -199,37 +168,4 @@ export function strategyLines(result: CampaignResult): string[] {
     return `${name} ${formatPercent(count / Math.max(1, cases))} (${formatDecimal(newCoverage[name] ?? 0)} new)`;
   });
   return [`share of cases and new coverage by strategy: ${parts.join(', ')}`];
-}
-
-/**
- * Returns a higher limit on explored states, to suggest when the checker reached its limit without
- * a verdict.
- */
-export const suggestedStateBudget = ({ statesMax }: Pick<ExhaustedBudget, 'statesMax'>): number =>
-  statesMax * 10;
-
-/**
- * Returns the flag that multiplies the exhausted limit by ten: either the run's step limit or the
- * checker's limit on explored states.
- */
-export function formatLargerBudgetFlag(budget: {
-  readonly statesMax: number;
-  readonly stepsMax?: number;
-}): string {
-  const { statesMax, stepsMax } = budget;
-  if (stepsMax !== undefined) return `--step-budget ${String(stepsMax * 10)}`;
-  return `--check-budget ${String(suggestedStateBudget({ statesMax }))}`;
-}
-
-/**
- * Returns the exhausted budget that caused a run's `unknown` verdict, or null if no budget ran out.
- */
-export function exhaustedBudgetOf({
-  judgement,
-  isCutShort,
-  steps,
-}: RunRecord): Parameters<typeof formatLargerBudgetFlag>[0] | null {
-  if (judgement.verdict !== 'unknown') return null;
-  if (judgement.gaveUp !== undefined) return judgement.gaveUp;
-  return isCutShort === true ? { statesMax: 0, stepsMax: steps } : null;
 }

@@ -1,14 +1,8 @@
 // When a saved failure passes on replay, linlab searches similar ("nearby") schedules for the same
-// bug. This module formats the result of that search as JSON or text.
+// bug. This module formats the result of that search.
 
-import type { VariationResult } from '../../lab/replay/search.ts';
+import { pluralize } from '../../base/numbers.ts';
 import type { NearbyOutput } from '../../schemas/output.ts';
-import { pluralize } from './format.ts';
-
-export function nearbyOutput({ variations, passed, failure }: VariationResult): NearbyOutput {
-  const verdict = failure !== null ? 'violation' : passed > 0 ? 'holds' : 'unknown';
-  return { verdict, signature: failure?.judgement.signature ?? null, variations, passed };
-}
 
 /**
  * Describes a search result in one line. `expectedSignature` is the signature of the saved failure,

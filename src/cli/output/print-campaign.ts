@@ -1,5 +1,7 @@
 // Prints a campaign's result as text.
 
+import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import {
   describeAnomaly,
   describeMeasurements,
@@ -11,19 +13,19 @@ import type { CampaignOutput } from '../../schemas/output.ts';
 import { splitExplanation } from '../../lab/narrative/transactions.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import { summarizeVerdict } from '../../builtin/reports.ts';
-import { describeHostErrors } from '../campaign/host-errors.ts';
-import type { FinishedCampaign } from '../campaign/campaign.ts';
-import { failingCorpusResults, undecidedCorpusResults } from '../campaign/status.ts';
+import { describeHostErrors } from '../../runner/campaign/host-errors.ts';
+import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, printCiCommand, print } from '../io/io.ts';
-import { describeOtherFailures } from '../campaign/other-failures.ts';
-import { formatReplayCommand, formatSystemFlag } from './replay-command.ts';
-import { describeUnknowns } from '../campaign/unknown-cases.ts';
+import { describeOtherFailures } from '../../runner/campaign/other-failures.ts';
 import {
-  pluralize,
+  formatReplayCommand,
+  formatSystemFlag,
   quoteArgument,
+} from '../../runner/replay-command.ts';
+import { describeUnknowns } from '../../runner/campaign/unknown-cases.ts';
+import {
   coverageLine,
-  formatDecimal,
   describeConfirmed,
   summarizeScenario,
   formatGuaranteeCounts,
@@ -31,7 +33,7 @@ import {
   strategyLines,
   verdictCounts,
 } from './format.ts';
-import { describeGaps, isInconclusive } from '../../lab/campaign/inconclusive.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 
@@ -72,9 +74,9 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
 function printCorpus(io: Io, output: CampaignOutput): void {
   const { corpus } = output;
   if (corpus === undefined) return;
-  const failing = failingCorpusResults(output);
+  const failing = corpusResultsWith('violation', output);
   const failedText = failing.length === 0 ? 'none failed' : `${String(failing.length)} failed`;
-  const undecided = undecidedCorpusResults(output);
+  const undecided = corpusResultsWith('unknown', output);
   const unknownText = undecided.length === 0 ? '' : `, ${String(undecided.length)} unknown`;
   const passed = corpus.reduce(
     (sum, { nearby }) => sum + (nearby?.verdict === 'holds' ? nearby.passed : 0),
@@ -143,7 +145,7 @@ function printEvidence(io: Io, output: CampaignOutput): void {
   const { yellow } = colorsFor(io, io.stdout);
   const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
   for (const gap of describeGaps(output)) print(io, yellow(`  ${label}: ${gap}`));
-  if (isInconclusive(output) && verdicts.unknown === 0) {
+  if (campaignVerdict(output) !== campaignVerdict({ ...output, allowInconclusive: true })) {
     print(io, '  to accept this result, add --allow-inconclusive');
   }
 }
@@ -154,13 +156,9 @@ function printEvidence(io: Io, output: CampaignOutput): void {
  */
 export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: string): void {
   const { result, closeResult, folder } = finished;
-  const { system, host, cases, casesPerSecond, operations, virtualMs, verdicts } = result;
+  const { system, host, cases, casesPerSecond, operations, virtualMs } = result;
   const findingCount = folder.findings.length;
-  const undecided = verdicts.unknown + undecidedCorpusResults(finished.output).length;
-  const isUnknown = undecided > 0 || isInconclusive(finished.output);
-  const hasFailed =
-    findingCount + verdicts.violation > 0 || failingCorpusResults(finished.output).length > 0;
-  const verdict = hasFailed ? 'violation' : isUnknown ? 'unknown' : 'linearizable';
+  const verdict = campaignVerdict(finished.output);
   const colors = colorsFor(io, io.stdout);
   const rate = `${formatDecimal(casesPerSecond)} cases/s`;
   const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;

@@ -1,34 +1,15 @@
 // Shows campaign progress on stderr. On a terminal, a single line updates in place. Otherwise, a
 // new line is printed every few seconds.
 
+import { pluralize, formatDecimal, formatPercent } from '../../base/numbers.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
+import { secondsLeft } from '../../lab/campaign/progress.ts';
+import type { ProgressView } from '../../runner/campaign/campaign.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, sanitizeOutput, printStderr } from '../io/io.ts';
-import { pluralize, formatDecimal, formatPercent } from './format.ts';
 
 const REDRAW_MS = 100;
 const PLAIN_LINE_MS = 5000;
-
-export interface ProgressView {
-  update(progress: Progress): void;
-  /** Prints a permanent line that progress updates do not overwrite. */
-  log(text: string): void;
-  /** Clears the progress line. Call this after the last update. */
-  end(): void;
-}
-
-/**
- * Estimates the seconds until the time limit or the case limit is reached. Returns null if no
- * estimate is available.
- */
-export function secondsLeft(progress: Progress): number | null {
-  const { cases, casesMax, seconds, secondsMax, casesPerSecond } = progress;
-  const byTime = secondsMax === null ? null : Math.max(0, secondsMax - seconds);
-  const byCases =
-    casesMax === null || casesPerSecond === 0 ? null : (casesMax - cases) / casesPerSecond;
-  if (byTime === null || byCases === null) return byTime ?? byCases;
-  return Math.min(byTime, byCases);
-}
 
 const PHASES: Readonly<Record<Progress['phase'], string>> = {
   starting: 'starting',

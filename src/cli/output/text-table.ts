@@ -1,7 +1,7 @@
 // Formats plain-text tables with fixed-width columns and right-aligned numbers.
 
+import { formatDecimal } from '../../base/numbers.ts';
 import type { DataTable } from '../../report/report.ts';
-import { formatDecimal } from './format.ts';
 
 const formatCell = (cell: string | number | null | undefined): string =>
   typeof cell === 'number' ? formatDecimal(cell) : (cell ?? '–');

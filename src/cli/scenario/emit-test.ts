@@ -10,9 +10,9 @@ import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { narrateRun } from '../../builtin/reports.ts';
 import { findSystem } from '../../builtin/systems.ts';
+import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
-import { CliError } from '../io/errors.ts';
-import { writeText } from '../io/files.ts';
+import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 
 /** Number of times that the test runs the scenario on a nondeterministic host. */

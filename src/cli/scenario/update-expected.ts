@@ -4,7 +4,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument, visit } from 'yaml';
 import { formatScenario, parseScenario } from '../../builtin/formats.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
+import { withExpectation } from '../../lab/run/record.ts';
 import type { Expectation, Scenario } from '../../lab/scenario/scenario.ts';
+import { CliError } from '../../runner/errors.ts';
 
 function formatInline(expected: Expectation): string {
   const members = Object.entries(expected).map(
@@ -65,4 +68,12 @@ export function withSchedule(text: string, fileName: string, variation: Scenario
     document.set(key, document.createNode(variation[key], { aliasDuplicateObjects: false }));
   }
   return document.toString();
+}
+
+/** Returns the `expected` block that matches a run. Throws CliError if the run has no trace hash. */
+export function expectationOf(record: RunRecord): Expectation {
+  const { expected } = withExpectation(record).scenario;
+  if (record.traceHash !== null && expected !== undefined) return expected;
+  const text = `cannot record an expected result, because runs on host ${record.host} are not deterministic. Use a deterministic --host such as sim.`;
+  throw new CliError('arguments', text, '--host');
 }

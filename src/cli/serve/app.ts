@@ -11,13 +11,13 @@ import { compareCampaigns, renderComparison } from '../../report/report.ts';
 import { parseScenario } from '../../builtin/formats.ts';
 import type { HostName } from '../../lab/run/system.ts';
 import { findSystem } from '../../builtin/systems.ts';
+import { quoteArgument } from '../../runner/replay-command.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
-import { loadCampaignSummary } from '../campaign/summary.ts';
+import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Io } from '../io/io.ts';
 import { printStderr } from '../io/io.ts';
-import { detectFileKind } from '../load/load-file.ts';
-import { VERSION } from '../version.ts';
-import { quoteArgument } from '../output/format.ts';
+import { detectFileKind } from '../../runner/load/load-file.ts';
+import { VERSION } from '../../runner/version.ts';
 import type { Campaign } from './campaigns.ts';
 import {
   findCampaign,

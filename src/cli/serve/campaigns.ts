@@ -5,8 +5,8 @@ import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { lstat, open, readdir, realpath, rmdir, unlink } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
-import type { CampaignStatus } from '../campaign/status.ts';
-import { campaignStatus } from '../campaign/status.ts';
+import type { CampaignStatus } from '../../runner/campaign/status.ts';
+import { campaignStatus } from '../../runner/campaign/status.ts';
 
 /**
  * Maximum directory depth to search. This is enough for the nested campaigns that the demo writes.

@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { createAdaptorServer } from '@hono/node-server';
-import { CliError } from '../io/errors.ts';
+import { CliError } from '../../runner/errors.ts';
 import { newApp } from './app.ts';
 import type { ServerConfig } from './app.ts';
 import { PLAIN_HEADERS } from './guard.ts';

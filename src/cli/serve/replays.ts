@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import type { ReplayOutput } from '../../schemas/output.ts';
 import { parseErrorOutput, parseReplay } from '../../schemas/output.ts';
 import type { Io } from '../io/io.ts';
-import { ownProgram } from '../workers/own-program.ts';
-import type { ProgramResult } from '../bisect/run-program.ts';
-import { runProgram } from '../bisect/run-program.ts';
+import { ownProgram } from '../../runner/workers/own-program.ts';
+import type { ProgramResult } from '../../runner/run-program.ts';
+import { runProgram } from '../../runner/run-program.ts';
 
 export interface ReplayLimits {
   readonly runningMax: number;

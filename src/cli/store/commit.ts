@@ -1,9 +1,9 @@
 // `kvpaxos commit` compares and writes several keys atomically.
 
 import type { Command } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import type { Commit, KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { examples } from '../arguments/help.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import type { OperationResult, TtlFlags } from './operations.ts';

@@ -6,7 +6,7 @@ import type { KeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
 import { newKeyPair, formatKeyedEndpoint } from '../../systems/kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
 import { KEY_LISTS } from '../../systems/kvpaxos/runtime/roles.ts';
-import { writeText } from '../io/files.ts';
+import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 
 /** The file mode for secrets, which other users of this machine must not read. */

@@ -2,12 +2,12 @@
 // running cluster.
 
 import { Option } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
 import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { CliError } from '../io/errors.ts';
-import { readText } from '../io/files.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { readText } from '../../runner/files.ts';
 import { parseSeconds } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { warnNoEffect } from '../io/io.ts';

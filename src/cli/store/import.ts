@@ -2,14 +2,14 @@
 // the first write.
 
 import type { Command } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import type { KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
 import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
-import { CliError } from '../io/errors.ts';
-import { readText } from '../io/files.ts';
+import { readText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { print, printJson } from '../io/io.ts';
-import { pluralize, formatPercent } from '../output/numbers.ts';
+import { pluralize, formatPercent } from '../../base/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import { createProgressLine } from './progress.ts';

@@ -4,11 +4,11 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import { newKeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
 import { CLIENT_ROLES } from '../../systems/kvpaxos/runtime/roles.ts';
-import { CliError } from '../io/errors.ts';
-import { readText, writeText } from '../io/files.ts';
+import { readText, writeText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';

@@ -10,7 +10,7 @@ import { jsonFlag, wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
 import { sanitizeOutput, printJson, printStderr } from '../io/io.ts';
-import { pluralize, formatPercent } from '../output/numbers.ts';
+import { pluralize, formatPercent } from '../../base/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import { createProgressLine } from './progress.ts';

@@ -4,8 +4,8 @@
 import { createInterface } from 'node:readline';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { CliError } from '../../runner/errors.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { examples } from '../arguments/help.ts';
 import type { StoreContext } from './context.ts';
 

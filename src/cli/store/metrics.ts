@@ -2,9 +2,9 @@
 // check.
 
 import { InvalidArgumentError } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import { formatMetrics } from '../../systems/kvpaxos/runtime/metrics.ts';
 import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
-import { CliError } from '../io/errors.ts';
 
 export interface HttpAddress {
   readonly host: string;

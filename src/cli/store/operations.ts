@@ -4,14 +4,14 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { TextError } from 'linlab/porcupine/text';
+import { CliError } from '../../runner/errors.ts';
 import type {
   KvClient,
   PutOptions,
   ReadMode,
 } from '../../systems/kvpaxos/runtime/client/connect.ts';
-import { CliError } from '../io/errors.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { jsonFlag, parseSeconds } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { printData, printJson, printStderr } from '../io/io.ts';

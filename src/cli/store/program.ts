@@ -2,15 +2,16 @@
 // repeatedly in one process.
 
 import { Command, CommanderError } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
 import { PROTOCOL_VERSION } from '../../systems/kvpaxos/protocol/version.ts';
-import { CliError, failureOf } from '../io/errors.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { failureOf } from '../io/errors.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { exitCodes } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, sanitizeOutput, printJson, printStderr } from '../io/io.ts';
-import { VERSION } from '../version.ts';
+import { VERSION } from '../../runner/version.ts';
 import type { StoreContext } from './context.ts';
 import { addBackup } from './backup.ts';
 import { addCommit } from './commit.ts';

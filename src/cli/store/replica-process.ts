@@ -1,8 +1,8 @@
 // Supervises one replica of `kvpaxos dev`: runs `kvpaxos serve` in a child process and restarts the
 // process when it exits.
 
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { CliError } from '../../runner/errors.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { heapEnvironment, heapFlags } from './heap-flags.ts';
 import { Child } from '../../platform/child.ts';
 

@@ -3,13 +3,13 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import { replicaId, slotAt } from '../../systems/kvpaxos/protocol/ids.ts';
-import { CliError } from '../io/errors.ts';
-import { displayPath } from '../io/files.ts';
+import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { print, printJson, printStderr } from '../io/io.ts';
-import { pluralize } from '../output/numbers.ts';
+import { pluralize } from '../../base/numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
 import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';

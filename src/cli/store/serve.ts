@@ -4,13 +4,13 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { Option } from 'commander';
+import { CliError } from '../../runner/errors.ts';
 import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
 import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
 import type { BoundEndpoints } from '../../systems/kvpaxos/runtime/replica-server.ts';
 import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
-import { CliError } from '../io/errors.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { readText, displayPath } from '../io/files.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { readText, displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';

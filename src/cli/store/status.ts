@@ -6,7 +6,7 @@ import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/clu
 import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
 import type { Change } from '../../systems/kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { jsonFlag, parseReplicaId } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';

@@ -10,13 +10,13 @@ import {
   isPossibleDataLoss,
   describeRecoveryFinding,
 } from '../../systems/kvpaxos/storage/finding.ts';
-import type { ExitCode } from '../io/exit-codes.ts';
-import { EXIT } from '../io/exit-codes.ts';
-import { displayPath } from '../io/files.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
+import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { print, printJson } from '../io/io.ts';
-import { pluralize } from '../output/numbers.ts';
+import { pluralize } from '../../base/numbers.ts';
 import type { StoreContext } from './context.ts';
 
 interface VerifyFlags {

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
 import type { WatchEvent } from '../../systems/kvpaxos/client/watch.ts';
-import { EXIT } from '../io/exit-codes.ts';
+import { EXIT } from '../../runner/exit-codes.ts';
 import { wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { printData } from '../io/io.ts';

@@ -57,7 +57,7 @@ export interface CheckedRun {
 export interface FailingCase {
   readonly case: number;
   readonly signature: string;
-  /** The failing run, or null if the case ran in another process. */
+  /** The failing run, or null if a custom backend did not keep it. */
   readonly judged: CheckedRun | null;
 }
 
@@ -65,7 +65,7 @@ export interface FailingCase {
 export interface UndecidedCase {
   readonly case: number;
   readonly judgement: RunCheckResult;
-  /** The undecided run, or null if the case ran in another process. */
+  /** The undecided run, or null if a custom backend did not keep it. */
   readonly judged: CheckedRun | null;
 }
 

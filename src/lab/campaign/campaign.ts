@@ -8,9 +8,9 @@
 
 import type { GeneratedCase, Generator, SearchLimits } from '../generate/generate.ts';
 import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../generate/generate.ts';
-import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { generatorSettingsFor, isRealTime, hasExpensiveRuns } from '../run/system.ts';
+import { generatorSettingsFor, capabilitiesOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -23,12 +23,13 @@ import {
   findNewCoverage,
   INITIAL_EXPLORER_STATE,
 } from './explorer.ts';
-import { buildFlakyFinding, buildLiveFinding, measureFailureRate } from './flaky-finding.ts';
-import type { Confirm, ExaminationResult, Finding, OtherFailure } from './finding.ts';
+import type { ExaminationResult, Finding, OtherFailure } from './finding.ts';
 import { examineFailure } from './finding.ts';
 import type { BatchQueue, Shard, PendingBatch } from './batch-queue.ts';
 import { shouldStopCampaign, newBatchQueue } from './batch-queue.ts';
 import { addEvidence, emptyEvidence } from './evidence.ts';
+import type { StartedHosts } from './hosts.ts';
+import { startHosts } from './hosts.ts';
 import type { Assessment } from './inconclusive.ts';
 import { assessEvidence } from './inconclusive.ts';
 import {
@@ -192,7 +193,10 @@ async function truncateAtPlateau(
   const end = findPlateauEnd(firstSeen, plateauCases, count) ?? Infinity;
   const retainedCases = cases.filter((index) => index <= end);
   if (retainedCases.length === cases.length) return fullResult;
-  return backend.run(retainedCases, plans?.slice(0, retainedCases.length) ?? null);
+  const rerun = await backend.run(retainedCases, plans?.slice(0, retainedCases.length) ?? null);
+  // A failure that did not recur must not be lost.
+  const failures = fullResult.failing.filter(({ case: index }) => index <= end);
+  return failures.length > (rerun?.failing.length ?? 0) ? fullResult : rerun;
 }
 
 const hasEnoughFindings = ({ findingsMax }: CampaignRequest, { findings }: Tally): boolean =>
@@ -318,58 +322,13 @@ function withdrawAtEnd(request: CampaignRequest, backend: Backend, tally: Tally)
   };
 }
 
-interface CampaignResources {
-  /** The system running on the campaign's host. */
-  readonly running: RunningSystem;
-  readonly backend: Backend;
-  /**
-   * The instance used for shrinking: the simulator if the system supports it, otherwise `running`.
-   */
-  readonly sim: RunningSystem;
-  readonly confirm: Confirm;
-  stop(): Promise<void>;
-}
-
 /** The batch size in the simulator. This many simulated cases take about one yield interval. */
 const SIMULATED_BATCH_SIZE = 8;
-
-/**
- * Starts the system on the campaign's host, and prepares the instances used to shrink and confirm
- * failures.
- */
-async function startResources(
-  request: CampaignRequest,
-  generator: Generator,
-  shouldStop: () => boolean,
-): Promise<CampaignResources> {
-  const { system, host, seed, guarantees, statesMax } = request;
-  const running = await system.start(host);
-  const needsSimulator =
-    host !== 'sim' && system.hosts.includes('sim') && !isRealTime(system, host);
-  const sim = needsSimulator ? await system.start('sim') : running;
-  let zeromq: RunningSystem | null = host === 'zeromq' ? running : null;
-  const confirm: Confirm = async (scenario) => {
-    zeromq ??= await system.start('zeromq');
-    return zeromq.execute(scenario);
-  };
-  const size = host === 'sim' && !hasExpensiveRuns(system) ? SIMULATED_BATCH_SIZE : 1;
-  const backend =
-    request.backend ??
-    localBackend(running, generator, seed, size, guarantees, statesMax, shouldStop);
-  const stop = async (): Promise<void> => {
-    await backend.stop();
-    for (const instance of new Set([running, sim, zeromq])) await instance?.stop();
-  };
-  return { running, backend, sim, confirm, stop };
-}
-
-/** The time limit for examining a failure with slow runs, in a campaign without a time limit. */
-const EXPENSIVE_SHRINK_SECONDS = 60;
 
 /** Turns a failing case into findings, unless the campaign has reached `findingsMax`. */
 async function examineFailingCase(
   request: CampaignRequest,
-  resources: CampaignResources,
+  hosts: StartedHosts,
   tally: Tally,
   failing: FailingCase,
   generatedCase: GeneratedCase,
@@ -380,45 +339,20 @@ async function examineFailingCase(
   if (hasEnoughFindings(request, tally)) {
     return { findings: [], others: [{ signature, case: index, scenario }] };
   }
-  const failure = {
+  if (capabilitiesOf(system, host).isExpensive)
+    request.onFailure?.(index, judged?.judgement.explanation ?? signature);
+  return examineFailure({
+    ...hosts,
     system,
     host,
-    running: resources.running,
     signature,
     guarantees,
     statesMax: request.statesMax,
     judged,
     signal,
     shrink,
-  };
-  if (isRealTime(system, host)) {
-    request.onProgress(progressOf(request, tally, shrink ? 'shrinking' : 'repeating'));
-    const flakyFailure = {
-      ...failure,
-      firstCase: index,
-      scenarios: [scenario] as const,
-      parting: null,
-    };
-    const finding = await buildFlakyFinding(flakyFailure);
-    if (finding !== null) return { findings: [finding], others: [] };
-    return { findings: [], others: [{ signature, case: index, scenario }] };
-  }
-  // A real-time failure may never recur, so keep the run as it was recorded.
-  if (host === 'live' && judged !== null) {
-    request.onProgress(progressOf(request, tally, 'repeating'));
-    const rate = await measureFailureRate(resources.running, scenario, failure, signal);
-    return { findings: [buildLiveFinding(system, scenario, judged, rate)], others: [] };
-  }
-  const isExpensive = hasExpensiveRuns(system);
-  if (isExpensive) request.onFailure?.(index, judged?.judgement.explanation ?? signature);
-  const seconds = isExpensive ? (request.secondsMax ?? EXPENSIVE_SHRINK_SECONDS) : Infinity;
-  return examineFailure({
-    ...failure,
-    deadlineMs: performance.now() + 1000 * seconds,
-    sim: resources.sim,
-    confirm: resources.confirm,
+    secondsMax: request.secondsMax,
     firstCase: index,
-    seed,
     scenario,
     drawn: generatedCase,
     findingsMax: (findingsMax ?? Infinity) - tally.findings.size,
@@ -440,19 +374,24 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
   });
   request.onProgress(progressOf(request, newTally(request.before, null), 'starting'));
-  const resources = await startResources(request, generator, () =>
-    shouldStopCampaign(request, tally),
-  );
+  const hosts = await startHosts(system, host);
+  const size =
+    host === 'sim' && !capabilitiesOf(system, host).isExpensive ? SIMULATED_BATCH_SIZE : 1;
+  const backend =
+    request.backend ??
+    localBackend(hosts.running, generator, seed, size, request.guarantees, request.statesMax, () =>
+      shouldStopCampaign(request, tally),
+    );
   const tally: Tally = newTally(request.before, explorerFor(request, generator));
-  const queue = newBatchQueue(request, resources.backend, tally);
-  const cleanup = withdrawAtEnd(request, resources.backend, tally);
+  const queue = newBatchQueue(request, backend, tally);
+  const cleanup = withdrawAtEnd(request, backend, tally);
   try {
-    const context = { backend: resources.backend, queue, generator };
+    const context = { backend, queue, generator };
     await runCases(request, context, tally, {
       failing: async (failing, generatedCase) => {
         const { findings, others } = await examineFailingCase(
           request,
-          resources,
+          hosts,
           tally,
           failing,
           generatedCase,
@@ -469,7 +408,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
           ...request,
           ...undecided,
           scenario,
-          sim: resources.sim,
+          sim: hosts.sim,
         });
         tally.unknowns.set(unknown.case, unknown);
         request.onUnknown(unknown);
@@ -480,7 +419,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     cleanup();
     request.onState(checkpointOf(tally));
     request.onProgress(progressOf(request, tally, 'stopping'));
-    await resources.stop();
+    await backend.stop();
+    await hosts.stop();
   }
   // A campaign that reached `findingsMax` is complete, even if it was aborted afterward.
   const interrupted = request.signal.aborted && !hasEnoughFindings(request, tally);

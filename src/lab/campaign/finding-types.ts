@@ -32,6 +32,8 @@ export interface Finding {
   };
   /** The failure rate of a flaky finding. Null if the scenario is deterministic. */
   readonly rate: Rate | null;
+  /** The failure rate of a flaky finding before it was shrunk, if that was measured. */
+  readonly rateBefore?: Rate;
   /**
    * Describes the first divergence between two runs on a deterministic host, which shows that the
    * system is nondeterministic. Null if the runs are identical or the host runs in real time.

@@ -2,16 +2,14 @@
 // failure signature, and the result is confirmed over ZeroMQ before it is reported. Different
 // failures that the shrinker encounters become separate findings, up to the limit.
 
-import { assert } from '../../base/assert.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
-import type { RunOutcome } from '../run/outcome.ts';
-import { runRecord } from '../run/record.ts';
-import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { hasExpensiveRuns, HostError, isSlowRun, versionOf } from '../run/system.ts';
+import type { Rate } from '../run/rate.ts';
+import { recordOf, withExpectation } from '../run/record.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
+import { HostError, isSlowRun, capabilitiesOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import { isLinearizabilityOnly } from '../scenario/guarantee.ts';
-import type { Expectation, Scenario } from '../scenario/scenario.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 import type { NondeterministicResult } from '../run/determinism.ts';
 import { checkDeterminism } from '../run/determinism.ts';
 import type { GeneratedCase } from '../generate/generate.ts';
@@ -20,37 +18,37 @@ import { shrink } from '../shrink/shrink.ts';
 import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
 import { confirmLive } from './confirm-live.ts';
-import type { FlakyFailure } from './flaky-finding.ts';
-import { buildFlakyFinding, buildLiveFinding } from './flaky-finding.ts';
+import type { FlakyFailure, Repeats } from './flaky-finding.ts';
+import { buildFlakyFinding, unshrunkFinding, measureFailureRate } from './flaky-finding.ts';
+import type { StartedHosts } from './hosts.ts';
 import { shrinkSlowFailure } from './slow-finding.ts';
 import type { Finding, OtherFailure } from './finding-types.ts';
 
 export type { Finding, OtherFailure } from './finding-types.ts';
 
-export type Confirm = (scenario: Scenario) => Promise<RunOutcome>;
-
-export interface Examination {
+export interface Examination extends Omit<StartedHosts, 'stop'> {
   readonly system: SystemUnderTest;
-  readonly sim: RunningSystem;
   /** The host on which the case failed. */
   readonly host: HostName;
-  readonly running: RunningSystem;
-  readonly confirm: Confirm;
   readonly firstCase: number;
-  readonly seed: number;
   readonly scenario: Scenario;
   readonly signature: string;
   readonly guarantees: readonly Guarantee[];
   /** The maximum number of states that the checker may explore per run, or null for the default. */
   readonly statesMax: number | null;
-  readonly drawn: GeneratedCase;
-  /** The failing run, or null if the case ran in another process. */
+  /** Null for a saved scenario. */
+  readonly drawn: GeneratedCase | null;
+  /** The failing run, or null if a custom backend did not keep it. */
   readonly judged: CheckedRun | null;
   /** The maximum number of new findings to produce. */
   readonly findingsMax: number;
   readonly signal: AbortSignal;
-  /** The `performance.now()` time at which shrinking must end. Default: none. */
-  readonly deadlineMs?: number;
+  /** The time limit if runs are expensive, or null for the default. */
+  readonly secondsMax: number | null;
+  /** Whether `signal` also stops the shrinking of fast runs, whose result then varies. */
+  readonly isInterruptible?: boolean;
+  /** Replaces the default budget for a flaky failure. `isForced` treats any failure as flaky. */
+  readonly repeats?: Repeats & { readonly isForced: boolean };
   /** If false, the finding holds the scenario as it was generated. */
   readonly shrink: boolean;
   /** The signatures that have already been examined. */
@@ -58,10 +56,15 @@ export interface Examination {
   readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;
 }
 
+/** `deadlineMs` is the `performance.now()` time at which shrinking must end. */
+type TimedExamination = Examination & { readonly deadlineMs: number };
+
+const EXPENSIVE_SHRINK_SECONDS = 60;
+
 async function confirmTraceHash(
-  confirm: Confirm,
+  confirm: StartedHosts['confirm'],
   scenario: Scenario,
-  traceHash: string,
+  traceHash: string | null,
 ): Promise<boolean | null> {
   try {
     return (await confirm(scenario)).traceHash === traceHash;
@@ -71,47 +74,21 @@ async function confirmTraceHash(
   }
 }
 
-async function buildFinding(
-  examination: Examination,
+function buildFinding(
+  { system, firstCase, scenario: { provenance } }: Examination,
   original: Scenario,
-  { outcome, judgement }: CheckedRun,
-  shrunk: Pick<ShrinkResult, 'scenario' | 'runs' | 'finished'>,
+  run: CheckedRun,
+  { scenario, runs, finished }: Pick<ShrinkResult, 'scenario' | 'runs' | 'finished'>,
   shrinkMs: number,
-): Promise<Finding> {
-  const { system, seed, firstCase, guarantees } = examination;
-  const { traceHash } = outcome;
-  const protocolVersion = versionOf(system);
-  assert(traceHash !== null, 'a simulated run must have a trace hash');
-  const expected: Expectation = {
-    system: system.name,
-    verdict: judgement.verdict,
-    signature: judgement.signature,
-    traceHash,
-    protocolVersion,
-    ...(isLinearizabilityOnly(guarantees) ? {} : { guarantees }),
-  };
-  const provenance = { seed, case: firstCase };
-  const scenario: Scenario = { ...shrunk.scenario, expected, provenance };
-  const environment = { system: system.name, host: 'sim', protocolVersion } as const;
-  const canConfirm = system.hosts.includes('zeromq');
-  if (canConfirm) examination.onPhase('confirming');
-  const zeromq = canConfirm
-    ? await confirmTraceHash(examination.confirm, scenario, traceHash)
-    : null;
-  const signature = judgement.signature ?? judgement.verdict;
+  rate: Rate | null = null,
+): Finding {
+  const record = recordOf(system, 'sim', { ...scenario, ...(provenance && { provenance }) }, run);
   return {
-    signature,
-    anomaly: judgement.anomaly ?? signature,
-    firstCase,
+    ...unshrunkFinding(rate === null ? withExpectation(record) : record, firstCase, rate),
     original,
-    scenario,
-    shrinkRuns: shrunk.runs,
+    shrinkRuns: runs,
     shrinkMs,
-    shrunkToTheEnd: shrunk.finished,
-    confirmed: { zeromq },
-    rate: null,
-    parting: null,
-    record: runRecord(environment, scenario, outcome, judgement),
+    shrunkToTheEnd: finished,
   };
 }
 
@@ -129,17 +106,22 @@ interface PendingFailure {
    * one.
    */
   readonly drawn: GeneratedCase | null;
+  readonly judged: CheckedRun | null;
 }
 
 /** Decides whether shrinking may change a failure's signature to the given one. */
 type SignaturePredicate = (signature: string) => boolean;
 
-/** Only a time limit allows an interrupt to cut shrinking short, which makes its result vary. */
-const isOutOfTime = ({ deadlineMs = Infinity, signal }: Examination): boolean =>
-  deadlineMs < Infinity && (signal.aborted || performance.now() > deadlineMs);
+/** Without a time limit, a campaign finishes shrinking after an interrupt, so that its result does not vary. */
+const isOutOfTime = ({
+  deadlineMs,
+  signal,
+  isInterruptible = deadlineMs < Infinity,
+}: TimedExamination): boolean =>
+  (isInterruptible && signal.aborted) || performance.now() > deadlineMs;
 
 async function shrinkDeterministic(
-  examination: Examination,
+  examination: TimedExamination,
   { scenario, signature, drawn }: PendingFailure,
   acceptsSignature: SignaturePredicate,
 ): Promise<ShrinkResult> {
@@ -159,12 +141,11 @@ async function shrinkDeterministic(
 
 /** Returns the finding for a failure with slow runs, or null if its runs are fast. */
 async function examineSlow(
-  examination: Examination,
-  { signature, scenario, drawn }: PendingFailure,
+  examination: TimedExamination,
+  { signature, scenario, judged: known }: PendingFailure,
 ): Promise<Finding | null> {
-  const { system, sim, guarantees, statesMax, firstCase } = examination;
-  if (!hasExpensiveRuns(system)) return null;
-  const known = drawn === null ? null : examination.judged;
+  const { system, sim, guarantees, statesMax } = examination;
+  if (!capabilitiesOf(system, 'sim').isExpensive) return null;
   const outcome = known?.outcome ?? (await sim.execute(scenario).catch(() => null));
   if (outcome === null || !isSlowRun(outcome)) return null;
   const judgement =
@@ -181,22 +162,16 @@ async function examineSlow(
     shouldStop,
   });
   const shrinkMs = performance.now() - startedAt;
-  if (shrunk.rate === null)
-    return buildFinding(examination, scenario, shrunk.run, shrunk, shrinkMs);
-  return {
-    ...buildLiveFinding(system, shrunk.scenario, shrunk.run, shrunk.rate, 'sim'),
-    ...{ firstCase, original: scenario, shrinkMs },
-    ...{ shrinkRuns: shrunk.runs, shrunkToTheEnd: shrunk.finished },
-  };
+  return buildFinding(examination, scenario, shrunk.run, shrunk, shrinkMs, shrunk.rate);
 }
 
 /** Shrinks one failure. If the scenario is nondeterministic, each candidate runs several times. */
 async function examineOne(
-  examination: Examination,
+  examination: TimedExamination,
   failure: PendingFailure,
   acceptsSignature: SignaturePredicate,
 ): Promise<{ readonly finding: Finding | null; readonly slipped: ShrinkResult['slipped'] }> {
-  const { sim, guarantees, statesMax, firstCase } = examination;
+  const { sim, guarantees, statesMax } = examination;
   const { signature, scenario } = failure;
   const slowFinding = await examineSlow(examination, failure);
   if (slowFinding !== null) return { finding: slowFinding, slipped: new Map() };
@@ -204,26 +179,9 @@ async function examineOne(
     { parting, areRunsIdentical }: NondeterministicResult,
     scenarios: FlakyFailure['scenarios'],
   ): Promise<Finding | null> => {
-    const judged = failure.drawn === null ? null : examination.judged;
-    const { system, signal, host, running } = examination;
     // If the failure never occurs in the simulator, rerun it on the host where it was found.
-    const rerunTarget = areRunsIdentical
-      ? { host, running }
-      : { host: 'sim' as const, running: sim };
-    return buildFlakyFinding({
-      signature,
-      guarantees,
-      statesMax,
-      firstCase,
-      ...rerunTarget,
-      system,
-      scenarios,
-      parting,
-      judged,
-      signal,
-      shrink: examination.shrink,
-      deadlineMs: examination.deadlineMs ?? Infinity,
-    });
+    const target = areRunsIdentical ? {} : { host: 'sim' as const, running: sim };
+    return buildFlakyFinding({ ...examination, ...failure, ...target, scenarios, parting });
   };
   const recheck = (candidate: Scenario, accepts?: SignaturePredicate) =>
     checkDeterminism(sim, candidate, guarantees, signature, accepts, statesMax);
@@ -233,7 +191,7 @@ async function examineOne(
   }
   if (!examination.shrink) {
     const unshrunk = { scenario, runs: 0, finished: false };
-    const finding = await buildFinding(examination, scenario, before, unshrunk, 0);
+    const finding = buildFinding(examination, scenario, before, unshrunk, 0);
     return { finding, slipped: new Map() };
   }
   const startedAt = performance.now();
@@ -243,29 +201,73 @@ async function examineOne(
   // Check for determinism again, because nondeterminism may appear only in the shrunk scenario.
   const after = await recheck(shrunk.scenario, acceptsSignature);
   const finding = after.isDeterministic
-    ? await buildFinding(examination, scenario, after, shrunk, shrinkMs)
+    ? buildFinding(examination, scenario, after, shrunk, shrinkMs)
     : await examineFlaky(after, [shrunk.scenario, scenario]);
   return { finding, slipped };
 }
 
-async function withLiveConfirmation(examination: Examination, finding: Finding): Promise<Finding> {
-  const { system, signal } = examination;
-  if (system.isServer !== true) return finding;
-  examination.onPhase('repeating');
-  const live = await confirmLive(system, finding, examination, signal);
-  return { ...finding, confirmed: { ...finding.confirmed, ...live } };
+async function withConfirmation(examination: Examination, finding: Finding): Promise<Finding> {
+  const { system, signal, confirm, onPhase, isInterruptible } = examination;
+  const { confirmsOn } = capabilitiesOf(system, 'sim');
+  if (
+    confirmsOn === undefined ||
+    !system.hosts.includes(confirmsOn) ||
+    (isInterruptible && signal.aborted)
+  )
+    return finding;
+  if (confirmsOn === 'live') {
+    onPhase('repeating');
+    return {
+      ...finding,
+      confirmed: { zeromq: null, ...(await confirmLive(system, finding, examination, signal)) },
+    };
+  }
+  if (finding.rate !== null) return finding;
+  onPhase('confirming');
+  return {
+    ...finding,
+    confirmed: {
+      zeromq: await confirmTraceHash(confirm, finding.scenario, finding.record.traceHash),
+    },
+  };
+}
+
+/** Examines a failure by repeating it on the host where it occurred. */
+async function examineByRepeating(examination: Examination): Promise<Finding | null> {
+  const { system, host, running, scenario, judged, firstCase, signal, repeats, guarantees } =
+    examination;
+  const canShrink = capabilitiesOf(system, host).followsOrder === true || repeats !== undefined;
+  examination.onPhase(canShrink && examination.shrink ? 'shrinking' : 'repeating');
+  if (!canShrink && judged !== null) {
+    const rate = await measureFailureRate(running, scenario, examination, signal);
+    return unshrunkFinding(recordOf(system, host, scenario, judged), firstCase, rate);
+  }
+  const finding = await buildFlakyFinding({ ...examination, scenarios: [scenario], parting: null });
+  if (finding === null || host === 'live') return finding;
+  const check = await checkDeterminism(running, finding.scenario, guarantees, finding.signature);
+  const record = check.isDeterministic ? withExpectation(finding.record) : finding.record;
+  return { ...finding, record, scenario: record.scenario };
 }
 
 /**
  * Shrinks and confirms a failing case and any other failures found while shrinking it, up to
  * `findingsMax`.
  */
-export async function examineFailure(examination: Examination): Promise<ExaminationResult> {
-  const { signature, scenario, drawn, known, findingsMax, firstCase } = examination;
+export async function examineFailure(request: Examination): Promise<ExaminationResult> {
+  const { system, host, signature, scenario, drawn, judged, known, findingsMax, firstCase } =
+    request;
+  if (host === 'live' || request.repeats?.isForced) {
+    const finding = await examineByRepeating(request);
+    if (finding !== null) return { findings: [finding], others: [] };
+    return { findings: [], others: [{ signature, case: firstCase, scenario }] };
+  }
+  const { isExpensive = false } = capabilitiesOf(system, 'sim');
+  const seconds = isExpensive ? (request.secondsMax ?? EXPENSIVE_SHRINK_SECONDS) : Infinity;
+  const examination = { ...request, deadlineMs: performance.now() + 1000 * seconds };
   const findings = new Map<string, Finding>();
   const others = new Map<string, OtherFailure>();
-  const queue: PendingFailure[] = [{ signature, scenario, drawn }];
-  const provenance = { seed: examination.seed, case: firstCase };
+  const queue: PendingFailure[] = [{ signature, scenario, drawn, judged }];
+  const { provenance } = scenario;
   const isFound = (candidate: string): boolean => findings.has(candidate) || known.has(candidate);
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     const { signature: targetSignature, scenario: failingScenario } = next;
@@ -273,7 +275,7 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     const other = {
       signature: targetSignature,
       case: firstCase,
-      scenario: { ...failingScenario, provenance },
+      scenario: { ...failingScenario, ...(provenance && { provenance }) },
     };
     if (findings.size >= findingsMax) {
       others.set(targetSignature, other);
@@ -284,14 +286,13 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     // signature. If runs are slow, also accept an unreported signature that may have the same
     // cause.
     const acceptsSignature: SignaturePredicate = (signature) =>
-      hasExpensiveRuns(examination.system) &&
-      mayBeSameFailure(signature, targetSignature) &&
-      !isFound(signature);
+      isExpensive && mayBeSameFailure(signature, targetSignature) && !isFound(signature);
     const { finding, slipped } = await examineOne(examination, next, acceptsSignature);
     if (finding === null) others.set(targetSignature, other);
-    else findings.set(finding.signature, await withLiveConfirmation(examination, finding));
+    else findings.set(finding.signature, await withConfirmation(examination, finding));
     if (finding !== null && finding.signature !== targetSignature) queue.push(next);
-    for (const [signature, scenario] of slipped) queue.push({ signature, scenario, drawn: null });
+    for (const [signature, scenario] of slipped)
+      queue.push({ signature, scenario, drawn: null, judged: null });
   }
   return { findings: [...findings.values()], others: [...others.values()] };
 }

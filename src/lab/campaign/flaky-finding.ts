@@ -2,18 +2,16 @@
 // system is nondeterministic. This module measures the failure rate, and shrinks scenarios by
 // running each candidate repeatedly.
 
-import type { RunOutcome } from '../run/outcome.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import type { RunCheckResult } from '../run/check-run.ts';
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import type { Rate } from '../run/rate.ts';
 import { measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
-import { runRecord } from '../run/record.ts';
+import { recordOf } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError, isRealTime, versionOf } from '../run/system.ts';
+import { HostError, capabilitiesOf } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { FlakyShrinkResult } from '../shrink/flaky.ts';
+import type { FlakyShrinkResult, FlakyShrinkRequest } from '../shrink/flaky.ts';
 import { shrinkFlaky } from '../shrink/flaky.ts';
 import type { TargetFailure } from '../shrink/state.ts';
 import type { CheckedRun } from './batch.ts';
@@ -48,22 +46,14 @@ export async function measureFailureRate(
   return measureRate(runOnce, runsMax, shouldStop);
 }
 
-/**
- * Builds a finding from a recorded failure that may not recur, without shrinking or confirming it.
- */
-export function buildLiveFinding(
-  system: SystemUnderTest,
-  scenario: Scenario,
-  { outcome, judgement }: { readonly outcome: RunOutcome; readonly judgement: RunCheckResult },
-  rate: Rate,
-  host: HostName = 'live',
-): Finding {
-  const environment = { system: system.name, host, protocolVersion: versionOf(system) };
+/** Builds a finding from a recorded failure, without shrinking or confirming it. */
+export function unshrunkFinding(record: RunRecord, firstCase: number, rate: Rate | null): Finding {
+  const { scenario, judgement } = record;
   const signature = judgement.signature ?? judgement.verdict;
   return {
     signature,
     anomaly: judgement.anomaly ?? signature,
-    firstCase: scenario.provenance?.case ?? 0,
+    firstCase,
     original: scenario,
     scenario,
     shrinkRuns: 0,
@@ -72,9 +62,12 @@ export function buildLiveFinding(
     confirmed: { zeromq: null },
     rate,
     parting: null,
-    record: runRecord(environment, scenario, outcome, judgement),
+    record,
   };
 }
+
+/** The runs per candidate and per rate measurement, and the total budget for shrinking. */
+export type Repeats = Pick<FlakyShrinkRequest, 'times' | 'runsMax' | 'msMax'>;
 
 /** A failing case of a nondeterministic system. */
 export interface FlakyFailure extends TargetFailure {
@@ -93,28 +86,23 @@ export interface FlakyFailure extends TargetFailure {
    * differ.
    */
   readonly parting: string | null;
-  /** The failing run, or null if the case ran in another process. */
+  /** The failing run, or null if a custom backend did not keep it. */
   readonly judged: CheckedRun | null;
   readonly signal: AbortSignal;
   /** If false, the finding holds the original scenario. */
   readonly shrink: boolean;
   /** The `performance.now()` time at which shrinking must end. Default: none. */
   readonly deadlineMs?: number;
+  /** Default: depends on the host. */
+  readonly repeats?: Repeats;
 }
 
-/**
- * The number of runs per shrink candidate and per rate measurement. Real-time hosts get fewer
- * because each run takes about a second.
- */
-const REPETITIONS = 20;
-const REAL_TIME_REPETITIONS = 6;
+const REPEATS: Repeats = { times: 20, runsMax: 1000, msMax: 60_000 };
+/** A run in real time takes about a second. */
+const REAL_TIME_REPEATS: Repeats = { times: 6, runsMax: 60, msMax: 180_000 };
 
-const repetitionsFor = (host: HostName): number =>
-  host === 'live' ? REAL_TIME_REPETITIONS : REPETITIONS;
-
-/** The total budget for shrinking one flaky failure. */
-const BUDGET = { runsMax: 1000, msMax: 60_000 };
-const REAL_TIME_BUDGET = { runsMax: 60, msMax: 180_000 };
+const repeatsFor = ({ host, repeats }: FlakyFailure): Repeats =>
+  repeats ?? (host === 'live' ? REAL_TIME_REPEATS : REPEATS);
 
 /**
  * The limits on the attempts to reproduce a failure with tracing enabled, for the report. The time
@@ -125,10 +113,9 @@ const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 };
 /** Shrinks the first scenario that reproduces the failure. Returns null if none does. */
 async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkResult | null> {
   const { system, host, running, signature, guarantees, judged, signal } = failure;
-  const times = repetitionsFor(host);
+  const { times, ...budget } = repeatsFor(failure);
   const shrinking = await system.shrinking?.();
   const startedAt = performance.now();
-  const budget = isRealTime(system, host) ? REAL_TIME_BUDGET : BUDGET;
   let { runsMax } = budget;
   for (const scenario of failure.scenarios) {
     const shrunk = await shrinkFlaky({
@@ -142,7 +129,7 @@ async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkR
       ...(system.operations === undefined ? {} : { operations: system.operations }),
       ...(shrinking === undefined ? {} : { shrinking }),
       execute: (candidate, options) => running.execute(candidate, options),
-      isRealTime: isRealTime(system, host),
+      isRealTime: capabilitiesOf(system, host).followsOrder === true,
       ...(judged === null ? {} : { failed: judged }),
       msMax: Math.min(budget.msMax, (failure.deadlineMs ?? Infinity) - startedAt),
       elapsedMs: () => performance.now() - startedAt,
@@ -158,7 +145,6 @@ async function shrinkByRepeatedRuns(failure: FlakyFailure): Promise<FlakyShrinkR
  */
 async function traceFailure(failure: FlakyFailure, scenario: Scenario): Promise<RunRecord | null> {
   const { system, host, running, signature, guarantees, statesMax } = failure;
-  const environment = { system: system.name, host, protocolVersion: versionOf(system) };
   const deadlineMs = performance.now() + TRACE_ATTEMPTS.ms;
   for (let runs = 0; runs < TRACE_ATTEMPTS.max; runs++) {
     if (failure.signal.aborted && runs >= TRACE_ATTEMPTS.afterInterrupt) break;
@@ -167,7 +153,7 @@ async function traceFailure(failure: FlakyFailure, scenario: Scenario): Promise<
       const outcome = await running.execute(scenario, { trace: true });
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       if (mayBeSameFailure(judgement.signature, signature))
-        return runRecord(environment, scenario, outcome, judgement);
+        return recordOf(system, host, scenario, { outcome, judgement });
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
     }
@@ -176,47 +162,32 @@ async function traceFailure(failure: FlakyFailure, scenario: Scenario): Promise<
 }
 
 /**
- * Returns a record of the original failing run, if available. This is the fallback when the failure
- * never recurs.
- */
-function originalRunRecord(failure: FlakyFailure, original: Scenario): RunRecord | null {
-  const { system, host, judged } = failure;
-  if (judged === null) return null;
-  const environment = { system: system.name, host, protocolVersion: versionOf(system) };
-  return runRecord(environment, original, judged.outcome, judged.judgement);
-}
-
-/**
  * Shrinks a flaky failure and returns it as a finding with its failure rate. Returns null if no
- * failing run is available, because the case failed in another process and did not reproduce in
- * this one.
+ * failing run is available, because the original was not kept and the failure did not recur.
  */
 export async function buildFlakyFinding(failure: FlakyFailure): Promise<Finding | null> {
-  const { scenarios, signature, firstCase, parting, running, host, signal } = failure;
+  const { system, judged, scenarios, signature, firstCase, parting, running, host, signal } =
+    failure;
   const original = scenarios.at(-1) ?? scenarios[0];
   const startedAt = performance.now();
   const measureOriginal = (): Promise<Rate> =>
-    measureFailureRate(running, original, failure, signal, repetitionsFor(host));
+    measureFailureRate(running, original, failure, signal, repeatsFor(failure).times);
   const shrunk = failure.shrink ? await shrinkByRepeatedRuns(failure) : null;
   const originalRate = failure.shrink ? null : await measureOriginal();
   const reproducing = (originalRate?.reproduced ?? 0) > 0 ? original : shrunk?.scenario;
   const tracedRecord = reproducing === undefined ? null : await traceFailure(failure, reproducing);
-  const record = tracedRecord ?? originalRunRecord(failure, original);
+  const record = tracedRecord ?? (judged && recordOf(system, host, original, judged));
   if (record === null) return null;
   const shrunkRate = tracedRecord === null ? undefined : shrunk?.rate;
   const rate = shrunkRate ?? originalRate ?? (await measureOriginal());
   return {
+    ...unshrunkFinding(record, firstCase, rate),
     signature,
-    anomaly: record.judgement.anomaly ?? signature,
-    firstCase,
     original,
-    scenario: record.scenario,
     shrinkRuns: shrunk?.runs ?? 0,
     shrinkMs: performance.now() - startedAt,
     shrunkToTheEnd: tracedRecord !== null && shrunk?.finished === true,
-    confirmed: { zeromq: null },
-    rate,
+    ...(shrunk && { rateBefore: shrunk.rateBefore }),
     parting,
-    record,
   };
 }

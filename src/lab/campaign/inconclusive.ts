@@ -29,6 +29,8 @@ export interface Assessment {
   readonly inconclusive?: readonly EvidenceGap[] | undefined;
   /** The `reason` of each entry in `inconclusive`. */
   readonly vacuous?: readonly string[] | undefined;
+  /** The shards whose results a merged campaign lacks. */
+  readonly missingShards?: readonly number[] | undefined;
 }
 
 /**
@@ -169,20 +171,14 @@ export function assessEvidence(
 }
 
 /** Formats each reason with its remedy. Files of earlier versions have only the reasons. */
-export function describeGaps({ inconclusive, vacuous = [] }: Assessment): string[] {
-  return vacuous.map((reason) => {
+export function describeGaps({ inconclusive, vacuous = [], missingShards }: Assessment): string[] {
+  const gaps = vacuous.map((reason) => {
     const remedy = inconclusive?.find((entry) => entry.reason === reason)?.remedy;
     return remedy === undefined ? reason : `${reason}; ${remedy}`;
   });
-}
-
-/**
- * Returns whether a campaign exercised the system too little to pass, unless `allowInconclusive` is
- * set.
- */
-export function isInconclusive({
-  vacuous = [],
-  allowInconclusive = false,
-}: Assessment & { readonly allowInconclusive?: boolean | undefined }): boolean {
-  return vacuous.length > 0 && !allowInconclusive;
+  if (missingShards === undefined) return gaps;
+  return [
+    `the results of shard ${missingShards.join(', ')} are missing; merge all shards`,
+    ...gaps,
+  ];
 }

@@ -67,3 +67,16 @@ export function progressOf(
     strategies: strategyProgressOf(tally, newCoverage),
   };
 }
+
+/**
+ * Estimates the seconds until the time limit or the case limit is reached. Returns null if no
+ * estimate is available.
+ */
+export function secondsLeft(progress: Progress): number | null {
+  const { cases, casesMax, seconds, secondsMax, casesPerSecond } = progress;
+  const byTime = secondsMax === null ? null : Math.max(0, secondsMax - seconds);
+  const byCases =
+    casesMax === null || casesPerSecond === 0 ? null : (casesMax - cases) / casesPerSecond;
+  if (byTime === null || byCases === null) return byTime ?? byCases;
+  return Math.min(byTime, byCases);
+}

@@ -4,12 +4,10 @@
 import type { RunOutcome } from '../run/outcome.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { RunRecord } from '../run/record.ts';
-import { runRecord } from '../run/record.ts';
+import { withExpectation, recordOf } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { hasExpensiveRuns, isSlowRun, versionOf } from '../run/system.ts';
-import type { Guarantee } from '../scenario/guarantee.ts';
-import { isLinearizabilityOnly } from '../scenario/guarantee.ts';
-import type { Expectation, Scenario } from '../scenario/scenario.ts';
+import { isSlowRun, capabilitiesOf } from '../run/system.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 
 /** The maximum number of undecided cases to retain. Further cases are only counted. */
 export const UNKNOWNS_MAX = 10;
@@ -38,9 +36,8 @@ interface UndecidedRun {
   readonly scenario: Scenario;
   /** The check result from the campaign. */
   readonly judgement: RunCheckResult;
-  /** The original run, or null if the case ran in another process. */
+  /** The original run, or null if a custom backend did not keep it. */
   readonly judged: { readonly outcome: RunOutcome } | null;
-  readonly guarantees: readonly Guarantee[];
   readonly sim: RunningSystem;
 }
 
@@ -49,29 +46,16 @@ interface UndecidedRun {
  * real-time or slow run is kept as recorded.
  */
 export async function recordUnknownCase(undecided: UndecidedRun): Promise<UnknownCase> {
-  const { system, host, scenario, judgement, judged, guarantees, sim } = undecided;
+  const { system, host, scenario, judgement, judged, sim } = undecided;
   const isLive = host === 'live' && judged !== null;
-  const isSlow = judged !== null && hasExpensiveRuns(system) && isSlowRun(judged.outcome);
-  const outcome = isLive || isSlow ? judged.outcome : await sim.execute(scenario, { trace: true });
-  const recordedHost: HostName = isLive ? host : 'sim';
-  const protocolVersion = versionOf(system);
-  const environment = { system: system.name, host: recordedHost, protocolVersion };
-  const index = scenario.provenance?.case ?? 0;
-  if (outcome.traceHash === null) {
-    return { case: index, scenario, record: runRecord(environment, scenario, outcome, judgement) };
-  }
-  const expected: Expectation = {
-    system: system.name,
-    verdict: judgement.verdict,
-    signature: judgement.signature,
-    traceHash: outcome.traceHash,
-    protocolVersion,
-    ...(isLinearizabilityOnly(guarantees) ? {} : { guarantees }),
-  };
-  const savedScenario = { ...scenario, expected };
-  return {
-    case: index,
-    scenario: savedScenario,
-    record: runRecord(environment, savedScenario, outcome, judgement),
-  };
+  const isSlow =
+    judged !== null && capabilitiesOf(system, host).isExpensive && isSlowRun(judged.outcome);
+  let outcome = isLive || isSlow ? judged.outcome : await sim.execute(scenario, { trace: true });
+  // The verdict belongs to the original run, which a nondeterministic system does not repeat.
+  if (judged !== null && JSON.stringify(outcome.history) !== JSON.stringify(judged.outcome.history))
+    outcome = { ...judged.outcome, traceHash: null };
+  const record = withExpectation(
+    recordOf(system, isLive ? host : 'sim', scenario, { outcome, judgement }),
+  );
+  return { case: scenario.provenance?.case ?? 0, scenario: record.scenario, record };
 }

@@ -3,20 +3,19 @@
 // bug is gone.
 
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
-import { sessionMapping } from '../run/guarantees.ts';
 import type { Verdict } from '../run/check-run.ts';
-import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
+import { mayBeSameFailure } from '../run/check-run.ts';
 import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
-import { runRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { generatorSettingsFor, defaultHost, HostError, versionOf } from '../run/system.ts';
+import { generatorSettingsFor, defaultHost, HostError, capabilitiesOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
 import { spansOf } from '../shrink/times.ts';
+import { guaranteesFor, buildCheckedRecord } from './execute.ts';
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
 
@@ -110,14 +109,12 @@ type Run = (scenario: Scenario, options: RunOptions) => Promise<RunRecord | null
 
 function runnerFor(search: VariationSearch, host: HostName, running: RunningSystem): Run {
   const { system, statesMax = null, stepsMax } = search;
-  const guarantees = search.guarantees ?? search.scenario.expected?.guarantees ?? LINEARIZABLE;
-  const environment = { system: system.name, host, protocolVersion: versionOf(system) };
+  const { guarantees = guaranteesFor(search.scenario) } = search;
   const limits = stepsMax === undefined ? {} : { stepsMax };
   return async (scenario, options) => {
     try {
       const outcome = await running.execute(scenario, { ...options, ...limits });
-      const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
-      return runRecord(environment, scenario, outcome, judgement);
+      return buildCheckedRecord(system, host, scenario, outcome, guarantees, statesMax);
     } catch (error) {
       if (error instanceof HostError) return null;
       throw error;
@@ -137,7 +134,7 @@ async function campaignDelayMs(
   host: HostName,
 ): Promise<number> {
   if (host === 'live') return 0;
-  if (system.operations === undefined) return Infinity;
+  if (capabilitiesOf(system, host).allowsAnyDelay) return Infinity;
   const generator = newGenerator({
     ...DEFAULT_LIMITS,
     ...(await generatorSettingsFor(system, host, scenario.replicas, [])),

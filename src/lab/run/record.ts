@@ -7,9 +7,10 @@ import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import type { RunCheckResult } from './check-run.ts';
 import type { RunLog } from './log.ts';
 import { truncateRunLog } from './log.ts';
-import type { HostName } from './system.ts';
+import type { HostName, SystemUnderTest } from './system.ts';
 import type { Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
+import { versionOf } from './system.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
@@ -98,4 +99,35 @@ export function runRecord(
     ...observationsOf(outcome),
     ...truncateRunLog(outcome, judgement.core),
   };
+}
+
+export function recordOf(
+  system: SystemUnderTest,
+  host: HostName,
+  scenario: Scenario,
+  { outcome, judgement }: { readonly outcome: RunOutcome; readonly judgement: RunCheckResult },
+): RunRecord {
+  return runRecord(
+    { system: system.name, host, protocolVersion: versionOf(system) },
+    scenario,
+    outcome,
+    judgement,
+  );
+}
+
+/** Makes the run's scenario expect this result, unless the run has no trace hash. */
+export function withExpectation(record: RunRecord): RunRecord {
+  const { system, judgement, traceHash, protocolVersion } = record;
+  if (traceHash === null) return record;
+  const { verdict, signature } = judgement;
+  const guarantees = judgement.guarantees?.map(({ guarantee }) => guarantee);
+  const expected = {
+    system,
+    verdict,
+    signature,
+    traceHash,
+    protocolVersion,
+    ...(guarantees && { guarantees }),
+  };
+  return { ...record, scenario: { ...record.scenario, expected } };
 }

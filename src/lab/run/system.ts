@@ -27,6 +27,22 @@ export interface RunningSystem {
   stop(): Promise<void>;
 }
 
+/** What a host can do with a system. Each field defaults to `false` or none. */
+interface HostCapabilities {
+  /** Runs are so slow that shrinking can afford only a few. */
+  readonly isExpensive?: boolean;
+  /** The nodes are servers, which need longer faults and time to recover. */
+  readonly runsServers?: boolean;
+  /** Runs use real time, but follow the order of events that a scenario has recorded. */
+  readonly followsOrder?: boolean;
+  /** Several worker processes can run cases at once. */
+  readonly allowsWorkers?: boolean;
+  /** Messages may be delayed for longer than generated cases delay them. */
+  readonly allowsAnyDelay?: boolean;
+  /** The host that confirms a failure found on this one. */
+  readonly confirmsOn?: Exclude<HostName, 'sim'>;
+}
+
 /** Describes a system that linlab can test. Most users create one with `defineSystem`. */
 export interface SystemUnderTest {
   /** The name passed to `--system`. It may contain letters, digits, `-` and `:`. */
@@ -35,6 +51,8 @@ export interface SystemUnderTest {
   readonly description: string;
   /** The hosts on which the system can run. */
   readonly hosts: readonly HostName[];
+  /** What each host can do. `defineSystem` sets this. Default: derived from the other fields. */
+  readonly capabilities?: Readonly<Partial<Record<HostName, HostCapabilities>>>;
   /**
    * The verdict that campaigns are expected to reach: `violation` for a mutant, `linearizable` for
    * a correct system.
@@ -152,11 +170,20 @@ export function versionOf({ version = 1 }: SystemUnderTest): number {
   return version;
 }
 
-/**
- * Returns whether the system's deterministic runs are so slow that shrinking can afford only a few.
- */
-export function hasExpensiveRuns({ shrinkRunsMax }: SystemUnderTest): boolean {
-  return shrinkRunsMax !== undefined;
+/** A handwritten system may declare no capabilities. This is the only place that infers them. */
+export function capabilitiesOf(system: SystemUnderTest, host: HostName): HostCapabilities {
+  const { capabilities, operations, shrinkRunsMax, isServer = false } = system;
+  const followsOrder = host === 'live' && operations !== undefined;
+  return (
+    capabilities?.[host] ?? {
+      isExpensive: shrinkRunsMax !== undefined,
+      runsServers: followsOrder || isServer,
+      followsOrder,
+      allowsWorkers: host === 'sim' || followsOrder,
+      allowsAnyDelay: operations === undefined,
+      confirmsOn: isServer ? 'live' : 'zeromq',
+    }
+  );
 }
 
 /** In a system with expensive runs, a run with more steps than this takes about a second. */
@@ -169,14 +196,6 @@ export const isSlowRun = ({ traceHash, steps, history }: RunOutcome): boolean =>
 /** Returns the fault kinds to generate for a system on a host. */
 export function faultsOn(system: SystemUnderTest, host: HostName): readonly FaultKind[] {
   return system.faultsOn?.(host) ?? system.faults;
-}
-
-/**
- * Returns whether the system runs as external processes in real time, observable only through its
- * clients.
- */
-export function isRealTime({ operations }: SystemUnderTest, host: HostName): boolean {
-  return host === 'live' && operations !== undefined;
 }
 
 /**
@@ -199,13 +218,14 @@ export async function generatorSettingsFor(
 ) {
   const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
   const { triggers, progressWithinMs, roleNodes } = system;
+  const { followsOrder, runsServers = false } = capabilitiesOf(system, host);
   const workloadOptions = {
-    noise: isRealTime(system, host) ? [] : noise,
+    noise: followsOrder ? [] : noise,
     failoverMs,
     triggers,
     progressWithinMs,
     roleNodes,
-    isRealTime: isRealTime(system, host) || system.isServer === true,
+    isRealTime: runsServers,
   };
   const workloadSettings =
     operations === undefined ? {} : { asked: { operations, ...workloadOptions } };

@@ -70,3 +70,15 @@ export function processAt(clients: readonly ClientPlan[], location: ProcessLocat
 export function countPlannedOperations({ clients }: Pick<Scenario, 'clients'>): number {
   return clients.reduce((sum, { operations, rounds = 1 }) => sum + operations.length * rounds, 0);
 }
+
+export function shrunkSize(
+  scenario: Scenario,
+): Record<'operations' | 'faults' | 'overrides' | 'replicas' | 'clients', number> {
+  return {
+    operations: countPlannedOperations(scenario),
+    faults: scenario.faults.length,
+    overrides: scenario.overrides.length,
+    replicas: scenario.replicas,
+    clients: scenario.clients.length,
+  };
+}

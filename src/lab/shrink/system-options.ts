@@ -1,7 +1,7 @@
 // Derives shrink options from a system under test.
 
 import type { SystemUnderTest } from '../run/system.ts';
-import { hasExpensiveRuns, faultsOn } from '../run/system.ts';
+import { faultsOn, capabilitiesOf } from '../run/system.ts';
 import type { ShrinkRequest } from './shrink.ts';
 
 type SystemShrinkOptions = Pick<
@@ -19,7 +19,7 @@ export async function loadShrinkOptions(system: SystemUnderTest): Promise<System
   const options = {
     ...(shrinking === undefined ? {} : { shrinking }),
     ...(system.shrinkRunsMax === undefined ? {} : { runsMax: system.shrinkRunsMax }),
-    isThrifty: hasExpensiveRuns(system),
+    isThrifty: capabilitiesOf(system, 'sim').isExpensive === true,
   };
   if (system.operations !== undefined) return { operations: system.operations, ...options };
   return { faults: faultsOn(system, 'sim'), known: (await system.known?.()) ?? [], ...options };

@@ -3,9 +3,10 @@
 
 import type { Counts } from '../../lab/campaign/counts.ts';
 import { discoveryCurveOf } from '../../lab/campaign/discovery.ts';
+import { overallResult } from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary } from '../campaign-summary.ts';
 import { timeTable } from './over-time.ts';
-import { describeStatus, overallResult } from '../corpus-section.ts';
+import { describeStatus } from '../corpus-section.ts';
 import type { Cell, DataTable } from '../data-table.ts';
 import { COMMON_FAULTS } from '../../lab/faults/common.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';

@@ -1,7 +1,7 @@
 // Formats findings as GitHub Actions workflow commands, which GitHub displays as annotations.
 
+import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
-import { failedCorpusResults } from '../campaign-section.ts';
 import { escapeInvisible } from '../view/format.ts';
 import {
   explainFinding,
@@ -36,9 +36,14 @@ export function formatGitHubAnnotations(
     const title = escapeProperty(formatCampaignHeadline(campaign));
     return `::warning title=${title}::${escapeMessage(`inconclusive: ${reason}`)}`;
   });
-  const corpusErrors = failedCorpusResults(campaign).map(({ scenario, signature }) => {
+  const corpusErrors = corpusResultsWith('violation', campaign).map(({ scenario, signature }) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${signature ?? ''}`));
     return `::error title=${title}::${escapeMessage(escapeInvisible(`${scenario} fails again`))}`;
   });
-  return [...corpusErrors, ...errors, ...warnings];
+  const lines = [...corpusErrors, ...errors, ...warnings];
+  const level = { violation: 'error', unknown: 'warning', linearizable: null }[
+    campaignVerdict(campaign)
+  ];
+  if (level === null || lines.some((line) => line.startsWith(`::${level}`))) return lines;
+  return [`::${level}::${escapeMessage(formatCampaignHeadline(campaign))}`, ...lines];
 }

@@ -18,7 +18,12 @@ export interface FindingWithReport {
 
 export function formatCampaignHeadline(campaign: CampaignSummary): string {
   const { system, host, seed, cases, verdicts, findings } = campaign;
-  const findingCount = findings.length === 0 ? 'no findings' : count(findings.length, 'finding');
+  const findingCount =
+    findings.length > 0
+      ? count(findings.length, 'finding')
+      : verdicts.violation > 0
+        ? count(verdicts.violation, 'violation')
+        : 'no findings';
   const unknown =
     verdicts.unknown === 0 ? '' : `, ${verdicts.unknown.toLocaleString('en')} unknown`;
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;

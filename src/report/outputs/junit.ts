@@ -2,15 +2,19 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
+import { campaignVerdict, overallResult } from '../../lab/campaign/verdict.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
-import { overallResult } from '../corpus-section.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
 import type { FindingWithReport } from './campaign-text.ts';
-import { explainFinding, pairFindingsWithReports } from './campaign-text.ts';
+import {
+  explainFinding,
+  pairFindingsWithReports,
+  formatCampaignHeadline,
+} from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
 /**
@@ -26,6 +30,8 @@ interface Test {
   /** The `<failure>` or `<skipped>` element, or an empty string if the test passed. */
   readonly outcome: string;
 }
+
+const isFailure = ({ outcome }: Test): boolean => outcome.startsWith('<failure');
 
 function findingTest(entry: FindingWithReport): Test {
   const { finding, report } = entry;
@@ -60,10 +66,16 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
       : `satisfy ${guarantees.map(({ guarantee }) => guarantee).join(', ')}`;
   const passedTestName = `${String(countPassedCases(campaign))} of ${String(cases)} cases ${property}`;
   const unknown = `${String(verdicts.unknown)} cases have no verdict`;
-  return [
+  const details: Test[] = [
     ...(campaign.corpus ?? []).map(overallResult).map(corpusTest),
     ...findings.map(findingTest),
-    { name: passedTestName, outcome: '' },
+  ];
+  // A violation must show even if no finding describes it.
+  const lacksFailure = campaignVerdict(campaign) === 'violation' && !details.some(isFailure);
+  const failure = `<failure type="violation" message="${escapeXml(formatCampaignHeadline(campaign))}"/>`;
+  return [
+    ...details,
+    { name: passedTestName, outcome: lacksFailure ? failure : '' },
     ...(verdicts.unknown === 0
       ? []
       : [{ name: 'every case has a verdict', outcome: `<skipped message="${unknown}"/>` }]),
@@ -85,7 +97,7 @@ export function formatJUnit(
   const suite = escapeXml(`linlab: ${campaign.system} over ${campaign.host}`);
   const seconds = campaign.casesPerSecond === 0 ? 0 : campaign.cases / campaign.casesPerSecond;
   const tests = testsOf(campaign, pairFindingsWithReports(campaign, reports));
-  const failures = tests.filter(({ outcome }) => outcome.startsWith('<failure')).length;
+  const failures = tests.filter(isFailure).length;
   const skipped = tests.filter(({ outcome }) => outcome.startsWith('<skipped')).length;
   const counts = `tests="${String(tests.length)}" failures="${String(failures)}" errors="0" skipped="${String(skipped)}"`;
   return [

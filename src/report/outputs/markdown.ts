@@ -1,10 +1,10 @@
 // Formats a campaign as Markdown for a pull request or a CI job summary.
 
 import { printable } from 'linlab/porcupine';
+import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
-import { failedCorpusResults, unknownCorpusResults } from '../campaign-section.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
 import type { FindingWithReport } from './campaign-text.ts';
@@ -14,7 +14,7 @@ import {
   formatFindingSize,
   pairFindingsWithReports,
 } from './campaign-text.ts';
-import { describeGaps, isInconclusive } from '../../lab/campaign/inconclusive.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 
 /**
@@ -103,12 +103,10 @@ export function formatCampaignMarkdown(
   reports: readonly (ReportedFinding | null)[],
 ): string {
   const findings = pairFindingsWithReports(campaign, reports);
-  const { evidence, verdicts, others = [] } = campaign;
-  const corpusFailures = failedCorpusResults(campaign);
-  const corpusUnknowns = unknownCorpusResults(campaign);
-  const hasPassed =
-    findings.length + verdicts.unknown + corpusUnknowns.length === 0 && !isInconclusive(campaign);
-  const sign = findings.length + corpusFailures.length > 0 ? '✗' : hasPassed ? '✓' : '?';
+  const { evidence, others = [] } = campaign;
+  const corpusFailures = corpusResultsWith('violation', campaign);
+  const corpusUnknowns = corpusResultsWith('unknown', campaign);
+  const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[campaignVerdict(campaign)];
   const lines = [
     `## ${sign} ${escapeMarkdown(formatCampaignHeadline(campaign))}`,
     '',

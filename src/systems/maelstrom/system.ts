@@ -127,6 +127,7 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     description: 'nodes that implement the Maelstrom protocol',
     expected: 'linearizable',
     hosts: ['sim'],
+    capabilities: { sim: { isExpensive: true, allowsWorkers: true } },
     model,
     ...propertyOf(workload),
     operations,

@@ -39,6 +39,7 @@ export function createObjectSystem(
   return {
     ...definition,
     hosts: ['sim'],
+    capabilities: { sim: { allowsWorkers: true } },
     faults: object.faults,
     // Drops and duplicates affect only dependencies that are wrapped with the `fails` option of
     // `slow()`.

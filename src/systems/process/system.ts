@@ -223,6 +223,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     operations,
     model,
     hosts: ['live'],
+    capabilities: { live: { runsServers: true, followsOrder: true, allowsWorkers: true } },
     ...declareChecks(definition, operations, true),
     nodes: roles.length,
     roleNodes: Object.keys(definition.roles ?? {}).map((name) =>

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { STALLS_MAX } from '../../../src/cli/queue/batch-job.ts';
+import { STALLS_MAX } from '../../../src/runner/queue/batch-job.ts';
 import { parseCampaign } from '../../../src/schemas/output.ts';
 import type { CliHarness } from '../cli-harness.ts';
 import { createCliHarness } from '../cli-harness.ts';

@@ -3,9 +3,9 @@
 
 import { Redis } from 'ioredis';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseRedisAddress } from '../../../src/cli/queue/address.ts';
-import { runQueueWorker } from '../../../src/cli/queue/queue-worker.ts';
-import { redisBackend } from '../../../src/cli/queue/redis-backend.ts';
+import { parseRedisAddress } from '../../../src/runner/queue/address.ts';
+import { runQueueWorker } from '../../../src/runner/queue/queue-worker.ts';
+import { redisBackend } from '../../../src/runner/queue/redis-backend.ts';
 import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { LINEARIZABLE } from '../../../src/lab/scenario/guarantee.ts';
 import { createCliHarness } from '../cli-harness.ts';

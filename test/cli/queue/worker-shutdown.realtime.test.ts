@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { parseRedisAddress } from '../../../src/cli/queue/address.ts';
-import { runQueueWorker } from '../../../src/cli/queue/queue-worker.ts';
+import { parseRedisAddress } from '../../../src/runner/queue/address.ts';
+import { runQueueWorker } from '../../../src/runner/queue/queue-worker.ts';
 import type { CliHarness } from '../cli-harness.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import type { ProcessHandle } from '../child-processes.ts';

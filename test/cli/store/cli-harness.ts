@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import type { Io } from '../../../src/cli/io/io.ts';
-import { ownProgram } from '../../../src/cli/workers/own-program.ts';
+import { ownProgram } from '../../../src/runner/workers/own-program.ts';
 import { runStoreProgram } from '../../../src/cli/store/program.ts';
 import type { CliResult } from '../cli-harness.ts';
 

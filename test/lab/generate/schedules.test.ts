@@ -1,9 +1,9 @@
 // Tests the fault schedules that campaigns generate for a cluster of real servers.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
+import { resolveOptions } from '../../../src/lab/campaign/options.ts';
 import { targetOf } from '../../../src/lab/faults/fault.ts';
-import { ignoredOptions } from '../../../src/lab/campaign/ignored-options.ts';
 import {
   DEFAULT_LIMITS,
   generateScenario,
@@ -100,7 +100,13 @@ it('the triggers strategy uses responses, leader changes and log lines', async (
 });
 
 it('a strategy that reorders messages is reported as unsupported', async () => {
-  expect(await ignoredOptions(system, undefined, ['scenes', 'pct'])).toEqual([
-    ['strategy', 'store supports only random-walk, triggers, scenes and everything (received pct)'],
-  ]);
+  const warn = vi.fn();
+  await resolveOptions(
+    { system, limits: { strategies: ['scenes', 'pct'] } },
+    { lenient: [], knownFaults: [], reject: () => new Error(), warn },
+  );
+  expect(warn).toHaveBeenCalledWith(
+    'strategies',
+    'store supports only random-walk, triggers, scenes and everything (received pct)',
+  );
 });

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nearbyOutput } from '../../../src/cli/output/nearby.ts';
 import type { RunningSystem, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import {
   formatScenario,
@@ -113,7 +112,7 @@ describe('searchVariations', () => {
   it('is inconclusive when the host fails in every run', async () => {
     const system = systemWith(() => Promise.reject(new HostError('port', 'the port is taken')));
     const result = await searchVariations({ system, scenario, runsMax: 3 });
-    expect(nearbyOutput(result)).toMatchObject({ verdict: 'unknown', variations: 3, passed: 0 });
+    expect(result).toEqual({ failure: null, variations: 3, passed: 0 });
   });
 
   it('does not count a run in which no call completed as a pass', async () => {

@@ -7,7 +7,7 @@ import { kvModel } from 'linlab/porcupine';
 import { describe, expect, it } from 'vitest';
 import { system as cache } from '../../../examples/cache.ts';
 import { system as fixedCache } from '../../../examples/mended-cache.ts';
-import { importModule } from '../../../src/cli/load/import-module.ts';
+import { importModule } from '../../../src/runner/load/import-module.ts';
 import { scenarioOf, formatHistory } from './scenarios.ts';
 
 const get = { kind: 'get', key: 'x' };

@@ -2,6 +2,7 @@
 // files.
 
 import { basename } from 'node:path';
+import { pluralize, formatDecimal } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { explainAnomaly } from '../../../report/verdict.ts';
@@ -21,7 +22,6 @@ import type {
   FindingOutput,
   UndecidedCaseOutput,
 } from '../../../schemas/output.ts';
-import { pluralize, formatDecimal } from '../../output/format.ts';
 import type { Campaign, CampaignFile } from '../campaigns.ts';
 import { runFileOf } from '../campaigns.ts';
 import type { Page } from './layout.ts';

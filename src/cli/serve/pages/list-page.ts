@@ -1,9 +1,9 @@
 // Renders the campaign list and its filter form.
 
+import { pluralize } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
-import { pluralize } from '../../output/format.ts';
 import type { Campaign } from '../campaigns.ts';
 import type { Page } from './layout.ts';
 import { badge, campaignUrl, formatTimeLeft, progressBar, renderTime } from './components.ts';

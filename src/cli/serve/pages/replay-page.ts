@@ -1,13 +1,13 @@
 // Renders a replay's status and report, as well as simple error pages.
 
+import { formatDecimal } from '../../../base/numbers.ts';
+import { overallResult } from '../../../lab/campaign/verdict.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { VERDICT_SYMBOLS } from '../../../report/verdict.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
-import { overallResult } from '../../../report/report.ts';
 import type { ReplayOutput } from '../../../schemas/output.ts';
 import { describeNearby } from '../../output/nearby.ts';
-import { formatDecimal } from '../../output/format.ts';
 import type { Replay } from '../replays.ts';
 import { replayForm } from './campaign-page.ts';
 import type { Page } from './layout.ts';

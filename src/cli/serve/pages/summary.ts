@@ -1,11 +1,10 @@
 // Summarizes a campaign in any state for use in lists, filters and headlines.
 
+import { pluralize, formatDecimal } from '../../../base/numbers.ts';
+import { corpusResultsWith, campaignVerdict } from '../../../lab/campaign/verdict.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
-import { failingCorpusResults, undecidedCorpusResults } from '../../campaign/status.ts';
-import { pluralize, formatDecimal } from '../../output/format.ts';
 import type { Campaign } from '../campaigns.ts';
-import { isInconclusive } from '../../../lab/campaign/inconclusive.ts';
 
 /** The status categories that determine a campaign's color and which filters it matches. */
 export const KINDS = [
@@ -109,20 +108,18 @@ function failureLabel(findings: number, corpusFailures: number, violations: numb
 
 function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' }>): BaseSummary {
   const { system, host, seed, cases, casesPerSecond, verdicts, findings, ended } = campaign;
-  const { violation, unknown } = verdicts;
-  const corpusFailures = failingCorpusResults(campaign).length;
+  const { violation } = verdicts;
+  const corpusFailures = corpusResultsWith('violation', campaign).length;
   const name = escapeInvisible(system);
-  const undecided =
-    unknown + undecidedCorpusResults(campaign).length + Number(isInconclusive(campaign));
-  const hasFailed = findings.length + corpusFailures + violation > 0;
-  const kind = hasFailed ? 'violation' : undecided > 0 ? 'unknown' : 'linearizable';
+  const kind = campaignVerdict(campaign);
   const passed = verdicts.linearizable + (verdicts.holds ?? 0);
   const interrupted = ended?.kind === 'interrupt' ? ', interrupted' : '';
-  const label = hasFailed
-    ? failureLabel(findings.length, corpusFailures, violation)
-    : kind === 'unknown'
-      ? 'inconclusive'
-      : 'no findings';
+  const label =
+    kind === 'violation'
+      ? failureLabel(findings.length, corpusFailures, violation)
+      : kind === 'unknown'
+        ? 'inconclusive'
+        : 'no findings';
   const caseCount = `${cases.toLocaleString('en')} ${cases === 1 ? 'case' : 'cases'}`;
   const sentence =
     violation > 0

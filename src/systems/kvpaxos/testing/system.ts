@@ -146,6 +146,11 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     description: variant.description,
     expected: variant.expected,
     hosts: ['sim', 'zeromq', 'live'],
+    capabilities: {
+      sim: { allowsWorkers: true, allowsAnyDelay: true, confirmsOn: 'zeromq' },
+      zeromq: {},
+      live: {},
+    },
     version: PROTOCOL_VERSION,
     faults: FAULT_KINDS,
     marks: COVERAGE_POINTS,

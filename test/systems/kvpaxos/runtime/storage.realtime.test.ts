@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ownProgram } from '../../../../src/cli/workers/own-program.ts';
+import { ownProgram } from '../../../../src/runner/workers/own-program.ts';
 import type { KvClient } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { connect } from '../../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import { spawnProgram } from '../../../cli/child-processes.ts';

@@ -1,0 +1,20 @@
+// Reports problems with the options of a campaign in terms of flags.
+
+import { KNOWN_FAULTS } from '../../builtin/systems.ts';
+import type { OptionName, FrontEnd } from '../../lab/campaign/options.ts';
+import { CliError } from '../../runner/errors.ts';
+import type { Io } from '../io/io.ts';
+import { printStderr, warnNoEffect } from '../io/io.ts';
+
+const flagOf = (option: OptionName): string =>
+  option === 'strategies' ? '--strategy' : `--${option}`;
+
+export const commandLine = (io: Io): FrontEnd => ({
+  lenient: [],
+  knownFaults: KNOWN_FAULTS,
+  reject: (option, why) => new CliError('arguments', `${flagOf(option)}: ${why}`, flagOf(option)),
+  warn: (option, why) =>
+    option === 'faults'
+      ? printStderr(io, `skipped fault: ${why}`)
+      : warnNoEffect(io, flagOf(option), why),
+});

@@ -1,0 +1,188 @@
+// Resolves the options of a campaign for every front end: fills in the defaults, rejects what the
+// system cannot do, and names the options that have no effect.
+
+import { randomInt } from 'node:crypto';
+import { findClosestName } from '../../base/nearest.ts';
+import { joinWithAnd } from '../faults/describe.ts';
+import type { FaultKind } from '../faults/fault.ts';
+import type { SearchLimits } from '../generate/generate.ts';
+import { DEFAULT_LIMITS, supportedStrategies } from '../generate/generate.ts';
+import type { CampaignStrategy } from '../generate/strategies.ts';
+import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
+import { defaultHost, faultsOn, generatorSettingsFor } from '../run/system.ts';
+import type { UnavailableFault } from '../run/system.ts';
+import { warnUnknownOptions } from '../run/warnings.ts';
+import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import type { CampaignRequest } from './campaign.ts';
+
+/**
+ * The options of `runCampaign`. Only `system` is required. By default, a campaign has a random seed,
+ * runs 200 cases in the simulator or 20 on real processes, and checks linearizability.
+ */
+export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
+  readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits'>]?:
+    | CampaignRequest[Name]
+    | undefined;
+} & { readonly limits?: Partial<SearchLimits> };
+
+const DEFAULT_CASES = { sim: 200, zeromq: 20, live: 20 } as const;
+
+const ignore = (): void => undefined;
+
+/** Fills in the defaults, and warns about unknown options. */
+function withDefaults(options: CampaignOptions): CampaignRequest {
+  const { system, host = defaultHost(system), secondsMax, plateauCases, plateauChance } = options;
+  const hasLimit = [secondsMax, plateauCases, plateauChance].some(
+    (limit) => typeof limit === 'number',
+  );
+  const defaults: Required<CampaignRequest> = {
+    system,
+    host,
+    seed: randomInt(2 ** 32),
+    casesMax: hasLimit ? null : DEFAULT_CASES[host],
+    secondsMax: null,
+    plateauCases: null,
+    plateauChance: null,
+    findingsMax: null,
+    replicas: system.nodes ?? 3,
+    limits: DEFAULT_LIMITS,
+    shard: { index: 1, of: 1 },
+    guarantees: LINEARIZABLE,
+    statesMax: null,
+    allowInconclusive: false,
+    shrink: true,
+    backend: null,
+    before: null,
+    signal: new AbortController().signal,
+    onProgress: ignore,
+    onFailure: ignore,
+    onArtifacts: ignore,
+    onFinding: ignore,
+    onUnknown: ignore,
+    onState: ignore,
+  };
+  warnUnknownOptions('runCampaign', options, Object.keys(defaults));
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  return {
+    ...defaults,
+    ...Object.fromEntries(given),
+    limits: { ...DEFAULT_LIMITS, ...options.limits },
+  };
+}
+
+export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies';
+
+/** How a front end reports problems with options. */
+export interface FrontEnd {
+  /** The options whose unsupported values only cause a warning, as they did in released versions. */
+  readonly lenient: readonly OptionName[];
+  /** The fault kinds of all hosts, for spelling suggestions. */
+  readonly knownFaults: readonly string[];
+  readonly reject: (option: OptionName, why: string) => Error;
+  /** `value` is set if only that value of the option has no effect. */
+  readonly warn: (option: OptionName, why: string, value?: string) => void;
+}
+
+export interface ChosenFaults {
+  /** The faults to inject. If absent, the campaign uses all of the system's default faults. */
+  readonly faults?: readonly FaultKind[];
+  /** Faults that the system declares but that cannot be injected on this machine. */
+  readonly leftOut?: readonly UnavailableFault[];
+}
+
+function refuse(
+  { lenient, reject, warn }: FrontEnd,
+  option: OptionName,
+  why: string,
+  value?: string,
+): void {
+  if (!lenient.includes(option)) throw reject(option, why);
+  warn(option, why, value);
+}
+
+function describeUnsupportedFault(
+  system: string,
+  name: string,
+  supported: readonly string[],
+  known: readonly string[],
+): string {
+  const choices =
+    supported.length === 0
+      ? `${system} declares no faults, so set \`faults\` in its definition or omit the option`
+      : `supported faults: ${supported.join(', ')}`;
+  if (known.includes(name)) return `${system} does not support the fault ${name}; ${choices}`;
+  const suggestion = findClosestName(name, [...supported, ...known]);
+  return `unknown fault '${name}'${suggestion === null ? '' : ` (did you mean ${suggestion}?)`}; ${choices}`;
+}
+
+/** Selects the named faults, or else all that the system declares and this machine can inject. */
+async function chooseFaults(
+  { system, host, limits }: CampaignRequest,
+  frontEnd: FrontEnd,
+): Promise<ChosenFaults> {
+  // The scripted first cases of a server inject faults regardless of `faultsMax`.
+  const named = limits.faultsMax === 0 && system.operations !== undefined ? [] : limits.faults;
+  if (named === undefined && system.impossible === undefined) return {};
+  const supported = [...new Set([...faultsOn(system, host), ...(system.otherFaults ?? [])])];
+  for (const name of named?.filter((kind) => !supported.includes(kind)) ?? [])
+    refuse(
+      frontEnd,
+      'faults',
+      describeUnsupportedFault(system.name, name, supported, frontEnd.knownFaults),
+      name,
+    );
+  const requested =
+    named === undefined ? faultsOn(system, host) : supported.filter((kind) => named.includes(kind));
+  const leftOut = (await system.impossible?.(requested, host)) ?? [];
+  for (const { fault, why } of leftOut) {
+    if (named === undefined) frontEnd.warn('faults', why, fault);
+    else refuse(frontEnd, 'faults', why, fault);
+  }
+  const faults = requested.filter((kind) => !leftOut.some(({ fault }) => fault === kind));
+  return { faults, ...(leftOut.length === 0 ? {} : { leftOut }) };
+}
+
+/** The `live` host cannot reorder messages, and observes events only if the system declares them. */
+async function chooseStrategies(
+  { system, host, limits }: CampaignRequest,
+  frontEnd: FrontEnd,
+): Promise<readonly CampaignStrategy[]> {
+  const { strategies = PORTFOLIO } = limits;
+  const supported: CampaignStrategy[] = [
+    ...supportedStrategies(await generatorSettingsFor(system, host, 1)),
+  ];
+  if (host !== 'live') supported.push(NOVELTY);
+  const usable = strategies.filter((name) => supported.includes(name));
+  const unusable = strategies.filter((name) => !supported.includes(name));
+  if (host === 'live' && (usable.length === 0 || unusable.includes(NOVELTY))) {
+    const why = unusable.includes(NOVELTY)
+      ? 'novelty needs internal states, which the live host cannot observe'
+      : `${unusable.join(',')} needs a host that controls the schedule, but the host is live`;
+    refuse(frontEnd, 'strategies', `${why}. Choose another strategy or host`);
+  } else if (unusable.length > 0 && strategies.join() !== PORTFOLIO.join())
+    frontEnd.warn(
+      'strategies',
+      `${system.name} supports only ${joinWithAnd(supported)} (received ${unusable.join(', ')})`,
+    );
+  return host === 'live' && usable.length > 0 ? usable : strategies;
+}
+
+export async function resolveOptions(
+  options: CampaignOptions,
+  frontEnd: FrontEnd,
+): Promise<CampaignRequest & Pick<ChosenFaults, 'leftOut'>> {
+  const request = withDefaults(options);
+  const { name, hosts, nodes: replicas = request.replicas } = request.system;
+  if (!hosts.includes(request.host))
+    refuse(frontEnd, 'host', `${name} runs only on ${hosts.join(', ')}`, request.host);
+  if (request.replicas !== replicas)
+    frontEnd.warn('replicas', `${name} sets its own number of nodes (${String(replicas)})`);
+  const { faults, ...leftOut } = await chooseFaults(request, frontEnd);
+  const strategies = await chooseStrategies(request, frontEnd);
+  return {
+    ...request,
+    ...leftOut,
+    replicas,
+    limits: { ...request.limits, strategies, ...(faults && { faults }) },
+  };
+}

@@ -1,0 +1,69 @@
+// Decides whether a campaign passed. Exit codes, errors and reports only display this decision.
+
+import type { Verdict } from '../run/check-run.ts';
+import type { Assessment } from './inconclusive.ts';
+
+interface ScenarioVerdict {
+  readonly verdict: Verdict;
+  readonly signature: string | null;
+}
+
+interface CorpusVerdict extends ScenarioVerdict {
+  readonly nearby?: ScenarioVerdict | undefined;
+}
+
+/** The fields of a result, or of a `campaign.json`, that its verdict depends on. */
+interface CampaignFacts extends Assessment {
+  readonly verdicts: { readonly violation: number; readonly unknown: number };
+  readonly findings: readonly unknown[];
+  readonly corpus?: readonly CorpusVerdict[] | undefined;
+  readonly allowInconclusive?: boolean | undefined;
+}
+
+/**
+ * Returns a saved scenario's overall result. A scenario that passes may also be retried with
+ * slightly different timings. If those retries did not pass, their verdict and signature are
+ * returned instead.
+ */
+export function overallResult<T extends CorpusVerdict>(result: T): T {
+  const { nearby } = result;
+  if (nearby === undefined || nearby.verdict === 'holds') return result;
+  return { ...result, verdict: nearby.verdict, signature: nearby.signature };
+}
+
+export function corpusResultsWith<T extends CorpusVerdict>(
+  verdict: Verdict,
+  { corpus = [] }: { readonly corpus?: readonly T[] | undefined },
+): T[] {
+  return corpus.map(overallResult).filter((result) => result.verdict === verdict);
+}
+
+/**
+ * Returns `linearizable` for a pass, whichever guarantees were checked. A violation counts even if it
+ * did not become a finding.
+ *
+ * With `isLenient`, only evidence that is certainly missing prevents a pass. An unlucky seed must not
+ * make `runCampaign` throw, and its caller can count the cases without a verdict.
+ */
+export function campaignVerdict(
+  campaign: CampaignFacts,
+  { isLenient = false }: { readonly isLenient?: boolean } = {},
+): Exclude<Verdict, 'holds'> {
+  const {
+    verdicts,
+    findings,
+    evidence,
+    inconclusive = [],
+    vacuous = [],
+    missingShards = [],
+  } = campaign;
+  const count = (verdict: 'violation' | 'unknown'): number =>
+    verdicts[verdict] + corpusResultsWith(verdict, campaign).length;
+  if (count('violation') + findings.length > 0) return 'violation';
+  if (!isLenient && count('unknown') + missingShards.length > 0) return 'unknown';
+  // A backend or checkpoint of an earlier version has no `evidence`.
+  const hasGap = isLenient
+    ? evidence !== undefined && inconclusive.some(({ mayBeChance }) => !mayBeChance)
+    : vacuous.length > 0;
+  return hasGap && campaign.allowInconclusive !== true ? 'unknown' : 'linearizable';
+}

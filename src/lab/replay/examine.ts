@@ -1,0 +1,78 @@
+// Examines the failure of a saved scenario in the same way as a campaign examines a new one.
+
+import type { CheckedRun } from '../campaign/batch.ts';
+import type { OtherFailure } from '../campaign/finding-types.ts';
+import type { Examination, ExaminationResult } from '../campaign/finding.ts';
+import { examineFailure } from '../campaign/finding.ts';
+import { startHosts } from '../campaign/hosts.ts';
+import { checkRun } from '../run/check-run.ts';
+import { sessionMapping } from '../run/guarantees.ts';
+import { withExpectation } from '../run/record.ts';
+import type { RunningSystem } from '../run/system.ts';
+import { buildCheckedRecord } from './execute.ts';
+
+interface SavedFailure extends Pick<
+  Examination,
+  'system' | 'host' | 'scenario' | 'guarantees' | 'signal'
+> {
+  readonly repeats: NonNullable<Examination['repeats']>;
+}
+
+/** Returns the first failing run and the number of runs so far, or null if the budget runs out. */
+async function findFailingRun(
+  running: RunningSystem,
+  { scenario, guarantees, signal, repeats }: SavedFailure,
+): Promise<[run: CheckedRun, signature: string, runs: number] | null> {
+  const deadlineMs = performance.now() + repeats.msMax;
+  for (let runs = 1; runs <= Math.min(repeats.times, repeats.runsMax); runs++) {
+    if (signal.aborted || performance.now() > deadlineMs) break;
+    const outcome = await running.execute(scenario);
+    const judgement = checkRun(outcome, guarantees, sessionMapping(scenario));
+    if (judgement.signature !== null) return [{ outcome, judgement }, judgement.signature, runs];
+  }
+  return null;
+}
+
+/** Returns at most one finding, and none if the scenario does not fail. */
+export async function examineSavedFailure(saved: SavedFailure): Promise<ExaminationResult> {
+  const { system, host, guarantees, repeats } = saved;
+  const { expected: _, ...scenario } = saved.scenario;
+  const hosts = await startHosts(system, host);
+  try {
+    const failed = await findFailingRun(hosts.running, saved);
+    if (failed === null) return { findings: [], others: [] };
+    const [judged, signature, runs] = failed;
+    const result = await examineFailure({
+      ...saved,
+      ...hosts,
+      scenario,
+      signature,
+      judged,
+      repeats: { ...repeats, runsMax: repeats.runsMax - runs },
+      firstCase: scenario.provenance?.case ?? 0,
+      drawn: null,
+      statesMax: null,
+      secondsMax: Infinity,
+      findingsMax: 1,
+      known: new Map(),
+      shrink: true,
+      isInterruptible: true,
+      onPhase: () => undefined,
+    });
+    const others: OtherFailure[] = [];
+    for (const other of result.others) {
+      const record = buildCheckedRecord(
+        system,
+        host,
+        other.scenario,
+        await hosts.sim.execute(other.scenario),
+        guarantees,
+      );
+      const hasRecurred = record.judgement.signature === other.signature;
+      others.push(hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other);
+    }
+    return { ...result, others };
+  } finally {
+    await hosts.stop();
+  }
+}

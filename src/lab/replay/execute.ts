@@ -1,0 +1,92 @@
+// Runs one scenario on one host, checks the outcome, and compares it with the scenario's expected
+// result.
+
+import type { RunOptions, RunOutcome } from '../run/outcome.ts';
+import { sessionMapping } from '../run/guarantees.ts';
+import { checkRun } from '../run/check-run.ts';
+import type { RunRecord } from '../run/record.ts';
+import { recordOf } from '../run/record.ts';
+import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
+import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import type { Expectation, Scenario } from '../scenario/scenario.ts';
+
+/** Starts the system, calls `work`, and stops the system even if `work` throws. */
+export async function withSystem<T>(
+  system: SystemUnderTest,
+  host: HostName,
+  work: (running: RunningSystem) => Promise<T>,
+): Promise<T> {
+  const running = await system.start(host);
+  try {
+    return await work(running);
+  } finally {
+    await running.stop();
+  }
+}
+
+/**
+ * Returns the guarantees to check by default: those in the scenario's `expected` block, or else
+ * linearizability.
+ */
+export function guaranteesFor({ expected }: Scenario): readonly Guarantee[] {
+  return expected?.guarantees ?? LINEARIZABLE;
+}
+
+export function buildCheckedRecord(
+  system: SystemUnderTest,
+  host: HostName,
+  scenario: Scenario,
+  outcome: RunOutcome,
+  guarantees: readonly Guarantee[] = guaranteesFor(scenario),
+  statesMax: number | null = null,
+): RunRecord {
+  const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+  return recordOf(system, host, scenario, { outcome, judgement });
+}
+
+/** Runs a scenario once and returns the run record, including the trace. */
+export async function executeOnce(
+  system: SystemUnderTest,
+  host: HostName,
+  scenario: Scenario,
+  guarantees?: readonly Guarantee[],
+  statesMax: number | null = null,
+  options: RunOptions = {},
+): Promise<RunRecord> {
+  const outcome = await withSystem(system, host, (running) =>
+    running.execute(scenario, { trace: true, ...options }),
+  );
+  return buildCheckedRecord(system, host, scenario, outcome, guarantees, statesMax);
+}
+
+/**
+ * Explains why the run's trace hash cannot be compared with the expected hash. Returns null if the
+ * hashes are comparable.
+ */
+export function whyHashNotCompared(
+  { protocolVersion }: Expectation,
+  { traceHash, host, protocolVersion: currentVersion }: RunRecord,
+): string | null {
+  if (traceHash === null) {
+    return `trace hash not compared: runs on host ${host} are not deterministic`;
+  }
+  if (protocolVersion === currentVersion) return null;
+  const versions = `the file was recorded with protocol version ${String(protocolVersion)}, but the current version is ${String(currentVersion)}`;
+  return `trace hash not compared: ${versions}`;
+}
+
+/** Returns one line for each difference between a run and its expected result. */
+export function describeMismatches(expected: Expectation, record: RunRecord): string[] {
+  const { verdict, signature } = record.judgement;
+  const pairs = [
+    ['verdict', expected.verdict, verdict],
+    ['signature', expected.signature ?? 'none', signature ?? 'none'],
+    ...(whyHashNotCompared(expected, record) === null
+      ? [['trace hash', expected.traceHash, record.traceHash] as const]
+      : []),
+  ] as const;
+  return pairs
+    .filter(([, want, got]) => want !== got)
+    .map(([field, want, got]) => `recorded ${field}: ${want}; this run: ${String(got)}`);
+}

@@ -1,0 +1,354 @@
+// Runs a campaign with an output directory, checkpoints, a corpus and workers.
+
+import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import type { Backend } from '../../lab/campaign/backend.ts';
+import type { CampaignRequest, CampaignResult } from '../../lab/campaign/campaign.ts';
+import { runCampaign } from '../../lab/campaign/campaign.ts';
+import type { Finding } from '../../lab/campaign/finding.ts';
+import type { ChosenFaults } from '../../lab/campaign/options.ts';
+import type { Progress } from '../../lab/campaign/progress.ts';
+import type { UnknownCase } from '../../lab/campaign/unknown.ts';
+import type { SearchLimits } from '../../lab/generate/generate.ts';
+import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
+import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { CliError } from '../errors.ts';
+import { makeInterruptible } from '../event-loop-yield.ts';
+import { quoteArgument } from '../replay-command.ts';
+import type { Workspace } from '../workspace.ts';
+import type { HostErrorGroup } from './host-errors.ts';
+import { saveArtifacts } from './artifacts.ts';
+import { groupHostErrors } from './host-errors.ts';
+import { appendCurrentCommit } from '../commit.ts';
+import type { CampaignFolder, CloseFolderResult } from './folder.ts';
+import {
+  addFinding,
+  addUnknown,
+  campaignOutput,
+  closeFolder,
+  openFolder,
+  reopenFolder,
+} from './folder.ts';
+import type { Checkpointer, ResumableCampaign } from './state.ts';
+import { newCheckpointer } from './state.ts';
+import type { Corpus, CorpusRun } from './corpus.ts';
+import { isSearchPending, mergeCorpusResults, runCorpus } from './corpus.ts';
+import type { LiveFile } from './live-file.ts';
+import { newLiveFile } from './live-file.ts';
+import type { RedisAddress } from '../queue/address.ts';
+import { fingerprintOf } from '../queue/fingerprint.ts';
+import { redisBackend } from '../queue/redis-backend.ts';
+import { VERSION } from '../version.ts';
+import { workerPool } from '../workers/worker-pool.ts';
+import { campaignStatus } from './status.ts';
+
+export interface CampaignConfig
+  extends
+    ChosenFaults,
+    Pick<
+      CampaignRequest,
+      | 'system'
+      | 'host'
+      | 'seed'
+      | 'casesMax'
+      | 'secondsMax'
+      | 'plateauCases'
+      | 'plateauChance'
+      | 'findingsMax'
+      | 'replicas'
+      | 'shard'
+      | 'guarantees'
+      | 'statesMax'
+      | 'allowInconclusive'
+      | 'shrink'
+      | 'signal'
+    > {
+  /** Identifies the campaign uniquely across machines. A resumed campaign keeps its ID. */
+  readonly id: string;
+  /** The strategies that generate cases. */
+  readonly strategies: readonly CampaignStrategy[];
+  /** The fault names passed to `--faults`. */
+  readonly faultsNamed?: readonly string[];
+  /** The `--system` argument as the user typed it. */
+  readonly systemGiven: string;
+  readonly out: string;
+  /** Number of worker processes. With 1, cases run in the current process. */
+  readonly workers: number;
+  /** The Redis server that distributes cases to remote workers, or null to run cases locally. */
+  readonly redis: RedisAddress | null;
+  /** The saved state to resume from, or null for a new campaign. */
+  readonly resumed: ResumableCampaign | null;
+  /** Whether to print the node logs that the campaign saves. Default: `false`. */
+  readonly printsLogs?: boolean;
+  /** Saved scenarios to run before generating cases, or null for none. */
+  readonly corpus: Corpus | null;
+  /** Returns the command that reruns the campaign, given the final number of cases. */
+  readonly rerunCommand: (cases: number) => string;
+}
+
+export interface ProgressView {
+  update(progress: Progress): void;
+  /** Prints a permanent line that progress updates do not overwrite. */
+  log(text: string): void;
+  /** Clears the progress line. Call this after the last update. */
+  end(): void;
+}
+
+export function newCampaignId(): string {
+  return randomBytes(8).toString('hex');
+}
+
+export interface FinishedCampaign {
+  /** All coverage points that the system declares. */
+  readonly marks: readonly string[];
+  readonly result: CampaignResult;
+  readonly output: CampaignOutput;
+  readonly folder: CampaignFolder;
+  readonly broken: readonly HostErrorGroup[];
+  readonly closeResult: CloseFolderResult;
+}
+
+/**
+ * Saves a finding and returns a message for the user. A write error goes into the message and does
+ * not stop the campaign.
+ */
+function saveFinding(io: Workspace, folder: CampaignFolder, finding: Finding): string {
+  const summary = `found ${finding.anomaly} in case ${finding.firstCase.toLocaleString('en')}`;
+  try {
+    return `${summary}: ${addFinding(io, folder, finding)}`;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return `${summary}; ${error.message}; will retry when the campaign ends`;
+  }
+}
+
+/**
+ * Saves a case that the checker could not decide. Returns a message for the user, which includes
+ * any write error.
+ */
+function saveUnknownCase(io: Workspace, folder: CampaignFolder, unknown: UnknownCase): string {
+  const summary = `unknown verdict in case ${unknown.case.toLocaleString('en')}`;
+  try {
+    return `${summary}: ${addUnknown(io, folder, unknown)}`;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return `${summary}; ${error.message}; will retry when the campaign ends`;
+  }
+}
+
+/** Returns the settings for generating the campaign's cases. */
+function limitsOf({ strategies, faults }: CampaignConfig): SearchLimits {
+  return { ...DEFAULT_LIMITS, strategies, ...(faults === undefined ? {} : { faults }) };
+}
+
+/**
+ * Creates the Redis backend or the local worker pool. Returns null if cases run in the current
+ * process. Throws CliError.
+ */
+async function createBackend(
+  io: Workspace,
+  config: CampaignConfig,
+  log: (text: string) => void,
+): Promise<Backend | null> {
+  const { id, system, redis, workers, systemGiven, seed, replicas, guarantees, statesMax } = config;
+  const limits = limitsOf(config);
+  const task = { system: systemGiven, seed, replicas, limits, guarantees, statesMax };
+  if (redis !== null) {
+    const fingerprint = await fingerprintOf(system, task);
+    return redisBackend(redis, { ...task, campaign: id, version: VERSION, fingerprint }, log);
+  }
+  if (workers === 1) return null;
+  return workerPool(
+    workers,
+    { ...task, host: config.host, cwd: io.cwd },
+    config.secondsMax !== null,
+  );
+}
+
+async function prepareFolder(io: Workspace, config: CampaignConfig): Promise<CampaignFolder> {
+  const { out: path, system, seed, systemGiven, resumed } = config;
+  const commits = appendCurrentCommit(io, resumed?.commits ?? []);
+  if (resumed !== null) {
+    const { findings, unknowns } = resumed.before;
+    return reopenFolder(io, { path, systemGiven, commits }, findings, unknowns);
+  }
+  if (campaignStatus(resolve(io.cwd, path)).kind === 'running') {
+    const text = `another campaign is still writing to ${path}. Wait for it, or choose another directory with --out.`;
+    throw new CliError('arguments', text, '--out');
+  }
+  return openFolder(io, { path, system: system.name, seed, systemGiven, commits });
+}
+
+/** Returns a hint with the command that resumes an interrupted campaign. */
+export function formatResumeHint(
+  io: Workspace,
+  { out, redis }: Pick<CampaignConfig, 'out' | 'redis'>,
+): string {
+  const backend = redis === null ? '' : ` --backend ${redis.redactedUrl}`;
+  return `resume with: ${io.command} run --resume ${quoteArgument(out)}${backend}`;
+}
+
+/**
+ * Runs the corpus of saved scenarios. A resumed campaign also keeps the corpus results from before
+ * it was interrupted. Returns null if the campaign has no corpus.
+ */
+async function runOrResumeCorpus(io: Workspace, config: CampaignConfig): Promise<CorpusRun | null> {
+  const before = config.resumed?.settings.corpus ?? null;
+  const earlier = before?.results ?? [];
+  const corpus = config.corpus ?? (earlier.some(isSearchPending) ? before : null);
+  if (corpus === null) return before;
+  const results = await runCorpus(io, corpus, config);
+  const finished = earlier.filter((result) => !isSearchPending(result));
+  return { ...corpus, results: mergeCorpusResults([...finished, ...results]) };
+}
+
+interface CampaignExecution {
+  readonly result: CampaignResult;
+  readonly folder: CampaignFolder;
+  readonly checkpointer: Checkpointer;
+  readonly live: LiveFile;
+}
+
+function openLiveFile(io: Workspace, folder: CampaignFolder, config: CampaignConfig): LiveFile {
+  const { id, system, host, seed, shard } = config;
+  const shardField = shard.of === 1 ? {} : { shard };
+  const marksMax = system.marks?.length ?? 0;
+  return newLiveFile(io, folder, { id, system: system.name, host, seed, marksMax, ...shardField });
+}
+
+/** Returns the callbacks that announce and save the results of single cases. */
+function runHandlers(
+  io: Workspace,
+  { printsLogs = false }: CampaignConfig,
+  folder: CampaignFolder,
+  view: ProgressView,
+  live: LiveFile,
+): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onFinding' | 'onUnknown'> {
+  return {
+    onFailure(index, explanation) {
+      const [summary = ''] = explanation.split('\n');
+      view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
+    },
+    onArtifacts(artifacts) {
+      folder.measurements = artifacts.measurements;
+      saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
+    },
+    onFinding(finding) {
+      view.log(saveFinding(io, folder, finding));
+      live.flush();
+    },
+    onUnknown(unknown) {
+      view.log(saveUnknownCase(io, folder, unknown));
+      live.flush();
+    },
+  };
+}
+
+/** Runs the campaign's cases. On an error, writes a checkpoint before rethrowing. */
+async function runCases(
+  io: Workspace,
+  config: CampaignConfig,
+  corpus: CorpusRun | null,
+  backend: Backend | null,
+  view: ProgressView,
+): Promise<CampaignExecution> {
+  const { id, system, systemGiven, host, seed, casesMax, secondsMax } = config;
+  const { plateauCases, plateauChance, findingsMax, replicas, shard, guarantees, statesMax } =
+    config;
+  const strategies = [...config.strategies];
+  const limits = { casesMax, secondsMax, plateauCases, plateauChance, findingsMax };
+  const { allowInconclusive, shrink } = config;
+  const settings = {
+    host,
+    seed,
+    ...limits,
+    replicas,
+    shard,
+    guarantees,
+    statesMax,
+    allowInconclusive,
+    shrink,
+  };
+  const spentMs = config.resumed?.spentMs ?? 0;
+  const folder = await prepareFolder(io, config);
+  const faultsField =
+    config.faultsNamed === undefined ? {} : { faultsNamed: [...config.faultsNamed] };
+  const savedSettings = {
+    ...settings,
+    ...faultsField,
+    id,
+    strategies,
+    system: system.name,
+    systemGiven,
+    corpus,
+  };
+  const checkpointer = newCheckpointer(io, folder, savedSettings, spentMs);
+  const live = openLiveFile(io, folder, config);
+  try {
+    const result = await runCampaign({
+      ...settings,
+      system: makeInterruptible(system),
+      secondsMax: secondsMax === null ? null : secondsMax - spentMs / 1000,
+      limits: limitsOf(config),
+      backend,
+      before: config.resumed?.before ?? null,
+      signal: config.signal,
+      onProgress: (progress) => {
+        view.update(progress);
+        live.update(progress);
+      },
+      onState: checkpointer.update,
+      ...runHandlers(io, config, folder, view, live),
+    });
+    return { result, folder, checkpointer, live };
+  } catch (error) {
+    live.close(error instanceof Error ? error.message : String(error));
+    if (checkpointer.close(true))
+      view.log(`the results so far are saved; ${formatResumeHint(io, config)}`);
+    throw error;
+  }
+}
+
+/** Runs a campaign and writes all results to its output directory. */
+export async function performCampaign(
+  io: Workspace,
+  config: CampaignConfig,
+  view: ProgressView,
+): Promise<FinishedCampaign> {
+  const { system } = config;
+  const startedAt = performance.now() - (config.resumed?.spentMs ?? 0);
+  const corpus = await runOrResumeCorpus(io, config);
+  const backend = await createBackend(io, config, view.log);
+  let execution: CampaignExecution;
+  try {
+    execution = await runCases(io, config, corpus, backend, view);
+  } finally {
+    await backend?.stop();
+    view.end();
+  }
+  const { result, folder, checkpointer, live } = execution;
+  const broken = groupHostErrors(result);
+  const marks = system.marks ?? [];
+  const summary = campaignOutput(io, folder, result, config.allowInconclusive);
+  const { faults, leftOut } = config;
+  const output = {
+    ...summary,
+    realSeconds: Math.round(performance.now() - startedAt) / 1000,
+    ...(faults === undefined ? {} : { faults: [...faults] }),
+    ...(leftOut === undefined ? {} : { leftOut: [...leftOut] }),
+    ...(corpus === null ? {} : { corpus: corpus.results }),
+  };
+  const { others, cases } = result;
+  const artifacts = {
+    campaign: output,
+    counts: result,
+    broken,
+    others,
+    rerunCommand: config.rerunCommand(cases),
+  };
+  const closeResult = await closeFolder(io, folder, artifacts);
+  checkpointer.close(result.interrupted);
+  live.close(closeResult.problem?.message ?? null);
+  return { marks, result, output, folder, broken, closeResult };
+}

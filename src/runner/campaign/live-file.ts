@@ -1,0 +1,156 @@
+// Maintains `live.json`, which publishes a campaign's progress and process identity for
+// `linlab serve` and `linlab watch`. The coordinating process writes the file about once per second
+// and deletes it after saving the final result.
+
+import { readFileSync, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Progress } from '../../lab/campaign/campaign.ts';
+import { secondsLeft } from '../../lab/campaign/progress.ts';
+import type { LiveOutput } from '../../schemas/live.ts';
+import { CliError } from '../errors.ts';
+import type { Workspace } from '../workspace.ts';
+import type { CampaignFolder } from './folder.ts';
+import { findingOutputs } from './folder.ts';
+import { writeText } from '../files.ts';
+import { unknownOutputs } from './unknown-cases.ts';
+
+export const LIVE_FILE = 'live.json';
+
+const WRITE_EVERY_MS = 1000;
+
+/**
+ * A campaign on another machine counts as dead after this long without an update, because its
+ * process cannot be inspected.
+ */
+const HEARTBEAT_TIMEOUT_MS = 60_000;
+
+/** The fields that stay constant for the whole campaign. */
+export type LiveMetadata = Pick<
+  LiveOutput,
+  'id' | 'system' | 'host' | 'seed' | 'marksMax' | 'shard'
+>;
+
+export interface LiveFile {
+  /** Records progress. Writes the file if the phase changed or the write interval has elapsed. */
+  readonly update: (progress: Progress) => void;
+  /** Writes the file immediately, to publish a new finding or undecided case. */
+  readonly flush: () => void;
+  /**
+   * Stops updating. Deletes the file if `errorMessage` is null, and otherwise records the error in
+   * the file.
+   */
+  readonly close: (errorMessage: string | null) => void;
+}
+
+/**
+ * Reads a process's state and start time from /proc. Returns null if the process has exited or
+ * /proc is unavailable.
+ */
+function processStat(pid: number): { readonly state: string; readonly since: number } | null {
+  try {
+    const text = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
+    // The command name in parentheses may contain any character, so parse from the last `)`. The
+    // state comes next, followed by numeric fields.
+    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+    return { state: fields[0] ?? '', since: Number(fields[19]) };
+  } catch {
+    return null;
+  }
+}
+
+function processExists(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    // EPERM means that the process exists but belongs to another user.
+    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+  }
+}
+
+/**
+ * Whether the campaign's coordinating process is still running. Comparing start times detects a
+ * reused PID.
+ */
+export function isAlive(live: LiveOutput, now: number): boolean {
+  const { pid, since, machine } = live.process;
+  if (machine !== hostname()) return now - Date.parse(live.updatedAt) < HEARTBEAT_TIMEOUT_MS;
+  if (!processExists(pid)) return false;
+  const stat = processStat(pid);
+  if (stat === null) return true;
+  return stat.state !== 'Z' && (since === null || stat.since === since);
+}
+
+const STARTING: Progress = {
+  phase: 'starting',
+  cases: 0,
+  casesMax: null,
+  seconds: 0,
+  secondsMax: null,
+  casesPerSecond: 0,
+  virtualSeconds: 0,
+  findings: 0,
+  marks: 0,
+  states: 0,
+  chanceOfNew: null,
+  strategies: {},
+  verdicts: { linearizable: 0, holds: 0, violation: 0, unknown: 0 },
+};
+
+/**
+ * Starts publishing a campaign's progress. Ignores write errors, so that a full disk does not stop
+ * the campaign.
+ */
+export function newLiveFile(
+  io: Workspace,
+  folder: CampaignFolder,
+  metadata: LiveMetadata,
+): LiveFile {
+  const path = join(folder.path, LIVE_FILE);
+  const startedAt = new Date().toISOString();
+  const since = processStat(process.pid)?.since ?? null;
+  const processInfo = { pid: process.pid, since, machine: hostname() };
+  let progress = STARTING;
+  let lastProgressAt = performance.now();
+  let writtenAt = -Infinity;
+  const write = (errorMessage: string | null): void => {
+    writtenAt = performance.now();
+    const seconds = progress.seconds + (writtenAt - lastProgressAt) / 1000;
+    const currentProgress = { ...progress, verdicts: { ...progress.verdicts }, seconds };
+    const live: LiveOutput = {
+      format: 'linlab/live@1',
+      ...metadata,
+      process: processInfo,
+      startedAt,
+      updatedAt: new Date().toISOString(),
+      progress: currentProgress,
+      secondsLeft: secondsLeft(currentProgress),
+      findings: findingOutputs(io, folder),
+      failed: errorMessage,
+      unknowns: unknownOutputs(io, folder.path, folder.unknowns),
+    };
+    try {
+      writeText(io, path, JSON.stringify(live));
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+    }
+  };
+  write(null);
+  // Write on a timer as a heartbeat, because no progress updates arrive during shrinking.
+  const timer = setInterval(() => write(null), WRITE_EVERY_MS).unref();
+  return {
+    update: (next) => {
+      const hasPhaseChanged = next.phase !== progress.phase;
+      progress = next;
+      lastProgressAt = performance.now();
+      if (hasPhaseChanged || lastProgressAt - writtenAt >= WRITE_EVERY_MS) write(null);
+    },
+    flush: () => write(null),
+    close: (errorMessage) => {
+      clearInterval(timer);
+      if (errorMessage === null) rmSync(resolve(io.cwd, path), { force: true });
+      else write(errorMessage);
+    },
+  };
+}

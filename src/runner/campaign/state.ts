@@ -1,0 +1,162 @@
+// Checkpoints a running campaign to `progress.json`, so that the campaign can resume after linlab
+// or the machine crashes. The file is deleted when the campaign completes.
+
+import { rmSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
+import type { Finding } from '../../lab/campaign/finding.ts';
+import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
+import type { FindingOutput } from '../../schemas/output.ts';
+import type { ProgressFile } from '../../schemas/progress.ts';
+import { CliError } from '../errors.ts';
+import type { Workspace } from '../workspace.ts';
+import type { CampaignFolder } from './folder.ts';
+import { findingOutputs, PROGRESS_FILE, runPathOf } from './folder.ts';
+import { readText, writeText } from '../files.ts';
+import { loadUnknownCase, unknownOutputs } from './unknown-cases.ts';
+
+/** Interval between checkpoints, which limits how much work a crash can lose. */
+const SAVE_EVERY_MS = 2000;
+
+/** The settings that stay constant for the whole campaign. */
+export type CampaignSettings = Pick<
+  ProgressFile,
+  | 'id'
+  | 'system'
+  | 'systemGiven'
+  | 'host'
+  | 'seed'
+  | 'replicas'
+  | 'strategies'
+  | 'faultsNamed'
+  | 'shard'
+  | 'casesMax'
+  | 'secondsMax'
+  | 'findingsMax'
+  | 'plateauCases'
+  | 'plateauChance'
+  | 'statesMax'
+  | 'allowInconclusive'
+  | 'shrink'
+  | 'corpus'
+> &
+  Pick<CampaignRequest, 'guarantees'>;
+
+export interface Checkpointer {
+  /**
+   * Records the state and writes a checkpoint if one is due. Ignores write errors, so that a full
+   * disk does not stop the campaign.
+   */
+  readonly update: (state: CampaignState) => void;
+  /**
+   * Writes a final checkpoint if the campaign was interrupted, and deletes the file otherwise.
+   * Returns whether the campaign can be resumed.
+   */
+  readonly close: (interrupted: boolean) => boolean;
+}
+
+/**
+ * Counts the cases that are saved in separate files: findings and cases with an unknown verdict.
+ */
+const countSavedCases = ({ findings, unknowns }: CampaignState): number =>
+  findings.length + unknowns.length;
+
+/**
+ * Creates a campaign's checkpointer. `earlierMs` is the time that the campaign ran before it was
+ * resumed.
+ */
+export function newCheckpointer(
+  io: Workspace,
+  folder: CampaignFolder,
+  settings: CampaignSettings,
+  earlierMs: number,
+): Checkpointer {
+  const path = join(folder.path, PROGRESS_FILE);
+  const startedAt = performance.now();
+  let savedAt = startedAt;
+  let last: CampaignState | null = null;
+  const save = (state: CampaignState): void => {
+    const spentMs = earlierMs + performance.now() - startedAt;
+    const { sum, runningMs, knowledge, others } = state;
+    const findings = findingOutputs(io, folder);
+    const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
+    const progress = { spentMs, runningMs, sum, knowledge, findings, others, unknowns };
+    const { commits } = folder;
+    const file = { format: 'linlab/progress@1', ...settings, commits, ...progress };
+    try {
+      writeText(io, path, JSON.stringify(file));
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+    }
+  };
+  return {
+    update: (state) => {
+      const hasNewResult = countSavedCases(state) !== (last === null ? 0 : countSavedCases(last));
+      last = state;
+      if (!hasNewResult && performance.now() - savedAt < SAVE_EVERY_MS) return;
+      savedAt = performance.now();
+      save(state);
+    },
+    close: (interrupted) => {
+      const finalState = interrupted ? last : null;
+      if (finalState !== null) save(finalState);
+      else rmSync(resolve(io.cwd, path), { force: true });
+      return finalState !== null;
+    },
+  };
+}
+
+/** Loads a finding from its scenario and run record files. Throws CliError or InputError. */
+export async function loadFinding(
+  io: Workspace,
+  folder: string,
+  output: FindingOutput,
+): Promise<Finding> {
+  const path = join(folder, 'findings', basename(output.scenario));
+  const scenario = parseScenario(await readText(io, path), path);
+  const runPath = runPathOf(folder, output.scenario);
+  const record = parseRun(await readText(io, runPath), runPath);
+  const { signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed } = output;
+  const { rate = null, parting = null } = output;
+  const details = { rate, parting, signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed };
+  const shrunkToTheEnd = output.shrunkToTheEnd ?? true;
+  return { ...details, original: scenario, scenario, shrunkToTheEnd, record };
+}
+
+/** The saved state of an interrupted campaign. */
+export interface ResumableCampaign {
+  readonly settings: CampaignSettings;
+  readonly spentMs: number;
+  /** The git commits at which the campaign's cases have run so far. */
+  readonly commits: readonly string[];
+  readonly before: CampaignState;
+}
+
+/** Loads the checkpoint and findings of an interrupted campaign. Throws CliError or InputError. */
+export async function loadResumable(io: Workspace, folder: string): Promise<ResumableCampaign> {
+  const path = join(folder, PROGRESS_FILE);
+  const text = await readText(io, path).catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    const hint =
+      '--resume needs an interrupted campaign, and completed campaigns have no checkpoint. Start a new campaign with linlab run.';
+    throw new CliError('file', `${error.message}; ${hint}`, '--resume');
+  });
+  const {
+    format: _,
+    commits,
+    spentMs,
+    runningMs,
+    sum,
+    knowledge,
+    findings: savedFindings,
+    others,
+    unknowns: savedUnknowns,
+    ...settings
+  } = parseProgress(text, path);
+  const findings = await Promise.all(savedFindings.map((entry) => loadFinding(io, folder, entry)));
+  const unknowns = await Promise.all(
+    savedUnknowns.map((entry) => loadUnknownCase(io, folder, entry)),
+  );
+  const before = { sum, runningMs, findings, others, unknowns, knowledge };
+  return { settings, spentMs, commits, before };
+}

@@ -1,0 +1,44 @@
+// Loads a finished campaign from its output directory as report data.
+
+import { join, resolve } from 'node:path';
+import type { CampaignSummary } from '../../report/report.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { parseCampaign } from '../../schemas/output.ts';
+import type { Workspace } from '../workspace.ts';
+import { readCampaignCounts } from './folder.ts';
+import { buildReportData } from './page.ts';
+import { readText, displayPath } from '../files.ts';
+import { MODULE_PLACEHOLDER } from '../report-parts.ts';
+
+/**
+ * Rewrites a campaign's scenario paths to point into `folder`, relative to the working directory.
+ * The campaign may have been moved since it ran.
+ */
+export function rebaseCampaignPaths(
+  io: Workspace,
+  folder: string,
+  campaign: CampaignOutput,
+): CampaignOutput {
+  const rebase = <T extends { readonly scenario: string }>(entry: T): T => {
+    const segments = entry.scenario.split('/').slice(-2);
+    return { ...entry, scenario: displayPath(io, resolve(io.cwd, folder, ...segments)) };
+  };
+  const { findings, others, broken, unknowns } = campaign;
+  return {
+    ...campaign,
+    findings: findings.map(rebase),
+    ...(others === undefined ? {} : { others: others.map(rebase) }),
+    ...(broken === undefined ? {} : { broken: broken.map(rebase) }),
+    ...(unknowns === undefined ? {} : { unknowns: unknowns.map(rebase) }),
+  };
+}
+
+/** Loads the summary of the campaign in `folder`. Throws CliError or InputError. */
+export async function loadCampaignSummary(io: Workspace, folder: string): Promise<CampaignSummary> {
+  const path = join(folder, 'campaign.json');
+  const campaign = rebaseCampaignPaths(io, folder, parseCampaign(await readText(io, path), path));
+  const counts = await readCampaignCounts(io, folder);
+  const { systemGiven = MODULE_PLACEHOLDER } = campaign;
+  const page = { campaign, counts, records: [], rerunCommand: '', systemGiven };
+  return buildReportData(io, page).campaign;
+}

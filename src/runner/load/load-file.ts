@@ -1,0 +1,168 @@
+// Loads the input files of commands. A file's kind is detected from its content, not from its name.
+
+import { isRaceFile, parseRaceFile } from 'linlab/porcupine/page';
+import type { RaceFile } from 'linlab/porcupine/page';
+import { InputError } from '../../base/input-error.ts';
+import { findSystem } from '../../builtin/systems.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
+import type { SystemUnderTest } from '../../lab/run/system.ts';
+import { parseScenario, parseRun } from '../../builtin/formats.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { parseCampaign } from '../../schemas/output.ts';
+import { declaredFormat } from '../../schemas/format.ts';
+import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
+import { CliError } from '../errors.ts';
+import { readText } from '../files.ts';
+import type { Workspace } from '../workspace.ts';
+import { loadSystem } from './load-system.ts';
+import type { ScenarioSource } from './vocabulary.ts';
+import { checkVocabulary } from './vocabulary.ts';
+
+export type FileKind = 'scenario' | 'run' | 'history' | 'campaign' | 'zoo' | 'race' | 'unknown';
+
+const FORMAT = /^linlab\/(?:system-)?(scenario|run|history|campaign|zoo)@/;
+
+export function detectFileKind(text: string): FileKind {
+  if (isRaceFile(text)) return 'race';
+  const kind = FORMAT.exec(declaredFormat(text))?.[1];
+  return (kind as FileKind | undefined) ?? 'unknown';
+}
+
+/**
+ * The source text of each loaded scenario. Some errors are detected only after the system is
+ * loaded, and the text is needed to report their line numbers.
+ */
+const sources = new WeakMap<Scenario, ScenarioSource>();
+
+function rememberSource(
+  scenario: Scenario,
+  file: string,
+  text: string,
+  ...path: string[]
+): Scenario {
+  sources.set(scenario, { file, text, path });
+  return scenario;
+}
+
+/** Parses a scenario. If the file has no scenario `format`, the error starts by saying so. */
+function readScenario(text: string, file: string): Scenario {
+  try {
+    return rememberSource(parseScenario(text, file), file, text);
+  } catch (error) {
+    const hasWrongFormat =
+      error instanceof InputError && error.problems.some(({ field }) => field === 'format');
+    if (!hasWrongFormat || detectFileKind(text) === 'scenario') throw error;
+    const summary = `${file} is not a scenario file. Pass a file from a campaign's findings/ directory, or correct these fields:`;
+    throw new CliError(
+      'input',
+      `${summary}\n${error.message}`,
+      `${error.file}:${String(error.line)}:${String(error.column)}`,
+    );
+  }
+}
+
+/**
+ * Checks that the system defines every operation, message kind and other name that a loaded
+ * scenario refers to. Throws InputError.
+ */
+export function checkScenarioNames(
+  io: Workspace,
+  scenario: Scenario,
+  system: SystemUnderTest,
+): void {
+  const source = sources.get(scenario);
+  if (source !== undefined) checkVocabulary(io, source, scenario, system);
+}
+
+/** Loads the scenario from a scenario file or a run record. */
+export async function loadScenario(io: Workspace, file: string): Promise<Scenario> {
+  const text = await readText(io, file);
+  const kind = detectFileKind(text);
+  if (kind === 'run') return rememberSource(parseRun(text, file).scenario, file, text, 'scenario');
+  if (kind === 'history') {
+    const text = `${file} is a history, not a scenario, and cannot be executed. Use "linlab recheck" to check it.`;
+    throw new CliError('input', text, file);
+  }
+  if (kind === 'campaign') {
+    const text = `${file} is a campaign summary, not a scenario. Pass a file from the findings/ directory next to it.`;
+    throw new CliError('input', text, file);
+  }
+  if (kind === 'race') {
+    const text = `${file} is a race failure, not a scenario. Replay it with the test that found it, or view it with "linlab report".`;
+    throw new CliError('input', text, file);
+  }
+  return readScenario(text, file);
+}
+
+export type Reportable =
+  | { readonly kind: 'scenario'; readonly scenario: Scenario }
+  | { readonly kind: 'run'; readonly record: RunRecord }
+  | { readonly kind: 'campaign'; readonly campaign: CampaignOutput }
+  | { readonly kind: 'race'; readonly failure: RaceFile };
+
+/** Loads any file that can be rendered as a report. */
+export async function loadReportable(io: Workspace, file: string): Promise<Reportable> {
+  const text = await readText(io, file);
+  switch (detectFileKind(text)) {
+    case 'run':
+      return { kind: 'run', record: parseRun(text, file) };
+    case 'campaign':
+      return { kind: 'campaign', campaign: parseCampaign(text, file) };
+    case 'race':
+      return { kind: 'race', failure: parseRaceFile(text, file) };
+    case 'history': {
+      const hint =
+        'a report needs a run record or a scenario. Use "linlab recheck" to check a history.';
+      throw new CliError('input', `${file} contains only a history, but ${hint}`, file);
+    }
+    case 'zoo': {
+      const hint = 'Use "linlab mutants --html" for an HTML report or "linlab tables" for tables.';
+      throw new CliError(
+        'input',
+        `${file} contains mutation benchmark results, which this command cannot render. ${hint}`,
+        file,
+      );
+    }
+    case 'scenario':
+    case 'unknown':
+      return { kind: 'scenario', scenario: readScenario(text, file) };
+  }
+}
+
+/**
+ * Loads the system to run a scenario on. Uses `requested` if it is set, then the system named in
+ * the file, and otherwise unmodified kvpaxos. Also checks that the system defines every name that
+ * the scenario refers to. Throws CliError or InputError.
+ */
+export async function loadScenarioSystem(
+  io: Workspace,
+  file: string,
+  scenario: Scenario,
+  requested: string | undefined,
+): Promise<SystemUnderTest> {
+  const system = await resolveSystem(io, file, scenario, requested);
+  checkScenarioNames(io, scenario, system);
+  return system;
+}
+
+async function resolveSystem(
+  io: Workspace,
+  file: string,
+  { expected, format }: Scenario,
+  requested: string | undefined,
+): Promise<SystemUnderTest> {
+  if (requested !== undefined) return loadSystem(io, requested);
+  const isKvpaxosScenario = (format as string) !== SYSTEM_SCENARIO_FORMAT;
+  const name = expected?.system ?? (isKvpaxosScenario ? 'kvpaxos' : null);
+  if (name === null) {
+    const text = `${file} was written for a user-defined system. Specify the system's module with --system FILE.ts.`;
+    throw new CliError('system', text, file);
+  }
+  const system = findSystem(name);
+  if (system !== undefined) return system;
+  if (isMaelstromCommand(name)) return loadSystem(io, name);
+  const text = `${file} needs the system ${name}, which is not built in. Specify the system's module with --system FILE.ts.`;
+  throw new CliError('system', text, file);
+}

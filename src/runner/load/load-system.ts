@@ -1,0 +1,135 @@
+// Resolves the `--system` argument to a built-in system, a Maelstrom node, or a system exported by
+// a user's module.
+
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { findClosestName } from '../../base/nearest.ts';
+import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
+import { HostError, withStart } from '../../lab/run/system.ts';
+import { isMaelstromCommand, maelstromSystem } from '../../systems/maelstrom/load.ts';
+import { CliError } from '../errors.ts';
+import type { Workspace } from '../workspace.ts';
+import type { Exports } from './import-module.ts';
+import { importModule } from './import-module.ts';
+import { expectUncaughtErrors, withUncaughtError } from './uncaught.ts';
+import {
+  adoptVariant,
+  BUILT_IN_SYSTEMS,
+  findSystem,
+  withDefaultWorkload,
+} from '../../builtin/systems.ts';
+
+const MODULE_EXTENSION = /\.[cm]?[jt]s$/;
+
+/** The required fields of a system and their `typeof` types. */
+const REQUIRED_FIELDS = [
+  ['name', 'string'],
+  ['description', 'string'],
+  ['hosts', 'object'],
+  ['expected', 'string'],
+  ['faults', 'object'],
+  ['start', 'function'],
+] as const satisfies readonly (readonly [keyof SystemUnderTest, string])[];
+
+function checkFields(value: unknown, file: string): asserts value is SystemUnderTest {
+  const shape = typeof value === 'object' && value !== null ? (value as Exports) : {};
+  const missing = REQUIRED_FIELDS.filter(([field, type]) => typeof shape[field] !== type);
+  if (missing.length === 0) return;
+  const names = missing.map(([field, type]) => `${field} (${type})`).join(', ');
+  const hint = "create the system with defineSystem({ … }) from 'linlab'";
+  throw new CliError(
+    'system',
+    `the \`system\` export of ${file} is missing ${names}; ${hint}`,
+    file,
+  );
+}
+
+/**
+ * Converts a HostError from another copy of linlab, which a user's module may have loaded, so that
+ * `instanceof` recognizes the error.
+ */
+function normalizeHostError(error: unknown): unknown {
+  if (error instanceof HostError || !(error instanceof Error)) return error;
+  const code: unknown = 'code' in error ? error.code : null;
+  if (error.name !== 'HostError' || typeof code !== 'string') return error;
+  return new HostError(code, error.message, error);
+}
+
+function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
+  expectUncaughtErrors();
+  const normalizeErrors = <T>(work: Promise<T>): Promise<T> =>
+    work.catch((error: unknown) => {
+      throw normalizeHostError(error);
+    });
+  const wrapRunning = async (running: Promise<RunningSystem>): Promise<RunningSystem> => {
+    const inner = await normalizeErrors(running);
+    return {
+      execute: (scenario, options) =>
+        normalizeErrors(inner.execute(scenario, options)).then(withUncaughtError),
+      stop: () => inner.stop(),
+    };
+  };
+  return withDefaultWorkload(withStart(system, (host) => wrapRunning(system.start(host))));
+}
+
+async function importSystem(io: Pick<Workspace, 'cwd'>, file: string): Promise<SystemUnderTest> {
+  const path = resolve(io.cwd, file);
+  if (!existsSync(path))
+    throw new CliError('system', `the system module ${file} does not exist`, file);
+  const url = pathToFileURL(path).href;
+  let exported: Exports;
+  try {
+    exported = await importModule(url);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new CliError('system', `cannot load ${file}: ${reason}`, file);
+  }
+  const { system } = exported;
+  if (system === undefined) {
+    const names = Object.keys(exported);
+    const exportList = names.length === 0 ? '' : ` (found: ${names.join(', ')})`;
+    const text = `${file} has no export named \`system\`${exportList}; add: export const system = defineSystem({ … })`;
+    throw new CliError('system', text, file);
+  }
+  checkFields(system, file);
+  return adoptVariant(system, url) ?? wrapUserSystem(system);
+}
+
+/** Builds the error for an unknown system name and suggests the closest match. */
+export function unknownSystemError(name: string): CliError {
+  const names = BUILT_IN_SYSTEMS.map((system) => system.name);
+  const shortNames = names.map((builtIn) => builtIn.replace(/^\w+:/, ''));
+  const suggestion =
+    findClosestName(name, names) ??
+    names[shortNames.indexOf(findClosestName(name, shortNames) ?? '')] ??
+    null;
+  const hint =
+    suggestion === null ? `built-in systems: ${names.join(', ')}.` : `did you mean ${suggestion}?`;
+  const text = `unknown system '${name}'; ${hint} Run "linlab systems" for a list, or pass the path of your own module.`;
+  return new CliError('system', text, '--system');
+}
+
+async function loadMaelstromSystem(
+  { cwd }: Pick<Workspace, 'cwd'>,
+  name: string,
+): Promise<SystemUnderTest> {
+  try {
+    return await maelstromSystem(name, cwd);
+  } catch (error) {
+    if (error instanceof TypeError) throw new CliError('system', error.message, '--system');
+    throw error;
+  }
+}
+
+/** Loads a system by built-in name, Maelstrom command line or module path. Throws CliError. */
+export async function loadSystem(
+  io: Pick<Workspace, 'cwd'>,
+  name: string,
+): Promise<SystemUnderTest> {
+  const builtIn = findSystem(name);
+  if (builtIn !== undefined) return builtIn;
+  if (isMaelstromCommand(name)) return loadMaelstromSystem(io, name);
+  if (MODULE_EXTENSION.test(name)) return importSystem(io, name);
+  throw unknownSystemError(name);
+}

@@ -1,0 +1,92 @@
+// Executes a batch of cases inside a worker process.
+
+import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
+import { executeBatch } from '../../lab/campaign/batch.ts';
+import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
+import { newGenerator } from '../../lab/generate/generate.ts';
+import type { HostName, RunningSystem } from '../../lab/run/system.ts';
+import { generatorSettingsFor } from '../../lab/run/system.ts';
+import type { Guarantee } from '../../lab/scenario/guarantee.ts';
+import { loadSystem } from '../load/load-system.ts';
+
+/** A batch of cases, with all the settings that a newly started worker needs to run them. */
+export interface CaseTask {
+  /** The `--system` argument. A path is resolved against `cwd`. */
+  readonly system: string;
+  readonly cwd: string;
+  /** The host to run on. Default: `sim`. */
+  readonly host?: HostName;
+  readonly seed: number;
+  readonly replicas: number;
+  readonly limits: SearchLimits;
+  /** The guarantees to check. */
+  readonly guarantees: readonly Guarantee[];
+  /** Maximum number of states that the checker may explore per case, or null for the default. */
+  readonly statesMax: number | null;
+  readonly cases: readonly number[];
+  /** The generation plan for each case, or null to generate each case from its number alone. */
+  readonly plans: readonly Plan[] | null;
+}
+
+/** A worker's response to a task. */
+export type WorkerResponse =
+  | { readonly kind: 'done'; readonly result: BatchResult }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+interface CaseRunner {
+  readonly running: RunningSystem;
+  readonly generator: Generator;
+}
+
+/**
+ * Started systems and their generators, cached by configuration, because a worker may serve several
+ * campaigns.
+ */
+const runners = new Map<string, Promise<CaseRunner>>();
+
+async function startRunner(task: CaseTask): Promise<CaseRunner> {
+  const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
+  const system = await loadSystem({ cwd }, systemArg);
+  const generator = newGenerator({
+    ...limits,
+    ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
+  });
+  return { running: await system.start(host), generator };
+}
+
+function runnerFor(task: CaseTask): Promise<CaseRunner> {
+  const { system, cwd, host, replicas, limits } = task;
+  const key = JSON.stringify([system, cwd, host, replicas, limits]);
+  const runner = runners.get(key) ?? startRunner(task);
+  runners.set(key, runner);
+  return runner;
+}
+
+/**
+ * Keeps the run for the parent process, because it may never recur. The model is a function, and the
+ * batch already has the artifacts.
+ */
+function toSerializable<T extends { readonly judged: CheckedRun | null }>(result: T): T {
+  if (result.judged === null) return result;
+  const { model: _, artifacts: _artifacts, ...outcome } = result.judged.outcome;
+  return { ...result, judged: { ...result.judged, outcome } };
+}
+
+export async function executeTask(task: CaseTask): Promise<BatchResult> {
+  const { running, generator } = await runnerFor(task);
+  const { seed, cases, guarantees, plans, statesMax } = task;
+  const { failing, undecided, ...batch } = await executeBatch(
+    running,
+    generator,
+    seed,
+    cases,
+    guarantees,
+    plans,
+    statesMax,
+  );
+  return {
+    ...batch,
+    failing: failing.map(toSerializable),
+    undecided: undecided.map(toSerializable),
+  };
+}

@@ -1,0 +1,22 @@
+// What a front end supplies so that a campaign can read and write files.
+
+import { printable } from 'linlab/porcupine/text';
+
+export interface Workspace {
+  /** Receives warnings. */
+  readonly stderr: { write(text: string): unknown };
+  /** Reads standard input to the end. */
+  readonly readStdin: () => Promise<Uint8Array>;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /**
+   * The absolute working directory. Path arguments and printed paths are relative to this
+   * directory.
+   */
+  readonly cwd: string;
+  /** The command that starts this program, such as `npx linlab`, for use in printed hints. */
+  readonly command: string;
+}
+
+export function warn({ stderr }: Workspace, text: string): void {
+  stderr.write(`${printable(text)}\n`);
+}
