@@ -1,15 +1,14 @@
 // Checks a recorded history and prints the result as text or JSON.
 
-import type { CheckResult, Evidence, History, HistoryEvidence, KvInput } from 'linlab/porcupine';
+import type { Evidence, History, HistoryEvidence, KvInput } from 'linlab/porcupine';
 import {
-  checkOperations,
   describeEvidence,
   evidenceOfEvents,
   evidenceOfOperations,
-  minimalCore,
   models,
   operationsOf,
   pairEvents,
+  explain,
 } from 'linlab/porcupine';
 import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
 import { nilWarnings } from 'linlab/porcupine/formats';
@@ -37,6 +36,8 @@ export interface CheckOutput {
   readonly spec: SpecName;
   readonly verdict: Verdict;
   readonly anomaly: string | null;
+  /** The name that `porcupine-ts check` gives to a `non-linearizable` anomaly. */
+  readonly classification?: string;
   /** Number of operations checked. Failed operations have no effect and are excluded. */
   readonly operations: number;
   /** Event indexes of the invocations of the conflicting operations. */
@@ -125,19 +126,6 @@ export function invocationsOf(
   return core.flatMap((index) => effective[index]?.invokeIndex ?? []);
 }
 
-function explain(result: CheckResult): string {
-  switch (result.verdict) {
-    case 'linearizable':
-      return 'every operation appears to take effect atomically between its call and its return';
-    case 'unknown':
-      return `the checker stopped after ${result.states.toLocaleString('en')} states (${result.cause})`;
-    case 'violation': {
-      const partition = result.partition === '' ? '' : ` on ${JSON.stringify(result.partition)}`;
-      return `no valid order of the operations${partition} produces the observed results`;
-    }
-  }
-}
-
 /**
  * Checks a history for linearizability against the built-in model for `spec`. The history's inputs
  * and outputs must have that model's types.
@@ -151,22 +139,27 @@ function checkAgainstModel(
   // the history needs more.
   const kvModel = spec === 'kv' ? extendedModelOf(history as KvHistory) : undefined;
   const model = (kvModel ?? models[spec]) as Parameters<
-    typeof checkOperations<unknown, unknown, unknown>
+    typeof explain<unknown, unknown, unknown>
   >[0];
   const operations = operationsOf(history);
   const options = { maxStates: statesMax ?? STATES_MAX };
-  const result = checkOperations(model, operations, options);
+  const result = explain(model, operations, {
+    ...options,
+    formatTime: (event) => String(history[event]?.time),
+  });
   const { verdict } = result;
-  const core =
-    verdict === 'violation' ? minimalCore(model, operations, { ...options, result }).core : [];
   const output: CheckOutput = {
     format: 'linlab/check@1',
     spec,
     verdict,
     anomaly: verdict === 'violation' ? 'non-linearizable' : null,
+    ...(verdict === 'violation' && { classification: result.anomaly }),
     operations: operations.length,
-    conflict: invocationsOf(history, core),
-    explanation: explain(result),
+    conflict: invocationsOf(history, verdict === 'violation' ? result.core : []),
+    explanation:
+      verdict === 'linearizable'
+        ? 'every operation appears to take effect atomically between its call and its return'
+        : result.sentences.join(' '),
   };
   return { output, history };
 }
@@ -363,7 +356,7 @@ export function printCheckedHistory(
     printJson(io, output);
     return exitCodeOfVerdict(verdict);
   }
-  const anomalySuffix = anomaly === null ? '' : `: ${anomaly}`;
+  const anomalySuffix = anomaly === null ? '' : `: ${output.classification ?? anomaly}`;
   print(io, colorVerdict(colorsFor(io, io.stdout), verdict, verdict + anomalySuffix));
   print(io, `${pluralize(operations, 'operation')}; ${explanation}`);
   if (conflict.length > 0) print(io, 'Conflicting operations:');

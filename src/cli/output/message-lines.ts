@@ -1,7 +1,7 @@
 // Formats the messages that linlab relayed between the nodes of a black-box system, one per line.
 
 import { printable } from 'linlab/porcupine';
-import { withNodeNames } from '../../lab/narrative/names.ts';
+import { endpointName } from '../../lab/narrative/names.ts';
 import type { Arrival, RecordedMessage } from '../../lab/run/recorded-message.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 
@@ -26,7 +26,7 @@ function formatMessage(
   const delivery = arrivals.length === 0 ? 'lost' : arrivals.map(describeArrival).join(' and ');
   const sentAt = `${String(sentMs)} ms`.padStart(9);
   return printable(
-    `${sentAt}  ${withNodeNames(record, `${from} → ${to}`)}  ${`${type} ${preview}`.trimEnd()}  (${delivery})`,
+    `${sentAt}  ${endpointName(record, from)} → ${endpointName(record, to)}  ${`${type} ${preview}`.trimEnd()}  (${delivery})`,
   );
 }
 

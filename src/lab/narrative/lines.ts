@@ -2,11 +2,13 @@
 // takes one line, as do all retries of an operation.
 
 import type { NarratedRun } from './narrator.ts';
-import { processStride } from '../scenario/size.ts';
+import { processStride, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { RunEvent, RunOperation } from './events.ts';
 import { clientName, nodeName, formatCount } from './names.ts';
 import { describeOperationResult, describeOperation } from './descriptions.ts';
 import type { KvOutput } from 'linlab/porcupine';
+import { findRepeats } from './repeats.ts';
+import { findStall } from './stall.ts';
 
 export interface Line {
   readonly when: string;
@@ -64,8 +66,11 @@ export function describeOperationOutcome(
  */
 function describeNextProcess(record: NarratedRun, { process, outcome }: RunOperation): string {
   const next = process + processStride(record.scenario.clients);
-  const continues = outcome === 'info' && record.history.some((event) => event.process === next);
-  return continues ? `; the client continues as ${clientName(next)}` : '';
+  const continues =
+    outcome === 'info' &&
+    process < FIRST_PROBE_PROCESS &&
+    record.history.some((event) => event.process === next);
+  return continues ? `; the client continues as ${clientName(record, next)}` : '';
 }
 
 function formatWholeOperation(
@@ -79,7 +84,7 @@ function formatWholeOperation(
   const operationText =
     describeOperation(record.plugin, operation.input) +
     (invocation.isFollowerRead ? ' (follower read)' : '');
-  const text = `${clientName(operation.process)}: ${operationText} → ${responder}${outcome}`;
+  const text = `${clientName(record, operation.process)}: ${operationText} → ${responder}${outcome}`;
   const from = String(invocation.atMs);
   return [invocation.atMs === atMs ? `${from} ms` : `${from}–${String(atMs)} ms`, text];
 }
@@ -92,14 +97,14 @@ function formatInvocation(
   const open = operation.outcome === 'open' ? ' (no response)' : '';
   const operationText =
     describeOperation(record.plugin, operation.input) + (isFollowerRead ? ' (follower read)' : '');
-  return `${clientName(operation.process)} invokes ${operationText}${replicaText}${open}`;
+  return `${clientName(record, operation.process)} invokes ${operationText}${replicaText}${open}`;
 }
 
 function formatCompletion(
   record: NarratedRun,
   { operation, by, hasNoSession }: Completion,
 ): string {
-  const client = clientName(operation.process);
+  const client = clientName(record, operation.process);
   const reason =
     operation.outcome === 'fail' && hasNoSession === true ? ' (no session was registered)' : '';
   const outcome = describeOperationOutcome(record, operation) + reason;
@@ -113,10 +118,17 @@ function formatRetries(
   { operation, to }: Retry,
   attempts: readonly Retry[],
 ): string {
-  const text = `${clientName(operation.process)} retries at ${nodeName(record, to)}`;
+  const text = `${clientName(record, operation.process)} retries at ${nodeName(record, to)}`;
   const last = attempts.at(-1);
   if (attempts.length < 2 || last === undefined) return text;
   return `${text} (${formatCount(attempts.length, 'attempt')} until ${String(last.atMs)} ms)`;
+}
+
+function describeRepeats({ history }: NarratedRun, repeats: readonly RunOperation[]): string {
+  const untilMs = history[repeats.at(-1)?.completeIndex ?? -1]?.time;
+  return untilMs === undefined
+    ? ''
+    : ` (repeated ${String(repeats.length)} times until ${String(untilMs)} ms)`;
 }
 
 function groupRetries(events: readonly RunEvent[]): Map<RunOperation, Retry[]> {
@@ -185,12 +197,25 @@ export function formatEventLines(
   core: ReadonlySet<RunOperation>,
 ): Line[] {
   const attempts = groupRetries(events);
-  return pairAdjacentEvents(events, attempts).map(({ moment: event, end }) => {
+  const operations = events.flatMap((event) => (event.kind === 'ask' ? event.operation : []));
+  const repeats = new Map(
+    findRepeats(record, operations, core).map(([first, ...rest]) => [first, rest]),
+  );
+  const stall = new Set(findStall(record, operations).flat());
+  const folded = new Set([...repeats.values()].flat());
+  const shown = events.filter((event) => event.kind === 'other' || !folded.has(event.operation));
+  return pairAdjacentEvents(shown, attempts).map(({ moment: event, end }) => {
     const [when = '', text = ''] = formatEvent(record, event, end, attempts);
     if (event.kind === 'other')
       return { when, text, isImportant: true, isFailure: event.isFailure };
     const isCore = core.has(event.operation);
-    const isFailure = isCore && (event.kind === 'end' || end !== null);
-    return { when, text, isImportant: isCore, isFailure };
+    const isEnd = event.kind === 'end' || end !== null;
+    const suffix = isEnd ? describeRepeats(record, repeats.get(event.operation) ?? []) : '';
+    return {
+      when,
+      text: text + suffix,
+      isImportant: isCore || stall.has(event.operation),
+      isFailure: isCore && isEnd,
+    };
   });
 }

@@ -2,8 +2,37 @@
 
 import { replicaName } from '../faults/describe.ts';
 import type { RunRecord } from '../run/record.ts';
+import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 
-export const clientName = (process: number): string => `c${String(process)}`;
+const finalReaderCounts = new WeakMap<RunRecord['history'], number>();
+
+/** After an indeterminate attempt, a final reader's process ID grows by the number of such readers. */
+function countFinalReaders({ history }: RunRecord): number {
+  const ended = new Set<number>();
+  let count = 1;
+  for (const { type, process } of history) {
+    const nth = process - FIRST_PROBE_PROCESS;
+    if (type === 'info') ended.add(process);
+    else if (nth >= count && !ended.has(process - count)) count = nth + 1;
+  }
+  return count;
+}
+
+/** Names a client, such as `c0`. A client that makes the final reads is named after its node. */
+export function clientName(record: RunRecord, process: number): string {
+  if (process < FIRST_PROBE_PROCESS) return `c${String(process)}`;
+  const count = finalReaderCounts.get(record.history) ?? countFinalReaders(record);
+  finalReaderCounts.set(record.history, count);
+  return `final-${nodeName(record, (process - FIRST_PROBE_PROCESS) % count)}`;
+}
+
+/** Names the sender or receiver of a recorded message. */
+export const endpointName = (record: RunRecord, name: string): string =>
+  name === `c${String(FIRST_PROBE_PROCESS - 1)}`
+    ? 'setup'
+    : /^c\d+$/.test(name)
+      ? clientName(record, Number(name.slice(1)))
+      : withNodeNames(record, name);
 
 /** Names the node with the given index in the scenario. */
 export const nodeName = ({ nodeNames }: Pick<RunRecord, 'nodeNames'>, index: number): string =>

@@ -5,7 +5,7 @@ import { operationsOf } from 'linlab/porcupine';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { NarratedRun } from './narrator.ts';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
-import { summarizeVerdict } from './summary.ts';
+import { summarizeVerdict, wrongKvResponse } from './summary.ts';
 import { splitExplanation } from './transactions.ts';
 import type { Line } from './lines.ts';
 import { formatEventLines, DETAIL_INDENT, describeOperationOutcome } from './lines.ts';
@@ -54,10 +54,10 @@ function describeLivenessCheck({ scenario, judgement }: NarratedRun): string[] {
 }
 
 /** Explains the names of the clients that linlab adds for the final reads, if the run has any. */
-function describeFinalReaders({ history }: NarratedRun): string[] {
-  if (history.every(({ process }) => process < FIRST_PROBE_PROCESS)) return [];
+function describeFinalReaders(record: NarratedRun): string[] {
+  if (record.history.every(({ process }) => process < FIRST_PROBE_PROCESS)) return [];
   return [
-    `Clients from ${clientName(FIRST_PROBE_PROCESS)} up make the final reads after all faults have ended, one client per node.`,
+    `After all faults have ended, clients such as ${clientName(record, FIRST_PROBE_PROCESS)} make the final reads, one at each node.`,
   ];
 }
 
@@ -89,7 +89,7 @@ function describeConflictingOperation(record: NarratedRun, operation: RunOperati
   const until = completeIndex === null ? null : record.history[completeIndex]?.time;
   const when = until === null ? `from ${from} ms` : `${from}–${String(until)} ms`;
   const responder = responderOf(record, invokeIndex);
-  const client = clientName(process) + (responder === null ? '' : ` at ${responder}`);
+  const client = clientName(record, process) + (responder === null ? '' : ` at ${responder}`);
   return `${client}: ${describeOperation(record.plugin, input)} → ${describeOperationOutcome(record, operation)} (${when})`;
 }
 
@@ -103,7 +103,7 @@ function describeWitness({ witness }: RunCheckResult, record: NarratedRun): stri
     const operation = operations[index];
     if (operation === undefined) return [];
     return [
-      `${describeOperation(record.plugin, operation.input)} (${clientName(operation.process)})`,
+      `${describeOperation(record.plugin, operation.input)} (${clientName(record, operation.process)})`,
     ];
   });
   return [`A valid order of operations: ${names.join(', ')}.`];
@@ -200,7 +200,7 @@ export interface IncorrectResponse {
 
 /**
  * Picks the response to blame for a linearizability violation. Among the responses involved,
- * returns the last with a known cause, or simply the last if no cause is known.
+ * returns the last with a known cause, or else the first that the checker finds impossible.
  */
 export function findIncorrectResponse(record: NarratedRun): IncorrectResponse | null {
   if (record.judgement.core.length === 0) return null;
@@ -211,7 +211,12 @@ export function findIncorrectResponse(record: NarratedRun): IncorrectResponse | 
     const why = next?.kind === 'other' && next.isDetail === true ? next.text : null;
     return [{ operation: operations.indexOf(event.operation), why }];
   });
-  return responses.findLast(({ why }) => why !== null) ?? responses.at(-1) ?? null;
+  const explained = responses.findLast(({ why }) => why !== null);
+  if (explained !== undefined) return explained;
+  const wrong = core[record.judgement.core.indexOf(wrongKvResponse(record) ?? -1)];
+  if (wrong !== undefined) return { operation: operations.indexOf(wrong), why: null };
+  // Without the model, only the second of two responses is known to contradict what came before.
+  return responses.length <= 2 ? (responses.at(-1) ?? null) : null;
 }
 
 /**

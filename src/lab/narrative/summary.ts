@@ -1,7 +1,8 @@
 // Summarizes a run's failure in a few sentences with concrete values and times.
 
-import { operationsOf } from 'linlab/porcupine';
+import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
+import { findWrongResponse } from '../run/wrong-response.ts';
 import type { NarratedRun } from './narrator.ts';
 import { clientName, responderOf } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
@@ -20,6 +21,7 @@ type CompletedOperation = Operation<KvInput, KvOutput> & { readonly return: numb
 
 interface Violation {
   readonly record: NarratedRun;
+  readonly operations: readonly Operation<KvInput, KvOutput>[];
   /** The completed operations involved in the linearizability violation, in invocation order. */
   readonly core: readonly CompletedOperation[];
 }
@@ -49,7 +51,7 @@ function describeCompleted({ record }: Violation, { input, output }: CompletedOp
 function describeInOrder(violation: Violation): string[] {
   let previous: CompletedOperation | null = null;
   return violation.core.map((operation) => {
-    const subject = clientName(operation.process);
+    const subject = clientName(violation.record, operation.process);
     const responder = responderOf(violation.record, operation.call);
     const node = responder === null ? '' : ` (at ${responder})`;
     const connective =
@@ -70,14 +72,11 @@ function valueAfter({ input, output }: CompletedOperation): KvOutput | undefined
   return input.kind === 'cas' && output === true ? input.to : undefined;
 }
 
-/** States the expected result of the last read, if the operation before it determines one. */
-function describeExpectedRead({ core }: Violation): string[] {
-  const [previous, read] = core.slice(-2);
-  if (previous === undefined || read?.input.kind !== 'get') return [];
-  if (previous.return >= read.call || previous.input.key !== read.input.key) return [];
-  const value = valueAfter(previous);
-  if (typeof value !== 'string' || value === read.output) return [];
-  return [`Expected ${showText(value)} or a newer value.`];
+/** Returns the index in `operationsOf(history)` of the wrong response of a key-value run, or null. */
+export function wrongKvResponse({ history, judgement }: NarratedRun): number | null {
+  const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(history);
+  if (!operations.every(({ input }) => isKvOperation(input))) return null;
+  return findWrongResponse(kvModel, operations, judgement.core);
 }
 
 /** Returns whether the operations are two counter increments that returned the same total. */
@@ -88,14 +87,38 @@ function haveSameTotal(core: readonly CompletedOperation[]): boolean {
   return areAdds && core.length === 2 && core[0]?.output === core[1]?.output;
 }
 
+/** The wrong read is followed by the value that an operation before it had already seen or written. */
 function summarizeStaleRead(violation: Violation): string[] | null {
-  if (violation.core.length > LISTED_OPERATIONS_MAX) return null;
-  return [...describeInOrder(violation), ...describeExpectedRead(violation)];
+  const { record, operations, core } = violation;
+  if (core.length > LISTED_OPERATIONS_MAX) return null;
+  const sentences = describeInOrder(violation);
+  const read = operations[wrongKvResponse(record) ?? -1];
+  if (!isCompleted(read) || read.input.kind !== 'get') return sentences;
+  const previous = core.findLast((operation) => operation.return < read.call);
+  const value = previous?.input.key === read.input.key ? valueAfter(previous) : undefined;
+  if (typeof value !== 'string' || value === read.output) return sentences;
+  return sentences.toSpliced(
+    core.indexOf(read) + 1,
+    0,
+    `Expected ${showText(value)} or a newer value.`,
+  );
 }
 
-function lastReader({ core }: Violation): CompletedOperation | undefined {
-  return core.findLast(({ input, output }) => input.kind === 'get' || output === true);
+/** Returns the checker's name for what `reader` alone shows, if `added` had been called too. */
+function anomalyOf(
+  { operations }: Violation,
+  reader: CompletedOperation,
+  added: readonly KvInput[] = [],
+): string {
+  const pending = added.map((input) => ({ process: 0, input, call: 0, return: null }));
+  return classifyKv([...operations, ...pending], [operations.indexOf(reader)]).anomaly;
 }
+
+/** Returns the operation that saw a value which the writes cannot produce. */
+const impossibleRead = (violation: Violation): CompletedOperation | undefined =>
+  violation.core.find(
+    (reader) => anomalyOf(violation, reader) === violation.record.judgement.anomaly,
+  );
 
 /** Returns whether a write of `value` to `key` was reported as failed with no effect. */
 function hasFailedWrite({ history }: NarratedRun, key: string, value: KvOutput): boolean {
@@ -112,42 +135,57 @@ function hasFailedWrite({ history }: NarratedRun, key: string, value: KvOutput):
 }
 
 function summarizeNeverWritten(violation: Violation): string[] | null {
-  const reader = lastReader(violation);
+  const reader = impossibleRead(violation);
   if (reader === undefined) return null;
   const { input, output, process } = reader;
   const value = input.kind === 'cas' ? input.from : output;
   const reason = hasFailedWrite(violation.record, input.key, value)
     ? 'the write of that value was reported as having no effect'
     : `no client had written ${showText(String(value))}`;
-  return [`${clientName(process)} ${describeCompleted(violation, reader)}: ${reason}.`];
+  return [
+    `${clientName(violation.record, process)} ${describeCompleted(violation, reader)}: ${reason}.`,
+  ];
 }
 
-/** Maps each string appended to `key` to the processes that appended it. */
-function appendsTo({ history }: NarratedRun, key: string): Map<string, number[]> {
-  const writersByText = new Map<string, number[]>();
-  for (const { type, input, process } of history) {
-    if (type !== 'invoke' || input?.kind !== 'append' || input.key !== key) continue;
-    writersByText.set(input.value, [...(writersByText.get(input.value) ?? []), process]);
-  }
-  return writersByText;
+/** Returns a string that `value` must contain too often however it is split, and who appended it. */
+function findDuplicate(
+  violation: Violation,
+  reader: CompletedOperation,
+  value: string,
+): [text: string, processes: number[]] | undefined {
+  const { key } = reader.input;
+  const writers = new Map<string, number[]>();
+  for (const { input, process, call } of violation.operations)
+    if (input.kind === 'append' && input.key === key && input.value !== '' && call <= reader.return)
+      writers.set(input.value, [...(writers.get(input.value) ?? []), process]);
+  const copiesOf = (text: string): KvInput[] =>
+    value
+      .split(text)
+      .slice(1)
+      .map(() => ({ kind: 'append', key, value: text }));
+  const suspects = [...writers].filter(([text, { length }]) => copiesOf(text).length > length);
+  return suspects.find(([text]) => {
+    const others = suspects.flatMap(([other]) => (other === text ? [] : copiesOf(other)));
+    return anomalyOf(violation, reader, others) === 'duplicated-append';
+  });
 }
 
 const FREQUENCY_NAMES = ['never', 'once', 'twice'];
 
 function summarizeDuplicateAppend(violation: Violation): string[] | null {
-  const reader = lastReader(violation);
+  const reader = impossibleRead(violation);
   if (reader === undefined) return null;
   const { input, output, process } = reader;
   const value = input.kind === 'cas' ? input.from : output;
-  const duplicate = [...appendsTo(violation.record, input.key)].find(([text, processes]) => {
-    return text !== '' && String(value).split(text).length - 1 > processes.length;
-  });
-  const subject = clientName(process);
+  const duplicate = findDuplicate(violation, reader, String(value));
+  const subject = clientName(violation.record, process);
   if (duplicate === undefined)
     return [`${subject} ${describeCompleted(violation, reader)}: one append shows up twice.`];
   const [text, processes] = duplicate;
   const times = FREQUENCY_NAMES[processes.length] ?? `${String(processes.length)} times`;
-  const writers = joinWithAnd([...new Set(processes)].map(clientName));
+  const writers = joinWithAnd(
+    [...new Set(processes)].map((writer) => clientName(violation.record, writer)),
+  );
   const appended = `${writers} appended ${showText(text)} to ${showKey(input.key)} ${times}`;
   if (input.kind !== 'get')
     return [`${appended}.`, `${subject} then ${describeCompleted(violation, reader)}.`];
@@ -163,7 +201,10 @@ function summarizeDoubleCas(violation: Violation): string[] | null {
   const [first, second] = done;
   if (first?.input.kind !== 'cas' || second === undefined || done.length > 2) return null;
   const { key, from } = first.input;
-  const subject = joinWithAnd([...new Set(done.map(({ process }) => clientName(process)))]);
+  if (second.input.kind !== 'cas' || second.input.from !== from) return null;
+  const subject = joinWithAnd([
+    ...new Set(done.map(({ process }) => clientName(violation.record, process))),
+  ]);
   const quantifier = first.process === second.process ? 'twice' : 'both';
   const change = `${quantifier} changed ${showKey(key)} from ${showText(from)}`;
   return [`${subject} ${change}, although the key had that value only once.`];
@@ -185,7 +226,7 @@ function describeFailedWrite({ record, core }: Violation): string | null {
       operation.key !== key
     )
       continue;
-    return `${clientName(process)} had invoked ${describeOperation(record.plugin, operation)}, which was reported as having no effect.`;
+    return `${clientName(record, process)} had invoked ${describeOperation(record.plugin, operation)}, which was reported as having no effect.`;
   }
   return null;
 }
@@ -213,10 +254,10 @@ const SUMMARIZERS: Readonly<Record<string, (violation: Violation) => string[] | 
  * Rewrites client and replica names in the checker's explanation to the short forms used elsewhere
  * (`c0`, `r1`).
  */
-const normalizeNames = (explanation: string): string =>
+const normalizeNames = (record: NarratedRun, explanation: string): string =>
   explanation
-    .replace(/\bprocess (\d+)(?='s ")/gi, 'c$1')
-    .replace(/\bclient (\d+)\b/g, 'c$1')
+    .replace(/\bprocess (\d+)(?='s ")/gi, (_, process) => clientName(record, Number(process)))
+    .replace(/\bclient (\d+)\b/g, (_, process) => clientName(record, Number(process)))
     .replace(/\breplica (r\d+)\b/g, '$1');
 
 /**
@@ -229,7 +270,7 @@ export function summarizeVerdict(record: NarratedRun): string {
   const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(record.history);
   const done = core.map((index) => operations[index]).filter(isCompleted);
   if (anomaly === 'lost-update' && haveSameTotal(done))
-    return `${normalizeNames(explanation)} Expected two different results.`;
+    return `${normalizeNames(record, explanation)} Expected two different results.`;
   const summarize = SUMMARIZERS[anomaly ?? ''];
   const isSupported = ({ input }: CompletedOperation): boolean =>
     isKvOperation(input) ||
@@ -237,7 +278,10 @@ export function summarizeVerdict(record: NarratedRun): string {
       typeof record.plugin.describeOperation?.(input, KV_FORMATTERS) === 'string');
   const areAllSupported = done.length > 0 && done.every(isSupported);
   if (!areAllSupported || summarize === undefined)
-    return record.plugin.summarize?.(record) ?? normalizeNames(explanation);
+    return record.plugin.summarize?.(record) ?? normalizeNames(record, explanation);
   const sorted = [...done].sort((left, right) => left.call - right.call);
-  return summarize({ record, core: sorted })?.join(' ') ?? normalizeNames(explanation);
+  return (
+    summarize({ record, operations, core: sorted })?.join(' ') ??
+    normalizeNames(record, explanation)
+  );
 }

@@ -79,7 +79,7 @@ function leaderEvents(record: NarratedRun): RunEvent[] {
 
 const failureEvents = ({ failures, nodeNames }: NarratedRun): RunEvent[] =>
   failures.flatMap(({ kind, atMs, detail }) =>
-    kind === 'invariant' || (kind === 'crash' && nodeNames !== undefined)
+    kind === 'invariant' || nodeNames !== undefined
       ? { kind: 'other', atMs, text: detail, isFailure: true }
       : [],
   );

@@ -237,11 +237,11 @@ function checkRunHistory(
  * a later write hides the loss, and both outcomes belong to one finding.
  */
 function nameLostWrite(
-  { history, traceHash, nodeNames }: CheckableOutcome,
+  { history, traceHash, nodeNames, model = kvModel }: CheckableOutcome,
   result: RunCheckResult,
 ): RunCheckResult {
   const hasServers = traceHash === null || nodeNames !== undefined;
-  if (!hasServers || result.anomaly !== 'stale-read' || !isWriteLost(history, result.core))
+  if (!hasServers || result.anomaly !== 'stale-read' || !isWriteLost(model, history, result.core))
     return result;
   return {
     ...result,

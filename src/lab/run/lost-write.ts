@@ -2,18 +2,24 @@
 
 import { operationsOf } from 'linlab/porcupine';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
+import type { AnyModel } from './operations.ts';
 import type { RunOutcome } from './outcome.ts';
+import { findWrongResponse } from './wrong-response.ts';
 
 const isSame = (left: unknown, right: unknown): boolean =>
   JSON.stringify(left) === JSON.stringify(right);
 
 /**
- * Returns whether the stale result of the last conflicting operation was permanent: after all faults
+ * Returns whether the stale result in a counterexample was permanent: after all faults
  * had ended, the same read returned that result on every node.
  */
-export function isWriteLost(history: RunOutcome['history'], core: readonly number[]): boolean {
+export function isWriteLost(
+  model: AnyModel,
+  history: RunOutcome['history'],
+  core: readonly number[],
+): boolean {
   const operations = operationsOf(history);
-  const stale = operations[Math.max(...core)];
+  const stale = operations[findWrongResponse(model, operations, core) ?? -1];
   if (stale === undefined || stale.return === null) return false;
   const isSameRead = ({
     process,

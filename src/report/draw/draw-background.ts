@@ -12,7 +12,7 @@ const TICK_PX = 62;
 const LABEL_INSET_PX = 6;
 
 function formatMs(ms: number): string {
-  return `${String(Math.round(ms * 10) / 10)} ms`;
+  return `${String(ms < 100 ? Math.round(ms * 10) / 10 : Math.round(ms))} ms`;
 }
 
 function drawLaneBackground(
@@ -55,7 +55,8 @@ export function drawAxis(layout: Layout, window: Window): Shape[] {
   const { scale, heightPx } = layout;
   const fromMs = Math.max(0, msAt(scale, window.from));
   const toMs = msAt(scale, window.from + window.widthPx / window.pxPerUnit);
-  return axisTicks(scale, fromMs, toMs, window.pxPerUnit, TICK_PX).map((ms) => {
+  const spacingPx = Math.max(TICK_PX, (formatMs(toMs).length + 1) * CHARACTER_PX);
+  return axisTicks(scale, fromMs, toMs, window.pxPerUnit, spacingPx).map((ms) => {
     const x = round(xAt(layout, window, ms));
     const line = { x1: x, x2: x, y1: AXIS_PX - 5, y2: heightPx, class: 'tick' };
     return group({}, [shape('line', line), text(x + 4, 15, formatMs(ms), 'tick-label')]);

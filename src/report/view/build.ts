@@ -178,7 +178,7 @@ export function buildRunView(record: ReportedRun): RunView {
   const { trace } = record;
   const base = {
     operations: clientOperations,
-    lanes: [...clientLanes(record, clientOperations), ...replicaLanes(record)],
+    lanes: [...clientLanes(record), ...replicaLanes(record)],
     endMs,
   };
   const { healMs, ...details } =

@@ -53,13 +53,13 @@ export function failureView(view: RunView): RunView | null {
  * failure. The note goes after the `=`, because a narrow bar shows only that part of the label.
  */
 function labelWithLiveness(
-  { label, id, callMs }: OperationView,
+  { label, id, callMs, outcome }: OperationView,
   { stood: stall, slow, endMs }: FailureView,
 ): string {
   const prefix = `${label}${label.includes(' = ') ? ',' : ' ='}`;
   if (id === slow) return `${prefix} took ${String(endMs - callMs)} ms`;
   if (stall === undefined) return label;
-  if (id !== stall.last) return `${label} = no response`;
+  if (id !== stall.last) return outcome === 'fail' ? label : `${label} = no response`;
   return `${prefix} last response`;
 }
 
@@ -89,9 +89,14 @@ function reduceToFailure(view: RunView, failure: FailureView): RunView {
       label: { value: labelWithLiveness(operation, failure) },
     }) as OperationView;
   });
-  const events = view.events.filter(
-    ({ kind, atMs }) => RELEVANT_EVENT_KINDS.has(kind) && atMs <= endMs,
-  );
+  const logLines = new Set<string>();
+  const events = view.events.filter((event) => {
+    if (!RELEVANT_EVENT_KINDS.has(event.kind) || event.atMs > endMs) return false;
+    if (event.kind !== 'log' || !isLivenessFailure) return true;
+    // A stalled node logs the same line for every retry.
+    const line = `${event.lane} ${event.sentence.replace(/\d+/g, '')}`;
+    return !logLines.has(line) && Boolean(logLines.add(line));
+  });
   const endpoints = [
     ...messages.flatMap(({ from, to }) => [from, to]),
     ...events.map(({ lane }) => lane),

@@ -2,9 +2,9 @@
 // are shown verbatim.
 
 import { escapeInvisible } from '../../base/escape-invisible.ts';
+import { endpointName } from '../../lab/narrative/names.ts';
 import type { Arrival } from '../../lab/run/recorded-message.ts';
 import type { LaneView, DeliveryView, MessageView, OperationView } from './run-view.ts';
-import { withNodeNames } from '../../lab/narrative/names.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { isLost } from './message-filter.ts';
 
@@ -24,8 +24,8 @@ export function opaqueMessageViews(record: RunRecord): MessageView[] {
     const legs = arrivals.map(toDelivery);
     return {
       id,
-      from: withNodeNames(record, from),
-      to: withNodeNames(record, to),
+      from: endpointName(record, from),
+      to: endpointName(record, to),
       kind: escapeInvisible(type),
       about,
       content: about,
@@ -82,5 +82,5 @@ export function missingEndpointLanes(
   const endpoints = new Set(messages.flatMap(({ from, to }) => [from, to]));
   return [...endpoints]
     .filter((id) => !known.has(id))
-    .map((id) => ({ id, kind: 'client', note: id.startsWith('c') ? 'linlab' : 'service' }));
+    .map((id) => ({ id, kind: 'client', note: /^(c\d|setup$)/.test(id) ? 'linlab' : 'service' }));
 }

@@ -16,7 +16,7 @@ import {
 } from './format.ts';
 import type { Wording } from '../../lab/narrative/narrator.ts';
 import type { ReportedRun } from '../plugin.ts';
-import { nodeName } from '../../lab/narrative/names.ts';
+import { nodeName, clientName } from '../../lab/narrative/names.ts';
 
 type KvPairedOperation = PairedOperation<KvInput, KvOutput>;
 
@@ -91,7 +91,7 @@ export function operationViews(record: ReportedRun): OperationView[] {
     const node = responder === null ? '' : ` (at ${nodeName(record, responder)})`;
     return {
       id,
-      lane: `c${String(process)}`,
+      lane: clientName(record, process),
       key: 'key' in input ? showKey(String(input.key), LABEL_TEXT_MAX) : '',
       kind: input.kind,
       label: labelOf(record.plugin, pair) + node,
@@ -112,22 +112,23 @@ export function operationViews(record: ReportedRun): OperationView[] {
 }
 
 function processNote({ scenario }: ReportedRun, process: number, stride: number): string {
-  if (process >= FIRST_PROBE_PROCESS) return 'linlab';
+  if (process >= FIRST_PROBE_PROCESS) return 'final reads';
   const lane = locateProcess(scenario.clients, process)?.lane ?? 0;
   if (process >= stride) return `was c${String(process % stride)}`;
   return lane === 0 ? '' : `with c${String(process - lane)}`;
 }
 
 /** Returns one lane per client process, keeping the processes of each client adjacent. */
-export function clientLanes(record: ReportedRun, operations: readonly OperationView[]): LaneView[] {
+export function clientLanes(record: ReportedRun): LaneView[] {
   const { clients } = record.scenario;
   const stride = Math.max(1, processStride(clients));
-  const processes = [...new Set(operations.map(({ lane }) => Number(lane.slice(1))))];
+  const processes = [...new Set(record.history.map(({ process }) => process))];
   const rank = (process: number): number =>
     process >= FIRST_PROBE_PROCESS ? stride : process % stride;
   processes.sort((left, right) => rank(left) - rank(right) || left - right);
-  return processes.map((process) => ({
-    id: `c${String(process)}`,
+  const byName = new Map(processes.map((process) => [clientName(record, process), process]));
+  return [...byName].map(([id, process]) => ({
+    id,
     kind: 'client',
     note: processNote(record, process, stride),
   }));

@@ -1,6 +1,8 @@
 // Builds node timelines for runs without a trace, using only what the host observed: faults,
 // leaders, log output and messages.
 
+import { pairedOperationsOf } from '../../lab/narrative/events.ts';
+import { findStall } from '../../lab/narrative/stall.ts';
 import type { TraceEntry } from '../../lab/run/outcome.ts';
 import { describeFaultInFull, faultDescriptorOf } from '../../lab/narrative/descriptions.ts';
 import type { EventView, PeriodView, RunView } from './run-view.ts';
@@ -92,7 +94,12 @@ export function untracedDetails(
   const hasFailure = record.failures.length > 0 || operations.some(({ inConflict }) => inConflict);
   const endMs = failureEndMs({ ...base, events });
   const wrong = findIncorrectResponse(record)?.operation ?? null;
+  const paired = pairedOperationsOf(record);
+  const [[last = null] = [], waiting = []] = findStall(record, paired).map((list) =>
+    list.map((operation) => paired.indexOf(operation)),
+  );
   const failure = {
+    ...(waiting.length > 0 && { stood: { last, waiting } }),
     endMs,
     wrong,
     messages: selectDisturbedMessages(messages, operations, endMs),
