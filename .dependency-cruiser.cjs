@@ -59,7 +59,7 @@ const allow = {
     'checker/src/explain',
     ...CORE_TYPES,
   ],
-  'checker/src/formats': [CHECKER_API, 'checker/src/text/json-token.ts'],
+  'checker/src/formats': [CHECKER_API, 'checker/src/text/json-(token|parser).ts'],
   'checker/src/generate': [CHECKER_API],
   'checker/src/page': [CHECKER_API],
   'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts'],
@@ -124,8 +124,7 @@ const allow = {
   'src/platform': ['src/base', 'src/lab/run/system.ts'],
   'src/lab': [CHECKER_API, 'checker/src/text/index.ts', 'src/base'],
   'src/systems/[^/]+[.]ts': [
-    CHECKER_API,
-    'checker/src/race/index.ts',
+    'checker/src/(|race/|text/)index.ts',
     'src/(base|lab|systems/(shared|object|process|simulated|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],

@@ -32,6 +32,8 @@ import type { Workspace } from './runner/workspace.ts';
 export interface TestOptions {
   /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` is set. */
   readonly cases?: number | undefined;
+  /** The name that `race` has for `cases`. Default: none. */
+  readonly runs?: number | undefined;
   /** The time after which no further case starts. Shrinking may take longer. Default: no limit. */
   readonly seconds?: number | undefined;
   /** The same seed generates the same cases. Default: a random seed, which every failure states. */
@@ -88,6 +90,7 @@ export class ViolationError extends Error {
 
 const OPTIONS = Object.keys({
   cases: 0,
+  runs: 0,
   seconds: 0,
   seed: 0,
   host: 0,
@@ -278,6 +281,7 @@ export async function testSystem(
   system: SystemUnderTest,
   options: TestOptions = {},
 ): Promise<void> {
+  options = { ...options, cases: options.cases ?? options.runs };
   validate(system, options);
   if (options.replay !== undefined) return replay(system, options.replay, options);
   const { cases, seconds, seed, host, faults, strategies, guarantees, shrink, signal } = options;

@@ -11,12 +11,14 @@ export interface HeapEntry<T> {
   readonly event: T;
 }
 
-function isEarlier(left: HeapEntry<unknown>, right: HeapEntry<unknown>): boolean {
+type Timed = Omit<HeapEntry<unknown>, 'event'>;
+
+function isEarlier(left: Timed, right: Timed): boolean {
   return left.atMs < right.atMs || (left.atMs === right.atMs && left.order < right.order);
 }
 
 /** Adds `item`. O(log n). */
-export function push<T>(heap: HeapEntry<T>[], item: HeapEntry<T>): void {
+export function push<T extends Timed>(heap: T[], item: T): void {
   let index = heap.length;
   heap.push(item);
   while (index > 0) {
@@ -30,7 +32,7 @@ export function push<T>(heap: HeapEntry<T>[], item: HeapEntry<T>): void {
 }
 
 /** Removes and returns the earliest item. O(log n). */
-export function pop<T>(heap: HeapEntry<T>[]): HeapEntry<T> | undefined {
+export function pop<T extends Timed>(heap: T[]): T | undefined {
   const first = heap[0];
   const last = heap.pop();
   if (first === undefined || last === undefined || heap.length === 0) return first;

@@ -1,12 +1,11 @@
 #!/usr/bin/env node
-// The `linlab` executable. Connects the CLI to the process's streams, signals and working
-// directory.
+// The `linlab` executable.
 
-import { bytesOfStream } from 'linlab/porcupine/text';
 import { EXIT } from '../runner/exit-codes.ts';
-import type { Io } from './io/io.ts';
+import { printFailure } from './io/command-line.ts';
 import { printStderr } from './io/io.ts';
-import { program, reportFailure } from './main.ts';
+import { processIo } from './io/process-io.ts';
+import { program } from './main.ts';
 import { recordUncaughtError } from '../runner/load/uncaught.ts';
 
 /**
@@ -15,30 +14,9 @@ import { recordUncaughtError } from '../runner/load/uncaught.ts';
  */
 const EXIT_GRACE_MS = 250;
 
-/** Requests a graceful stop on the first SIGINT or SIGTERM, and exits immediately on the second. */
-function listenForInterrupt(message = 'finishing the current case'): AbortSignal {
-  const controller = new AbortController();
-  const onSignal = (): void => {
-    if (controller.signal.aborted) process.exit(EXIT.interrupted);
-    // Abort first so that the progress display clears itself. Clearing later would erase the
-    // message below.
-    controller.abort();
-    process.stderr.write(`\n${message}; press Ctrl-C again to exit immediately\n`);
-  };
-  process.on('SIGINT', onSignal);
-  process.on('SIGTERM', onSignal);
-  return controller.signal;
-}
-
-const io: Io = {
-  stdout: process.stdout,
-  stderr: process.stderr,
-  readStdin: () => bytesOfStream(process.stdin),
-  env: process.env,
-  cwd: process.cwd(),
-  command: import.meta.url.endsWith('.ts') ? 'npm run -s linlab --' : 'npx linlab',
-  listenForInterrupt,
-};
+const io = processIo('linlab', (message = 'finishing the current case') =>
+  process.stderr.write(`\n${message}; press Ctrl-C again to exit immediately\n`),
+);
 
 // EPIPE is not a failure: a reader such as `head` may close the pipe early.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -49,7 +27,7 @@ const argv = process.argv.slice(2);
 
 process.on('uncaughtException', (error) => {
   if (recordUncaughtError(error, (text) => printStderr(io, text))) return;
-  reportFailure(io, error, argv.includes('--json'));
+  printFailure(io, 'linlab', error, argv.includes('--json'));
   process.exit(EXIT.internal);
 });
 

@@ -175,6 +175,16 @@ export function defineSystem<
   T extends object,
   State = unknown,
 >(definition: ObjectDefinition<A, T, State>): SystemUnderTest;
+/** Defines a system under test for an in-process object, with `object` in place of `open`, as in `race`. */
+export function defineSystem<
+  const A extends OperationGenerators,
+  T extends object,
+  State = unknown,
+>(
+  definition: Omit<ObjectDefinition<A, T, State>, 'open'> & {
+    readonly object: ObjectDefinition<A, T, State>['open'];
+  },
+): SystemUnderTest;
 /**
  * Defines a system under test for a server or cluster. `command` starts each node as a process, and
  * `perform` sends an operation to a node. The nodes run in real time, so failures may not replay
@@ -187,8 +197,12 @@ export function defineSystem<
   State = unknown,
 >(definition: ServerDefinition<A, Client, Context, State>): SystemUnderTest;
 export function defineSystem(
-  definition: ObjectDefinition<OperationGenerators, object> | ServerDefinition<OperationGenerators>,
+  given: Definition<OperationGenerators> & { readonly object?: unknown },
 ): SystemUnderTest {
+  const { object: open, ...rest } = given;
+  const definition = (
+    open === undefined || 'open' in given ? given : { ...rest, open }
+  ) as Parameters<typeof createSystem>[0];
   validateDefinition(definition);
   const model = definition.model as unknown as AnyModel;
   const operations = createOperations(definition.operations, model);

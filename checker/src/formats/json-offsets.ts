@@ -5,11 +5,10 @@
  * Source: RFC 8259.
  */
 
+import { readJson } from '../text/json-parser.ts';
 import { endOfString, parseExactly } from '../text/json-token.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
-
-const DEPTH_MAX = 1000;
 
 /**
  * Parses the JSON between two offsets. See `parseExactly` for the handling of large numbers. Throws
@@ -34,7 +33,7 @@ export function parseJson(
  * exist.
  */
 export function offsetOf(text: string, path: readonly (string | number)[], from = 0): number {
-  const cursor: Cursor = { text, offset: from, end: text.length, depth: 0 };
+  const cursor: Cursor = { text, offset: from, end: text.length };
   skipBlank(cursor);
   for (const step of path) {
     const parentOffset = cursor.offset;
@@ -48,7 +47,7 @@ export function offsetOf(text: string, path: readonly (string | number)[], from 
  * be valid JSON.
  */
 export function offsetsOfItems(text: string, from: number, count: number): Float64Array {
-  const cursor: Cursor = { text, offset: from + 1, end: text.length, depth: 0 };
+  const cursor: Cursor = { text, offset: from + 1, end: text.length };
   const offsets = new Float64Array(count);
   for (let index = 0; index < count; index++) {
     skipBlank(cursor);
@@ -81,7 +80,6 @@ interface Cursor {
   readonly text: string;
   offset: number;
   readonly end: number;
-  depth: number;
 }
 
 function skipBlank(cursor: Cursor): void {
@@ -135,82 +133,9 @@ function skipValue(cursor: Cursor): void {
  * failed.
  */
 function findSyntaxError(source: Source, from: number, to: number): FormatError {
-  const cursor: Cursor = { text: source.text, offset: from, end: to, depth: 0 };
-  const expected = checkValue(cursor) ?? checkEnd(cursor);
-  const found =
-    cursor.offset >= to
-      ? 'unexpected end of input'
-      : previewValue(source.text.slice(cursor.offset, cursor.offset + 12));
-  return errorAt(source, cursor.offset, found, expected ?? 'JSON');
-}
-
-function checkEnd(cursor: Cursor): string | undefined {
-  skipBlank(cursor);
-  return cursor.offset < cursor.end ? 'no further text after the JSON value' : undefined;
-}
-
-const SCALAR = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?)(?=[\s,\]}]|$)/y;
-
-/**
- * Consumes a value. On a syntax error, leaves the cursor at the error and returns a description of
- * the expected input.
- */
-function checkValue(cursor: Cursor): string | undefined {
-  skipBlank(cursor);
-  const open = cursor.text.charAt(cursor.offset);
-  if (cursor.offset >= cursor.end) return 'a JSON value';
-  if (open === '"') return checkString(cursor);
-  if (open !== '{' && open !== '[') {
-    SCALAR.lastIndex = cursor.offset;
-    const scalar = SCALAR.exec(cursor.text)?.[0];
-    if (scalar === undefined) return 'a JSON value';
-    cursor.offset += scalar.length;
-    return undefined;
-  }
-  if (++cursor.depth > DEPTH_MAX) return `at most ${DEPTH_MAX} levels of nesting`;
-  cursor.offset++;
-  const expected = checkItems(cursor, open === '{');
-  cursor.depth--;
-  return expected;
-}
-
-function checkItems(cursor: Cursor, isRecord: boolean): string | undefined {
-  const close = isRecord ? '}' : ']';
-  skipBlank(cursor);
-  if (cursor.text.charAt(cursor.offset) === close) {
-    cursor.offset++;
-    return undefined;
-  }
-  for (;;) {
-    const expected = (isRecord ? checkName(cursor) : undefined) ?? checkValue(cursor);
-    if (expected !== undefined) return expected;
-    skipBlank(cursor);
-    const delimiter = cursor.offset < cursor.end ? cursor.text.charAt(cursor.offset) : '';
-    if (delimiter !== ',' && delimiter !== close) return `a comma or ${close}`;
-    cursor.offset++;
-    if (delimiter === close) return undefined;
-  }
-}
-
-function checkName(cursor: Cursor): string | undefined {
-  skipBlank(cursor);
-  if (cursor.text.charAt(cursor.offset) !== '"') return 'a name in double quotes';
-  const expected = checkString(cursor);
-  if (expected !== undefined) return expected;
-  skipBlank(cursor);
-  if (cursor.text.charAt(cursor.offset) !== ':') return 'a colon';
-  cursor.offset++;
-  return undefined;
-}
-
-function checkString(cursor: Cursor): string | undefined {
-  const end = endOfString(cursor.text, cursor.offset);
-  if (end < 0 || end > cursor.end) return 'a string with a closing quote';
-  try {
-    JSON.parse(cursor.text.slice(cursor.offset, end));
-  } catch {
-    return 'a string without raw control characters or unknown escapes';
-  }
-  cursor.offset = end;
-  return undefined;
+  const result = readJson(source.text.slice(from, to), { isCheckOnly: true });
+  const { offset, expected } = 'expected' in result ? result : { offset: 0, expected: 'JSON' };
+  const at = from + offset;
+  const found = at >= to ? 'unexpected end of input' : previewValue(source.text.slice(at, at + 12));
+  return errorAt(source, at, found, expected);
 }

@@ -22,6 +22,7 @@ import { parsePlan } from './replay-string.ts';
 import { Runner } from './runner.ts';
 import { loadReplayString, testName } from './saved-failures.ts';
 import type { FailedRun, CheckedRun } from './shrink.ts';
+import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
 import { validatePlanMethods, validateRaceOptions } from './validate.ts';
 
@@ -80,7 +81,7 @@ const CONCURRENT = { minRuns: 30, timeShare: 0.2, realTimeMs: 500 } as const;
  * ```
  */
 export function race<C extends object, const I = unknown>(
-  test: RaceOptions<C, I>,
+  test: RaceOptions<C, I, Slow & { readonly slow: Slow }>,
 ): Promise<RaceResult> {
   const name = test.name ?? testName();
   return runExclusively(async () => {

@@ -232,7 +232,7 @@ export async function createObject(
   if (limits !== undefined) world.stepLimits = limits.steps;
   const slow = createSlow(world, knownFacts);
   if (prepare !== undefined) await prepare(world, slow);
-  const outcome = await runOption(world, 'object', () => make(slow));
+  const outcome = await runOption(world, 'object', () => make(Object.assign(slow, { slow })));
   if (outcome.status === 'rejected') throw outcome.reason;
   world.setupSteps = world.trace.length;
   if (world.services !== null) await world.services.beginCalls();

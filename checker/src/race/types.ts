@@ -90,12 +90,12 @@ export interface CompletedCall {
 }
 
 /** The options of `race()`. */
-export interface RaceOptions<C extends object, I = unknown> {
+export interface RaceOptions<C extends object, I = unknown, Tools extends Slow = Slow> {
   /**
    * Creates a fresh object under test for every run. Wrap each of its asynchronous dependencies in
-   * `slow`.
+   * `slow`, which it receives as `slow` or as `{ slow }`.
    */
-  readonly object: (slow: Slow) => C | Promise<C>;
+  readonly object: (slow: Tools) => C | Promise<C>;
   /** The methods to call, each with one fast-check arbitrary per argument. */
   readonly calls: Calls<NoInfer<C>>;
   /**

@@ -12,6 +12,8 @@ export {
   stringifyExactly as jsonOf,
   parseExactly,
 } from './json-token.ts';
+export { readJson } from './json-parser.ts';
+export { findClosestName } from './nearest.ts';
 export { TEXT_MAX } from './limit.ts';
 export { printable } from './printable.ts';
 export { TextError } from './text-error.ts';

@@ -1,16 +1,16 @@
 // The `kvpaxos` command line as a function from arguments to an exit code, so that tests can run it
 // repeatedly in one process.
 
-import { Command, CommanderError } from 'commander';
+import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
 import { PROTOCOL_VERSION } from '../../systems/kvpaxos/protocol/version.ts';
-import { failureOf } from '../io/errors.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { exitCodes } from '../arguments/help.ts';
+import { rootCommand, printFailure, runCommandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
-import { colorsFor, sanitizeOutput, printJson, printStderr } from '../io/io.ts';
+import { colorsFor, printJson, printStderr } from '../io/io.ts';
 import { VERSION } from '../../runner/version.ts';
 import type { StoreContext } from './context.ts';
 import { addBackup } from './backup.ts';
@@ -40,18 +40,10 @@ const EXIT_CODES = exitCodes({
 
 export function newStoreProgram(context: StoreContext): Command {
   const { io } = context;
-  const program = new Command('kvpaxos')
+  const program = rootCommand(io, 'kvpaxos')
     .description('A replicated key-value store built on Multi-Paxos.')
     .version(`${VERSION} (protocol ${String(PROTOCOL_VERSION)})`)
-    .addHelpText('afterAll', EXIT_CODES)
-    .exitOverride()
-    .configureOutput({
-      writeOut: (text) => io.stdout.write(sanitizeOutput(text)),
-      // Suppress Commander's error output, because `reportFailure` prints all errors.
-      writeErr: () => undefined,
-      outputError: () => undefined,
-      getOutHasColors: () => colorsFor(io, io.stdout).isColorSupported,
-    });
+    .addHelpText('afterAll', EXIT_CODES);
   program.commandsGroup('Run replicas:');
   addDev(program, context);
   addServe(program, context);
@@ -90,29 +82,17 @@ function reportOperationError(io: Io, { code, message }: KvError, json: boolean)
 
 function reportFailure(io: Io, error: unknown, json: boolean): ExitCode {
   if (error instanceof KvError) return reportOperationError(io, error, json);
-  const { output, exitCode, stack } = failureOf(
+  return printFailure(
+    io,
+    'kvpaxos',
     error instanceof FilesError ? directoryError(error) : error,
+    json,
   );
-  if (json) printJson(io, output);
-  else printStderr(io, `${colorsFor(io, io.stderr).red('kvpaxos:')} ${stack ?? output.message}`);
-  return exitCode;
 }
 
 /** Runs a command line (without the program name) and returns its exit code. Never rejects. */
 export async function runStoreProgram(argv: readonly string[], io: Io): Promise<ExitCode> {
-  let code: ExitCode = EXIT.linearizable;
-  const program = newStoreProgram({ io, setExitCode: (exitCode) => void (code = exitCode) });
-  try {
-    if (argv.length === 0) {
-      printStderr(io, program.helpInformation());
-      return EXIT.refused;
-    }
-    await program.parseAsync(argv, { from: 'user' });
-    return code;
-  } catch (error) {
-    if (error instanceof CommanderError && error.exitCode === 0) return EXIT.linearizable;
-    return reportFailure(io, error, argv.includes('--json'));
-  }
+  return runCommandLine(argv, io, newStoreProgram, (error, json) => reportFailure(io, error, json));
 }
 
 /** A wrong data directory is a usage error, and a disk failure is an internal error. */

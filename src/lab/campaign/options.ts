@@ -2,7 +2,7 @@
 // system cannot do, and names the options that have no effect.
 
 import { randomInt } from 'node:crypto';
-import { findClosestName } from '../../base/nearest.ts';
+import { findClosestName } from 'linlab/porcupine/text';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import type { SearchLimits } from '../generate/generate.ts';

@@ -181,3 +181,13 @@ export const FAULT_BITS = 14;
 
 /** The faults that kill a node and restart it. */
 export const CRASH_KINDS: readonly FaultKind[] = ['crash', 'wipe', 'tear'];
+
+/** Returns the index of the node that a target names in a cluster of `size` nodes. */
+export function resolveTarget(
+  target: Target,
+  size: number,
+  leaders: { leader(): number; oldLeader(): number },
+): number {
+  if (target === 'leader') return leaders.leader();
+  return target === 'old-leader' ? leaders.oldLeader() : target % size;
+}

@@ -1,6 +1,6 @@
 // Warnings about options that are accepted for compatibility but have no effect.
 
-import { findClosestName } from '../../base/nearest.ts';
+import { findClosestName } from 'linlab/porcupine/text';
 
 /** Emits a process warning. `owner` names the function that received the option. */
 export function warnIgnoredOption(owner: string, option: string, reason: string): void {

@@ -3,10 +3,15 @@
 
 import type { Document, Node } from 'yaml';
 import { isAlias, isMap, isPair, isScalar, isSeq, Lexer, parseDocument, Parser, visit } from 'yaml';
-import type { ParsedJson, SyntaxProblem } from './json-parser.ts';
-import { DEPTH_MAX, readJson } from './json-parser.ts';
+import { readJson } from 'linlab/porcupine/text';
 import type { NumberContext, RoundedLiteral } from './number-literals.ts';
 import { parseNumberLiteral } from './number-literals.ts';
+
+/** The maximum nesting depth. No valid linlab file is nested this deeply. */
+const DEPTH_MAX = 200;
+
+type SyntaxProblem = Extract<ReturnType<typeof readJson>, { expected: string }>;
+type ParsedJson = Exclude<ReturnType<typeof readJson>, SyntaxProblem>;
 
 export type Path = readonly PropertyKey[];
 
@@ -80,13 +85,17 @@ function findJsonOffset(parsed: ParsedJson, path: Path, part: 'key' | 'value'): 
 }
 
 function parseJsonWithOffsets(text: string, isExact: boolean): ParsedDocument | ParseProblem[] {
-  const parsed = readJson(text, false, isExact);
+  const numbers: NumberContext = { rounded: [], isExact };
+  const parsed = readJson(text, {
+    depthMax: DEPTH_MAX,
+    parseNumber: (digits, name, offset) => parseNumberLiteral(numbers, digits, name, offset),
+  });
   if ('expected' in parsed) return toParseProblems(parsed);
-  if (parsed.rounded.length > 0) return rejectRoundedNumbers(parsed.rounded);
+  if (numbers.rounded.length > 0) return rejectRoundedNumbers(numbers.rounded);
   let withOffsets: ParsedJson | null = null;
   const find = (path: Path, part: 'key' | 'value'): number => {
     if (withOffsets === null) {
-      const reparsed = readJson(text, true, isExact);
+      const reparsed = readJson(text, { tracksOffsets: true });
       withOffsets = 'expected' in reparsed ? parsed : reparsed;
     }
     return findJsonOffset(withOffsets, path, part);

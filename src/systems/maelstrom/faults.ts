@@ -1,10 +1,11 @@
 // Injects a scenario's faults into Maelstrom nodes, in virtual time.
 
-import type { Fault, FaultKind, Target } from '../../lab/faults/fault.ts';
-import { targetOf } from '../../lab/faults/fault.ts';
+import type { Fault, FaultKind } from '../../lab/faults/fault.ts';
+import { targetOf, resolveTarget } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { Overlaps, SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Nemesis } from './definition.ts';
 import type { Triggers } from '../shared/triggers.ts';
@@ -53,13 +54,8 @@ export class FaultInjector {
   readonly #pending: Set<number>;
   readonly #healActions = new Map<number, () => Promise<void> | void>();
   readonly #partitions = new Map<number, (from: number, to: number) => boolean>();
-  /**
-   * The number of active faults per node. A node recovers only when its last overlapping fault
-   * ends.
-   */
-  readonly #crashes = new Map<number, number>();
-  readonly #pauses = new Map<number, number>();
-  #leaders: readonly number[] = [];
+  readonly #overlaps = { crash: new Overlaps(), pause: new Overlaps() };
+  readonly #leaders = new SeenLeaders((leader) => leader);
 
   constructor(
     faults: readonly Fault[],
@@ -109,64 +105,31 @@ export class FaultInjector {
     for (const index of [...this.#healActions.keys()]) await this.#end(index);
   }
 
-  #resolveTarget(target: Target): number {
-    const leader = this.#nodes.leader();
-    if (this.#leaders[0] !== leader) this.#leaders = [leader, ...this.#leaders];
-    if (target === 'leader') return leader;
-    return target === 'old-leader' ? (this.#leaders[1] ?? leader) : target % this.#nodes.size;
-  }
-
   async #begin(index: number): Promise<void> {
-    const fault = this.#faults[index] as SupportedFault;
+    const [fault, nodes] = [this.#faults[index] as SupportedFault, this.#nodes];
     const target = targetOf(fault);
-    const node = this.#resolveTarget(target ?? 0);
-    const replica = target === null ? null : node;
-    this.periods.push({ fault: index, fromMs: this.#scheduler.nowMs, toMs: null, replica });
-    switch (fault.kind) {
-      case 'partition':
-        this.#partitions.set(index, createPartitionFilter(fault.shape, node, this.#nodes.size));
-        this.#healActions.set(index, () => void this.#partitions.delete(index));
-        return;
-      case 'crash':
-        this.#healActions.set(index, () =>
-          this.#decrement(this.#crashes, node, () => this.#nodes.restart(node)),
-        );
-        return this.#increment(this.#crashes, node, () => this.#nodes.crash(node));
-      case 'pause':
-        this.#healActions.set(index, () =>
-          this.#decrement(this.#pauses, node, () => this.#nodes.resume(node)),
-        );
-        return this.#increment(this.#pauses, node, () => this.#nodes.pause(node));
-    }
-  }
-
-  async #increment(
-    counts: Map<number, number>,
-    node: number,
-    onFirst: () => unknown,
-  ): Promise<void> {
-    const count = (counts.get(node) ?? 0) + 1;
-    counts.set(node, count);
-    if (count === 1) await onFirst();
-  }
-
-  async #decrement(
-    counts: Map<number, number>,
-    node: number,
-    onLast: () => unknown,
-  ): Promise<void> {
-    const count = (counts.get(node) ?? 0) - 1;
-    counts.set(node, count);
-    if (count === 0) await onLast();
+    this.#leaders.see(nodes.leader());
+    const node = resolveTarget(target ?? 0, nodes.size, this.#leaders);
+    const endPeriod = beginPeriod(
+      this.periods,
+      index,
+      target === null ? null : node,
+      () => this.#scheduler.nowMs,
+    );
+    this.#healActions.set(index, async () => {
+      if (fault.kind === 'partition') this.#partitions.delete(index);
+      else if (this.#overlaps[fault.kind].end(node))
+        await (fault.kind === 'crash' ? nodes.restart(node) : nodes.resume(node));
+      endPeriod();
+    });
+    if (fault.kind === 'partition')
+      this.#partitions.set(index, createPartitionFilter(fault.shape, node, nodes.size));
+    else if (this.#overlaps[fault.kind].begin(node)) await nodes[fault.kind](node);
   }
 
   async #end(index: number): Promise<void> {
     const end = this.#healActions.get(index);
-    if (end === undefined) return;
     this.#healActions.delete(index);
-    await end();
-    const at = this.periods.findIndex(({ fault }) => fault === index);
-    const period = this.periods[at];
-    if (period !== undefined) this.periods[at] = { ...period, toMs: this.#scheduler.nowMs };
+    await end?.();
   }
 }

@@ -2,7 +2,7 @@
 // to validated settings.
 
 import type { IsolationLevel } from 'linlab/porcupine';
-import { findClosestName } from '../../base/nearest.ts';
+import { findClosestName } from 'linlab/porcupine/text';
 import type { TopologyName } from './topology.ts';
 import { TOPOLOGIES } from './topology.ts';
 

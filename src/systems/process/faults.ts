@@ -3,10 +3,11 @@
 
 import { setMaxListeners } from 'node:events';
 import type { Fault, FaultKind, Target, Trigger } from '../../lab/faults/fault.ts';
-import { CRASH_KINDS, targetOf } from '../../lab/faults/fault.ts';
+import { CRASH_KINDS, targetOf, resolveTarget } from '../../lab/faults/fault.ts';
 import { createPartitionFilter, defaultConnectionMode } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Cluster } from './cluster.ts';
 import type { RunningNode } from './platform.ts';
 import type { ProcessFault } from './definition.ts';
@@ -80,8 +81,7 @@ export class FaultInjector {
   readonly #ineffective: IneffectiveFault[] = [];
   /** The disk faults that found the node's data directory empty, keyed by fault index. */
   readonly #emptyFolders = new Map<number, RunningNode>();
-  #leader: number | null = null;
-  #oldLeader: number | null = null;
+  readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
 
   constructor(
     cluster: Cluster,
@@ -174,12 +174,12 @@ export class FaultInjector {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
     const end = await this.#begin(fault, index, targetIndex);
-    const period = {
-      fault: index,
-      fromMs: this.#nowMs(),
-      replica: target === null ? null : targetIndex,
-    };
-    const nth = this.periods.push({ ...period, toMs: null }) - 1;
+    const endPeriod = beginPeriod(
+      this.periods,
+      index,
+      target === null ? null : targetIndex,
+      this.#nowMs,
+    );
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {
@@ -187,7 +187,7 @@ export class FaultInjector {
       // Wait for a restarting node even if the failover failed.
       await Promise.allSettled(recoveries);
       await Promise.all(recoveries);
-      this.periods[nth] = { ...period, toMs: this.#nowMs() };
+      endPeriod();
     };
   }
 
@@ -211,16 +211,13 @@ export class FaultInjector {
 
   async #resolveTarget(target: Target): Promise<number> {
     const size = this.#cluster.nodes.length;
-    if (typeof target === 'number') return target % size;
+    if (typeof target === 'number') return resolveTarget(target, size, this.#leaders);
     // Another fault may prevent an election, so do not wait long for one.
     const leader = await (this.#activeCount === 0
       ? this.#cluster.leader()
-      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => this.#leader ?? 0));
-    if (leader !== this.#leader) {
-      this.#oldLeader = this.#leader;
-      this.#leader = leader;
-    }
-    return target === 'leader' ? leader : (this.#oldLeader ?? (leader + 1) % size);
+      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => this.#leaders.leader()));
+    this.#leaders.see(leader);
+    return resolveTarget(target, size, this.#leaders);
   }
 
   /** Applies a fault and returns a function that heals it. */

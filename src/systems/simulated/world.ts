@@ -4,6 +4,7 @@
 
 import { setImmediate } from 'node:timers';
 import { hashInt, hashToUnitInterval, mix, mixBytes, mixString, newHash } from '../../base/hash.ts';
+import { push, pop } from '../../base/heap.ts';
 
 /** Captured before virtual time replaces the timer functions. */
 const setRealImmediate = setImmediate;
@@ -33,9 +34,6 @@ export interface Event {
   /** Null once the event is canceled. */
   run: (() => void) | null;
 }
-
-const isBefore = (a: Event, b: Event): boolean =>
-  a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 
 let running: Actor | null = null;
 
@@ -116,46 +114,20 @@ export class World {
 
   schedule(atMs: number, actor: Actor | null, run: (() => void) | null): Event {
     const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order++, actor, run };
-    this.#push(event);
+    push(this.#heap, event);
     return event;
   }
 
   /** Ends a pause. The deferred events keep their original times, and therefore run first. */
   resume(actor: Actor): void {
-    for (const event of actor.deferred ?? []) this.#push(event);
+    for (const event of actor.deferred ?? []) push(this.#heap, event);
     actor.deferred = null;
-  }
-
-  #push(event: Event): void {
-    const heap = this.#heap;
-    let at = heap.length;
-    while (at > 0 && isBefore(event, heap[(at - 1) >> 1] as Event)) {
-      heap[at] = heap[(at - 1) >> 1] as Event;
-      at = (at - 1) >> 1;
-    }
-    heap[at] = event;
-  }
-
-  #pop(): Event | undefined {
-    const heap = this.#heap;
-    const [first, last] = [heap[0], heap.pop()];
-    if (last === undefined || heap.length === 0) return first;
-    let at = 0;
-    for (let child = 1; child < heap.length; child = 2 * at + 1) {
-      if (child + 1 < heap.length && isBefore(heap[child + 1] as Event, heap[child] as Event))
-        child++;
-      if (!isBefore(heap[child] as Event, last)) break;
-      heap[at] = heap[child] as Event;
-      at = child;
-    }
-    heap[at] = last;
-    return first;
   }
 
   /** Runs the next event. Returns false if the run has ended. */
   #step(): boolean {
     while (!this.isOver && this.refusal === null && !this.isCutShort) {
-      const event = this.#pop();
+      const event = pop(this.#heap);
       if (event === undefined) break;
       const { atMs, actor, run } = event;
       if (run === null || actor?.isDead === true) continue;
@@ -180,7 +152,7 @@ export class World {
   /** Makes `action` the next event of the process whose code the watchdog has just stopped. */
   recover(action: () => void): void {
     running = null;
-    this.#push({ atMs: -Infinity, order: 0, actor: this.lastActor, run: action });
+    push(this.#heap, { atMs: -Infinity, order: this.#order++, actor: this.lastActor, run: action });
   }
 
   /** After an uncaught exception, Node.js runs the remaining ticks only after the next immediate. */

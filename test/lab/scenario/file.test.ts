@@ -7,7 +7,7 @@ import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
-import { readJson } from '../../../src/lab/scenario/json-parser.ts';
+import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';
 
 /** Returns a deep copy with the keys of every object in reverse order. */
@@ -216,7 +216,7 @@ describe('the JSON reader', () => {
 
   it('records the offset of every key and value', () => {
     const text = '{ "a": [1, {"b": "x"}] }';
-    const result = readJson(text, true);
+    const result = readJson(text, { tracksOffsets: true });
     if (!('value' in result)) throw new Error('expected readJson to accept the text');
     const offsets = [...result.offsets.values()].flatMap((members) => [...members]);
     const excerpts = offsets.map(([name, { key, value }]) => [name, text.slice(key, value + 1)]);

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
-import { readJson } from '../../../src/lab/scenario/json-parser.ts';
+import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { parseWithSchema } from '../../../src/lab/scenario/read.ts';
 import { parseHistory } from '../../../src/systems/kvpaxos/schemas/history.ts';
 

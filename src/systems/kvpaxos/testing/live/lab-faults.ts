@@ -3,9 +3,10 @@
 // of the run.
 
 import { unreachable } from '../../../../base/assert.ts';
-import type { Fault, FaultKind, Target } from '../../../../lab/faults/fault.ts';
+import type { Fault, FaultKind } from '../../../../lab/faults/fault.ts';
+import { Overlaps, beginPeriod } from '../../../shared/fault-tracking.ts';
 import type { DirectoryOwner, Membership } from '../faults.ts';
-import { targetOf } from '../../../../lab/faults/fault.ts';
+import { targetOf, resolveTarget } from '../../../../lab/faults/fault.ts';
 import { LIVE_FAULTS } from '../faults.ts';
 import { createPartitionFilter } from '../../../../lab/faults/partition-filter.ts';
 import type { Change } from '../../protocol/configuration.ts';
@@ -57,9 +58,8 @@ export class LiveFaultInjector {
   readonly #cluster: LabCluster;
   readonly #faults: readonly LiveFault[];
   readonly #timers = new Set<NodeJS.Timeout>();
-  /** The numbers of active crash faults and pause faults, by replica ID. */
-  readonly #crashes = new Map<number, number>();
-  readonly #pauses = new Map<number, number>();
+  readonly #crashes = new Overlaps();
+  readonly #pauses = new Overlaps();
   /** A promise chain per replica that serializes killing and starting its process. */
   readonly #processActions = new Map<number, Promise<void>>();
   readonly #periods: FaultPeriod[] = [];
@@ -103,19 +103,17 @@ export class LiveFaultInjector {
   }
 
   #begin(index: number, fault: LiveFault): void {
-    const period: FaultPeriod = { fault: index, fromMs: performance.now(), toMs: null };
-    const periodIndex = this.#periods.push(period) - 1;
-    const target = this.#resolveTarget(targetOf(fault) ?? 0);
+    const cluster = this.#cluster;
+    const endPeriod = beginPeriod(this.#periods, index, null, () => performance.now());
+    const target = resolveTarget(targetOf(fault) ?? 0, cluster.size, {
+      leader: () => cluster.leader() ?? 0,
+      oldLeader: () => cluster.oldLeader() ?? 0,
+    });
     this.#inject(index, fault, target);
     this.#schedule(fault.forMs, () => {
-      this.#periods[periodIndex] = { ...period, toMs: performance.now() };
+      endPeriod();
       this.#end(index, fault, target);
     });
-  }
-
-  #resolveTarget(target: Target): number {
-    if (target === 'leader') return this.#cluster.leader() ?? 0;
-    return target === 'old-leader' ? (this.#cluster.oldLeader() ?? 0) : target % this.#cluster.size;
   }
 
   #inject(index: number, fault: LiveFault, target: number): void {
@@ -139,7 +137,7 @@ export class LiveFaultInjector {
         this.#enqueue(target, () => startSecondProcess(this.#cluster, target));
         return;
       case 'pause':
-        this.#pause(target);
+        if (this.#pauses.begin(target)) this.#cluster.replicas[target]?.pause();
         return;
       case 'reconfigure':
         this.#requestChange(changeOf(fault.change), index, performance.now() + fault.forMs);
@@ -188,31 +186,19 @@ export class LiveFaultInjector {
   }
 
   #crash(id: number): void {
-    const crashes = (this.#crashes.get(id) ?? 0) + 1;
-    this.#crashes.set(id, crashes);
-    if (crashes === 1) this.#enqueue(id, async () => this.#cluster.replicas[id]?.kill());
+    if (this.#crashes.begin(id)) this.#enqueue(id, async () => this.#cluster.replicas[id]?.kill());
   }
 
   #restart(id: number): void {
-    const crashes = (this.#crashes.get(id) ?? 1) - 1;
-    this.#crashes.set(id, crashes);
-    if (crashes > 0) return;
+    if (!this.#crashes.end(id)) return;
     this.#enqueue(id, async () => {
       await this.#cluster.replicas[id]?.start();
-      if ((this.#pauses.get(id) ?? 0) > 0) this.#cluster.replicas[id]?.pause();
+      if (this.#pauses.has(id)) this.#cluster.replicas[id]?.pause();
     });
   }
 
-  #pause(id: number): void {
-    const pauses = (this.#pauses.get(id) ?? 0) + 1;
-    this.#pauses.set(id, pauses);
-    if (pauses === 1) this.#cluster.replicas[id]?.pause();
-  }
-
   #resume(id: number): void {
-    const pauses = (this.#pauses.get(id) ?? 1) - 1;
-    this.#pauses.set(id, pauses);
-    if (pauses === 0) this.#cluster.replicas[id]?.resume();
+    if (this.#pauses.end(id)) this.#cluster.replicas[id]?.resume();
   }
 
   /**
@@ -255,12 +241,8 @@ export class LiveFaultInjector {
     this.#timers.clear();
     this.#cluster.links.healAll();
     for (const { id } of this.#cluster.replicas) {
-      if ((this.#pauses.get(id) ?? 0) > 0) this.#cluster.replicas[id]?.resume();
-      this.#pauses.set(id, 0);
-      if ((this.#crashes.get(id) ?? 0) > 0) {
-        this.#crashes.set(id, 1);
-        this.#restart(id);
-      }
+      while (this.#pauses.has(id)) this.#resume(id);
+      while (this.#crashes.has(id)) this.#restart(id);
     }
     await this.settled();
   }

@@ -4,7 +4,7 @@
 import type { StoreFaultKind } from '../faults.ts';
 import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
 import type { Fault, LinkFault, PartitionShape, Target } from '../../../../lab/faults/fault.ts';
-import { targetOf } from '../../../../lab/faults/fault.ts';
+import { targetOf, resolveTarget } from '../../../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../../../lab/faults/partition-filter.ts';
 import type { ScheduledAction } from './action.ts';
 import { beginLinkFault, endLinkFault } from './network.ts';
@@ -25,10 +25,11 @@ import { moveReplica } from './connections.ts';
  */
 const OVERDUE_ORDER_OFFSET = 0x200_0000;
 
-function resolveTarget(world: World, target: Target): number {
-  if (target === 'leader') return leaderOf(world).id;
-  return target === 'old-leader' ? oldLeaderOf(world).id : target % world.nodes.length;
-}
+const targetIn = (world: World, target: Target): number =>
+  resolveTarget(target, world.nodes.length, {
+    leader: () => leaderOf(world).id,
+    oldLeader: () => oldLeaderOf(world).id,
+  });
 
 function blockedPairs(
   world: World,
@@ -230,7 +231,7 @@ export const faultClassLetter = (fault: Fault): string => handlerFor(fault).lett
 /** Starts a fault. Returns an action if the host must perform one, such as killing a replica. */
 export function beginFault(world: World, index: number, fault: Fault): ScheduledAction | null {
   const target = targetOf(fault);
-  const targetReplica = target === null ? null : resolveTarget(world, target);
+  const targetReplica = target === null ? null : targetIn(world, target);
   if (targetReplica !== null) world.faultTargets.set(index, targetReplica);
   world.faultsBegun++;
   const action = handlerFor(fault).begin(world, { index, fault, targetReplica });

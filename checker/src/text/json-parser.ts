@@ -2,41 +2,43 @@
 // line. `JSON.parse` discards offsets, accepts duplicate keys, and has error messages that vary
 // between Node versions.
 
-import { endOfString } from 'linlab/porcupine/text';
-import type { NumberContext, RoundedLiteral } from './number-literals.ts';
-import { parseNumberLiteral } from './number-literals.ts';
+import { endOfString } from './json-token.ts';
 
 /** The source offsets of each key and value in one object or array. */
-export type MemberOffsets = ReadonlyMap<string, { readonly key: number; readonly value: number }>;
+type MemberOffsets = ReadonlyMap<string, { readonly key: number; readonly value: number }>;
 
 /** A syntax error and its source offset. */
-export interface SyntaxProblem {
+interface SyntaxProblem {
   readonly offset: number;
   readonly expected: string;
   readonly got: string;
 }
 
-export interface ParsedJson {
+interface ParsedJson {
   readonly value: unknown;
   /** Offset of the outermost value. */
   readonly start: number;
   /** Empty unless the text was parsed with `tracksOffsets`. */
   readonly offsets: ReadonlyMap<object, MemberOffsets>;
-  readonly rounded: readonly RoundedLiteral[];
 }
 
-interface Reader {
+interface JsonOptions {
+  /** Tracking offsets costs more than the rest of parsing. Default: `false`. */
+  readonly tracksOffsets?: boolean;
+  /** Only checks the syntax: keeps no members, and accepts duplicate keys. Default: `false`. */
+  readonly isCheckOnly?: boolean;
+  /** The maximum nesting depth. Default: `1000`. */
+  readonly depthMax?: number;
+  /** Converts a number literal. `name` is its key, if it has one. Default: `Number`. */
+  readonly parseNumber?: (digits: string, name: string, offset: number) => unknown;
+}
+
+interface Reader extends Required<JsonOptions> {
   readonly text: string;
   offset: number;
   depth: number;
   readonly offsets: Map<object, MemberOffsets>;
-  readonly numbers: NumberContext;
-  /** Tracking offsets costs more than the rest of parsing, and only error messages need them. */
-  readonly tracksOffsets: boolean;
 }
-
-/** The maximum nesting depth. No valid linlab file is nested this deeply. */
-export const DEPTH_MAX = 200;
 
 const SPACE = /[ \t\r\n]*/y;
 const SCALAR = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
@@ -115,7 +117,8 @@ function readMember(reader: Reader, object: object, offsets: MutableOffsets | nu
   if (!consume(reader, ':')) throwSyntaxError(reader, '":" after a key');
   skipSpace(reader);
   offsets?.set(name, { key, value: reader.offset });
-  setProperty(object, name, readValue(reader, name));
+  const value = readValue(reader, name);
+  if (!reader.isCheckOnly) setProperty(object, name, value);
 }
 
 function trackOffsets(reader: Reader, container: object): MutableOffsets | null {
@@ -128,8 +131,8 @@ function trackOffsets(reader: Reader, container: object): MutableOffsets | null 
 /** Reads comma-separated members up to and including the closing bracket. */
 function readMembers(reader: Reader, close: string, readOne: () => void): void {
   reader.depth++;
-  if (reader.depth > DEPTH_MAX)
-    throwSyntaxError(reader, `nesting of at most ${String(DEPTH_MAX)} levels`);
+  if (reader.depth > reader.depthMax)
+    throwSyntaxError(reader, `nesting of at most ${String(reader.depthMax)} levels`);
   skipSpace(reader);
   if (!consume(reader, close)) {
     do {
@@ -154,7 +157,8 @@ function readList(reader: Reader): unknown[] {
   const offsets = trackOffsets(reader, list);
   readMembers(reader, ']', () => {
     offsets?.set(String(list.length), { key: reader.offset, value: reader.offset });
-    list.push(readValue(reader));
+    const value = readValue(reader);
+    if (!reader.isCheckOnly) list.push(value);
   });
   return list;
 }
@@ -169,24 +173,26 @@ function readValue(reader: Reader, name = ''): unknown {
   const start = reader.offset;
   reader.offset += scalar.length;
   if (scalar.charCodeAt(0) > 0x39) return JSON.parse(scalar);
-  return parseNumberLiteral(reader.numbers, scalar, name, start);
+  return reader.parseNumber(scalar, name, start);
 }
 
 /** Parses the whole text as one JSON value, or returns the first syntax error. */
-export function readJson(
-  text: string,
-  tracksOffsets = false,
-  isExact = false,
-): ParsedJson | SyntaxProblem {
-  const numbers: NumberContext = { rounded: [], isExact };
-  const reader: Reader = { text, offset: 0, depth: 0, offsets: new Map(), numbers, tracksOffsets };
+export function readJson(text: string, options: JsonOptions = {}): ParsedJson | SyntaxProblem {
+  const defaults = {
+    tracksOffsets: false,
+    isCheckOnly: false,
+    depthMax: 1000,
+    parseNumber: Number,
+  };
+  const reader: Reader = { ...defaults, ...options, text, offset: 0, depth: 0, offsets: new Map() };
   try {
     skipSpace(reader);
     const start = reader.offset;
     const value = readValue(reader);
     skipSpace(reader);
-    if (reader.offset < text.length) throwSyntaxError(reader, 'the end of the file');
-    return { value, start, offsets: reader.offsets, rounded: numbers.rounded };
+    if (reader.offset < text.length)
+      throwSyntaxError(reader, 'no further text after the JSON value');
+    return { value, start, offsets: reader.offsets };
   } catch (error) {
     if (error instanceof JsonSyntaxError) return error.problem;
     throw error;

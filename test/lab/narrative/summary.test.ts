@@ -1,0 +1,125 @@
+// Checks what summaries and timelines blame, on histories with one known wrong response.
+
+import * as fc from 'fast-check';
+import { kvModel } from 'linlab/porcupine';
+import { expect, it } from 'vitest';
+import { narrateRun, summarizeVerdict, withPlugin } from '../../../src/builtin/reports.ts';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
+import type { RunRecord } from '../../../src/lab/run/record.ts';
+import { FIRST_PROBE_PROCESS } from '../../../src/lab/scenario/size.ts';
+import { buildRunView } from '../../../src/report/view/build.ts';
+import { failureView } from '../../../src/report/view/failure-view.ts';
+import { simulateRecord, STALE_READ } from '../../report/records.ts';
+
+const base = simulateRecord(STALE_READ, 'local-reads', false);
+
+type Step = readonly [kind: string, value: string, process?: number, type?: string];
+
+/** Runs the steps one after another. By default, each has its own client. */
+function recordOf(steps: readonly Step[], fields: object = {}): RunRecord {
+  const history = steps.flatMap(([kind, value, client, type = 'ok'], nth) => {
+    const [process, isRead] = [client ?? nth, kind === 'get'];
+    return [
+      {
+        type: 'invoke',
+        process,
+        time: 10 * nth,
+        input: { kind, key: 'x', ...(!isRead && { value }) },
+      },
+      {
+        type,
+        process,
+        time: 10 * nth + 5,
+        ...(type === 'ok' && { output: isRead ? value : null }),
+      },
+    ];
+  }) as RunRecord['history'];
+  const run = { ...base, history, ...fields };
+  return { ...run, judgement: checkRun(run) };
+}
+
+it('blames the stale read between two correct ones', () => {
+  const record = recordOf([
+    ['put', '1.'],
+    ['put', '15.'],
+    ['get', '15.'],
+    ['get', '1.'],
+    ['get', '15.'],
+  ]);
+  const ofReads = { ...record, judgement: { ...record.judgement, core: [2, 3, 4] } };
+  expect(summarizeVerdict(ofReads)).toContain('got "1.". Expected "15." or a newer value. c4');
+  expect(buildRunView(withPlugin(ofReads)).failure?.wrong).toBe(3);
+});
+
+/** Each of these values is part of the ones after it. */
+const values = fc.shuffledSubarray(['0.', '10.', '110.', '2110.', '32110.'], { minLength: 2 });
+const models = fc.constantFrom({}, { model: kvModel });
+
+it('expects only a value that makes the blamed read correct', () => {
+  let claims = 0;
+  fc.assert(
+    fc.property(
+      values,
+      fc.infiniteStream(fc.nat(2)),
+      fc.nat(),
+      models,
+      (written, counts, pick, model) => {
+        const reads = (value: string): Step[] =>
+          Array.from({ length: 1 + counts.next().value }, () => ['get', value]);
+        const steps = written.flatMap((value): Step[] => [['put', value], ...reads(value)]);
+        const later = steps.filter(([kind, value]) => kind === 'get' && value !== written[0]);
+        const wrong = steps.indexOf(later[pick % later.length] as Step);
+        const age = (value = '') => written.indexOf(value);
+        const stale = written[pick % age(steps[wrong]?.[1])] as string;
+        const record = recordOf(steps.with(wrong, ['get', stale]), model);
+        expect(record.judgement.core).toContain(wrong);
+        expect(buildRunView(withPlugin(record)).failure?.wrong).toBe(wrong);
+        const claim = /c(\d+) then read x and got "[^"]*"\. Expected "([^"]*)"/.exec(
+          summarizeVerdict(record),
+        );
+        if (claim === null) return;
+        claims++;
+        expect(Number(claim[1])).toBe(wrong);
+        expect(age(claim[2])).toBeGreaterThan(age(stale));
+        expect(age(claim[2])).toBeLessThanOrEqual(age(steps[wrong]?.[1]));
+      },
+    ),
+    { seed: 1, numRuns: 200 },
+  );
+  expect(claims).toBeGreaterThan(150);
+});
+
+it('names the append that was duplicated', () => {
+  fc.assert(
+    fc.property(values, fc.nat(), models, (written, pick, model) => {
+      const nth = pick % written.length;
+      const record = recordOf(
+        [
+          ...written.map((value): Step => ['append', value]),
+          ['get', written.join('') + written[nth]],
+        ],
+        model,
+      );
+      expect(summarizeVerdict(record)).toContain(`c${nth} appended "${written[nth]}" to x once`);
+    }),
+    { seed: 1 },
+  );
+});
+
+it('shows where a stalled run stopped, and folds the retries of its final readers', () => {
+  const retries = Array.from({ length: 300 }, (_, nth): Step => [
+    'get',
+    '',
+    FIRST_PROBE_PROCESS + nth,
+    'info',
+  ]);
+  const record = recordOf([['put', 'last', 0], ['put', 'stuck', 0, 'info'], ...retries], {
+    nodeNames: ['n0', 'n1', 'n2'],
+    failures: [{ kind: 'liveness', atMs: 4000, detail: 'the system had not recovered' }],
+  });
+  const text = narrateRun(record).join('\n');
+  expect(text).toMatch(/"last"[^]*"stuck"[^]*final-n0: get x .*repeated 299 times/);
+  expect(text).not.toMatch(/more lines|c\d{5}/);
+  const view = failureView(buildRunView(withPlugin(record)));
+  expect(view?.operations.map(({ lane }) => lane)).toEqual(['c0', 'c0', 'final-n0']);
+});
