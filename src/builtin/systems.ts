@@ -7,7 +7,7 @@ import type { SystemUnderTest } from '../lab/run/system.ts';
 import { FAULT_KINDS } from '../systems/kvpaxos/testing/faults.ts';
 import { CLIENT_ANOMALIES } from '../systems/kvpaxos/testing/history/check.ts';
 import { clientChecksFor, modelOverrideFor } from '../systems/kvpaxos/testing/model-override.ts';
-import { isKvpaxosSystem, kvpaxos } from '../systems/kvpaxos/testing/system.ts';
+import { isKvpaxosSystem, kvpaxos, hasOwnStart } from '../systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, SYSTEMS } from '../systems/kvpaxos/testing/registry.ts';
 import { PROCESS_FAULTS } from '../systems/process/definition.ts';
 
@@ -27,10 +27,11 @@ export const findSystem = (name: string): SystemUnderTest | undefined =>
 
 /**
  * Rebuilds a user's variant of a built-in system, so that it records its module URL and uses the
- * hosts of this copy of linlab. Returns null for any other system.
+ * hosts of this copy of linlab. Returns null for any other system, and for a variant whose `start`
+ * would be lost.
  */
 export function adoptVariant(system: SystemUnderTest, module: string): SystemUnderTest | null {
-  if (!isKvpaxosSystem(system)) return null;
+  if (!isKvpaxosSystem(system) || hasOwnStart(system)) return null;
   const { name, description, expected, code } = system;
   return kvpaxos({ name, description, expected, ...code, module });
 }

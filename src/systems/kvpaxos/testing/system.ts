@@ -166,9 +166,12 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     cases() {
       return isWrapped(this) ? STORE_SCENARIO_LOADERS.cases() : loadExtendedCases();
     },
-    start,
+    start: Object.assign(start, { code }),
   };
 }
+
+/** Returns whether user code has replaced `start`. It also works for a variant from another copy of linlab. */
+export const hasOwnStart = ({ start }: KvpaxosSystem): boolean => !('code' in start);
 
 /** Returns whether a system is a built-in or user-defined variant of kvpaxos. */
 export function isKvpaxosSystem(system: SystemUnderTest): system is KvpaxosSystem {
