@@ -1,6 +1,7 @@
 // A test file's suffix, such as `.integration.test.ts`, selects its Vitest project. CONTRIBUTING.md
 // describes the three test tiers.
 
+import { readdirSync, readFileSync } from 'node:fs';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
@@ -30,6 +31,17 @@ const sourceResolution = {
 const filesEndingIn = (suffix: string): string[] =>
   ['test', 'checker/test'].map((directory) => `${directory}/**/*${suffix}.test.ts`);
 
+/** The deep tier repeats these files with their full samples. */
+const SAMPLED_FILES = ['test', 'checker/test'].flatMap((directory) =>
+  readdirSync(`${import.meta.dirname}/${directory}`, { recursive: true, encoding: 'utf8' })
+    .map((file) => `${directory}/${file}`)
+    .filter(
+      (file) =>
+        file.endsWith('.test.ts') &&
+        readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes("/runs.ts'"),
+    ),
+);
+
 /**
  * Few objects outlive a simulated case, so a large young generation in V8's heap reduces garbage
  * collection work.
@@ -55,7 +67,7 @@ const PROJECTS: readonly InlineConfig[] = [
   },
   {
     name: 'long',
-    include: filesEndingIn('.long'),
+    include: [...filesEndingIn('.long'), ...SAMPLED_FILES],
     testTimeout: 1_800_000,
     execArgv: [LARGE_YOUNG_GENERATION],
     env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' },

@@ -35,7 +35,15 @@ let githubResult: CliResult;
 beforeAll(async () => {
   const argv = ['run', '--host', 'sim', '--workers', '1'];
   await cli.run(...argv, '--seed', '1', '--cases', '60', '--out', 'sound');
-  const mutant = ['--system', 'kvpaxos:local-reads', '--findings', '1', '--cases', '80'];
+  const mutant = [
+    '--system',
+    'kvpaxos:local-reads',
+    '--findings',
+    '1',
+    '--cases',
+    '80',
+    '--no-shrink',
+  ];
   const onGithub = { env: { GITHUB_ACTIONS: 'true' } };
   githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--seed', '1', '--out', 'mutant');
   cli.write('risky.yaml', FORMULA_SCENARIO);

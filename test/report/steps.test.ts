@@ -32,6 +32,7 @@ import {
   mixedFaultScenario,
 } from './records.ts';
 import { simulateStepLogs } from './observed-runs.ts';
+import { sampleOf } from '../../checker/test/trust/runs.ts';
 
 const CORRECT_CODE = CORRECT_STORE.code;
 
@@ -163,7 +164,7 @@ describe('first divergence', () => {
     expect(simulateStepLogs(scenario, 'least-choosing-quorum').divergence).toBeNull();
   });
 
-  it.each(readdirSync(scenarioDirectory))(
+  it.each(sampleOf(readdirSync(scenarioDirectory)))(
     'attributes the divergence to a rule that the mutant overrides (%s)',
     (file) => {
       const scenario = loadMutantScenario(file);

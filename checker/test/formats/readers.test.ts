@@ -131,9 +131,9 @@ describe('lin-hist', () => {
       'the operation "frob"; expected one of read, r, get, write, w, put, cas',
     ],
     [text('kv', [0, 'get', 'k', null, '', 0, 1], 5), 'x:3:1: 5'],
-    [`${text('kv')}\n[0,"get","k",nul]`, 'x:2:14: "nul]"; expected a JSON value'],
+    [`${text('kv')}\n[0,"get","k",nul]`, 'x:2:14: "nul]"; expected a value'],
     [`${text('kv')}\n[0,"get`, 'x:2:4: '],
-    [`${text('kv')}\n${'['.repeat(100_000)}`, 'levels of nesting'],
+    [`${text('kv')}\n${'['.repeat(100_000)}`, 'nesting of at most'],
   ])('rejects the malformed lin-hist input %j', (malformed, message) => {
     expect(() => readHistory(malformed, 'x', { format: 'lin-hist' })).toThrow(message);
   });

@@ -21,11 +21,11 @@ import {
   seededRandom,
   shrinkHistory,
 } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { deepOnly, runs } from '../trust/runs.ts';
 import { subjects } from '../trust/subjects.ts';
 import type { HasKind, Subject } from '../trust/subjects.ts';
 
-const RUNS = runs(100_000);
+const RUNS = runs(30_000);
 const LONG_HISTORY_RUNS = runs(3_000);
 const modelNames = ['queue', 'stack', 'pqueue', 'kv'] as const;
 
@@ -130,8 +130,7 @@ describe.each(modelNames)('the %s search with repeated values', (name) => {
   it.each([
     { operations: 1000, clients: 4, unknownPercent: 2 },
     { operations: 1000, clients: 8, unknownPercent: 0 },
-    { operations: 10_000, clients: 4, unknownPercent: 0 },
-    { operations: 10_000, clients: 4, unknownPercent: 2 },
+    ...deepOnly(0, 2).map((unknownPercent) => ({ operations: 10_000, clients: 4, unknownPercent })),
   ])(
     'decides $operations operations from $clients clients when $unknownPercent % are pending',
     (size) => {

@@ -4,8 +4,9 @@ import { expect, it } from 'vitest';
 import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';
 import { simulate } from './simulate.ts';
+import { runs } from '../trust/runs.ts';
 
-const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? 1_500);
+const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? runs(2_000));
 
 /** Read uncommitted allows almost any read, so the oracle does not model it. */
 const LEVELS = ISOLATION_LEVELS.filter((level) => !level.endsWith('uncommitted'));
@@ -84,7 +85,7 @@ it.each(['append', 'w'] as const)(
     const events = simulate({
       seed: 1,
       action,
-      count: 20_000,
+      count: runs(20_000),
       clients: 10,
       keys: 10,
       writesPerKey: 32,

@@ -7,3 +7,10 @@ const share = Number(process.env['RUNS_SHARE'] ?? 0.1);
 export function runs(count: number): number {
   return Math.ceil(count * share);
 }
+
+/** Returns an evenly spread share of a list whose items all exercise the same behavior. */
+export const sampleOf = <T>(items: readonly T[]): T[] =>
+  items.filter((_, index) => runs(index + 1) > runs(index));
+
+/** Returns the items only in the deep tier. Use it for the larger sizes of a test. */
+export const deepOnly = <const T>(...items: T[]): T[] => (share >= 1 ? items : []);

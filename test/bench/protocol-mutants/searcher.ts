@@ -112,18 +112,31 @@ export async function* searchMutants(
   const program = await bundleWorker(mutants);
   const allCases = Array.from({ length: casesMax }, (_, index) => index);
   let shared = new SearchWorker(program, null, saved);
-  try {
-    const { finding: baselineFailure, ...baseline } = await shared.search({
+  const runUnmodified = async (cases: readonly number[]): Promise<SearchResponse> => {
+    const response = await shared.search({
       change: null,
-      cases: allCases,
+      cases,
     });
-    if (baselineFailure !== null) {
+    if (response.finding !== null) {
       throw new Error(
-        `Unmodified kvpaxos fails case ${String(baselineFailure.index)}: ${baselineFailure.as}`,
+        `Unmodified kvpaxos fails case ${String(response.finding.index)}: ${response.finding.as}`,
       );
     }
-    for (const [change, { name, signature }] of mutants.entries()) {
+    return response;
+  };
+  try {
+    let full: SearchResponse | undefined;
+    for (const [change, { name, signature, knownCase }] of mutants.entries()) {
       if (shared.isTerminated) shared = new SearchWorker(program, null, saved);
+      if (knownCase !== undefined) {
+        await runUnmodified([knownCase]);
+        const { finding } = await shared.search({ change, cases: [knownCase], wanted: signature });
+        if (finding !== null) {
+          yield { mutant: name, casesMax, reached: 1, found: knownCase + 1, as: finding.as };
+          continue;
+        }
+      }
+      const baseline = (full ??= await runUnmodified(allCases));
       // Module-level constants are evaluated only once, so mutating one requires a new worker.
       const isConstant = baseline.reachedDuringLoad.includes(change);
       const thread = isConstant ? new SearchWorker(program, change, saved) : shared;

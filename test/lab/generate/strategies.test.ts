@@ -10,6 +10,7 @@ import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 
 const settings = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
 const CASES = 300;
@@ -59,7 +60,7 @@ describe('generation strategies', () => {
     (strategy) => {
       const faults = ['crash', 'drop'] as const;
       const generator = newGenerator({ ...settings, faults, strategies: [strategy] });
-      for (let index = 0; index < 100; index++) {
+      for (let index = 0; index < runs(200); index++) {
         for (const { kind } of generateScenario(generator, 1, index).faults)
           expect(faults).toContain(kind);
       }

@@ -9,6 +9,7 @@ import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/gene
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 
 /** Returns a deep copy with the keys of every object in reverse order. */
 function reverseKeys(value: unknown): unknown {
@@ -24,7 +25,7 @@ describe('scenario serialization', () => {
       fc.property(anyScenario, (scenario) => {
         expect(parseScenario(formatScenario(scenario), 'a.json')).toStrictEqual(scenario);
       }),
-      { numRuns: 300 },
+      { numRuns: runs(600) },
     );
   });
 
@@ -48,7 +49,7 @@ describe('scenario serialization', () => {
         expect(formatScenario(reverseKeys(scenario) as typeof scenario)).toBe(text);
         expect(formatScenario(parseScenario(text, 'a.json'))).toBe(text);
       }),
-      { numRuns: 200 },
+      { numRuns: runs(400) },
     );
   });
 
@@ -117,7 +118,7 @@ describe('scenario serialization', () => {
         fc.pre(isPlain.test(text));
         expect(parseScenario(text, 'a.yaml')).toStrictEqual(scenario);
       }),
-      { numRuns: 100 },
+      { numRuns: runs(200) },
     );
   });
 
@@ -210,7 +211,7 @@ describe('the JSON reader', () => {
         fc.pre(!('expected' in result && result.expected === 'unique keys'));
         expect('value' in result).toBe(isJson(text));
       }),
-      { numRuns: 1000 },
+      { numRuns: runs(2000) },
     );
   });
 

@@ -13,6 +13,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 
 const EMPTY_SCENARIO: Scenario = {
   format: 'linlab/scenario@1',
@@ -210,7 +211,7 @@ describe('shrinking clients', () => {
 
 test('every shrink candidate is a valid scenario file', async () => {
   const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 5, faults: FAULT_KINDS });
-  for (let index = 0; index < 12; index++) {
+  for (let index = 0; index < runs(20); index++) {
     const scenario = generateScenario(generator, 3, index);
     let candidateCount = 0;
     await shrinkWhile(scenario, (candidate) => {

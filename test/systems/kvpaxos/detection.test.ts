@@ -11,14 +11,17 @@ import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts
 import { CORRECT_STORE, findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
 import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
 import { generatorFor, PORTFOLIO_SET } from '../../bench/searches.ts';
+import { sampleOf } from '../../../checker/test/trust/runs.ts';
 
 const MAX_CASES = 5000;
 
 /**
- * The seed and case at which the search starts, for mutants that otherwise need many cases. These only
+ * The seed, case and round at which the search starts, for mutants that otherwise need many cases. These only
  * save time, and need not be exact: see `casesFrom`.
  */
-const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: number]>> = {
+const STARTING_POINTS: Readonly<
+  Record<string, readonly [seed: number, index: number, nth?: number]>
+> = {
   'accept-beyond-gap': [800023, 52],
   'amnesiac-voter': [800015, 8],
   'another-result': [800012, 5],
@@ -40,7 +43,7 @@ const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: nu
   'late-transfer': [800018, 93],
   'leads-only-once': [800011, 2],
   'leads-though-overtaken': [800024, 12],
-  'lease-ballot-in-memory': [28634, 19575],
+  'lease-ballot-in-memory': [28634, 19575, 1729],
   'lease-forgotten': [800021, 23],
   'lease-not-honoured': [800024, 0],
   'lease-outlives-clock': [800003, 1],
@@ -63,7 +66,7 @@ const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: nu
   'reign-outlives-configuration': [800009, 4],
   'removed-serves': [800017, 1],
   'rounds-start-anew': [800006, 50],
-  'short-read-is-whole': [800029, 4],
+  'short-read-is-whole': [800029, 4, 63],
   'silence-is-failed': [800000, 0],
   'snapshot-of-proposed-configuration': [800000, 1],
   'truncates-beyond': [800021, 11],
@@ -77,9 +80,14 @@ const STARTING_POINTS: Readonly<Record<string, readonly [seed: number, index: nu
  * scenario seeds, which keep its faults but vary its features and timing. The search therefore stays
  * short after a change to the generator or the protocol.
  */
-function* casesFrom(generator: Generator, seed: number, start: number): Iterable<GeneratedCase> {
+function* casesFrom(
+  generator: Generator,
+  seed: number,
+  start: number,
+  from = 0,
+): Iterable<GeneratedCase> {
   const first = generateCase(generator, seed, start);
-  for (let nth = 0; nth < MAX_CASES; nth++) {
+  for (let nth = from; nth < MAX_CASES; nth++) {
     yield generateCase(generator, seed, start + nth);
     const repeated = generateCase(generator, seed, start + nth, { ...first, parent: null });
     if (nth < 50) yield repeated;
@@ -90,8 +98,8 @@ function* casesFrom(generator: Generator, seed: number, start: number): Iterable
 function firstFailure(name: string) {
   const system = findSystem(`kvpaxos:${name}`);
   if (system === undefined) throw new Error(`Unknown mutant ${name}`);
-  const [seed, start] = STARTING_POINTS[name] ?? [1, 0];
-  for (const drawn of casesFrom(generatorFor(system, PORTFOLIO_SET), seed, start)) {
+  const [seed, start, from] = STARTING_POINTS[name] ?? [1, 0];
+  for (const drawn of casesFrom(generatorFor(system, PORTFOLIO_SET), seed, start, from)) {
     const scenario = drawn.interpret(drawn.draft);
     const { signature } = checkRun(simulate(scenario, system.code, { hash: false }));
     if (signature !== null) return { system, drawn, scenario, signature };
@@ -107,7 +115,7 @@ test.each(MUTANTS.map(({ name }) => name))('a generated case catches the mutant 
   );
 });
 
-test.each(['local-reads', 'no-dedup'])(
+test.each(sampleOf(['local-reads', 'no-dedup']))(
   'a failure of the mutant %s shrinks to a small scenario that cannot shrink further',
   async (name) => {
     const { system, drawn, scenario: original, signature } = firstFailure(name);

@@ -108,6 +108,9 @@ const MUTATIONS = [
   ['kv/apply.ts', 'if (!(cachedDigest !== undefined))'],
 ] as const;
 
+/** For each mutant in order, a case that has caught it. These only save time. */
+const KNOWN_CASES = [53, 4, 755, 16, 29, 496, 538, 21, 20, 6, 4, 0, 0, 467, 21, 2552, 42, 23];
+
 const mutantOf = (path: string, line: string): Mutant =>
   listMutants(path).find(({ name }) => name.includes(line)) as Mutant;
 
@@ -120,7 +123,8 @@ beforeAll(async () => {
     return { name, path, start, end: start + expression.length, text, signature };
   });
   mutants.push(...MUTATIONS.map(([path, line]) => mutantOf(path, line)));
-  for await (const { mutant, as } of searchMutants(mutants, 3000)) {
+  const hinted = mutants.map((mutant, nth) => ({ ...mutant, knownCase: KNOWN_CASES[nth] }));
+  for await (const { mutant, as } of searchMutants(hinted, 3000)) {
     signatures.set(mutant, as);
   }
 }, 600_000);

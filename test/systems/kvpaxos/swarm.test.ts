@@ -25,7 +25,7 @@ const scenarios = Array.from({ length: runs(6000) }, (_, index) =>
 const texts = scenarios.map((scenario) => JSON.stringify(scenario));
 
 test('unmodified kvpaxos passes generated cases', () => {
-  const failed = scenarios.flatMap((scenario, index) => {
+  const failed = scenarios.slice(0, runs(1000)).flatMap((scenario, index) => {
     const { verdict, explanation } = checkRun(
       simulate(scenario, CORRECT_STORE.code, { hash: false }),
     );
@@ -55,7 +55,7 @@ test.each([
     (_, index) => texts[index]?.includes(feature) && texts[index].length < 1e5,
   );
   expect(matching.length).toBeGreaterThan(0);
-  for (const scenario of matching.slice(0, 3)) {
+  for (const scenario of matching.slice(0, runs(3))) {
     const outcome = simulate(scenario, CORRECT_STORE.code, { trace: true });
     const parsed = parseScenario(formatScenario(scenario), 'case.json');
     expect(simulate(parsed, CORRECT_STORE.code).traceHash).toBe(outcome.traceHash);

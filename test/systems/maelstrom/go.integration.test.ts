@@ -8,6 +8,7 @@ import { linlabFromSources } from '../../cli/child-processes.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { NODES_DIRECTORY, casesOf, fixtureSystem } from './nodes.ts';
+import { runs } from '../../../checker/test/trust/runs.ts';
 
 describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', () => {
   const cli = createCliHarness();
@@ -34,7 +35,7 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
     '-w broadcast --nemesis partition,pause --cases 4',
     '-w unique-ids --nemesis kill --rate 200 --concurrency 4n --cases 3',
     // One missed wakeup of a thread would leave a request without a response.
-    '-w unique-ids --rate 1000 --availability total --cases 1',
+    `-w unique-ids --rate ${runs(1000)} --availability total --cases 1`,
   ])('passes with %s', async (flags) => {
     const { code, stdout } = await test(flags);
     expect(code, stdout).toBe(0);

@@ -45,6 +45,7 @@ import type {
 } from '../../../../src/systems/kvpaxos/protocol/snapshot.ts';
 import { chunk, format, header, message, record } from './arbitrary.ts';
 import { SAMPLE_HEADER, SAMPLE_MESSAGES } from './samples.ts';
+import { runs } from '../../../../checker/test/trust/runs.ts';
 
 /** An encoder and a decoder, with an arbitrary that generates their values. */
 interface Codec<T> {
@@ -87,7 +88,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
         fc.property(codec.values, format, (value, inFormat) => {
           expect(codec.decode(encodeToBytes(codec, value, inFormat))).toEqual(value);
         }),
-        { numRuns: 2000 },
+        { numRuns: runs(4000) },
       );
     });
 
@@ -97,7 +98,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
           const bytes = encodeToBytes(codec, value, inFormat);
           expect(encodeToBytes(codec, codec.decode(bytes), inFormat)).toStrictEqual(bytes);
         }),
-        { numRuns: 500 },
+        { numRuns: runs(1000) },
       );
     });
 
@@ -112,7 +113,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
             `unexpected trailing data at byte ${String(bytes.length)}`,
           );
         }),
-        { numRuns: 100 },
+        { numRuns: runs(200) },
       );
     });
 
@@ -139,7 +140,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
             }
           }
         }),
-        { numRuns: 3000 },
+        { numRuns: runs(6000) },
       );
     });
   });

@@ -34,15 +34,21 @@ const MUTATIONS = [
   ['liveness', 'client/session.ts', 'return from !== pending.sentTo ? onRedirect'],
 ] as const;
 
+/** For each mutant in order, a case that has caught it. These only save time. */
+const KNOWN_CASES = [
+  0, 2, 5, 5, 5, 8, 589, 5, 311, 0, 5, 0, 146, 16, 109, 74, 69, 5, 0, 3, 5, 5, 43, 3,
+];
+
 const findMutant = (path: string, line: string): Mutant =>
   listMutants(path).find(({ name }) => name.includes(line)) as Mutant;
 
 const signatureByMutant = new Map<string, string | null>();
 
 beforeAll(async () => {
-  const mutants = MUTATIONS.map(([id, path, line]) => ({
+  const mutants = MUTATIONS.map(([id, path, line], nth) => ({
     ...findMutant(path, line),
     signature: new RegExp(id),
+    knownCase: KNOWN_CASES[nth],
   }));
   for await (const { mutant, as } of searchMutants(mutants, 3000))
     signatureByMutant.set(mutant, as);

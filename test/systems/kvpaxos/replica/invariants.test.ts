@@ -23,6 +23,7 @@ import {
   observeStart,
 } from '../../../../src/systems/kvpaxos/replica/invariants.ts';
 import type { Effect } from '../../../../src/systems/kvpaxos/replica/io.ts';
+import { runs } from '../../../../checker/test/trust/runs.ts';
 
 const [r0, r1, r2] = [replicaId(0), replicaId(1), replicaId(2)];
 const ballot = (round: number, replica = r0) => ({ round, replica });
@@ -196,10 +197,14 @@ describe('safety invariants on scripted replica outputs', () => {
 });
 
 /** Runs generated cases with the given rule overrides and returns the violated invariants. */
-function violatedInvariants(rules: Partial<Rules>): Set<InvariantId> {
+function violatedInvariants(rules: Partial<Rules>, wanted?: InvariantId): Set<InvariantId> {
   const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
   const violations = new Set<InvariantId>();
-  for (let index = 0; index < 120; index++) {
+  for (
+    let index = 0;
+    wanted === undefined ? index < runs(300) : index < 120 && !violations.has(wanted);
+    index++
+  ) {
     const code = { ...CORRECT_CODE, rules: { ...CORRECT_CODE.rules, ...rules } };
     const { failures } = simulate(generateScenario(generator, 1, index), code);
     for (const failure of failures) if (failure.kind === 'invariant') violations.add(failure.id);
@@ -224,7 +229,7 @@ describe('safety invariants on generated cases', () => {
     ],
     ['detects nondeterministic execution', nondeterministic, 'same-state'],
   ] as const)('%s', (_, rules, id) => {
-    expect([...violatedInvariants(rules)]).toContain(id);
+    expect([...violatedInvariants(rules, id)]).toContain(id);
   });
 
   test('the correct rules violate no safety invariant', () => {

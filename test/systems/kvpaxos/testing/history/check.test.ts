@@ -18,6 +18,7 @@ import { CORRECT_CODE } from '../../../../../src/systems/kvpaxos/testing/protoco
 import { simulate } from '../../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { clientChecksFor } from '../../../../../src/systems/kvpaxos/testing/model-override.ts';
 import { DEFAULT_SETTINGS } from '../../../../../src/systems/kvpaxos/protocol/settings.ts';
+import { runs } from '../../../../../checker/test/trust/runs.ts';
 
 /** An operation with its call time, response time and result. It is indeterminate without one. */
 type Row = readonly [fromMs: number, toMs: number, input: object, output?: unknown];
@@ -175,7 +176,7 @@ test('the search hints change no verdict on generated histories in which two res
   };
   const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
   const counts = { linearizable: 0, violation: 0, unknown: 0 };
-  for (let index = 0; index < 500; index++) {
+  for (let index = 0; index < runs(1500); index++) {
     const scenario = generateScenario(generator, 52, index);
     if (scenario.cluster?.fullStack !== true) continue;
     const { history } = simulate(scenario, CORRECT_CODE, { hash: false });
