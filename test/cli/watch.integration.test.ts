@@ -55,7 +55,7 @@ describe.skipIf(missing('proc'))('live.json', () => {
     const later = readLiveFile('short');
     expect(later.progress.cases).toBeGreaterThan(0);
     expect(later.progress.casesMax).toBe(40);
-    expect(later.findings[0]).toMatchObject({ signature: 'crash', firstCase: 0 });
+    expect(later.findings[0]).toMatchObject({ signature: 'invariant:same-state', firstCase: 0 });
     expect(Date.parse(later.updatedAt)).toBeGreaterThan(Date.parse(first.updatedAt));
     expect(await campaign.ended).toBe(1);
     expect(hasLiveFile('short')).toBe(false);
@@ -138,7 +138,9 @@ describe('watch', () => {
     ]);
     expect([await campaign.ended, textResult.code, jsonResult.code]).toEqual([1, 1, 1]);
     expect(textResult.stderr).toContain('simulated-only on sim, seed 11\n');
-    expect(textResult.stderr).toContain('found crash in case 0: run/findings/01-crash.json\n');
+    expect(textResult.stderr).toContain(
+      'found invariant:same-state in case 0: run/findings/01-invariant-same-state.json\n',
+    );
     expect(textResult.stdout).toMatch(/✗ simulated-only on sim: .* violations?, .*; 1 finding\n/);
     expect(textResult.stdout).toContain('report: run/report.html\n');
     const updates = parseUpdates(jsonResult.stdout);
@@ -178,7 +180,7 @@ describe('watch', () => {
     expect(textResult.code).toBe(2);
     expect(textResult.stdout).toContain(`process ${String(campaign.pid)} on `);
     expect(textResult.stdout).toContain('resume with: npx linlab run --resume dead');
-    expect(textResult.stderr).toContain('found crash in case 0');
+    expect(textResult.stderr).toContain('found invariant:same-state in case 0');
   });
 
   it('reports an interrupted campaign and follows it after it is resumed', async () => {

@@ -44,7 +44,8 @@ export function drawLaneNames(layout: Layout): Shape[] {
   const names: Shape[] = [];
   if (layout.faults.length > 0) names.push(text(8, AXIS_PX + 19, 'faults', 'section'));
   for (const { lane, y } of layout.lanes.values()) {
-    const name = lane.kind === 'probe' ? 'probe' : lane.id;
+    // The column is narrow, so the note names the node of a final reader.
+    const name = lane.kind === 'probe' ? 'probe' : lane.id.replace(/^final-.*/, 'final');
     names.push(text(8, y + (lane.note === '' ? 4 : 0), name, `name ${lane.kind}`));
     if (lane.note !== '') names.push(text(8, y + 12, lane.note, 'note'));
   }

@@ -111,9 +111,9 @@ export function operationViews(record: ReportedRun): OperationView[] {
   });
 }
 
-function processNote({ scenario }: ReportedRun, process: number, stride: number): string {
-  if (process >= FIRST_PROBE_PROCESS) return 'final reads';
-  const lane = locateProcess(scenario.clients, process)?.lane ?? 0;
+function processNote(record: ReportedRun, process: number, stride: number): string {
+  if (process >= FIRST_PROBE_PROCESS) return clientName(record, process).replace('final-', 'read ');
+  const lane = locateProcess(record.scenario.clients, process)?.lane ?? 0;
   if (process >= stride) return `was c${String(process % stride)}`;
   return lane === 0 ? '' : `with c${String(process - lane)}`;
 }

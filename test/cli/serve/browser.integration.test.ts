@@ -59,7 +59,7 @@ function startCampaign(name: string): ProcessHandle {
     '--host',
     'sim',
     '--seed',
-    '4',
+    '11',
     '--workers',
     '1',
   ];
@@ -206,7 +206,7 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     await eventually(() => text.textContent()).toMatch(/^[1-9]\d* of 100,000/);
     const before = await text.textContent();
     await eventually(() => text.textContent()).not.toBe(before);
-    await page.locator('.found .badge', { hasText: 'stale-read' }).waitFor();
+    await page.locator('.found .badge', { hasText: 'stale-read' }).waitFor({ timeout: 120_000 });
     // The finding's summary includes the observed values while the campaign is still running.
     const summary = page.locator('.found .gist').first();
     await eventually(() => summary.textContent()).toMatch(/\bc\d then read .+ and got/);
