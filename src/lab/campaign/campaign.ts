@@ -368,7 +368,7 @@ function explorerFor({ seed, before }: CampaignRequest, generator: Generator): E
 
 /** Runs a campaign to completion. Rejects only if the system cannot be started. */
 export async function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
-  const { system, host, replicas, seed, limits, shard } = request;
+  const { system, host, replicas, seed, limits } = request;
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
@@ -422,6 +422,11 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     await backend.stop();
     await hosts.stop();
   }
+  return resultOf(request, tally);
+}
+
+function resultOf(request: CampaignRequest, tally: Tally): CampaignResult {
+  const { system, host, seed, shard } = request;
   // A campaign that reached `findingsMax` is complete, even if it was aborted afterward.
   const interrupted = request.signal.aborted && !hasEnoughFindings(request, tally);
   const sum = { ...tally.sum, evidence: addEvidence(emptyEvidence(system), tally.sum.evidence) };

@@ -7,6 +7,7 @@ import { examineFailure } from '../campaign/finding.ts';
 import { startHosts } from '../campaign/hosts.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
+import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { buildCheckedRecord } from './execute.ts';
@@ -71,7 +72,11 @@ export async function examineSavedFailure(saved: SavedFailure): Promise<Examinat
       const hasRecurred = record.judgement.signature === other.signature;
       others.push(hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other);
     }
-    return { ...result, others };
+    // In real time, the shrinker starts from the failing run instead of measuring a rate.
+    const findings = result.findings.map((finding) =>
+      finding.rateBefore?.runs === 1 ? { ...finding, rateBefore: failureRate(1, runs) } : finding,
+    );
+    return { findings, others };
   } finally {
     await hosts.stop();
   }

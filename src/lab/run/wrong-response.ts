@@ -3,8 +3,7 @@
 
 import type { Operation } from 'linlab/porcupine';
 import { checkOperations } from 'linlab/porcupine';
-import type { Operation as OperationInput } from './operations.ts';
-import type { AnyModel } from './operations.ts';
+import type { AnyModel, Operation as OperationInput } from './operations.ts';
 
 type AnyOperation = Operation<OperationInput, unknown>;
 
