@@ -71,8 +71,11 @@ test.each([
   }
 });
 
-test('a run with ten indeterminate writes, TTLs and watches gets a verdict', () => {
-  const file = join(import.meta.dirname, 'testing/history/fixtures/unobserved-writes.json');
-  const scenario = parseScenario(readFileSync(file, 'utf8'), file);
-  expect(checkRun(simulate(scenario, CORRECT_STORE.code)).verdict).toBe('linearizable');
-});
+test.each(['unobserved-writes', 'idle-watch'])(
+  'a run with many indeterminate writes and watches gets a verdict: %s',
+  (name) => {
+    const file = join(import.meta.dirname, `testing/history/fixtures/${name}.json`);
+    const scenario = parseScenario(readFileSync(file, 'utf8'), file);
+    expect(checkRun(simulate(scenario, CORRECT_STORE.code)).verdict).toBe('linearizable');
+  },
+);

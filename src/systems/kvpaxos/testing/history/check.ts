@@ -9,6 +9,7 @@ import { expiryWindow } from './expiry-window.ts';
 import { explainWatch } from './explain-watch.ts';
 import type { ModelInput } from './operations.ts';
 import { clientModel, unobservedWritesIn } from './model.ts';
+import { writtenKeys } from './operations.ts';
 import type { JoinedWatches, ModelOperation } from './watches.ts';
 import { joinWatches } from './watches.ts';
 
@@ -74,6 +75,35 @@ function withWatches(order: ModelOperation[], recorded: readonly ModelOperation[
   return order.map(({ origin }) => origin);
 }
 
+/** A watch that reported no change is only a listing, which the search can place without branching. */
+function withoutIdleWatch(
+  operation: ModelOperation,
+  watches: JoinedWatches['watches'],
+): ModelOperation {
+  const { startsWatch = -1, ...input } = operation.input;
+  return watches[startsWatch]?.changes.length === 0 ? { ...operation, input } : operation;
+}
+
+/** With this many indeterminate writes, one check for each is cheaper than a search of their subsets. */
+const MANY_INDETERMINATE = 12;
+
+/**
+ * Returns guesses at the indeterminate writes that can take effect last: all but one, as after a
+ * session has expired, or those that nobody observed.
+ */
+function shortcuts(
+  history: History,
+  calls: readonly ModelOperation[],
+): ((operation: ModelOperation) => boolean)[] {
+  const open = calls.filter((call) => call.return === null && writtenKeys(call.input).length > 0);
+  const exceptions = open.length < MANY_INDETERMINATE ? [] : open;
+  const isUnobserved = unobservedWritesIn(history);
+  return [
+    ...exceptions.map((kept) => (call: ModelOperation) => call.return === null && call !== kept),
+    ...(calls.some(isUnobserved) ? [isUnobserved] : []),
+  ];
+}
+
 const NONE = (_operation: ModelOperation): boolean => false;
 const NO_WATCHES: JoinedWatches = { watches: [], operations: [] };
 
@@ -108,22 +138,25 @@ export function checkClientGuarantees(
       : NO_WATCHES;
     const model = clientModel(history, watches);
     // The checker requires sequential processes, but one watch can stand for several operations.
-    const operations = [...calls, ...events].map((operation, process) => ({
-      ...constrain(operation, history, context, anomalies),
-      process,
-      ...(isPostponed(operation) ? { call: history.length + process } : {}),
-    }));
+    const operations = [...calls, ...events.map((event) => withoutIdleWatch(event, watches))].map(
+      (operation, process) => ({
+        ...constrain(operation, history, context, anomalies),
+        process,
+        ...(isPostponed(operation) ? { call: history.length + process } : {}),
+      }),
+    );
     return {
       model,
       operations,
       result: checkOperations(model, operations, { maxStates: STATES_MAX }),
     };
   };
-  // An indeterminate write that nobody observed can almost always take effect last. Trying that
-  // first avoids a search through the subsets of such writes.
-  const isUnobserved = unobservedWritesIn(history);
-  const shortcut = calls.some(isUnobserved) ? check(ANOMALIES, joined, isUnobserved) : null;
-  const strict = shortcut?.result.verdict === 'linearizable' ? shortcut : check(ANOMALIES);
+  let strict: ReturnType<typeof check> | undefined;
+  for (const isPostponed of shortcuts(history, calls)) {
+    strict = check(ANOMALIES, joined, isPostponed);
+    if (strict.result.verdict === 'linearizable') break;
+  }
+  if (strict?.result.verdict !== 'linearizable') strict = check(ANOMALIES);
   const { verdict } = strict.result;
   if (strict.result.verdict === 'linearizable') {
     return {
