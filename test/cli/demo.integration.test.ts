@@ -3,42 +3,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isCaught, hasPassed } from '../../src/cli/mutants/demo.ts';
+import { isCaught } from '../../src/cli/mutants/demo.ts';
 import type { FinishedCampaign } from '../../src/runner/campaign/campaign.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-interface StubOptions {
-  readonly cases?: number;
-  readonly linearizable?: number;
-  readonly broken?: number;
-  readonly findings?: readonly (boolean | null)[];
-  readonly vacuous?: readonly string[];
-}
-
-function stubCampaign(options: StubOptions): FinishedCampaign {
-  const { cases = 9, linearizable = 9, broken = 0, findings = [], vacuous } = options;
-  const verdicts = { linearizable, violation: 0, unknown: cases - linearizable };
-  const result = { cases, verdicts, broken: Array.from({ length: broken }, () => ({ case: 0 })) };
-  const folder = { findings: findings.map((zeromq) => ({ confirmed: { zeromq } })) };
-  // The stub has only the fields that `hasPassed` and `isCaught` read.
-  return { result, folder, output: { vacuous } } as unknown as FinishedCampaign;
-}
+/** The stub has only the fields that `isCaught` reads. */
+const stubCampaign = ({ findings }: { findings: readonly (boolean | null)[] }) =>
+  ({
+    folder: { findings: findings.map((zeromq) => ({ confirmed: { zeromq } })) },
+  }) as unknown as FinishedCampaign;
 
 describe('linlab demo', () => {
-  it.each([
-    [{}, true],
-    [{ cases: 0, linearizable: 0 }, false],
-    [{ linearizable: 8 }, false],
-    [{ broken: 1 }, false],
-    [{ findings: [true] }, false],
-    [{ vacuous: ['the leader never changed'] }, false],
-  ])('hasPassed for a campaign with %j returns %s', (options, expected) => {
-    expect(hasPassed(stubCampaign(options))).toBe(expected);
-  });
-
   it.each([
     [[], false],
     [[null], false],

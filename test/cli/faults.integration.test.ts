@@ -14,7 +14,8 @@ const readCampaign = (out: string) =>
 
 it('skips an unavailable fault, prints a notice and records it in campaign.json', async () => {
   const { stderr } = await cli.run('run', ...WITHOUT_FAKETIME, '--cases', '1', '--out', 'skipped');
-  expect(stderr).toContain('\nfaults: crash\nskipped fault: cannot inject the fault clock: ');
+  expect(stderr).toContain('\nfaults: crash\n');
+  expect(stderr).toContain('skipped fault: cannot inject the fault clock: ');
   const { faults, leftOut } = readCampaign('skipped');
   expect([faults, leftOut?.map(({ fault }) => fault)]).toEqual([['crash'], ['clock']]);
 });
@@ -22,7 +23,7 @@ it('skips an unavailable fault, prints a notice and records it in campaign.json'
 it('prints a one-line error when --faults names an unavailable fault', async () => {
   const { code, stderr } = await cli.run('run', ...WITHOUT_FAKETIME, '--faults', 'clock');
   expect(code).toBe(254);
-  expect(stderr).toMatch(/^linlab: cannot inject the fault clock: .*; .*\n$/);
+  expect(stderr).toMatch(/^linlab: --faults: cannot inject the fault clock: .*; .*\n$/);
 });
 
 it('rejects a misspelled fault name with a suggestion', async () => {

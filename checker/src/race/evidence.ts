@@ -19,7 +19,9 @@ export class InconclusiveError extends Error {
 
   constructor(reasons: readonly string[], evidence: Evidence, mayBeAllowed = true) {
     const advice = mayBeAllowed ? '\nTo accept this result, set `allowInconclusive: true`.' : '';
-    super(`race: inconclusive: ${reasons.join('\nAlso, ')}${advice}`);
+    super(
+      `race: inconclusive: ${reasons.join('\nAlso, ').replace(/(?<=\nAlso, )[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase())}${advice}`,
+    );
     this.evidence = evidence;
   }
 }

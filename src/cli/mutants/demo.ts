@@ -82,7 +82,7 @@ async function runPhase(
  * Returns whether every case was linearizable and the campaign exercised the system enough for that
  * result to be meaningful.
  */
-export function hasPassed({ output }: Pick<FinishedCampaign, 'output'>): boolean {
+function hasPassed({ output }: Pick<FinishedCampaign, 'output'>): boolean {
   return campaignVerdict(output) === 'linearizable';
 }
 
