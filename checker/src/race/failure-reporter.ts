@@ -35,7 +35,7 @@ import { shrink } from './shrink.ts';
 import { SETUP_OWNER } from './world.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
-const SHRINK_MS = { min: 1_000, max: 3_000 } as const;
+const SHRINK_MS = { min: 1_000, max: 3_000, withRuns: 10_000 } as const;
 /** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
 const TEST_MS = 4_000;
 
@@ -288,7 +288,9 @@ export class FailureReporter {
   async #shrink(original: FailedRun): Promise<FailedRun> {
     const runner = this.#runner;
     const remainingMs =
-      this.#test.runs === undefined ? TEST_MS - (realNow() - this.#startMs) : Infinity;
+      this.#test.runs === undefined
+        ? Math.min(SHRINK_MS.max, TEST_MS - (realNow() - this.#startMs))
+        : SHRINK_MS.withRuns;
     const minimal = await shrink(
       {
         async attempt(plan, schedule) {
@@ -300,7 +302,7 @@ export class FailureReporter {
         },
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
-        realMsMax: Math.max(SHRINK_MS.min, Math.min(SHRINK_MS.max, remainingMs)),
+        realMsMax: Math.max(SHRINK_MS.min, remainingMs),
         onLimit: () => runner.limits.reached.add('shrinking'),
       },
       original,
