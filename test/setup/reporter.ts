@@ -11,6 +11,10 @@ export class SummaryReporter extends DefaultReporter {
 
   protected override printTestModule(module: TestModule): void {
     if (module.state() === 'failed') this.log(` Failed: ${module.relativeModuleId}`);
+    // The full errors follow only when the run ends, which can be many minutes later.
+    for (const test of module.children.allTests('failed')) {
+      this.log(`   ${test.name}: ${test.result().errors?.[0]?.message.slice(0, 500) ?? ''}`);
+    }
     this.#finishedFiles++;
     // On a terminal, the base class draws the progress in place.
     if (this.isTTY || performance.now() - this.#lastProgressMs < PROGRESS_INTERVAL_MS) return;

@@ -47,7 +47,7 @@ const COMMANDS = {
     references: [
       'sh',
       '-c',
-      "RUNS_SHARE=1 LINLAB_REFERENCES=renew vitest run report/references report/large -t 'reference screenshot'",
+      "RUNS_SHARE=1 LINLAB_REFERENCES=renew vitest run --project 'integration*' report/references report/large -t 'reference screenshot'",
     ],
     sample: [
       'sh',

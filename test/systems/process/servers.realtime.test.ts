@@ -67,7 +67,7 @@ const TWO_WRITES = scenario(
 const STALE_READ = scenario([[get(1900)], [put(1500, '1')]], [isolate]);
 
 /** Runs a scenario up to `count` times, and stops at the first violation. */
-async function collectVerdicts(scenario: Scenario, count = 5): Promise<string[]> {
+async function collectVerdicts(scenario: Scenario, count = 15): Promise<string[]> {
   const results: string[] = [];
   for (let run = 0; run < count && !results.includes('violation'); run++) {
     results.push((await executeAndCheck(running as RunningSystem, scenario)).judgement.verdict);
