@@ -60,6 +60,7 @@ const SCENARIOS_WITHOUT_MUTANT: Readonly<Record<string, string>> = {
   'one-batch-a-heartbeat':
     'A rule selects proposals for retransmission, but no rule controls the number or timing of the batches.',
   'promises-released-together': 'kvpaxos was correct, but the simulator reordered its messages.',
+  'sole-voter-adds-another': 'kvpaxos was correct, but the simulator healed too few replicas.',
   'restart-with-other-settings': 'No rule can read the local settings of a replica.',
   'abandoned-snapshot-transfer': 'No rule controls when a snapshot transfer is given up.',
 };

@@ -143,6 +143,10 @@ function trackConfiguration(world: World, command: Command): void {
 
 function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | null {
   const { incarnation, format } = node;
+  // A sole voter sends its proposals only to itself.
+  if ((effect.kind === 'send' || effect.kind === 'self') && effect.message.kind === 'accept') {
+    for (const { command } of effect.message.entries) trackConfiguration(world, command);
+  }
   switch (effect.kind) {
     case 'persist':
     case 'rewrite':
@@ -152,9 +156,6 @@ function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | 
       return null;
     case 'send': {
       const to = nodeAt(world, effect.to);
-      if (effect.message.kind === 'accept') {
-        for (const { command } of effect.message.entries) trackConfiguration(world, command);
-      }
       fireTriggers(world, 'sends', node.id, effect.message.kind);
       return send(world, node, incarnation, to.endpoint, to, effect.message, format);
     }
