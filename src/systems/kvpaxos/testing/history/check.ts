@@ -80,8 +80,9 @@ function withoutIdleWatch(
   operation: ModelOperation,
   watches: JoinedWatches['watches'],
 ): ModelOperation {
-  const { startsWatch = -1, ...input } = operation.input;
-  return watches[startsWatch]?.changes.length === 0 ? { ...operation, input } : operation;
+  const { startsWatch, received, ...input } = operation.input;
+  const watch = watches[startsWatch ?? received?.watch ?? -1];
+  return watch?.changes.length === 0 ? { ...operation, input } : operation;
 }
 
 /** With this many indeterminate writes, one check for each is cheaper than a search of their subsets. */
@@ -145,11 +146,8 @@ export function checkClientGuarantees(
         ...(isPostponed(operation) ? { call: history.length + process } : {}),
       }),
     );
-    return {
-      model,
-      operations,
-      result: checkOperations(model, operations, { maxStates: STATES_MAX }),
-    };
+    const result = checkOperations(model, operations, { maxStates: STATES_MAX });
+    return { model, operations, result };
   };
   let strict: ReturnType<typeof check> | undefined;
   for (const isPostponed of shortcuts(history, calls)) {
@@ -159,12 +157,8 @@ export function checkClientGuarantees(
   if (strict?.result.verdict !== 'linearizable') strict = check(ANOMALIES);
   const { verdict } = strict.result;
   if (strict.result.verdict === 'linearizable') {
-    return {
-      witness: withWatches(
-        strict.result.witness.flatMap((at) => calls[at] ?? []),
-        recorded,
-      ),
-    };
+    const order = strict.result.witness.flatMap((at) => calls[at] ?? []);
+    return { witness: withWatches(order, recorded) };
   }
   if (check([]).result.verdict === 'violation') return {};
   for (const [index, anomaly] of verdict === 'violation' ? ANOMALIES.entries() : []) {
