@@ -19,6 +19,7 @@ import { isLinearizable, sequentialCounter, sequentialMultiRegister } from '../o
 import type { RandomInt } from '../inputs.ts';
 import { corruptHistory, generateHistory, seededRandom, simulateClients } from '../trust/random.ts';
 import { subjects } from '../trust/subjects.ts';
+import { runs } from '../trust/runs.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -67,7 +68,7 @@ describe('multi-register states', () => {
         () => (serial >> 4) + randomInt(5),
         () => ++serial,
       );
-    const shape = { length: 6000, clients: 5, unanswered: 0 };
+    const shape = { length: runs(10_000), clients: 5, unanswered: 0 };
     const operations = simulateClients(sequentialMultiRegister, input, randomInt, shape);
     const limits = { maxStates: 8 * operations.length };
     const model = models['multi-register'];

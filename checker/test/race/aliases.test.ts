@@ -1,6 +1,7 @@
 /** Tests the deprecated names of `race()` options and of `RaceError.replay`. */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { Slow } from '../../src/race/index.ts';
 import { race, RaceError } from '../../src/race/index.ts';
 import { Counter } from './counter.ts';
 
@@ -42,6 +43,15 @@ describe.each([
       `TypeError: race: \`${name}\` and its deprecated alias \`${alias}\` are both set`,
     );
   });
+});
+
+it('`object` can take `{ slow }`, as in linlab', async () => {
+  const object = ({ slow }: { slow: Slow }) => {
+    const counter = slow(new Counter());
+    return { op: () => counter.increment() };
+  };
+  const exhaustive = [[['op']], [['op']]];
+  expect(await outcomeWith({ object, exhaustive })).toEqual(await outcomeWith({ exhaustive }));
 });
 
 it('RaceError exposes the replay string as both `replay` and `again`', () => {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';
 import { simulate } from './simulate.ts';
-import { runs } from '../trust/runs.ts';
+import { deepOnly, runs } from '../trust/runs.ts';
 
 const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? runs(2_000));
 
@@ -44,8 +44,7 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
   expect(counts.missed).toBeLessThan(counts.violation / 10);
   expect([...names]).toEqual(
     expect.arrayContaining([
-      'G1a',
-      'G1b',
+      ...deepOnly('G1a', 'G1b'),
       'G-single',
       'G2-item',
       'G-single-realtime',

@@ -90,7 +90,7 @@ const MEDIUM_SHAPES: readonly RunShape[] = Array.from({ length: 15 }, (_, n) => 
   unanswered: n % 3 === 0 ? 20 : 0,
 }));
 const LONG_SHAPES: readonly RunShape[] = [2, 3, 4].map((clients) => ({
-  length: 2000,
+  length: scaleRuns(3000),
   clients,
   unanswered: 0,
 }));

@@ -95,7 +95,8 @@ describe('the scenario generator', () => {
   test.each(FOLDER_FAULTS)(
     'generates the fault %s only with EXTENDED_STORE_CASES or when it is explicitly selected',
     (kind) => {
-      const fractionWith = (overrides: Partial<GeneratorSettings>, length = CASES): number => {
+      const fractionWith = (overrides: Partial<GeneratorSettings>): number => {
+        const length = CASES;
         const sampleGenerator = newGenerator({ ...settings, ...overrides });
         const sample = Array.from({ length }, (_, index) =>
           generateScenario(sampleGenerator, 1, index),
@@ -105,7 +106,10 @@ describe('the scenario generator', () => {
         );
       };
       expect(fractionWith({})).toBe(0);
-      expect(fractionWith(EXTENDED_STORE_CASES, 2000)).toBeGreaterThan(0);
+      const extended = newGenerator({ ...settings, ...EXTENDED_STORE_CASES });
+      const hasFault = (_: unknown, index: number): boolean =>
+        generateScenario(extended, 1, index).faults.some((fault) => fault.kind === kind);
+      expect(Array.from({ length: 2000 }).some(hasFault)).toBe(true);
       expect(fractionWith({ faults: ['crash', 'pause', kind] })).toSatisfy(
         (fraction: number) => fraction > 0.15 && fraction < 0.85,
       );

@@ -10,7 +10,7 @@ import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
 
 const settings = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
 const CASES = 300;
@@ -49,7 +49,7 @@ describe('generation strategies', () => {
   test.each(STRATEGIES)(
     'the %s strategy generates scenarios that round-trip through a file',
     (strategy) => {
-      for (const scenario of casesOf(strategy)) {
+      for (const scenario of sampleOf(casesOf(strategy))) {
         expect(parseScenario(formatScenario(scenario), 'x.json')).toStrictEqual(scenario);
       }
     },

@@ -109,7 +109,7 @@ describe('shrinking', () => {
 
   test('returns the same scenario and run count for the same request', async () => {
     const [scenario, signature] = firstFailure(system, 2);
-    const request = { scenario, signature, execute: executeOn(system) };
+    const request = { scenario, signature, execute: executeOn(system), runsMax: runs(1000) };
     const [first, second] = [await shrink(request), await shrink(request)];
     expect(second.scenario).toStrictEqual(first.scenario);
     expect(second.runs).toBe(first.runs);

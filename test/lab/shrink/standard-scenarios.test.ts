@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
 import type { FaultKind } from '../../../src/lab/faults/fault.ts';
 import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
 import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
@@ -92,7 +92,7 @@ describe('standard scenarios (predefined shrink candidates with up to two faults
       ],
     );
     expect(scenarios.length).toBeGreaterThan(500);
-    for (const scenario of scenarios) {
+    for (const scenario of sampleOf(scenarios)) {
       expect(parseScenario(formatScenario(scenario), 'a.json')).toStrictEqual(scenario);
     }
   });

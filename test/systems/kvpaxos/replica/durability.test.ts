@@ -11,6 +11,7 @@ import { formatBallot } from '../../../../src/systems/kvpaxos/protocol/ballot.ts
 import type { PeerMessage } from '../../../../src/systems/kvpaxos/protocol/message.ts';
 import type { RecoveredRecord } from '../../../../src/systems/kvpaxos/protocol/record.ts';
 import type { Effect } from '../../../../src/systems/kvpaxos/replica/io.ts';
+import { runs } from '../../../../checker/test/trust/runs.ts';
 
 type Step = Extract<TraceEntry, { readonly kind: 'replica' }>;
 
@@ -121,7 +122,8 @@ function generateTraces(rules: Partial<Rules>, cases: number): (readonly TraceEn
 
 describe('acceptor durability', () => {
   test('no prepare, promise or acceptance is sent before its record is durable', () => {
-    for (const trace of generateTraces({}, 150)) expect(findPrematureSends(trace)).toEqual([]);
+    for (const trace of generateTraces({}, runs(300)))
+      expect(findPrematureSends(trace)).toEqual([]);
   });
 
   test('the durability check detects a replica that does not persist acceptances or promises', () => {
@@ -137,7 +139,7 @@ describe('acceptor durability', () => {
 
   test('no ballot is shared by two replicas or reused after a restart', () => {
     let restarts = 0;
-    for (const trace of generateTraces({}, 150)) {
+    for (const trace of generateTraces({}, runs(300))) {
       for (const [ballot, owners] of ballotOwners(trace)) {
         expect([ballot, [...owners]]).toEqual([ballot, [expect.any(String)]]);
         if ([...owners].some((owner) => !owner.endsWith('incarnation 1'))) restarts++;
