@@ -4,7 +4,6 @@ import { afterAll, expect, it } from 'vitest';
 import { runInProcess } from '../../../checker/test/cli/run.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { NODES_DIRECTORY } from './nodes.ts';
-import { deepOnly } from '../../../checker/test/trust/runs.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -61,16 +60,7 @@ it.each([
   ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
   ['one-node-never-reads', '-w broadcast', 2, /n1 did not answer the final read \(error 13/],
 ])('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
-  const [mustShrink = message.source.includes('1 operation')] = deepOnly(true);
-  const system = `maelstrom ${flags} --bin ${NODES_DIRECTORY}/modes.cjs -- ${mode}`;
-  const { code, stdout } = await (mustShrink
-    ? test(mode, `${flags} --cases 12`)
-    : cli.run(
-        'run',
-        '--system',
-        system,
-        ...'--seed 1 --cases 12 --findings 1 --no-shrink'.split(' '),
-      ));
+  const { code, stdout } = await test(mode, `${flags} --cases 12`);
   expect(stdout).toMatch(message);
   expect(code).toBe(exitCode);
 });
