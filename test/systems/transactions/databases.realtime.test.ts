@@ -50,7 +50,12 @@ describe.skipIf(missing('postgres'))('PostgreSQL', () => {
   });
 
   it('has write skew at repeatable read, and the printed statements reproduce it', async () => {
-    const [finding] = (await campaign('postgres', 'repeatable read', 60, true)).findings;
+    let finding;
+    // Shrinking in real time sometimes leaves too many transactions for a complete script.
+    for (let attempt = 0; attempt < 4; attempt++) {
+      [finding] = (await campaign('postgres', 'repeatable read', 60, true)).findings;
+      if (!finding?.record.judgement.explanation.includes('among others')) break;
+    }
     expect(finding?.anomaly).toBe('isolation:G2-item');
     const script = [
       ...String(finding?.record.judgement.explanation).matchAll(/\/\* (T\d+) \*\/ (.*);(.*)/g),
