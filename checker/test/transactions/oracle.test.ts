@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';
 import { simulate } from './simulate.ts';
-import { deepOnly, runs } from '../trust/runs.ts';
+import { runs } from '../trust/runs.ts';
 
 const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? runs(2_000));
 
@@ -14,7 +14,7 @@ const LEVELS = ISOLATION_LEVELS.filter((level) => !level.endsWith('uncommitted')
 it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (action) => {
   const counts = { violation: 0, valid: 0, missed: 0 };
   const names = new Set<string>();
-  for (let seed = 0; seed < HISTORIES; seed++) {
+  for (let seed = 0; seed < Math.max(HISTORIES, 2_000); seed++) {
     const garbageShare = seed % 4 === 0 ? 0.15 : 0;
     const events = [
       ...simulate({
@@ -30,7 +30,8 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
     ];
     const { levels, anomalies } = checkTransactions(events, { isolation: 'strict-serializable' });
     for (const { name } of anomalies) names.add(name);
-    for (const level of LEVELS) {
+    // Rare anomalies need the full sample, but the oracle is slow.
+    for (const level of seed < HISTORIES ? LEVELS : []) {
       const [verdict, holds] = [levels[level], satisfies(events, level)];
       if (verdict === (holds ? 'violation' : 'valid'))
         expect.fail(`${level} is ${verdict} for seed ${seed}: ${JSON.stringify(events)}`);
@@ -44,7 +45,8 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
   expect(counts.missed).toBeLessThan(counts.violation / 10);
   expect([...names]).toEqual(
     expect.arrayContaining([
-      ...deepOnly('G1a', 'G1b'),
+      'G1a',
+      'G1b',
       'G-single',
       'G2-item',
       'G-single-realtime',
