@@ -161,7 +161,7 @@ function parseBackend({ backend }: Pick<RunFlags, 'backend'>, host: HostName): R
   throw new CliError('arguments', text, '--backend');
 }
 
-/** Resolves the flags that depend on what the system supports. */
+/** Resolves the flags that depend on the capabilities of the system. */
 async function resolveFlags(
   io: Io,
   system: SystemUnderTest,

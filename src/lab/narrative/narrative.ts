@@ -215,7 +215,7 @@ export function findIncorrectResponse(record: NarratedRun): IncorrectResponse | 
   if (explained !== undefined) return explained;
   const wrong = core[record.judgement.core.indexOf(wrongKvResponse(record) ?? -1)];
   if (wrong !== undefined) return { operation: operations.indexOf(wrong), why: null };
-  // Without the model, only the second of two responses is known to contradict what came before.
+  // Without the model, only the second of two responses is known to contradict earlier ones.
   return responses.length <= 2 ? (responses.at(-1) ?? null) : null;
 }
 

@@ -104,7 +104,7 @@ function summarizeStaleRead(violation: Violation): string[] | null {
   );
 }
 
-/** Returns the checker's name for what `reader` alone shows, if `added` had been called too. */
+/** Returns the anomaly that the checker finds in `reader` alone, if `added` had been called too. */
 function anomalyOf(
   { operations }: Violation,
   reader: CompletedOperation,
@@ -147,7 +147,7 @@ function summarizeNeverWritten(violation: Violation): string[] | null {
   ];
 }
 
-/** Returns a string that `value` must contain too often however it is split, and who appended it. */
+/** Returns a string that is duplicated in every possible split of `value`, and its writers. */
 function findDuplicate(
   violation: Violation,
   reader: CompletedOperation,

@@ -90,7 +90,7 @@ const MANY_INDETERMINATE = 12;
 
 /**
  * Returns guesses at the indeterminate writes that can take effect last: all but one, as after a
- * session has expired, or those that nobody observed.
+ * session has expired, or those that no operation observed.
  */
 function shortcuts(
   history: History,
