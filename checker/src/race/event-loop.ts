@@ -10,6 +10,8 @@ const { setImmediate: setRealImmediate, setTimeout: setRealTimeout } = timers;
  * a typical scheduling step.
  */
 const IMMEDIATE_BATCH_SIZE = 16;
+/** A run with services waits for I/O every few steps, which wastes the rest of a batch. */
+export const SERVICE_BATCH_SIZE = 2;
 const waiters: (() => void)[] = [];
 let pendingImmediates = 0;
 
@@ -17,12 +19,12 @@ let pendingImmediates = 0;
  * Resolves after all queued promise and `nextTick` callbacks have run. Node drains both queues
  * before each `setImmediate` callback, even between callbacks of the same batch.
  */
-export function drainMicrotasks(): Promise<void> {
+export function drainMicrotasks(batchSize = IMMEDIATE_BATCH_SIZE): Promise<void> {
   return new Promise((resolve) => {
     waiters.push(resolve);
     if (pendingImmediates >= waiters.length) return;
-    for (let index = 0; index < IMMEDIATE_BATCH_SIZE; index++) setRealImmediate(wakeNextWaiter);
-    pendingImmediates += IMMEDIATE_BATCH_SIZE;
+    for (let index = 0; index < batchSize; index++) setRealImmediate(wakeNextWaiter);
+    pendingImmediates += batchSize;
   });
 }
 

@@ -33,8 +33,7 @@ import { validatePlanMethods, validateRaceOptions } from './validate.ts';
  */
 const BUDGETS = {
   simulated: { runs: 1_000, ms: 1_500, minRuns: 0, recommendedRuns: 250, callsPerClient: 3 },
-  // The runs with real concurrency bring the time to 2.5 seconds.
-  services: { runs: 300, ms: 2_100, minRuns: 20, recommendedRuns: 50, callsPerClient: 2 },
+  services: { runs: 300, ms: 2_500, minRuns: 20, recommendedRuns: 40, callsPerClient: 2 },
 } as const;
 /**
  * A search that has reached its limit continues up to this many runs while its result would be
@@ -57,10 +56,14 @@ const DEFAULT_EXHAUSTIVE_RUNS = 100_000;
 const EXHAUSTIVE_CASE_SIZE = { clients: 2, callsPerClient: 2 } as const;
 const EXHAUSTIVE_CASE_COUNT = 100;
 /**
- * After a search with services, its cases run again with real concurrency: at least `minRuns` times, and
- * then for this share of the search's time. Their timers are real until they have taken `realTimeMs`.
+ * A search with services ends by running its cases again with real concurrency. These runs take
+ * `share` of its runs and time. A short search exceeds its budget, because it needs `minRuns` of them
+ * and keeps `keptRuns` scheduled ones. Their timers are real until they have taken `realTimeMs`.
  */
-const CONCURRENT = { minRuns: 30, timeShare: 0.2, realTimeMs: 500 } as const;
+const CONCURRENT = { share: 0.25, minRuns: 20, keptRuns: 30, realTimeMs: 500 } as const;
+
+const concurrentRunsOf = (runs: number): number =>
+  Math.max(CONCURRENT.minRuns, Math.floor(runs * CONCURRENT.share));
 
 /**
  * Tests an asynchronous object for race conditions by calling it from concurrent clients under many
@@ -151,9 +154,15 @@ class Search {
         ? await this.#searchRandomly()
         : await this.#searchExhaustively(exhaustive === true ? null : planCalls(exhaustive));
     await this.#reportDataFailure();
-    await this.#searchConcurrently(result.runs, performance.now() - startMs);
+    const { runs = this.#budget.runs } = exhaustive === false ? this.#test : result;
+    const hasTimeLimit = exhaustive === false && this.#test.runs === undefined;
+    const endMs = hasTimeLimit ? startMs + this.#budget.ms : Infinity;
+    await this.#searchConcurrently(result.runs, concurrentRunsOf(runs), endMs);
     await this.#reportDataFailure();
-    return this.#conclude(result, result.runs === 0);
+    // Real concurrency cannot make up for too few scheduled runs.
+    const counted =
+      result.runs < this.#budget.minRuns ? 0 : Math.min(runs, result.runs + this.#concurrentRuns);
+    return this.#conclude({ ...result, runs: Math.max(result.runs, counted) }, result.runs === 0);
   }
 
   /**
@@ -195,9 +204,7 @@ class Search {
       ...serviceLimits(this.#test, this.#runner),
     ];
     const remarks = [
-      ...(this.#concurrentRuns > 0
-        ? [`${this.#concurrentRuns} more runs with real concurrency`]
-        : []),
+      ...(this.#concurrentRuns > 0 ? [`${this.#concurrentRuns} runs with real concurrency`] : []),
       ...(services?.gate.data.isEnabled && dataCheck?.hasCompared ? ['written data compared'] : []),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
@@ -217,18 +224,17 @@ class Search {
   }
 
   /** Finds the races that no schedule reaches, such as those inside one statement. */
-  async #searchConcurrently(runs: number, searchMs: number): Promise<void> {
+  async #searchConcurrently(runs: number, countMax: number, endMs: number): Promise<void> {
     const { services, evidence } = this.#runner;
     const cases = [...this.#passed];
     if (services === null || runs === 0 || cases.length === 0) return;
     const { clock } = services;
-    const endMs = performance.now() + searchMs * CONCURRENT.timeShare;
     const hasWaitedLong = this.#runner.watchWaiting();
     let realTimeMs: number = CONCURRENT.realTimeMs;
     for (;;)
       for (const { plan, skippedMs } of cases) {
         const count = this.#concurrentRuns;
-        if (count >= CONCURRENT.minRuns && (count >= runs || performance.now() > endMs)) return;
+        if (count >= CONCURRENT.minRuns && (count >= countMax || performance.now() > endMs)) return;
         if (clock.hasGivenUp || hasWaitedLong() || evidence.unrepeatedFailure !== null) return;
         const { waitedMs } = clock;
         clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
@@ -247,17 +253,22 @@ class Search {
 
   async #searchRandomly(): Promise<RaceResult> {
     const {
-      runs = this.#budget.runs,
+      runs: allRuns = this.#budget.runs,
       clients = DEFAULT_CLIENTS,
       allowInconclusive = false,
     } = this.#test;
+    const hasServices = this.#runner.services !== null;
+    const runs = hasServices
+      ? Math.max(Math.min(allRuns, CONCURRENT.keptRuns), allRuns - concurrentRunsOf(allRuns))
+      : allRuns;
+    const limitMs = this.#budget.ms * (hasServices ? 1 - CONCURRENT.share : 1);
     const size = { clients, callsPerClient: this.#budget.callsPerClient };
     const startMs = performance.now();
     let runCount = 0;
     const isOutOfTime = (): boolean =>
       this.#test.runs === undefined &&
       runCount >= this.#budget.minRuns &&
-      performance.now() - startMs > this.#budget.ms;
+      performance.now() - startMs > limitMs;
     const needsEvidence = (): boolean =>
       !allowInconclusive && runCount < RUNS_FOR_EVIDENCE && this.#gaps().length > 0;
     const clock = this.#runner.services?.clock;

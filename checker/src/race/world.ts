@@ -4,7 +4,12 @@
  */
 
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import { runOutsideMicrotasks, sleepRealTime, drainMicrotasks } from './event-loop.ts';
+import {
+  SERVICE_BATCH_SIZE,
+  runOutsideMicrotasks,
+  sleepRealTime,
+  drainMicrotasks,
+} from './event-loop.ts';
 import type { Change } from './changes.ts';
 import { IdOrigins } from './id-origins.ts';
 import type { Limit, StepLimits } from './limits.ts';
@@ -354,7 +359,7 @@ export class World {
     const fairFromStep =
       this.setupSteps + (isDefault ? DEFAULT_STEP_LIMITS : this.stepLimits).schedule;
     for (;;) {
-      await drainMicrotasks();
+      await drainMicrotasks(this.services === null ? undefined : SERVICE_BATCH_SIZE);
       if (this.isReal) await this.#waitForRealIo(isOver);
       if (this.services !== null)
         await this.services.settle(this, () => isOver !== untilIdle && !isOver());

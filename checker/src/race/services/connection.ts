@@ -292,11 +292,11 @@ export class Connection {
   #markSent(exchange: Exchange): void {
     const virtualMs = this.#context.host.world?.nowMs ?? 0;
     this.sent = {
-      ...exchange,
       sinceMs: realNow(),
       virtualMs,
       isBlocked: false,
       hasTimedOut: false,
+      ...exchange,
     };
     if (this.isAwaited) this.#context.noteActivity(exchange.request);
   }
@@ -324,7 +324,8 @@ export class Connection {
     }
     const response = await (wrapped ? link.exclusively(() => wrapped) : send());
     this.transaction.record(party, this.#isInTransaction);
-    const setting = party === 'call' && !wasOpen ? codec.hastenDeadlocks?.() : null;
+    const mayDeadlock = party === 'call' && host.world?.direct !== true;
+    const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
     if (setting) await this.#link.exclusively(() => link.query(setting));
     return response;
   }

@@ -170,13 +170,16 @@ export function openClient(
   let socket = listen(new net.Socket()).setNoDelay();
   socket.connect({ host, port });
   let lastQuery = Promise.resolve(NO_REPLY);
+  const query: Query = (bytes) => {
+    if (protocol.name !== 'redis') return (lastQuery = lastQuery.then(() => link.query(bytes)));
+    // The commands of one tick share a round trip.
+    socket.cork();
+    queueMicrotask(() => socket.uncork());
+    return link.query(bytes);
+  };
   return {
     query: (bytes) =>
-      withinTime(
-        (lastQuery = lastQuery.then(() => link.query(bytes))),
-        timeoutMs,
-        () => new StalledError(`the service ${name}`, timeoutMs),
-      ),
+      withinTime(query(bytes), timeoutMs, () => new StalledError(`the service ${name}`, timeoutMs)),
     greeting,
     startTls: async () => {
       const servername = net.isIP(host) === 0 ? host : '';

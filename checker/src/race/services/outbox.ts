@@ -43,7 +43,7 @@ export class Outbox {
         this.inApplication(deliver, message.origin);
         next();
       };
-      if (isEvent) this.offer({ ...message, fire });
+      if (isEvent) this.offer({ fire, ...message });
       else fire(null);
     });
   }
@@ -55,7 +55,7 @@ export class Outbox {
     const fire: Message['fire'] = (fault) => {
       if (this.#offers.delete(message)) message.fire(fault);
     };
-    withdraw = this.#host.offer({ ...message, service: this.#service, fire });
+    withdraw = this.#host.offer({ service: this.#service, ...message, fire });
   }
 
   /** Runs the application's code. An exception would end its process, so it fails the run. */

@@ -12,7 +12,8 @@ const resetStorage = new AsyncLocalStorage<object | undefined>();
 
 /** Returns whether the event loop calls a resource, which is then a timer, an immediate or native I/O. */
 const isMacrotask = (resource: object): boolean =>
-  '_onTimeout' in resource || '_onImmediate' in resource || 'getAsyncId' in resource;
+  !(resource instanceof Promise) &&
+  ('_onTimeout' in resource || '_onImmediate' in resource || 'getAsyncId' in resource);
 
 export class Parties {
   readonly #host: Host;
@@ -77,6 +78,8 @@ export class Parties {
       await resetStorage.run((this.#reset = {}), async () => await reset());
     } finally {
       this.#reset = null;
+      // An enabled storage slows down every promise.
+      resetStorage.disable();
     }
   }
 

@@ -5,7 +5,7 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import type { Change } from '../changes.ts';
-import { drainMicrotasks } from '../event-loop.ts';
+import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../event-loop.ts';
 import type { PendingEvent, RequestFault } from '../pending-event.ts';
 import { defaultSchedule } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
@@ -308,7 +308,7 @@ export class Services implements Host, RealServices {
   async #waitUntilQuiet(canStop = (): boolean => false): Promise<void> {
     const startMs = realNow();
     for (let round = 0; ; round++) {
-      await drainMicrotasks();
+      await drainMicrotasks(SERVICE_BATCH_SIZE);
       if (this.#failure === null && canStop()) return;
       const wakes = this.#wakeCount;
       const [cause, needsPolling] = await this.#findRunningWork();

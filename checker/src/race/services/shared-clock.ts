@@ -214,7 +214,7 @@ export class SharedClock {
         this.isShared ||= (await countTimeCalls(server)) !== this.#timeCalls.get(server);
       const isAbsolute = content.commands.flat().some((word) => ABSOLUTE_EXPIRY.test(word));
       for (const key of named) {
-        untilMs = Math.max(untilMs, await findSkippedExpiry(run, server, content.database, key));
+        untilMs = Math.max(untilMs, await findSkippedExpiry(run, server, content.database(), key));
         // An absolute time already contains the lead.
         if (isAbsolute) run.keys.delete(key);
       }

@@ -63,6 +63,12 @@ const REDIS_READS: Readonly<Record<string, readonly [command: string, ...args: s
 };
 
 async function readKey(monitor: Monitor, database: string, key: string): Promise<Row[]> {
+  // Most keys are strings, which need no second round trip.
+  const text = await monitor.read(['get', key], database).then(
+    ([row]) => row?.[0],
+    () => undefined,
+  );
+  if (text !== undefined) return text === null ? [] : [{ value: parse(text) }];
   const type = String(await monitor.read(['type', key], database));
   if (type === 'none') return [];
   const [command, ...args] = REDIS_READS[type] ?? [];
@@ -139,11 +145,11 @@ export class WrittenData {
       const isTable = 'sql' in content;
       if (isTable && isUncommitted === true)
         this.unreadable.set(bareName(name), 'it is written in a transaction that no call commits');
-      const id = `${service} ${isTable ? name.replaceAll(/["`]/g, '').replace(/^public\./, '') : `${content.database} ${name}`}`;
+      const id = `${service} ${isTable ? name.replaceAll(/["`]/g, '').replace(/^public\./, '') : `${content.database()} ${name}`}`;
       const source = isTable
         ? (this.#tables.get(id) ??
           tableSource(service, name, protocol.name === 'mysql', (sql) => monitor.read([sql])))
-        : { service, name, isTable, read: () => readKey(monitor, content.database, name) };
+        : { service, name, isTable, read: () => readKey(monitor, content.database(), name) };
       if (isTable) this.#tables.set(id, source);
       if (!this.#isRecording) return [];
       this.#written.set(id, source);

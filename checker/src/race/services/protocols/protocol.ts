@@ -7,7 +7,7 @@ import type { Parser, Reader } from './reader.ts';
 /** The full text of a request's statements, or its Redis commands as Latin-1 words. */
 export type Content =
   | { readonly sql: string }
-  | { readonly commands: readonly (readonly string[])[]; readonly database: string };
+  | { readonly commands: readonly (readonly string[])[]; database(): string };
 
 /** Both names are quoted for SQL. `table` is empty if the server does not name an auto-increment column. */
 export interface IdSource {

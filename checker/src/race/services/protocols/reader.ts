@@ -2,6 +2,8 @@
 
 export type Parser<T> = Generator<void, T>;
 
+const CRLF = Buffer.from('\r\n');
+
 export class Reader {
   /** Whether the stream has ended. */
   hasEnded = false;
@@ -33,7 +35,8 @@ export class Reader {
     const bytes = this.#buffer.subarray(this.#start, this.#position);
     this.#parser = null;
     this.#start = this.#position;
-    return { ...(value as T), bytes };
+    // V8 is many times slower if a property follows a leading spread.
+    return Object.assign({}, value as T, { bytes });
   }
 
   /** Removes and returns all bytes that are not part of a complete message. */
@@ -59,8 +62,12 @@ export class Reader {
   /** Reads a line that ends with CRLF, and returns it without the ending. */
   *line(): Parser<string> {
     for (; ; yield) {
-      const length = this.#buffer.subarray(this.#position, this.#end).indexOf('\r\n');
-      if (length >= 0) return (yield* this.take(length + 2)).toString('latin1', 0, length);
+      const start = this.#position;
+      // Bytes beyond the end are uninitialized.
+      const end = this.#buffer.indexOf(CRLF, start);
+      if (end < 0 || end + CRLF.length > this.#end) continue;
+      this.#position = end + CRLF.length;
+      return this.#buffer.toString('latin1', start, end);
     }
   }
 

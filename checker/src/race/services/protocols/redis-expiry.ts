@@ -149,8 +149,11 @@ export class RedisExpiry implements Expiry<RedisRequest> {
   async #shorten(entry: CreatedKey, ttlMs: number): Promise<boolean> {
     const { database, key } = entry;
     const command = (...words: string[]): Promise<Response> => this.#command(database, ...words);
-    await Promise.all([command('unwatch'), command('watch', key)]);
-    const current = await measure(() => command('pttl', key));
+    const [, , current] = await Promise.all([
+      command('unwatch'),
+      command('watch', key),
+      measure(() => command('pttl', key)),
+    ]);
     if (current.ttlMs === MISSING) return realNow() >= entry.reading.earliestMs;
     if (!isSameExpiry(current, entry.reading)) return false;
     if (current.ttlMs <= ttlMs) return true;

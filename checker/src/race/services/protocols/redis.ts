@@ -105,7 +105,7 @@ class RedisCodec implements Codec<RedisRequest> {
     this.#hasSubscribed ||=
       name.endsWith('subscribe') || (name === 'client' && command[1]?.toLowerCase() === 'tracking');
     const base = { name, isOwn, database: () => this.#database, keys: [], numbers: [] };
-    if (isOwn || LOGIN.test(name)) return { ...HANDSHAKE, ...base };
+    if (isOwn || LOGIN.test(name)) return Object.assign(base, HANDSHAKE);
     if (name === 'multi') this.#queued = [];
     this.#queued?.push(command);
     const commands = this.#queued ?? [command];
@@ -113,18 +113,17 @@ class RedisCodec implements Codec<RedisRequest> {
     // Queued commands take effect at EXEC, so the whole transaction is one event.
     const isSilent = this.#queued !== null || SILENT.test(name);
     return {
-      ...base,
+      name,
+      isOwn,
+      database: base.database,
+      keys: [],
+      numbers: [],
       ...(name === 'select' && { database: () => command[1] ?? '0' }),
       kind: isSilent ? 'silent' : 'scheduled',
       // Drivers send a script with EVAL the first time, and with EVALSHA afterwards.
       label: name.replace('evalsha', 'eval').replaceAll(/\W/g, '_'),
       describe: () => commands.map(formatCommand).join('; '),
-      content: {
-        commands,
-        get database() {
-          return base.database();
-        },
-      },
+      content: { commands, database: base.database },
       ...(!isSilent && {
         keys: [...new Set(commands.flatMap(expiringKeysOf))],
         numbers: commands.flat().map(Number).filter(Number.isFinite),
