@@ -27,7 +27,7 @@ export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
     gaps.push(
       `${['`compareData` found no written data to compare', ...dataLimits(runner)].join('; ')}. Check \`reset\` and \`ignore\`, or use \`invariant\`.`,
     );
-  // Calls that take and release a lock change nothing, and that has been compared.
+  // Calls that only take and release a lock, or renew a timestamp, leave nothing else to compare.
   const hasHiddenData = services.gate.data.unreadable.size > 0 || dataCheck?.hasChanged === true;
   if (
     decidesOnData(test) &&
@@ -44,14 +44,18 @@ export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
 export const describeClockGap = (waitMsMax: number): string =>
   `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${describeLongWait(waitMsMax)}`;
 
-function dataLimits({ services, dataCheck }: Runner): string[] {
-  if (services?.gate.data.isEnabled !== true || dataCheck === null) return [];
+function dataLimits({ services, dataCheck, comparesData }: Runner): string[] {
+  if (!comparesData || services === null || dataCheck === null) return [];
   const varying = [...dataCheck.comparison.varying].join(', ');
+  const surplus = [...dataCheck.surplus].join(', ');
   return [
     ...[...services.gate.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
     ...(varying === ''
       ? []
       : [`data that varies without concurrency was not compared: ${varying}`]),
+    ...(surplus === ''
+      ? []
+      : [`retries added to ${surplus}, so set \`compareData\` unless that data records attempts`]),
   ].map(services.redact);
 }
 
@@ -63,12 +67,8 @@ export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
   if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
   if (observations.hasLedServer)
     limits.push('timers skipped time that did not pass on the servers');
-  if (services.gate.data.isEnabled && dataCheck?.hasCompared === false)
-    limits.push('the results never varied, and no written data could be compared');
-  const constant = observations.constantMethods.join(', ');
-  if (observations.hasVaried && constant !== '' && decidesOnData(test))
-    limits.push(
-      `the results of ${constant} never varied, so set \`compareData\` unless another method reads that data`,
-    );
+  const subject = observations.hasVaried ? ` of ${runner.silentWriters.join(', ')}` : '';
+  if (runner.comparesData && test.compareData !== true && dataCheck?.hasCompared === false)
+    limits.push(`the results${subject} never varied, and no written data could be compared`);
   return [...limits, ...services.limits];
 }

@@ -50,9 +50,40 @@ export class DataComparison {
     return this.#entriesOf(changes).length > 0 || this.#shiftedTimes([], changes).length > 0;
   }
 
-  /** Describes the first difference, or returns null if there is none. */
-  findDifference(expected: readonly Change[], actual: readonly Change[]): string | null {
-    const sides = [this.#entriesOf(expected), this.#entriesOf(actual)];
+  /** Returns whether a change sets a field to the current time, as in `set seen_at = now()`. */
+  hasTimestamp(changes: readonly Change[]): boolean {
+    const times: Times = new Map();
+    this.#entriesOf(changes, times);
+    const endMs = Date.now() + this.#clock.longestRunMs + TIME_SLACK_MS;
+    const isNow = (ms: number): boolean => ms >= this.#startMs - TIME_SLACK_MS && ms <= endMs;
+    return [...times.values()].some(({ added, removed }) =>
+      added.some((ms) => isNow(ms) && !removed.includes(ms)),
+    );
+  }
+
+  /** Returns the groups that gained more rows than expected, and the counters that grew further. */
+  findSurplus(expected: readonly Change[], actual: readonly Change[]): string[] {
+    const growthOf = (changes: readonly Change[]): Map<string, number> => {
+      const growth = new Map<string, number>();
+      for (const { group, isAdded, fields } of this.#entriesOf(changes))
+        for (const [path, value] of [[group, 1] as const, ...fields])
+          growth.set(path, (growth.get(path) ?? 0) + Number(value) * (isAdded ? 1 : -1));
+      return growth;
+    };
+    const wanted = growthOf(expected);
+    const paths = [...growthOf(actual)].flatMap(([path, amount]) =>
+      amount > Math.max(0, wanted.get(path) ?? 0) ? [path] : [],
+    );
+    return paths.filter((path) => !paths.some((group) => path.startsWith(`${group}.`)));
+  }
+
+  /** Describes the first difference outside the `omitted` paths, or returns null if there is none. */
+  findDifference(
+    expected: readonly Change[],
+    actual: readonly Change[],
+    omitted: readonly string[] = [],
+  ): string | null {
+    const sides = [expected, actual].map((changes) => this.#entriesOf(changes, new Map(), omitted));
     const references = findNewReferences(sides);
     const fieldsOf = ({ group, fields, isAdded }: Entry): string[] =>
       fields
@@ -132,11 +163,17 @@ export class DataComparison {
   }
 
   /** Also collects the exact times in `times`. */
-  #entriesOf(changes: readonly Change[], times: Times = new Map()): Entry[] {
+  #entriesOf(
+    changes: readonly Change[],
+    times: Times = new Map(),
+    omitted: readonly string[] = [],
+  ): Entry[] {
     return changes.flatMap(({ service, name, isTable, idColumns, added, removed }) => {
       const group = isTable ? name : groupOf(name);
       const isOmitted = (path: string): boolean =>
-        this.varying.has(group + path) || this.#ignored.has(name + path);
+        this.varying.has(group + path) ||
+        omitted.includes(group + path) ||
+        this.#ignored.has(name + path);
       if (isOmitted('') || this.#unreadable.has(name) || this.#unreadable.has(service)) return [];
       if (!isTable && this.varying.has(prefixOf(group))) return [];
       const flatten = (path: string, value: unknown, isAdded: boolean): Entry['fields'] => {
@@ -186,7 +223,7 @@ function formatOffset(offsetMs: number): string {
   return hours === 0 ? 'now' : `now ${hours > 0 ? '+' : '-'} ${Math.abs(hours)} h`;
 }
 
-const groupOf = (key: string): string => key.replaceAll(GENERATED_PART, '*');
+export const groupOf = (key: string): string => key.replaceAll(GENERATED_PART, '*');
 
 const prefixOf = (group: string): string => group.replace(/[^:/]*$/, '*');
 

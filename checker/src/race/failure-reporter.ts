@@ -7,12 +7,12 @@ import { InconclusiveError } from './evidence.ts';
 import { RaceError, createRaceError, formatHeadline } from './failure.ts';
 import type { CaseGenerator } from './generate.ts';
 import {
-  CONCURRENT_HINT,
   NOT_REPRODUCIBLE_HINT,
   REAL_TIMING_HINT,
   TIMEOUT_HINT,
   UNRECOVERABLE_HINT,
   describeLongWait,
+  replayHints,
   serviceHints,
 } from './hints.ts';
 import { describeLimits } from './limits.ts';
@@ -124,9 +124,7 @@ export class FailureReporter {
       return true;
     }
     const headline = await formatHeadline({ ...oracle, outputOf: undefined }, failure);
-    evidence.unrepeatedFailure ??= failure.run.isConcurrent
-      ? `${headline}\n${CONCURRENT_HINT}`
-      : headline;
+    evidence.unrepeatedFailure ??= [headline, ...replayHints(failure.run)].join('\n');
     return false;
   }
 

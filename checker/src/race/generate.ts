@@ -53,12 +53,12 @@ export class CaseGenerator {
     { clients, callsPerClient }: CaseSize,
     seed: number,
     count: number,
+    methods: readonly string[] = Object.keys(this.#calls),
   ): Promise<readonly Plan[]> {
     // Invert the seed so that the cases are independent of the first run's schedule, which uses the
     // same seed.
     const random = createRng(~seed);
     const valuesOf = await this.#sample(seed);
-    const methods = Object.keys(this.#calls);
     const takesObjects = Object.values(this.#calls).some(
       (list) => list?.[0] !== undefined && valuesOf(list[0]).all.some(isReference),
     );

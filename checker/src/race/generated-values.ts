@@ -177,8 +177,10 @@ export class GeneratedValues {
       if (id === undefined) continue;
       const { ids, owner } = world;
       const received = ids.of(id).filter((origin) => origin.owner !== '');
-      // A reference may point to a row that another call inserted.
-      const isSerial = received.some((each) => REFERENCE_FIELD.test(path) || each.owner === owner);
+      // A reference may point to a row that another call inserted. With real concurrency, a pool may
+      // send a request in the context of another call.
+      const mayBeForeign = world.isConcurrent || REFERENCE_FIELD.test(path);
+      const isSerial = received.some((each) => mayBeForeign || each.owner === owner);
       this.#isSerial.set(path, isSerial && this.#isSerial.get(path) !== false);
       if (received.length > 0 || !ID_FIELD.test(path)) continue;
       const mayBeNew = path.includes('[]') ? ids.creators.size > 0 : ids.creators.has(owner);

@@ -8,7 +8,7 @@ export const NOT_REPRODUCIBLE_HINT =
 export const REAL_TIMING_HINT =
   'Calls overlapped inside a real dependency, whose timing cannot be replayed. Also check that `object` resets its state.';
 
-export const CONCURRENT_HINT =
+const CONCURRENT_HINT =
   'The calls ran with real concurrency, so the race may be inside a single request. A replay repeats them many times, and can miss a rare race.';
 
 export const describeLongWait = (waitMsMax: number): string =>
@@ -24,9 +24,9 @@ export const UNRECOVERABLE_HINT =
   'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
 
 /** Returns advice for the failures that are typical of services. */
-export function serviceHints(headline: string, { trace, isConcurrent }: Run): string[] {
+export function serviceHints(headline: string, run: Run): string[] {
   const hints: string[] = [];
-  const fault = trace.find(({ mishap }) => mishap !== null)?.turn.kind;
+  const fault = run.trace.find(({ mishap }) => mishap !== null)?.turn.kind;
   if (/could not serialize|deadlock (detected|found)/i.test(headline))
     hints.push(
       'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',
@@ -40,6 +40,19 @@ export function serviceHints(headline: string, { trace, isConcurrent }: Run): st
   if (headline.includes('writes this data'))
     hints.push(
       'If this difference is harmless, list the table, key or field in `ignore`, or set `compareData: false`.',
+    );
+  hints.push(...replayHints(run));
+  return hints;
+}
+
+/** Explains why a failure may not recur. */
+export function replayHints({ trace, isConcurrent }: Run): string[] {
+  const hints: string[] = [];
+  if (
+    trace.some(({ turn }) => turn.label === `${turn.of}.eval=` && turn.tell().includes('NOSCRIPT'))
+  )
+    hints.push(
+      'Redis answered NOSCRIPT in this run, which it does only until it has cached the script. To repeat that, `reset` must run SCRIPT FLUSH.',
     );
   if (isConcurrent) hints.push(CONCURRENT_HINT);
   return hints;

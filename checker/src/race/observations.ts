@@ -1,6 +1,6 @@
 /** Tracks whether the results of a test with services could have revealed a race. */
 
-import { isDeepStrictEqual } from 'node:util';
+import { isDeepStrictEqual, types } from 'node:util';
 import { operationsOf } from '../index.ts';
 import type { GeneratedValues } from './generated-values.ts';
 import type { Ignored } from './ignored.ts';
@@ -21,13 +21,14 @@ const ACKNOWLEDGMENT = /^(|ok|created|accepted|success|20\d)$/i;
 function isAcknowledgment(output: unknown, depth = 2): boolean {
   if (typeof output !== 'object' || output === null)
     return ACKNOWLEDGMENT.test(String(output ?? ''));
-  return (
-    depth > 0 &&
-    !Array.isArray(output) &&
-    Object.entries(output).every(
-      ([name, value]) => name === 'ok' || name === 'success' || isAcknowledgment(value, depth - 1),
-    )
-  );
+  if (depth === 0 || Symbol.iterator in output || types.isDate(output)) return false;
+  return Object.entries(output).every(([name, value]) => {
+    if (name === 'ok' || name === 'success') return value === true || value === 1;
+    // A field such as `balance: 200` is no status.
+    return (
+      (typeof value !== 'number' || /status|code/i.test(name)) && isAcknowledgment(value, depth - 1)
+    );
+  });
 }
 
 export class Observations {
@@ -36,7 +37,7 @@ export class Observations {
   readonly #values: GeneratedValues | null;
   readonly #ignored: Ignored;
   /** The methods for which two calls with the same arguments had different results. */
-  readonly #varied = new Set<string>();
+  readonly varied = new Set<string>();
   readonly #firstResults = new Map<string, unknown>();
   /** For each method of the concurrent clients, its 4xx status, or null if it had any other result. */
   readonly #rejections = new Map<string, number | null>();
@@ -47,7 +48,7 @@ export class Observations {
   }
 
   get hasVaried(): boolean {
-    return this.#varied.size > 0;
+    return this.varied.size > 0;
   }
 
   get hasOnlyAcknowledgments(): boolean {
@@ -59,7 +60,7 @@ export class Observations {
 
   /** The methods of the concurrent clients whose results never varied. */
   get constantMethods(): string[] {
-    return [...this.#rejections.keys()].filter((method) => !this.#varied.has(method));
+    return [...this.#rejections.keys()].filter((method) => !this.varied.has(method));
   }
 
   addRun({ history, hasWritten, hasLedServer }: Run): void {
@@ -78,7 +79,7 @@ export class Observations {
       const isAlike =
         isDeepStrictEqual(first, output) ||
         (!isShared && this.#values?.isAlike(method, first, output));
-      if (!isAlike) this.#varied.add(method);
+      if (!isAlike) this.varied.add(method);
       latest.set(key, output);
       if (client !== FINAL_CLIENT && this.#rejections.get(method) !== null)
         this.#rejections.set(method, rejectionOf(output));

@@ -9,6 +9,7 @@ import { decidesOnData, describeClockGap, serviceGaps, serviceLimits } from './c
 import { InconclusiveError } from './evidence.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
 import { FailureReporter } from './failure-reporter.ts';
+import type { CaseSize } from './generate.ts';
 import { CaseGenerator } from './generate.ts';
 import { describeIncompleteSearch } from './hints.ts';
 import { runExclusively } from './install.ts';
@@ -33,7 +34,7 @@ import { validatePlanMethods, validateRaceOptions } from './validate.ts';
  */
 const BUDGETS = {
   simulated: { runs: 1_000, ms: 1_500, minRuns: 0, recommendedRuns: 250, callsPerClient: 3 },
-  services: { runs: 300, ms: 2_500, minRuns: 20, recommendedRuns: 40, callsPerClient: 2 },
+  services: { runs: 300, ms: 2_500, minRuns: 20, recommendedRuns: 35, callsPerClient: 2 },
 } as const;
 /**
  * A search that has reached its limit continues up to this many runs while its result would be
@@ -50,6 +51,8 @@ const SAVED_FAILURE_SCHEDULES = 200;
 const SAVED_FAILURE_MS = 1_000;
 /** The number of cases generated per batch. */
 const CASE_BATCH_SIZE = 50;
+/** Every nth case calls only the methods whose results hide their writes, so that all its data counts. */
+const SILENT_CASE_INTERVAL = 6;
 /** The default run limit for an exhaustive search. */
 const DEFAULT_EXHAUSTIVE_RUNS = 100_000;
 /** The size of the cases that `exhaustive: true` explores exhaustively. */
@@ -58,9 +61,9 @@ const EXHAUSTIVE_CASE_COUNT = 100;
 /**
  * A search with services ends by running its cases again with real concurrency. These runs take
  * `share` of its runs and time. A short search exceeds its budget, because it needs `minRuns` of them
- * and keeps `keptRuns` scheduled ones. Their timers are real until they have taken `realTimeMs`.
+ * and keeps as many scheduled ones. Their timers are real until they have taken `realTimeMs`.
  */
-const CONCURRENT = { share: 0.25, minRuns: 20, keptRuns: 30, realTimeMs: 500 } as const;
+const CONCURRENT = { share: 0.3, minRuns: 30, realTimeMs: 500 } as const;
 
 const concurrentRunsOf = (runs: number): number =>
   Math.max(CONCURRENT.minRuns, Math.floor(runs * CONCURRENT.share));
@@ -205,7 +208,7 @@ class Search {
     ];
     const remarks = [
       ...(this.#concurrentRuns > 0 ? [`${this.#concurrentRuns} runs with real concurrency`] : []),
-      ...(services?.gate.data.isEnabled && dataCheck?.hasCompared ? ['written data compared'] : []),
+      ...(this.#runner.comparesData && dataCheck?.hasCompared ? ['written data compared'] : []),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
     ];
@@ -259,7 +262,7 @@ class Search {
     } = this.#test;
     const hasServices = this.#runner.services !== null;
     const runs = hasServices
-      ? Math.max(Math.min(allRuns, CONCURRENT.keptRuns), allRuns - concurrentRunsOf(allRuns))
+      ? Math.max(Math.min(allRuns, CONCURRENT.minRuns), allRuns - concurrentRunsOf(allRuns))
       : allRuns;
     const limitMs = this.#budget.ms * (hasServices ? 1 - CONCURRENT.share : 1);
     const size = { clients, callsPerClient: this.#budget.callsPerClient };
@@ -274,11 +277,12 @@ class Search {
     const clock = this.#runner.services?.clock;
     if (runs === 0) return { runs, complete: false };
     for (;;) {
-      for (const plan of await this.#cases.generate(
+      for (const generated of await this.#cases.generate(
         size,
         this.#runner.seed + runCount,
         CASE_BATCH_SIZE,
       )) {
+        const plan = (await this.#silentCase(size, runCount)) ?? generated;
         const attempt = await this.#attempt(plan, () =>
           this.#runner.randomSchedule(this.#runner.seed + runCount, runCount % 3 === 2),
         );
@@ -295,6 +299,14 @@ class Search {
       }
       this.#runner.sequentialModel?.clearCache('too many');
     }
+  }
+
+  async #silentCase(size: CaseSize, runCount: number): Promise<Plan | undefined> {
+    const runner = this.#runner;
+    const isMixed =
+      decidesOnData(this.#test) && runner.observations.hasVaried && runner.silentWriters.length > 0;
+    if (!isMixed || runCount % SILENT_CASE_INTERVAL !== 0) return undefined;
+    return (await this.#cases.generate(size, runner.seed + runCount, 1, runner.silentWriters))[0];
   }
 
   async #searchExhaustively(calls: Plan['calls'] | null): Promise<RaceResult> {
@@ -350,17 +362,27 @@ class Search {
     if (isTentative && runNumber !== null)
       this.#dataFailure = { failure: { run, fault }, runNumber };
     else if (fault !== null) return this.#reporter.report({ run, fault }, runNumber);
+    const { varied } = runner.observations;
+    const variedCount = varied.size;
     runner.addPassedRun(run);
     if (runner.services === null || runNumber === null) return;
     const { calls, last } = run.plan;
     this.#passed.push({ plan: { calls, last, order: [] }, skippedMs: run.skippedMs });
-    runner.compareData(this.#needsData && this.#dataFailure === null);
-    if (runNumber >= this.#budget.minRuns) await this.#reportDataFailure();
+    // A method whose results have begun to vary may account for the difference.
+    if (
+      this.#dataFailure !== null &&
+      varied.size > variedCount &&
+      (await runner.check(this.#dataFailure.failure.run)) === null
+    )
+      this.#dataFailure = null;
+    runner.comparesData = this.#needsData && this.#dataFailure === null;
+    // If some results vary, the others get the rest of the search to do so too.
+    if (runNumber >= this.#budget.minRuns && varied.size === 0) await this.#reportDataFailure();
   }
 
   get #needsData(): boolean {
     return decidesOnData(this.#test)
-      ? !this.#runner.observations.hasVaried
+      ? !this.#runner.observations.hasVaried || this.#runner.silentWriters.length > 0
       : this.#test.compareData === true;
   }
 
@@ -368,7 +390,7 @@ class Search {
     const found = this.#dataFailure;
     this.#dataFailure = null;
     if (found === null || !this.#needsData) return;
-    this.#runner.compareData(true);
+    this.#runner.comparesData = true;
     await this.#reporter.report(found.failure, found.runNumber);
   }
 
@@ -399,7 +421,7 @@ class Search {
    * longer match an event, or for all steps if `variesAll` is true.
    */
   async #replay(plan: Plan, variesAll: boolean): Promise<CheckedRun> {
-    if (hasMode(plan, 'data')) this.#runner.compareData(this.#test.compareData !== false);
+    if (hasMode(plan, 'data')) this.#runner.comparesData = this.#test.compareData !== false;
     const exact = await this.#attempt(plan);
     if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
     const { setupSteps, trace } = exact.run;

@@ -21,7 +21,7 @@ import type { KnownFacts, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
 import type { Schedule, Step, PendingEvent } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
-import { isThenable, unwrap } from './values.ts';
+import { isReference, isThenable, unwrap } from './values.ts';
 import { ExecutedStep, World, currentWorld } from './world.ts';
 
 /** The output recorded for a call that throws. `throws` is the error converted to a string. */
@@ -66,7 +66,10 @@ export interface Subject extends ObjectFactory {
 }
 
 export interface Run extends Readonly<
-  Pick<World, 'skippedMs' | 'hasLedServer' | 'hasLagged' | 'hasWritten' | 'isConcurrent'>
+  Pick<
+    World,
+    'skippedMs' | 'hasLedServer' | 'hasLagged' | 'hasWritten' | 'isConcurrent' | 'requests'
+  >
 > {
   readonly plan: Plan;
   readonly trace: readonly ExecutedStep[];
@@ -162,6 +165,7 @@ async function executeOnce(
     hasLedServer: world.hasLedServer,
     hasLagged: world.hasLagged,
     hasWritten: world.hasWritten,
+    requests: world.requests,
     pendingEvents,
     hasFinished,
     limitsReached: new Set(world.limitsReached),
@@ -254,8 +258,10 @@ export async function invokeMethod(
   onReturn?.(result);
   const world = currentWorld();
   if (!world?.services) return result;
-  for (const [digits] of inspect(plannedCall.call.slice(1)).matchAll(/\d+/g))
-    world.ids.passedIn.add(digits);
+  const args = plannedCall.call.slice(1);
+  const argsText = args.some(isReference) ? inspect(args) : args.map(String).join();
+  for (const [digits] of argsText.matchAll(/\d+/g)) world.ids.passedIn.add(digits);
+  world.requests.set(plannedCall.id, { method, argsText, counts: new Map() });
   world.activeCalls++;
   try {
     return await toPlainResult(await result);

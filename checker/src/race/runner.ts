@@ -69,6 +69,8 @@ export class Runner {
   readonly observations: Observations;
   /** With services: the latest run, if one of its calls never returned. */
   lastHang: FailedRun | null = null;
+  /** Whether later runs compare their data. Without `compareData`, only hidden data is compared. */
+  comparesData: boolean;
   readonly #test: AnyRaceOptions;
   readonly #subject: Subject;
   readonly #lateMs: number | undefined;
@@ -138,7 +140,7 @@ export class Runner {
         ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
         : null;
     this.dataCheck = this.#createDataCheck(factory, ignored, hasSpecification);
-    this.compareData(test.compareData === true);
+    this.comparesData = test.compareData === true;
     this.oracle = {
       model: (this.sequentialModel?.model ?? model) as Oracle<unknown, unknown>['model'],
       outputOf: this.sequentialModel?.outputOf as Oracle<unknown, unknown>['outputOf'],
@@ -182,9 +184,19 @@ export class Runner {
     this.#delayLimitMs = this.#lateMs;
   }
 
-  /** Sets whether later runs compare the data that they write. */
-  compareData(isEnabled: boolean): void {
-    if (this.services !== null) this.services.gate.data.isEnabled = isEnabled;
+  /** The methods that may write data, and whose results have never varied. */
+  get silentWriters(): string[] {
+    const { services, observations } = this;
+    return observations.constantMethods.filter(
+      (method) =>
+        services !== null && (services.hasEmbedded || services.gate.dataUse.writes(method)),
+    );
+  }
+
+  #needsData({ calls }: Plan, { gate }: Services): boolean {
+    if (!this.comparesData || this.#test.compareData === true) return this.comparesData;
+    const hidden = gate.dataUse.findHidden(calls, this.observations.varied);
+    return hidden === 'all' || hidden.size > 0;
   }
 
   /** Makes all later runs, including the sequential ones, wait for their timers. */
@@ -318,14 +330,22 @@ export class Runner {
 
   async check(run: Run, round = 0): Promise<CheckedRun['fault']> {
     this.#clearOutdatedModels();
+    const gate = this.services?.gate;
+    // The sequential executions must record their data if the run did.
+    if (gate !== undefined) gate.data.isEnabled = run.changes !== null;
     try {
       const fault = await checkRun(this.oracle, run);
-      if (fault !== null || this.dataCheck === null) return fault;
+      if (fault !== null || this.dataCheck === null || gate === undefined) return fault;
+      if (this.#test.compareData === true) return await this.dataCheck.check(run, round);
       // A call that failed or was refused may leave harmless traces, such as a log entry.
       const isRegular =
         run.history.every(({ type }) => type !== 'fail') &&
         run.trace.every(({ mishap }) => mishap === null);
-      return isRegular || this.#test.compareData ? await this.dataCheck.check(run, round) : null;
+      if (!isRegular) return null;
+      return await this.dataCheck.check(run, round, {
+        select: (changes) => gate.dataUse.selectHidden(run, this.observations.varied, changes),
+        hasRetried: () => gate.dataUse.hasRetried(run),
+      });
     } catch (error) {
       if (error instanceof UndecidedError) {
         this.evidence.markUndecided(run);
@@ -344,6 +364,8 @@ export class Runner {
     const limitMs = this.#delayLimitMs;
     const limited =
       limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
+    if (this.services !== null)
+      this.services.gate.data.isEnabled = this.#needsData(plan, this.services);
     const run = await execute(this.#subject, plan, limited);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };

@@ -74,7 +74,11 @@ export class SequenceRunner {
     this.#latest = null;
     const canReuse = latest !== null && hasNewestObject(latest.world) && latest.result !== 'waits';
     if (canReuse && latest.state.id === state.parent?.id) {
-      return (this.#latest = await this.#call(latest, state));
+      const longer = await this.#call(latest, state);
+      // The instance may have started while no data was recorded.
+      const lacksData =
+        state.lastCall === READ_DATA && longer.result !== 'waits' && longer.result.output === null;
+      if (!lacksData) return (this.#latest = longer);
     }
     const world = new World({ direct: true, seed: this.#seed });
     const object = await createObject(this.#subject, world);

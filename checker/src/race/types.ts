@@ -112,8 +112,8 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly invariant?: (object: NoInfer<C>, calls: readonly CompletedCall[]) => unknown;
   /**
    * Whether the tables, keys and files that the calls wrote must equal those of a sequential order.
-   * Requires `services`. Default: only if the results never vary, as with status 204, and the test
-   * has no `then`, `invariant`, `reference` or `model`.
+   * Requires `services`. Default: only for methods whose results never vary, as with status 204, and
+   * only if the test has no `then`, `invariant`, `reference` or `model`.
    */
   readonly compareData?: boolean;
   /**
@@ -162,7 +162,8 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly clients?: number;
   /**
    * The number of runs. Default: `1000`, or as many as fit in 1.5 seconds if that is fewer. With
-   * `services`, it is `300`, or as many as fit in 2.1 seconds, but at least 20. With `exhaustive`, the default limit is `100000`.
+   * `services`, it is `300`, or as many as fit in 2.5 seconds, but at least 20, and it includes the
+   * runs with real concurrency. With `exhaustive`, the default limit is `100000`.
    */
   readonly runs?: number;
   /** The integer seed for generating cases and schedules. Default: a new random seed each time. */
@@ -213,7 +214,7 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
 
 /** The result of a `race()` call that found no failure. */
 export interface RaceResult {
-  /** The number of runs executed. */
+  /** The number of runs executed. Runs with real concurrency count only as far as they fit in `runs`. */
   readonly runs: number;
   /** Whether all interleavings of every case were explored. */
   readonly complete: boolean;

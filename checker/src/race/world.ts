@@ -10,12 +10,12 @@ import {
   sleepRealTime,
   drainMicrotasks,
 } from './event-loop.ts';
-import type { Change } from './changes.ts';
 import { IdOrigins } from './id-origins.ts';
 import type { Limit, StepLimits } from './limits.ts';
 import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { RealCall } from './real-calls.ts';
 import { RealCalls } from './real-calls.ts';
+import type { CallRequests, RealServices } from './real-services.ts';
 import type {
   Choice,
   InterleavedEvent,
@@ -54,24 +54,6 @@ export const currentWorld = (): World | undefined => scopeStorage.getStore()?.wo
 
 /** Calls `run` in real time, as code that belongs to no run. */
 export const outsideSimulation = <T>(run: () => T): T => scopeStorage.run(undefined, run);
-
-/** The real services, such as databases, whose messages are events of a run. */
-export interface RealServices {
-  /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */
-  settle(world: World, isWaiting: () => boolean): Promise<void>;
-  /** Injects no further faults in this run, and delivers the responses that were held back. */
-  heal(): void;
-  /** Is called when the object has been created. */
-  beginCalls(): Promise<void>;
-  /** Returns the data that the calls have changed, or null if it is not compared. */
-  readChanges(): Promise<readonly Change[] | null>;
-  /** Returns the milliseconds since `epochMs` that the application's clock shows. */
-  readClock(epochMs: number): number;
-  /** Returns a function that ends the background work. */
-  beginBackground(): () => void;
-  /** Returns whether the calling code keeps real timers, as a database driver does. */
-  usesRealTimers(isImmediate: boolean): boolean;
-}
 
 /** Describes an event to schedule. `World.add` assigns its name, owner and creation time. */
 export interface EventSpec {
@@ -207,7 +189,7 @@ export class World {
   readonly faults = new Map<string, number>();
   /** A method that saved a mutable instance which several calls had loaded without a copy. */
   sharedRow: string | null = null;
-  services: RealServices | null = null;
+  services: RealServices<World> | null = null;
   /** Whether events fire as soon as they are ready, so that real requests overlap in their servers. */
   isConcurrent = false;
   /** Whether a run with services waits for its timers instead of skipping time. */
@@ -220,6 +202,8 @@ export class World {
   hasLagged = false;
   /** Whether a call has sent a request that can change data. */
   hasWritten = false;
+  /** With services: the requests of each call, by its ID. */
+  readonly requests = new Map<string, CallRequests>();
   #ids: IdOrigins | undefined;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
@@ -360,7 +344,9 @@ export class World {
       this.setupSteps + (isDefault ? DEFAULT_STEP_LIMITS : this.stepLimits).schedule;
     for (;;) {
       await drainMicrotasks(this.services === null ? undefined : SERVICE_BATCH_SIZE);
-      if (this.isReal) await this.#waitForRealIo(isOver);
+      // Services wait for their own I/O.
+      if (this.isReal && (this.services === null || this.dependencies.length > 0))
+        await this.#waitForRealIo(isOver);
       if (this.services !== null)
         await this.services.settle(this, () => isOver !== untilIdle && !isOver());
       const ready = isOver() ? [] : this.ready();

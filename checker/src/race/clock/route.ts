@@ -11,16 +11,18 @@ export type Route = (
   owner: object,
   name: string,
   virtual: (clock: VirtualClock, ...args: never[]) => unknown,
+  /** Recognizes a call for Node by its first argument, because finding the clock can take a stack trace. */
+  isNative?: (argument: unknown) => boolean,
 ) => void;
 
 export function createRoute(replacements: Replacements, current: CurrentClock): Route {
-  return (owner, name, virtual) => {
+  return (owner, name, virtual, isNative) => {
     // Browser-like test environments remove some globals, such as setImmediate.
     if (typeof Reflect.get(owner, name) !== 'function') return;
     const isImmediate = name.endsWith('Immediate') || name === 'yield';
     replacements.replace(owner as Record<string, Callback>, name, (native) => {
       function routed(this: unknown, ...args: unknown[]): unknown {
-        const clock = current(isImmediate);
+        const clock = isNative?.(args[0]) ? undefined : current(isImmediate);
         const result = clock === undefined ? NATIVE : virtual(clock, ...(args as never[]));
         return result === NATIVE ? native.apply(this, args) : result;
       }

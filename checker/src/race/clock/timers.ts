@@ -33,10 +33,12 @@ function routeCallbacks(route: Route, owner: object): void {
     const timer = isId ? clock.timersById.get(String(handle)) : handle;
     return timer instanceof Timeout ? void timer.close() : NATIVE;
   };
+  const isNative = (handle: unknown): boolean =>
+    !handle || (typeof handle === 'object' && !(handle instanceof Timeout));
   route(owner, 'setTimeout', start('timeout'));
   route(owner, 'setInterval', start('interval'));
-  route(owner, 'clearTimeout', clear);
-  route(owner, 'clearInterval', clear);
+  route(owner, 'clearTimeout', clear, isNative);
+  route(owner, 'clearInterval', clear, isNative);
   route(owner, 'setImmediate', (clock, callback: Callback, ...args: unknown[]) =>
     typeof callback === 'function' ? new Immediate(clock, callback, args) : NATIVE,
   );

@@ -1,5 +1,6 @@
 /** Records each message whose turn has come, and holds a request until the clock and the data are ready. */
 
+import { DataUse } from '../data-use.ts';
 import type { World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { EffectReader } from './effects.ts';
@@ -13,6 +14,7 @@ import { WrittenData } from './written-data.ts';
 
 export class Gate {
   readonly data: WrittenData;
+  readonly dataUse = new DataUse();
   readonly rowIds = new RowIds();
   readonly #servers: readonly Server[];
   readonly #clock: SharedClock;
@@ -54,13 +56,14 @@ export class Gate {
     const ready = world && outsideSimulation(() => this.#prepare(world, message));
     if (ready === null) return void deliver();
     const delivered = ready.then(deliver);
-    // `waitForDelayed` reports the error.
+    // The caller of `takeDelayed` reports the error.
     delivered.catch(() => undefined);
     this.#delayed.push(delivered);
   }
 
-  async waitForDelayed(): Promise<void> {
-    for (const delayed of this.#delayed.splice(0)) await delayed;
+  /** Returns the deliveries that the scheduler must await before its next step. */
+  takeDelayed(): Promise<unknown>[] {
+    return this.#delayed.splice(0);
   }
 
   /** Returns a promise if the message must not be delivered yet. */
@@ -74,6 +77,7 @@ export class Gate {
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
     if (!this.#hasBegunCalls) return caughtUp;
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
+    this.dataUse.noteRequest(world, message, effects);
     this.rowIds.noteRequest(world, message, effects);
     const read = server && this.data.beforeRequest(message, effects, server);
     return read ? Promise.all([caughtUp, read]) : caughtUp;

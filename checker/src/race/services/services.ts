@@ -4,15 +4,17 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
+import type { Socket } from 'node:net';
 import type { Change } from '../changes.ts';
 import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../event-loop.ts';
 import type { PendingEvent, RequestFault } from '../pending-event.ts';
 import { defaultSchedule } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
+import type { RealServices } from '../real-services.ts';
 import { Replacements } from '../replacements.ts';
 import { STEPS_MAX, drain, settle } from '../settle.ts';
 import type { Slow } from '../slow.ts';
-import type { RealServices, World } from '../world.ts';
+import type { World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
@@ -50,7 +52,7 @@ const DRIVER_TIMERS_MAX = 100;
 const RESET_AFTER_HANG_MS = 5_000;
 const CLOSE_TIMEOUT_MS = 2_000;
 
-export class Services implements Host, RealServices {
+export class Services implements Host, RealServices<World> {
   world: World | null = null;
   /** `auto` is short if a blocking command or an injected fault explains why a call waits. */
   patience: keyof typeof PATIENCE_MS = 'auto';
@@ -117,6 +119,10 @@ export class Services implements Host, RealServices {
     return this.#servers.flatMap(({ limits }) => [...limits]);
   }
 
+  get hasEmbedded(): boolean {
+    return this.#embedded.length > 0;
+  }
+
   get hasOnlyFiles(): boolean {
     return this.#settings.every(({ kind }) => kind === 'directory');
   }
@@ -167,7 +173,7 @@ export class Services implements Host, RealServices {
     this.#faults.clear();
     this.#hasFault = false;
     this.#firedDriverTimers = 0;
-    world.hasWritten = world.ids.isOpaque = this.#embedded.length > 0;
+    world.hasWritten = world.ids.isOpaque = this.hasEmbedded;
     for (const { name, faults, losesResponses } of this.#settings) {
       this.#faults
         .set(`${name} question`, [...faults])
@@ -264,8 +270,8 @@ export class Services implements Host, RealServices {
   async settle(world: World, isWaiting: () => boolean): Promise<void> {
     this.#background.beginStep();
     this.clock.advance();
-    world.hasLedServer ||= this.#embedded.length > 0 && world.skippedMs > 0;
-    await this.gate.waitForDelayed();
+    world.hasLedServer ||= this.hasEmbedded && world.skippedMs > 0;
+    for (const delivery of this.gate.takeDelayed()) await delivery;
     const hasMessage = (): boolean => world.pending.some(({ dueMs }) => dueMs === null);
     const isReady = (): boolean => {
       if (!world.isConcurrent) return false;
@@ -307,11 +313,15 @@ export class Services implements Host, RealServices {
 
   async #waitUntilQuiet(canStop = (): boolean => false): Promise<void> {
     const startMs = realNow();
+    const isLocal = (socket: Socket): boolean => this.#sockets.local.isLocal(socket);
     for (let round = 0; ; round++) {
       await drainMicrotasks(SERVICE_BATCH_SIZE);
       if (this.#failure === null && canStop()) return;
       const wakes = this.#wakeCount;
-      const [cause, needsPolling] = await this.#findRunningWork();
+      let [cause, needsPolling] = this.#findLocalWork();
+      for (const server of this.#servers)
+        if (cause === null && !(await server.isQuiet(isLocal)))
+          cause = `the service ${server.settings.name}`;
       if (this.#failure !== null) throw this.#failure.error;
       if (wakes !== this.#wakeCount) continue;
       if (cause === null) return;
@@ -322,16 +332,12 @@ export class Services implements Host, RealServices {
     }
   }
 
-  /** Returns the name of unfinished real work, and whether it finishes without a call to `wake`. */
-  async #findRunningWork(): Promise<readonly [name: string | null, needsPolling: boolean]> {
+  /** Returns the name of unfinished work in this process, and whether it finishes without a call to `wake`. */
+  #findLocalWork(): readonly [name: string | null, needsPolling: boolean] {
     if (this.#sockets.isBusy()) return ['a connection', true];
     const type = this.#background.runningType();
     if (type !== null) return [`a background operation (${type})`, type === 'ZLIB'];
-    if (this.#files.runningCount > 0) return ['the file system', false];
-    for (const server of this.#servers)
-      if (!(await server.isQuiet((socket) => this.#sockets.local.isLocal(socket))))
-        return [`the service ${server.settings.name}`, false];
-    return [null, false];
+    return [this.#files.runningCount > 0 ? 'the file system' : null, false];
   }
 
   get hasPendingReaction(): boolean {

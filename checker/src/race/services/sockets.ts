@@ -24,7 +24,7 @@ const isMock = (socket: net.Socket): boolean => Object.hasOwn(socket, '_writeGen
 
 /** Returns whether a socket carries the traffic that a mock socket passes on to the real server. */
 const isBehindMock = (socket: net.Socket): boolean =>
-  !isMock(socket) && hasSymbol(socket, 'kPatched');
+  !isMock(socket) && !tappedSockets.has(socket) && hasSymbol(socket, 'kPatched');
 
 /** After a TLS upgrade, Node lists the plain socket, whose handle forwards `reading` to the TLS layer. */
 const isBehindTls = (socket: net.Socket): boolean =>

@@ -21,10 +21,10 @@ export class StalledError extends Error {
 export function withinTime<T>(work: Promise<T>, ms: number, createError: () => Error): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setRealTimeout(() => reject(createError()), Math.min(ms, 2 ** 31 - 1));
-    work
-      .then(resolve, reject)
-      .finally(() => clearRealTimeout(timer))
-      .catch(reject);
+    void work.then(
+      (value) => (clearRealTimeout(timer), resolve(value)),
+      (error: unknown) => (clearRealTimeout(timer), reject(error)),
+    );
   });
 }
 

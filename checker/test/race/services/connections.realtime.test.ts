@@ -13,6 +13,7 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { parseServices } from '../../../src/race/services/options.ts';
 import { benefitsFromOverlap } from '../../../src/race/services/protocols/postgres-commit.ts';
+import { tappedSockets } from '../../../src/race/services/tap.ts';
 import { createRedactor } from '../../../src/race/services/text.ts';
 import { messageOf } from '../message-of.ts';
 import { WORKLOADS } from './bystanders.ts';
@@ -256,6 +257,13 @@ describe.skipIf(missing('redis'))('connections to Redis', () => {
       );
     },
   );
+
+  it('intercepts an older subscriber before its first message, which may be slow to arrive', async () => {
+    const [client, subscriber] = [await connect(), await connect()];
+    await subscriber.subscribe('changes');
+    const op = () => client.get('n').then(() => tappedSockets.has(subscriber.stream));
+    expect(await replay(op, returning(true))).toBe(PASSED);
+  });
 
   it('schedules the requests of an older loop that a call wakes', async () => {
     const client = await connect();

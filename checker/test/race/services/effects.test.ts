@@ -41,7 +41,7 @@ it('finds the keys that Redis commands write, and their times to live', () => {
     'EXEC',
   ];
   expect(
-    effectsOf({ commands: commands.map((each) => each.split(' ')), database: '0' }),
+    effectsOf({ commands: commands.map((each) => each.split(' ')), database: () => '0' }),
   ).toMatchObject({
     written: ['b', 'c', 'd', 'e'],
     expiries: [['b', 2_000]],

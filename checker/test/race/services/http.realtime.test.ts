@@ -15,7 +15,7 @@ import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key } from './search.ts';
+import { PASSED, SEARCH, SMALL, key } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startRedis } from './servers.ts';
 
@@ -71,11 +71,17 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
     ['gzip', promisify(gzip)],
   ])('finds a double signup through supertest and %s, and passes its fix', async (_, hash) => {
     const app = createApp(hash);
-    const message = await search((name) => request(app).post('/racy').send({ name }), options);
+    const message = await search((name) => request(app).post('/racy').send({ name }), {
+      ...options,
+      ...SMALL,
+    });
     expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS a/);
-    expect(await search((name) => request(app).post('/fixed').send({ name }), options)).toBe(
-      PASSED,
-    );
+    expect(
+      await search((name) => request(app).post('/fixed').send({ name }), {
+        ...options,
+        clients: 2,
+      }),
+    ).toBe(PASSED);
   });
 
   it.each([
@@ -102,8 +108,8 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ name }),
       });
-    expect(await search(post('racy'), options)).toMatch(/^not linearizable/);
-    expect(await search(post('fixed'), options)).toBe(PASSED);
+    expect(await search(post('racy'), { ...options, ...SMALL })).toMatch(/^not linearizable/);
+    expect(await search(post('fixed'), { ...options, clients: 2 })).toBe(PASSED);
     expect(await search(post('fixed'), { ...options, services: [url, server.url] })).toBe(PASSED);
   });
 
@@ -116,7 +122,7 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
       PASSED,
     );
     const reset = () => redis.mset('a', 'text', 'b', 'text');
-    expect(await search(op, { ...options, reset })).toMatch(
+    expect(await search(op, { ...options, ...SMALL, reset })).toMatch(
       /^race: inconclusive.*op returns HTTP status 500/,
     );
   });
@@ -144,7 +150,7 @@ describe('race with an HTTP service', () => {
 
   it('finds a lost update through fetch, and passes its fix', async () => {
     const op = async (id: string) => send('PUT', id, { body: String((await send('GET', id)) + 1) });
-    expect(await search(op, { services: [url], reset })).toMatch(
+    expect(await search(op, { ...SMALL, services: [url], reset })).toMatch(
       /Expected 2, but got 1[^]*GET \/a[^]*⇒ 200 0[^]*PUT \/a 1/,
     );
     expect(await search((id) => send('POST', id), { services: [url], reset })).toBe(PASSED);

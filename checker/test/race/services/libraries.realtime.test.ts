@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key } from './search.ts';
+import { PASSED, SEARCH, SMALL, key } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startMariadb, startPostgres } from './servers.ts';
 import { MYSQL_LIBRARIES, POSTGRES_LIBRARIES, ROWS, SCHEMA } from './sql-libraries.ts';
@@ -48,8 +48,9 @@ for (const [name, start, connect, libraries] of DATABASES) {
               ...SEARCH,
               services: [server.url],
               reset: () => admin.query('update accounts set balance = 0'),
-              object: () => ({ deposit: (id: string) => bank.deposit(id, locks) }),
-              calls: { deposit: [key] },
+              object: () => ({ op: (id: string) => bank.deposit(id, locks) }),
+              calls: { op: [key] },
+              ...(!locks && SMALL),
             }),
           );
         const message = await search(false);

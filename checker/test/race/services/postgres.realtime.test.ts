@@ -10,7 +10,7 @@ import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key, sleep, unwrapped } from './search.ts';
+import { PASSED, SEARCH, SMALL, key, sleep, unwrapped } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startPostgres } from './servers.ts';
 import { ROWS, SCHEMA, inTransaction, increment } from './sql-libraries.ts';
@@ -51,7 +51,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   describe('locks and isolation', () => {
     it('shows statements, parameters, rows, lock waits and source lines, and replays them', async () => {
       const op = (id: string) => inTransaction(pool, (client) => increment(client, id));
-      const error = (await raceOn(op).catch((thrown) => thrown)) as RaceError;
+      const error = (await raceOn(op, SMALL).catch((thrown) => thrown)) as RaceError;
       expect(error.message.match(/op\("a"\)/g)).toHaveLength(3);
       expect(error.message).toContain('select balance from accounts where id = $1 ["a"]');
       expect(error.message).toContain('⇒ {balance: 0}');
@@ -78,7 +78,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           for (const each of id === 'a' || isOrdered ? 'ab' : 'ba') await add(client, each);
           return 'done';
         });
-      expect(await search(transfer(false))).toMatch(
+      expect(await search(transfer(false), { clients: 2 })).toMatch(
         /throws error: deadlock detected[^]*take locks in a fixed order/,
       );
       expect(await search(transfer(true))).toBe(PASSED);
@@ -97,7 +97,9 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           if (result !== '40001') return result;
         }
       };
-      expect(await search(claim('repeatable read'))).toContain('Expected false, but got true');
+      expect(await search(claim('repeatable read'), { clients: 2 })).toContain(
+        'Expected false, but got true',
+      );
       expect(await search(claim('serializable'))).toBe(PASSED);
     });
 
@@ -162,7 +164,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
         await client.query('update accounts set balance = $2 where id = $1', [id, balance]);
         return balance;
       };
-      expect(await search(op)).toContain('select balance from accounts where id = $1 ["a"]');
+      expect(await search(op, SMALL)).toContain('select balance from accounts where id = $1 ["a"]');
       expect((await client.query('show deadlock_timeout')).rows).toEqual([
         { deadlock_timeout: '1s' },
       ]);
@@ -194,7 +196,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
 
     it('schedules TLS connections', async () => {
       const secure = openPool({ ssl: { rejectUnauthorized: false } });
-      expect(await search((id) => increment(secure, id))).toContain('Expected 2, but got 1');
+      expect(await search((id) => increment(secure, id), SMALL)).toContain('Expected 2, but got 1');
       expect(
         await search((id) =>
           inTransaction(secure, (client) => increment(client, id, ' for update')),
@@ -259,18 +261,13 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
             [name],
           )
         ).rows[0];
-      expect(await search(op)).toMatch(/^not linearizable/);
+      expect(await search(op, SMALL)).toMatch(/^not linearizable/);
     });
 
+    const recentSeconds = Math.floor(Date.now() / 1e7) * 1e4;
     it.each([
-      [
-        'a number that looks like a Unix time',
-        (n: number) => Math.floor(Date.now() / 1e7) * 1e4 + n,
-      ],
-      [
-        'dates that are a second apart',
-        (n: number) => new Date(Math.floor(Date.now() / 1e7) * 1e7 + n * 1000),
-      ],
+      ['a number that looks like a Unix time', (n: number) => recentSeconds + n],
+      ['dates that are a second apart', (n: number) => new Date((recentSeconds + n) * 1000)],
       ['text around a UUID', (n: number) => `invoice ${n}-${randomUUID()}`],
       [
         'the claims of a token',
@@ -278,9 +275,9 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           `eyJhbGci.${Buffer.from(JSON.stringify({ n, jti: randomUUID() })).toString('base64url')}.x`,
       ],
     ])('finds a lost update in %s', async (_, format) => {
-      expect(await search((id) => increment(pool, id).then((n): unknown => format(n)))).toMatch(
-        /^not linearizable/,
-      );
+      expect(
+        await search((id) => increment(pool, id).then((n): unknown => format(n)), SMALL),
+      ).toMatch(/^not linearizable/);
     });
 
     it('passes timestamps in whole seconds', async () => {
@@ -301,18 +298,18 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           }
         })();
       };
-      expect(await search(op)).toContain('Expected {"balance":2}, but got {"balance":1}');
+      expect(await search(op, SMALL)).toContain('Expected {"balance":2}, but got {"balance":1}');
     });
 
     it('does not take a fixed text for a generated one', async () => {
       const op = async (id: string) =>
         (await increment(pool, id)) === 1 ? randomUUID().slice(-8) : 'reserved';
-      expect(await search(op)).toContain('Expected "reserved", but got');
+      expect(await search(op, SMALL)).toContain('Expected "reserved", but got');
     });
 
     it('does not take a count for a serial number', async () => {
       const op = async (name: string) => (await signUp(name), increment(pool, name));
-      expect(await search(op, restart)).toContain('Expected 2, but got 1');
+      expect(await search(op, { ...restart, ...SMALL })).toContain('Expected 2, but got 1');
     });
 
     it('names the value that `reset` does not restore', async () => {
@@ -329,7 +326,10 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
     };
 
     it('finds a lost update that no result shows', async () => {
-      const message = await search(async (id) => void (await increment(pool, id)), { invariant });
+      const message = await search(async (id) => void (await increment(pool, id)), {
+        ...SMALL,
+        invariant,
+      });
       expect(message).toMatch(/^the invariant does not hold: AssertionError: expected 1 to be 2/);
       expect(message).not.toContain('sum(balance)');
     });

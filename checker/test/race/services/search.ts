@@ -11,6 +11,9 @@ export const SEARCH = {
   keep: false,
 } as const;
 
+/** Small cases for a search that should fail. They shrink well within the time limit on a slow machine. */
+export const SMALL = { clients: 2, calls: { op: [fc.constant('a')] } } as const;
+
 export const PASSED = 'nothing was found';
 
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,42 +1,27 @@
 /** Tests the verdicts that depend on written data, IDs, clocks, background work and real concurrency. */
 
-import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { Redis } from 'ioredis';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
-import { race } from '../../../src/race/index.ts';
-import { messageOf } from '../message-of.ts';
+import type { RaceError } from '../../../src/race/index.ts';
 import { PASSED, sleep } from './search.ts';
-import { startMariadb, startPostgres, startRedis } from './servers.ts';
-
-type Service = { op(n: number): unknown; read(): unknown };
-type Options = Partial<RaceOptions<Service>> & Partial<Pick<Service, 'read'>>;
-
-const ONE_CALL = '[["op",1]]';
-const TWO_CALLS = '[["op",1]] [["op",2]]';
-const WRONG_DATA = /^not linearizable: .* writes this data/;
-
-let service: Options;
-
-const raceOn = (op: Service['op'], { read, ...options }: Options = {}) =>
-  race({
-    ...(options.replay === undefined && { seed: 1, runs: 20, clients: 2, keep: false }),
-    ...service,
-    object: () => ({ op, read: () => read?.() }),
-    calls: { op: [fc.constantFrom(1, 2)] },
-    ...(read && { then: { read: [] } }),
-    ...options,
-  });
-const search = (...args: Parameters<typeof raceOn>) => messageOf(raceOn(...args));
-const allTrue: Options = { invariant: (_, calls) => calls.every(({ result }) => result === true) };
+import { startMariadb, startPostgres } from './servers.ts';
+import type { Options, Service } from './verdicts.ts';
+import {
+  ONE_CALL,
+  TWO_CALLS,
+  WRONG_DATA,
+  allTrue,
+  raceOn,
+  search,
+  useService,
+} from './verdicts.ts';
 
 describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   let pool: pg.Pool;
@@ -51,7 +36,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const server = await startPostgres();
     const { url } = server;
     pool = new pg.Pool({ connectionString: url });
-    service = { services: [url], reset: () => pool.query(clear) };
+    useService({ services: [url], reset: () => pool.query(clear) });
     await pool.query(`create table tally (n int); insert into tally values (0);
       create table orders (id serial, n int, token uuid default gen_random_uuid(), at timestamptz default now());
       create table lines (order_id int, n int);
@@ -112,6 +97,62 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect(await search(op, { reset, compareData: false })).toBe(PASSED);
   });
 
+  it('passes constant results that carry data, although the written data varies', async () => {
+    const reset = () => pool.query(`${clear} insert into orders (n) values (200)`);
+    const op = () => row('update orders set token = default returning n');
+    expect(await search(op, { reset })).toBe(PASSED);
+    expect(await search(async () => void (await op()), { reset })).toMatch(
+      /^race: inconclusive.*orders\.token/,
+    );
+  });
+
+  it('passes calls that only renew a timestamp', async () => {
+    const reset = () =>
+      pool.query(`${clear} insert into orders (at) values (now() - interval '1 s')`);
+    expect(await search(() => row('update orders set at = now()'), { reset })).toBe(PASSED);
+  });
+
+  describe('next to a method whose results vary', () => {
+    const read = () => row('update tally set n = n returning n > 0 as used');
+    const beside = (op: Service['op']): Options => ({
+      object: () => ({ op, read }),
+      calls: { op: [fc.constant(1)], read: [] },
+      runs: 30,
+    });
+
+    it('finds and replays a lost update that no result shows', async () => {
+      const { message, replay }: RaceError = await raceOn(addUnsafely, beside(addUnsafely)).catch(
+        (error) => error,
+      );
+      expect(message).toMatch(WRONG_DATA);
+      expect(await search(addUnsafely, { ...beside(addUnsafely), replay: String(replay) })).toMatch(
+        WRONG_DATA,
+      );
+    });
+
+    it('passes a log of attempts with serial IDs and timestamps, and names it', async () => {
+      const op = async () => {
+        for (;;) {
+          await row('insert into orders (token) values (null)');
+          const { n } = await row('table tally');
+          if (await row('update tally set n = n + 1 where n = $1 returning n', n)) return;
+        }
+      };
+      expect((await raceOn(op, beside(op))).limits).toEqual([
+        expect.stringMatching(/^retries added to orders,/),
+      ]);
+    });
+  });
+
+  it('counts the runs with real concurrency toward `runs`', async () => {
+    let checks = 0;
+    const { runs } = await raceOn(add, {
+      runs: 60,
+      invariant: (_, calls) => calls.length === 0 || ++checks > 0,
+    });
+    expect([runs, checks]).toEqual([60, 60]);
+  });
+
   it('ignores a field of a result', async () => {
     const op = async () => ({ own: await add(), all: [await row('select n from tally')] });
     const replay = `${TWO_CALLS} @ A1 B1 A1:pg.select.tally?`;
@@ -144,6 +185,16 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     });
   });
 
+  it('renames a new ID if another call sent its request with real concurrency', async () => {
+    const batch: (() => void)[] = [];
+    const op = () =>
+      new Promise((resolve) => {
+        batch.push(() => resolve(row('insert into orders default values returning id as number')));
+        process.nextTick(() => batch.splice(0).forEach((send) => send()));
+      });
+    expect(await search(op)).toBe(PASSED);
+  });
+
   it('waits for a clock that a stored function reads, or gives no verdict', async () => {
     const results: boolean[] = [];
     const op = (ms: number) => async () => {
@@ -154,6 +205,23 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     await raceOn(op(300), { replay: ONE_CALL });
     expect(new Set(results)).toEqual(new Set([true]));
     expect(await search(op(3_600_000))).toMatch(/^race: inconclusive: .*server's clock.*timeoutMs/);
+  });
+
+  it('lets a lock timeout expire while the holder sleeps', async () => {
+    const codes = new Set<unknown>();
+    const op = async () => {
+      const holder = await pool.connect();
+      await holder.query('begin; lock tally');
+      const waiter = pool.query("set local lock_timeout = '100ms'; table tally").then(
+        () => 'granted',
+        ({ code }) => code,
+      );
+      await sleep(1_000);
+      await holder.query('commit').then(() => holder.release());
+      codes.add(await waiter);
+    };
+    await raceOn(op, { replay: ONE_CALL, invariant: () => true });
+    expect([...codes]).toEqual(['55P03']);
   });
 
   it('does not wait for a timeout that was never cleared', async () => {
@@ -199,61 +267,13 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   });
 });
 
-describe.skipIf(missing('redis'))('verdicts with Redis', () => {
-  let redis: Redis;
-  beforeAll(async () => {
-    const server = await startRedis();
-    redis = new Redis(server.url);
-    service = { services: [server.url], reset: () => redis.flushdb() };
-    return () => (redis.disconnect(), server.stop());
-  });
-
-  it('compares the keys that the calls wrote, next to keys with generated names', async () => {
-    const log = async (n: number) => {
-      await redis.hset(`event:${await redis.incr('events')}`, { n, at: Date.now() });
-      await redis.set(`session:${randomUUID()}`, JSON.stringify({ n, token: randomUUID() }));
-    };
-    const op = async (n: number) =>
-      log(n).then(async () => redis.set('user:7', Number(await redis.get('user:7')) + 1));
-    expect(await search(op)).toMatch(/In user:\*, the calls wrote \{value: \d\}/);
-    expect(await search(log, { compareData: true })).toBe(PASSED);
-  });
-
-  it('renames IDs from a counter that has gaps only under concurrency', async () => {
-    const op = async (n: number) => {
-      if ((await redis.exists(`id:${n}`)) === 0)
-        await redis.setnx(`id:${n}`, await redis.incr('ids'));
-      return { id: Number(await redis.get(`id:${n}`)) };
-    };
-    expect(await search(op)).toBe(PASSED);
-  });
-
-  it('waits for the expiry of a key that `reset` wrote', async () => {
-    const results = new Set<unknown>();
-    const op = () => sleep(3_600_000).then(async () => void results.add(await redis.get('lease')));
-    await raceOn(op, { reset: () => redis.set('lease', 1, 'PX', 150), replay: ONE_CALL });
-    expect([...results]).toEqual([null]);
-  });
-
-  it('waits for a clock that a cached script reads', async () => {
-    const script = "local t = redis.call('time') return t[1] * 1000 + math.floor(t[2] / 1000)";
-    const digest = String(await redis.script('LOAD', script));
-    const now = async () => Number(await redis.evalsha(digest, 0));
-    const spans: number[] = [];
-    await raceOn(async () => void spans.push(-(await now()) + (await sleep(150).then(now))), {
-      replay: ONE_CALL,
-    });
-    expect(Math.min(...spans)).toBeGreaterThan(145);
-  });
-});
-
 describe.skipIf(missing('mariadb'))('verdicts with MariaDB', () => {
   it('compares the rows that the calls wrote', async () => {
     const server = await startMariadb();
     const pool = mysql.createPool(server.url);
     onTestFinished(() => pool.end().then(() => server.stop()));
     await pool.query('create table seats (id int auto_increment primary key, n int)');
-    service = { services: [server.url], reset: () => pool.query('delete from seats') };
+    useService({ services: [server.url], reset: () => pool.query('delete from seats') });
     const insert = async (n: number) => {
       const [{ insertId }] = await pool.query<mysql.ResultSetHeader>(
         'insert into `seats` (n) values (?)',
@@ -277,7 +297,7 @@ describe('verdicts with files', () => {
   afterAll(() => rmSync(directory, { recursive: true }));
 
   it('compares the files that the calls wrote', async () => {
-    service = { services: [directory], reset: () => writeFileSync(file, '') };
+    useService({ services: [directory], reset: () => writeFileSync(file, '') });
     const rewrite = async (n: number) => writeFile(file, `${await readFile(file, 'utf8')}${n}\n`);
     expect(await search(rewrite)).toMatch(WRONG_DATA);
     expect(await search((n) => appendFile(file, `${n}\n`), { compareData: true })).toBe(PASSED);

@@ -1,0 +1,28 @@
+/** The types through which a run works with real services. */
+
+import type { Change } from './changes.ts';
+
+/** The real services, such as databases, whose messages are events of a run. */
+export interface RealServices<World> {
+  /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */
+  settle(world: World, isWaiting: () => boolean): Promise<void>;
+  /** Injects no further faults in this run, and delivers the responses that were held back. */
+  heal(): void;
+  /** Is called when the object has been created. */
+  beginCalls(): Promise<void>;
+  /** Returns the data that the calls have changed, or null if it is not compared. */
+  readChanges(): Promise<readonly Change[] | null>;
+  /** Returns the milliseconds since `epochMs` that the application's clock shows. */
+  readClock(epochMs: number): number;
+  /** Returns a function that ends the background work. */
+  beginBackground(): () => void;
+  /** Returns whether the calling code keeps real timers, as a database driver does. */
+  usesRealTimers(isImmediate: boolean): boolean;
+}
+
+/** The requests of one call, counted by kind. */
+export interface CallRequests {
+  readonly method: string;
+  readonly argsText: string;
+  readonly counts: Map<string, number>;
+}
