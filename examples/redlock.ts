@@ -8,11 +8,12 @@
 import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import type { TargetNode, ProcessNode } from 'linlab';
-import { defineSystem, fc, Refused } from 'linlab';
+import { Aborted, defineSystem, fc } from 'linlab';
 import { mutex } from 'linlab/porcupine';
 
 const isSynced = process.env['SYNCED'] === '1';
-const owner = fc.constantFrom('ann', 'bob');
+/** With many owners, few releases come from the holder, so the lock is often held throughout a restart. */
+const owner = fc.constantFrom('ann', 'bob', 'cat', 'dan', 'eve', 'fay', 'gus', 'hal', 'ida', 'joe');
 
 const MAJORITY = 2;
 /** The TTL is longer than any run, so that locks never expire. */
@@ -69,16 +70,15 @@ async function acquire({ id, signal }: TargetNode, name: string): Promise<true> 
     const reply = await tryRequest(server, (redis) =>
       redis.set('lock', token, 'PX', LOCK_TTL_MS, 'NX'),
     );
-    // Stop if the operation has timed out.
-    signal.throwIfAborted();
     if (reply === 'OK') count++;
   }
-  if (count >= MAJORITY) {
+  // An attempt that has timed out must not leave the lock held.
+  if (count >= MAJORITY && !signal.aborted) {
     tokensByOwner.set(name, token);
     return true;
   }
   await unlockAll(token);
-  throw new Refused('could not lock a majority of the servers');
+  throw new Aborted('could not lock a majority of the servers');
 }
 
 /** Releases the lock. Returns false if this owner did not hold it. */
