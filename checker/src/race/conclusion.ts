@@ -72,3 +72,15 @@ export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
     limits.push(`the results${subject} never varied, and no written data could be compared`);
   return [...limits, ...services.limits];
 }
+
+/** Says in the summary how the written data was checked. */
+export function dataRemarks(test: AnyRaceOptions, runner: Runner): string[] {
+  const { observations, comparesData, dataCheck } = runner;
+  const compared = comparesData && dataCheck?.hasCompared ? ['written data compared'] : [];
+  const writers = [...observations.varied].filter((method) => runner.mayWrite(method));
+  if (writers.length === 0 || !decidesOnData(test)) return compared;
+  return [
+    ...compared,
+    `the writes of ${writers.join(', ')} were checked only through results (see \`compareData\`)`,
+  ];
+}

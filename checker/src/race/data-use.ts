@@ -70,8 +70,8 @@ export class DataUse {
   }
 
   /**
-   * Returns the changes to the hidden sources of a run. A call with varying results is judged by those
-   * results. If it overlapped another call, what it writes may differ, as a cache or a log does.
+   * Returns the changes to the hidden sources of a run. A call with varying results is checked through
+   * them. If it overlaps another call, it may correctly write different data, such as a cache entry.
    */
   selectHidden(
     { plan, trace, isConcurrent }: Run,

@@ -5,7 +5,13 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
-import { decidesOnData, describeClockGap, serviceGaps, serviceLimits } from './conclusion.ts';
+import {
+  decidesOnData,
+  describeClockGap,
+  serviceGaps,
+  serviceLimits,
+  dataRemarks,
+} from './conclusion.ts';
 import { InconclusiveError } from './evidence.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
 import { FailureReporter } from './failure-reporter.ts';
@@ -208,7 +214,7 @@ class Search {
     ];
     const remarks = [
       ...(this.#concurrentRuns > 0 ? [`${this.#concurrentRuns} runs with real concurrency`] : []),
-      ...(this.#runner.comparesData && dataCheck?.hasCompared ? ['written data compared'] : []),
+      ...dataRemarks(this.#test, this.#runner),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
     ];

@@ -186,11 +186,12 @@ export class Runner {
 
   /** The methods that may write data, and whose results have never varied. */
   get silentWriters(): string[] {
-    const { services, observations } = this;
-    return observations.constantMethods.filter(
-      (method) =>
-        services !== null && (services.hasEmbedded || services.gate.dataUse.writes(method)),
-    );
+    return this.observations.constantMethods.filter((method) => this.mayWrite(method));
+  }
+
+  mayWrite(method: string): boolean {
+    const { services } = this;
+    return services !== null && (services.hasEmbedded || services.gate.dataUse.writes(method));
   }
 
   #needsData({ calls }: Plan, { gate }: Services): boolean {

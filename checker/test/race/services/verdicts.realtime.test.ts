@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceError } from '../../../src/race/index.ts';
 import { PASSED, sleep } from './search.ts';
@@ -142,6 +142,18 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
         expect.stringMatching(/^retries added to orders,/),
       ]);
     });
+  });
+
+  it.each([
+    [{}, true],
+    [{ compareData: true }, false],
+  ])('with %o, the summary names writes that only results check: %s', async (options, isNamed) => {
+    const write = vi.spyOn(process.stderr, 'write');
+    onTestFinished(() => write.mockRestore());
+    await raceOn(add, options);
+    expect(
+      write.mock.calls.join().includes('the writes of op were checked only through results'),
+    ).toBe(isNamed);
   });
 
   it('counts the runs with real concurrency toward `runs`', async () => {
