@@ -91,6 +91,11 @@ export function childrenOf(pid: number): number[] {
     .map(Number);
 }
 
+/** Gives up before the test times out, so that the error says what never happened. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await wait(5);
+  const deadlineMs = performance.now() + 180_000;
+  while (!(await condition())) {
+    if (performance.now() > deadlineMs) throw new Error(`never became true: ${String(condition)}`);
+    await wait(5);
+  }
 }

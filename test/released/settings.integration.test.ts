@@ -3,7 +3,7 @@
 
 import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { connect } from 'linlab/client';
 import { formatMetrics } from 'linlab/replica';
 import { ownProgram } from '../../src/runner/workers/own-program.ts';
@@ -22,6 +22,7 @@ const CURRENT = [...ownProgram('kvpaxos').flags, ownProgram('kvpaxos').file];
 function run(program: string[], ...args: string[]) {
   const child = spawnProgram(process.execPath, ...program, ...args);
   onTestFinished(() => child.kill('SIGKILL'));
+  if (args[0] === 'serve') onTestFailed(() => console.log(child.stderr()));
   return child;
 }
 
@@ -119,13 +120,20 @@ it('a replica that diverged before the upgrade is reported until it is repaired'
   const odd = {
     sessionsMax: 1,
     snapshotEverySlots: 1,
+    keepSlots: 1,
     electionMs: 600_000,
     electionJitterMs: 600_000,
   };
   for (const id of [0, 1]) await serve(RELEASED, id);
   await writeInTwoSessions();
   await serve(RELEASED, 2, odd);
-  await until(async () => (await statusOf(2))?.marks['snapshot-taken'] !== undefined);
+  // The log is compacted only when a snapshot is durable.
+  const end = Math.max(
+    (await statusOf(0))?.appliedUpTo ?? 0,
+    (await statusOf(1))?.appliedUpTo ?? 0,
+  );
+  await until(async () => ((await statusOf(2))?.logFrom ?? -1) >= end - odd.keepSlots);
+  expect((await statusOf(2))?.keys).toBe(2);
   for (const id of [2, 1, 0]) await stop(id);
   for (const id of [0, 1]) await serve(CURRENT, id);
   const diverged = await serve(CURRENT, 2, odd);
