@@ -91,7 +91,7 @@ export function childrenOf(pid: number): number[] {
     .map(Number);
 }
 
-/** Gives up before the test times out, so that the error says what never happened. */
+/** Polls a condition. Throws before the test's timeout, so that the error names the condition. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + 180_000;
   while (!(await condition())) {

@@ -18,7 +18,7 @@ it.skipIf(missing('zookeeper')).each([
     vi.stubEnv('BARRIER', barrier).resetModules();
     const { system } = await import('../../../examples/zookeeper.ts');
     const limits = { faults: ['partition'] } as const;
-    const { findings, verdicts } = await runCampaign({
+    const { findings, verdicts, unknowns } = await runCampaign({
       system,
       seed: 1,
       casesMax: 2,
@@ -26,9 +26,10 @@ it.skipIf(missing('zookeeper')).each([
       shrink: false,
       limits,
     });
-    expect(findings).toHaveLength(count);
-    // On a busy machine, an election can outlast the final reads, which leaves a case without a verdict.
-    expect(verdicts.unknown).toBeLessThan(2);
+    const reasons = JSON.stringify(unknowns, (key, value) =>
+      key === 'scenario' ? undefined : value,
+    );
+    expect([findings.length, verdicts.unknown], reasons).toEqual([count, 0]);
   },
 );
 
