@@ -128,6 +128,7 @@ const allow = {
     'src/(base|lab|systems/(shared|object|process|simulated|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],
+  'src/systems/eventual': [CHECKER_API, 'src/(lab|systems/(shared|definition))'],
   'src/systems/transactions': [
     CHECKER_API,
     'checker/src/race/index.ts',
@@ -140,7 +141,7 @@ const allow = {
   ],
   'src/systems/process': [
     CHECKER_API,
-    'src/(base|platform|lab|doctor/programs|systems/(shared|definition))',
+    'src/(base|platform|lab|doctor/programs|systems/(shared|eventual|definition))',
   ],
   'src/systems/simulated': [
     'checker/src/race/index.ts',

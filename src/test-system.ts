@@ -22,7 +22,7 @@ import type { HostName, SystemUnderTest } from './lab/run/system.ts';
 import { defaultHost } from './lab/run/system.ts';
 import { warnIgnoredOption, warnUnknownOptions } from './lab/run/warnings.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
-import { GUARANTEES } from './lab/scenario/guarantee.ts';
+import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
 import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
 import { MODULE_PLACEHOLDER } from './report/report.ts';
 import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
@@ -44,7 +44,7 @@ export interface TestOptions {
   readonly faults?: readonly FaultKind[] | undefined;
   /** The search strategies. Default: those of the default mix that the system supports. */
   readonly strategies?: readonly CampaignStrategy[] | undefined;
-  /** The consistency guarantees to check. Default: `['linearizable']`. */
+  /** The guarantees to check. Default: those of the system's definition, or `['linearizable']`. */
   readonly guarantees?: readonly Guarantee[] | undefined;
   /** Whether to shrink a failure. Default: `true`. */
   readonly shrink?: boolean | undefined;
@@ -140,7 +140,11 @@ function validate(system: SystemUnderTest, options: TestOptions): void {
       isListOf(strategies, CAMPAIGN_STRATEGIES),
       `a list from ${CAMPAIGN_STRATEGIES.join(', ')}`,
     ],
-    ['guarantees', isListOf(guarantees, GUARANTEES), `a list from ${GUARANTEES.join(', ')}`],
+    [
+      'guarantees',
+      isListOf(guarantees, ALL_GUARANTEES),
+      `a list from ${ALL_GUARANTEES.join(', ')}`,
+    ],
   ] as const;
   // Jest and Sinon mark the functions that they replace. Virtual time tolerates fake timers, but
   // needs the real `nextTick`.

@@ -16,7 +16,7 @@ import {
 import { discoverySchema, serviceSummarySchema } from './statistics.ts';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
-import { GUARANTEES } from '../lab/scenario/guarantee.ts';
+import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 
 const host = z.enum(['sim', 'zeromq', 'live']);
@@ -130,7 +130,7 @@ export const campaignSchema = z
       unknown: count('Cases.'),
     }),
     guarantees: z
-      .array(guaranteeCountsSchema.extend({ guarantee: z.enum(GUARANTEES) }))
+      .array(guaranteeCountsSchema.extend({ guarantee: z.enum(ALL_GUARANTEES) }))
       .optional()
       .describe(
         'Verdict counts per guarantee. Present if guarantees other than linearizability were checked.',
@@ -204,7 +204,7 @@ export const replaySchema = z
         "Whether the result matches the scenario's `expected` field, or null if that field is absent.",
       ),
     guarantees: z
-      .array(z.strictObject({ guarantee: z.enum(GUARANTEES), verdict: guaranteeVerdictSchema }))
+      .array(z.strictObject({ guarantee: z.enum(ALL_GUARANTEES), verdict: guaranteeVerdictSchema }))
       .optional()
       .describe(
         'Verdict per guarantee. Present if guarantees other than linearizability were checked.',

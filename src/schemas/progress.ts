@@ -7,7 +7,7 @@ import { corpusSchema } from './corpus.ts';
 import type { CampaignState } from '../lab/campaign/campaign.ts';
 import { CAMPAIGN_STRATEGIES } from '../lab/generate/strategies.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
-import { GUARANTEES } from '../lab/scenario/guarantee.ts';
+import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { guaranteesSchema } from '../lab/scenario/schema.ts';
 import { counterFields } from './counts.ts';
 import { allowInconclusiveSchema, evidenceSchema } from './evidence.ts';
@@ -34,7 +34,7 @@ const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       violation: count('Cases.'),
       unknown: count('Cases.'),
     }),
-    kept: z.partialRecord(z.enum(GUARANTEES), guaranteeCountsSchema).default({}),
+    kept: z.partialRecord(z.enum(ALL_GUARANTEES), guaranteeCountsSchema).default({}),
     coverage: coverageSchema,
     evidence: evidenceSchema,
     broken: z.array(

@@ -7,7 +7,7 @@ import type { RunCheckResult } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
-import { GUARANTEES } from '../lab/scenario/guarantee.ts';
+import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
@@ -42,7 +42,7 @@ const failureSchema = z.discriminatedUnion('kind', [
 ]);
 
 const guaranteeResultSchema = z.strictObject({
-  guarantee: z.enum(GUARANTEES),
+  guarantee: z.enum(ALL_GUARANTEES),
   verdict: z.enum(['holds', 'violation', 'unknown']),
   explanation: z.string(),
   core: z.array(count('Index of a conflicting operation.')),

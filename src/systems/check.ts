@@ -40,7 +40,8 @@ function scenarioFor({ kinds, draw }: Operations, clients: number): Scenario {
 const formatResult = (result: unknown): string => JSON.stringify(result);
 
 /** Describes the first result in a sequential history that the model rejects, or returns null. */
-function findWrongResult(history: readonly ClientEvent[], model: AnyModel): string | null {
+function findWrongResult({ history, isEventual }: RunSummary, model: AnyModel): string | null {
+  if (isEventual) return null;
   const operations = operationsOf(history);
   for (const [index, operation] of operations.entries()) {
     const result = 'output' in operation ? formatResult(operation.output) : 'nothing';
@@ -91,19 +92,29 @@ const NONDETERMINISM_HINT =
 interface RunSummary {
   readonly history: readonly ClientEvent[];
   readonly traceHash: string | null;
+  /** Whether the run was checked for convergence or delivery, which allow results that the model does not. */
+  readonly isEventual: boolean;
 }
 
 async function run(running: RunningSystem, scenario: Scenario): Promise<RunSummary> {
   const before = JSON.stringify(scenario);
-  const { history, traceHash, failures } = await running.execute(scenario);
+  const { history, traceHash, failures, eventual = [] } = await running.execute(scenario);
   const [failure] = failures;
   if (failure !== undefined) throw new Error(failure.detail);
+  const unmet =
+    eventual.find(({ verdict }) => verdict === 'violation') ??
+    eventual.find(({ verdict }) => verdict === 'unknown');
+  if (unmet !== undefined && scenario.clients.length === 1) throw new Error(unmet.explanation);
   if (JSON.stringify(scenario) !== before) {
     throw new Error(
       'the system modifies the operations passed to it. Copy an operation before changing it',
     );
   }
-  return { history: history as unknown as readonly ClientEvent[], traceHash };
+  return {
+    history: history as unknown as readonly ClientEvent[],
+    traceHash,
+    isEventual: eventual.length > 0,
+  };
 }
 
 async function findAdapterProblem(
@@ -112,10 +123,11 @@ async function findAdapterProblem(
   model: AnyModel,
 ): Promise<string | null> {
   const sequential = withExpectedValues(scenarioFor(operations, 1), operations);
-  const { history } = await run(running, sequential);
-  const problem = findWrongResult(history, model) ?? findFailingKind(history, operations.kinds);
+  const summary = await run(running, sequential);
+  const problem =
+    findWrongResult(summary, model) ?? findFailingKind(summary.history, operations.kinds);
   if (problem !== null) return problem;
-  const rerunProblem = findWrongResult((await run(running, sequential)).history, model);
+  const rerunProblem = findWrongResult(await run(running, sequential), model);
   if (rerunProblem !== null) return `in the second run, ${rerunProblem}. ${SHARED_STATE_HINT}`;
   const concurrent = scenarioFor(operations, 3);
   const [first, second] = [await run(running, concurrent), await run(running, concurrent)];

@@ -44,6 +44,8 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   failoverMs: true,
   failover: true,
   reset: true,
+  guarantees: true,
+  settleMs: true,
   role: true,
   roles: true,
   setup: true,

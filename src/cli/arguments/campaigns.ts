@@ -81,7 +81,7 @@ function addRun(program: Command, context: Context): void {
     .addOption(systemFlag().default('kvpaxos'))
     .addOption(supportedHostFlag())
     .addOption(replicasFlag('; kvpaxos varies it in some cases').default(3))
-    .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
+    .addOption(describeDefault(guaranteeFlag(), 'those of the system, or linearizable'))
     .addOption(allowInconclusiveFlag())
     .option('--corpus <dir>', 'run the saved scenarios in this directory first')
     .option('--exact', 'replay the corpus exactly as saved, without trying similar schedules')

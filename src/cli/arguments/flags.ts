@@ -9,7 +9,7 @@ import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../lab/generate/strategies.ts';
 import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
-import { GUARANTEES } from '../../lab/scenario/guarantee.ts';
+import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
 import { findClosestName } from 'linlab/porcupine/text';
 import { CliError } from '../../runner/errors.ts';
 import { parseDurationSeconds } from './until.ts';
@@ -38,9 +38,9 @@ function unknownNameError(name: string, known: readonly string[], expected: stri
 function parseGuarantees(text: string, previous: readonly Guarantee[] = []): readonly Guarantee[] {
   const names = parseNames(text);
   const known = names.map((name) => {
-    const guarantee = GUARANTEES.find((candidate) => candidate === name);
+    const guarantee = ALL_GUARANTEES.find((candidate) => candidate === name);
     if (guarantee !== undefined) return guarantee;
-    throw unknownNameError(name, GUARANTEES, `one or more of ${GUARANTEES.join(', ')}`);
+    throw unknownNameError(name, ALL_GUARANTEES, `one or more of ${ALL_GUARANTEES.join(', ')}`);
   });
   return [...new Set([...previous, ...known])];
 }
@@ -48,7 +48,7 @@ function parseGuarantees(text: string, previous: readonly Guarantee[] = []): rea
 export const guaranteeFlag = (): Option =>
   new Option(
     '--guarantee <names>',
-    'guarantees to check, comma-separated: linearizable, sequential, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads, session (the last four)',
+    'guarantees to check, comma-separated: linearizable, sequential, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads, session (the last four); when running servers, also eventual, same-state, at-least-once, at-most-once, exactly-once, in-order',
   ).argParser(parseGuarantees);
 
 export const clientsFlag = (): Option =>
@@ -86,7 +86,10 @@ export const scenarioSystemFlag = (): Option =>
   describeDefault(systemFlag(), 'the system named in the scenario, or kvpaxos');
 
 export const savedGuaranteeFlag = (): Option =>
-  describeDefault(guaranteeFlag(), 'the guarantees saved in the file, or linearizable');
+  describeDefault(
+    guaranteeFlag(),
+    'the guarantees saved in the file, those of the system, or linearizable',
+  );
 
 export const hostFlag = (): Option =>
   new Option(

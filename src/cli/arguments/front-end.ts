@@ -6,8 +6,12 @@ import { CliError } from '../../runner/errors.ts';
 import type { Io } from '../io/io.ts';
 import { printStderr, warnNoEffect } from '../io/io.ts';
 
-const flagOf = (option: OptionName): string =>
-  option === 'strategies' ? '--strategy' : `--${option}`;
+const FLAGS: Partial<Record<OptionName, string>> = {
+  strategies: '--strategy',
+  guarantees: '--guarantee',
+};
+
+const flagOf = (option: OptionName): string => FLAGS[option] ?? `--${option}`;
 
 export const commandLine = (io: Io): FrontEnd => ({
   lenient: [],

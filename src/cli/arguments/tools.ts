@@ -44,6 +44,8 @@ function addInit(program: Command, context: Context): void {
         'service',
         'http',
         'cluster',
+        'sync',
+        'jobs',
         'redis',
         'redis-failover',
         'redis-lock',

@@ -61,6 +61,18 @@ export const TEMPLATES = {
     description: 'a replicated Node.js server over ZeroMQ, which runs unchanged in the simulator',
     flags: '--findings 1',
   },
+  sync: {
+    file: 'sync.ts',
+    extraFiles: ['sync-server.mjs'],
+    description: 'two replicas of a list, which diverge after a network fault',
+    flags: '--findings 1',
+  },
+  jobs: {
+    file: 'jobs.ts',
+    extraFiles: ['jobs-server.mjs', 'jobs-worker.mjs'],
+    description: 'a job queue whose worker loses jobs by acknowledging them too early',
+    flags: '--findings 1',
+  },
   redis: {
     file: 'redis.ts',
     extraFiles: [],

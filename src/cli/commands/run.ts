@@ -9,7 +9,7 @@ import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import { capabilitiesOf } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
-import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
+import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import type { CampaignConfig } from '../../runner/campaign/campaign.ts';
 import {
   newCampaignId,
@@ -108,8 +108,7 @@ function formatRerunCommand(
   ];
   args.push(...strategyArgs(flags.strategy));
   if (flags.faults !== undefined) args.push('--faults', flags.faults.join(','));
-  const { guarantee = LINEARIZABLE } = flags;
-  if (!isLinearizabilityOnly(guarantee)) args.push('--guarantee', guarantee.join(','));
+  if (flags.guarantee !== undefined) args.push('--guarantee', flags.guarantee.join(','));
   if (flags.checkBudget !== undefined) args.push('--check-budget', String(flags.checkBudget));
   if (flags.findings !== undefined) args.push('--findings', String(flags.findings));
   if (flags.allowInconclusive === true) args.push('--allow-inconclusive');
@@ -166,21 +165,31 @@ async function resolveFlags(
   io: Io,
   system: SystemUnderTest,
   host: HostName,
-  flags: Pick<RunFlags, 'seed' | 'replicas' | 'hasReplicas' | 'strategy' | 'faults'>,
-): Promise<Pick<CampaignConfig, 'seed' | 'replicas' | 'strategies' | 'faults' | 'leftOut'>> {
+  flags: Pick<RunFlags, 'seed' | 'replicas' | 'hasReplicas' | 'strategy' | 'faults' | 'guarantee'>,
+): Promise<
+  Pick<CampaignConfig, 'seed' | 'replicas' | 'strategies' | 'faults' | 'leftOut' | 'guarantees'>
+> {
   const named = (flags.faults?.join() === 'none' ? [] : flags.faults) as FaultKind[] | undefined;
-  const { seed, replicas, limits, leftOut } = await resolveOptions(
+  const { seed, replicas, limits, leftOut, guarantees } = await resolveOptions(
     {
       system,
       host,
       seed: flags.seed,
+      guarantees: flags.guarantee,
       replicas: flags.hasReplicas === true ? flags.replicas : (system.nodes ?? flags.replicas),
       limits: { strategies: flags.strategy, ...(named && { faults: named }) },
     },
     commandLine(io),
   );
   const { strategies = flags.strategy, faults } = limits;
-  return { seed, replicas, strategies, ...(faults && { faults }), ...(leftOut && { leftOut }) };
+  return {
+    seed,
+    replicas,
+    strategies,
+    guarantees,
+    ...(faults && { faults }),
+    ...(leftOut && { leftOut }),
+  };
 }
 
 function corpusOptions({ corpus, recordStatus, exact }: RunFlags): Corpus | null {
@@ -244,7 +253,6 @@ async function newCampaignOptions(
     allowInconclusive: flags.allowInconclusive,
     shrink: flags.shrink,
     id: newCampaignId(),
-    guarantees: flags.guarantee ?? LINEARIZABLE,
     statesMax: flags.checkBudget ?? null,
     workers: chooseWorkerCount(flags, system, host, limits),
     redis,
@@ -278,9 +286,14 @@ async function resumedCampaignOptions(
   const corpus = corpusOptions(flags);
   const corpusFlags = { corpus: corpus ?? resumed.settings.corpus };
   const faults = faultsNamed === undefined ? {} : { faults: faultsNamed };
-  const searchFlags = { ...faults, strategy: strategies, guarantee: guarantees };
+  const isDefault = guarantees.join() === (system.guarantees ?? LINEARIZABLE).join();
+  const searchFlags = {
+    ...faults,
+    strategy: strategies,
+    ...(isDefault ? {} : { guarantee: guarantees }),
+  };
   const rerunFlags = { ...systemFlags, ...budget, ...corpusFlags, ...searchFlags };
-  const savedSettings = { system, host, shard, guarantees };
+  const savedSettings = { system, host, shard };
   return {
     id,
     ...savedSettings,

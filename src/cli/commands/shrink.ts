@@ -20,7 +20,7 @@ import { quoteArgument } from '../../runner/replay-command.ts';
 import type { ShrinkOutput } from '../../schemas/output.ts';
 import { narrateRun } from '../../builtin/reports.ts';
 import type { Context } from '../io/context.ts';
-import { guaranteesFor } from '../../lab/replay/execute.ts';
+import { guaranteesFor, withGuarantees } from '../../lab/replay/execute.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { fileNameFor, readText, displayPath, writeText } from '../../runner/files.ts';
 import type { Budget } from '../arguments/flags.ts';
@@ -175,9 +175,9 @@ export async function shrinkCommand(
   const { findings, others } = await examineSavedFailure({
     system: makeInterruptible(system),
     host,
-    scenario: original,
+    scenario: withGuarantees(system, original, flags.guarantee),
     signal,
-    guarantees: flags.guarantee ?? guaranteesFor(original),
+    guarantees: flags.guarantee ?? guaranteesFor(original, system),
     repeats: {
       ...(budget ?? DEFAULT_BUDGET),
       times: times ?? DEFAULT_REPEAT_RUNS,

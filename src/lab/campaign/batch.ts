@@ -10,7 +10,7 @@ import { checkRun } from '../run/check-run.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { HostError } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import { GUARANTEES } from '../scenario/guarantee.ts';
+import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Counts } from './counts.ts';
 import { NO_COUNTS, mergeCounts } from './counts.ts';
@@ -139,7 +139,9 @@ function addGuaranteeCounts(
   left: CaseStatistics['kept'],
   right: CaseStatistics['kept'],
 ): CaseStatistics['kept'] {
-  const checkedGuarantees = GUARANTEES.filter((name) => (left[name] ?? right[name]) !== undefined);
+  const checkedGuarantees = ALL_GUARANTEES.filter(
+    (name) => (left[name] ?? right[name]) !== undefined,
+  );
   return Object.fromEntries(
     checkedGuarantees.map((name) => {
       const { [name]: leftCounts = EMPTY_GUARANTEE_COUNTS } = left;

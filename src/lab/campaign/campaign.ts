@@ -10,7 +10,7 @@ import type { GeneratedCase, Generator, SearchLimits } from '../generate/generat
 import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../generate/generate.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { generatorSettingsFor, capabilitiesOf } from '../run/system.ts';
+import { generatorSettingsFor, capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -372,6 +372,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
+    ...guaranteesField(system, request.guarantees),
   });
   request.onProgress(progressOf(request, newTally(request.before, null), 'starting'));
   const hosts = await startHosts(system, host);

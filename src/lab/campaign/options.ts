@@ -12,7 +12,7 @@ import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
 import { defaultHost, faultsOn, generatorSettingsFor } from '../run/system.ts';
 import type { UnavailableFault } from '../run/system.ts';
 import { warnUnknownOptions } from '../run/warnings.ts';
-import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import { LINEARIZABLE, isEventual } from '../scenario/guarantee.ts';
 import type { CampaignRequest } from './campaign.ts';
 
 /**
@@ -47,7 +47,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
     replicas: system.nodes ?? 3,
     limits: DEFAULT_LIMITS,
     shard: { index: 1, of: 1 },
-    guarantees: LINEARIZABLE,
+    guarantees: system.guarantees ?? LINEARIZABLE,
     statesMax: null,
     allowInconclusive: false,
     shrink: true,
@@ -70,7 +70,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
   };
 }
 
-export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies';
+export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies' | 'guarantees';
 
 /** How a front end reports problems with options. */
 export interface FrontEnd {
@@ -167,6 +167,16 @@ async function chooseStrategies(
   return host === 'live' && usable.length > 0 ? usable : strategies;
 }
 
+function checkGuaranteeSupport({ system, guarantees }: CampaignRequest, frontEnd: FrontEnd): void {
+  const guarantee = guarantees.find(isEventual);
+  if (guarantee === undefined) return;
+  const why =
+    system.eventual === undefined
+      ? `the guarantee ${guarantee} needs a system that is defined with \`node\` or \`command\`, which ${system.name} is not`
+      : system.eventual.findProblem(guarantees);
+  if (why !== null) refuse(frontEnd, 'guarantees', why);
+}
+
 export async function resolveOptions(
   options: CampaignOptions,
   frontEnd: FrontEnd,
@@ -177,6 +187,7 @@ export async function resolveOptions(
     refuse(frontEnd, 'host', `${name} runs only on ${hosts.join(', ')}`, request.host);
   if (request.replicas !== replicas)
     frontEnd.warn('replicas', `${name} sets its own number of nodes (${String(replicas)})`);
+  checkGuaranteeSupport(request, frontEnd);
   const { faults, ...leftOut } = await chooseFaults(request, frontEnd);
   const strategies = await chooseStrategies(request, frontEnd);
   return {

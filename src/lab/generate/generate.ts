@@ -28,7 +28,8 @@ export interface SearchLimits extends DraftLimits {
 }
 
 /** The options of `newGenerator`. */
-export interface GeneratorSettings extends SearchLimits, Partial<GenerationHooks> {
+export interface GeneratorSettings
+  extends SearchLimits, Partial<GenerationHooks>, Pick<Scenario, 'guarantees'> {
   /** The number of voting replicas. */
   readonly replicas: number;
   /** The fault kinds to inject. */
@@ -180,7 +181,7 @@ export function generateCase(
   index: number,
   plan: Plan | null = null,
 ): GeneratedCase {
-  const { replicas, faults, hasSockets = false, asked } = generator.settings;
+  const { replicas, faults, hasSockets = false, asked, guarantees } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
   const { arm, strategy, draft } = plan ?? defaultPlan(generator, seed, index);
@@ -190,7 +191,10 @@ export function generateCase(
     strategy,
     arm,
     interpret(candidate) {
-      const scenario = interpreter(candidate, { replicas, faults, strategy, index, mayBeDense });
+      const scenario = {
+        ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense }),
+        ...(guarantees && { guarantees }),
+      };
       return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;
     },
   };

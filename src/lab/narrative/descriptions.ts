@@ -32,7 +32,9 @@ export const KV_FORMATTERS: KvFormatter = { key: showKey, value: showText };
 
 export function showAnyValue(value: unknown): string {
   if (typeof value === 'string') return showText(value);
-  return value === undefined ? 'nothing' : showText(JSON.stringify(value)).slice(1, -1);
+  const json = JSON.stringify(value) ?? 'nothing';
+  const shown = escapeInvisible(json.slice(0, TEXT_LENGTH_MAX));
+  return json.length > TEXT_LENGTH_MAX ? `${shown}… (${String(json.length)} characters)` : shown;
 }
 
 /**

@@ -10,6 +10,7 @@ import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts'
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
+import { guaranteesField } from '../run/system.ts';
 
 /** Starts the system, calls `work`, and stops the system even if `work` throws. */
 export async function withSystem<T>(
@@ -26,11 +27,26 @@ export async function withSystem<T>(
 }
 
 /**
- * Returns the guarantees to check by default: those in the scenario's `expected` block, or else
- * linearizability.
+ * Returns the guarantees to check by default: those of the scenario or its `expected` block, those
+ * of the system, or else linearizability.
  */
-export function guaranteesFor({ expected }: Scenario): readonly Guarantee[] {
-  return expected?.guarantees ?? LINEARIZABLE;
+export function guaranteesFor(
+  { guarantees, expected }: Scenario,
+  system?: SystemUnderTest,
+): readonly Guarantee[] {
+  return guarantees ?? expected?.guarantees ?? system?.guarantees ?? LINEARIZABLE;
+}
+
+/** Returns the scenario to execute so that its run can be checked for `guarantees`. */
+export function withGuarantees(
+  system: SystemUnderTest,
+  scenario: Scenario,
+  guarantees: readonly Guarantee[] = guaranteesFor(scenario, system),
+): Scenario {
+  return {
+    ...scenario,
+    ...(scenario.guarantees ? { guarantees } : guaranteesField(system, guarantees)),
+  };
 }
 
 export function buildCheckedRecord(
@@ -38,7 +54,7 @@ export function buildCheckedRecord(
   host: HostName,
   scenario: Scenario,
   outcome: RunOutcome,
-  guarantees: readonly Guarantee[] = guaranteesFor(scenario),
+  guarantees: readonly Guarantee[] = guaranteesFor(scenario, system),
   statesMax: number | null = null,
 ): RunRecord {
   const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
@@ -49,11 +65,12 @@ export function buildCheckedRecord(
 export async function executeOnce(
   system: SystemUnderTest,
   host: HostName,
-  scenario: Scenario,
+  saved: Scenario,
   guarantees?: readonly Guarantee[],
   statesMax: number | null = null,
   options: RunOptions = {},
 ): Promise<RunRecord> {
+  const scenario = withGuarantees(system, saved, guarantees);
   const outcome = await withSystem(system, host, (running) =>
     running.execute(scenario, { trace: true, ...options }),
   );

@@ -6,7 +6,7 @@ import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
 import { HostError } from '../run/system.ts';
-import { buildCheckedRecord, withSystem } from './execute.ts';
+import { buildCheckedRecord, withSystem, withGuarantees } from './execute.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
 
@@ -47,7 +47,8 @@ export async function replayExactly(
   request: ReplayRequest,
   running: RunningSystem,
 ): Promise<ReplayResult> {
-  const { system, host, scenario, guarantees, statesMax, stepsMax, times = 1, signal } = request;
+  const { system, host, guarantees, statesMax, stepsMax, times = 1, signal } = request;
+  const scenario = withGuarantees(system, request.scenario, guarantees);
   const options = {
     trace: request.needsTrace ?? times === 1,
     ...(stepsMax !== undefined && { stepsMax }),

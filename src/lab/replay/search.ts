@@ -15,7 +15,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
 import { spansOf } from '../shrink/times.ts';
-import { guaranteesFor, buildCheckedRecord } from './execute.ts';
+import { guaranteesFor, buildCheckedRecord, withGuarantees } from './execute.ts';
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
 
@@ -109,9 +109,10 @@ type Run = (scenario: Scenario, options: RunOptions) => Promise<RunRecord | null
 
 function runnerFor(search: VariationSearch, host: HostName, running: RunningSystem): Run {
   const { system, statesMax = null, stepsMax } = search;
-  const { guarantees = guaranteesFor(search.scenario) } = search;
+  const { guarantees = guaranteesFor(search.scenario, system) } = search;
   const limits = stepsMax === undefined ? {} : { stepsMax };
-  return async (scenario, options) => {
+  return async (variation, options) => {
+    const scenario = withGuarantees(system, variation, guarantees);
     try {
       const outcome = await running.execute(scenario, { ...options, ...limits });
       return buildCheckedRecord(system, host, scenario, outcome, guarantees, statesMax);

@@ -14,7 +14,12 @@ import {
 } from 'linlab/porcupine';
 import type { RunFailure, RunOutcome } from './outcome.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import { GUARANTEES, isLinearizabilityOnly, LINEARIZABLE } from '../scenario/guarantee.ts';
+import {
+  ALL_GUARANTEES,
+  isLinearizabilityOnly,
+  LINEARIZABLE,
+  isEventual,
+} from '../scenario/guarantee.ts';
 import type { GuaranteeResult, SessionMapping } from './guarantees.ts';
 import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
 import { describeModelError } from './model-error.ts';
@@ -98,9 +103,11 @@ function anomalyOf(failure: RunFailure): string {
 
 /**
  * Matches the failure signatures that stay the same when client timing changes: `crash`,
- * `liveness`, `message-storm`, and prefixed names such as `invariant:ID`.
+ * `liveness`, `duplicated`, `reordered`, `message-storm`, and prefixed names such as `invariant:ID`.
  */
-const STABLE_SIGNATURE = new RegExp(`^(crash|liveness|${MESSAGE_STORM}|.+:.+)$`);
+const STABLE_SIGNATURE = new RegExp(
+  `^(crash|liveness|duplicated|reordered|${MESSAGE_STORM}|.+:.+)$`,
+);
 
 /**
  * Returns whether two signatures from nondeterministic runs may have the same cause. One bug can
@@ -254,7 +261,7 @@ function nameLostWrite(
 function findWeakestViolation(results: readonly GuaranteeResult[]): GuaranteeResult | undefined {
   return results
     .filter(({ verdict }) => verdict === 'violation')
-    .sort((a, b) => GUARANTEES.indexOf(b.guarantee) - GUARANTEES.indexOf(a.guarantee))[0];
+    .sort((a, b) => ALL_GUARANTEES.indexOf(b.guarantee) - ALL_GUARANTEES.indexOf(a.guarantee))[0];
 }
 
 /**
@@ -267,7 +274,7 @@ function checkRunGuarantees(
   sessionOf: SessionMapping,
   statesMax: number | null,
 ): RunCheckResult {
-  const { history, model } = outcome;
+  const { history, model, eventual = [] } = outcome;
   let guarantees: readonly GuaranteeResult[];
   try {
     guarantees = checkGuarantees(
@@ -275,7 +282,7 @@ function checkRunGuarantees(
       requestedGuarantees,
       sessionOf,
       statesMax ?? GUARANTEE_STATES_MAX,
-      [],
+      eventual.map(({ anomaly: _, ...result }) => result),
       model,
     );
   } catch (error) {
@@ -288,12 +295,15 @@ function checkRunGuarantees(
   }
   if (weakestViolation !== undefined) {
     const { guarantee, explanation, core } = weakestViolation;
-    return { ...violation(`guarantee:${guarantee}`, explanation, core), guarantees };
+    const anomaly = eventual.find((result) => result.guarantee === guarantee)?.anomaly;
+    return { ...violation(anomaly ?? `guarantee:${guarantee}`, explanation, core), guarantees };
   }
   const undecidedResult = guarantees.find(({ verdict }) => verdict === 'unknown');
   const emptyFields = { anomaly: null, signature: null, core: [], witness: null, guarantees };
   if (undecidedResult !== undefined) {
     const explanation = `could not determine whether the ${undecidedResult.guarantee} guarantee holds: ${undecidedResult.explanation}`;
+    if (isEventual(undecidedResult.guarantee))
+      return { verdict: 'unknown', ...emptyFields, explanation: outcome.undecided ?? explanation };
     const gaveUp = { statesMax: statesMax ?? GUARANTEE_STATES_MAX };
     return { verdict: 'unknown', ...emptyFields, explanation, gaveUp };
   }
@@ -313,7 +323,7 @@ export type CheckableOutcome = Pick<
   RunOutcome,
   'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'witness' | 'complaint'
 > &
-  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property' | 'nodeNames'>>;
+  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property' | 'nodeNames' | 'eventual'>>;
 
 /**
  * Returns the reason why a run without a violation still cannot count as a pass, or null if it can.
@@ -333,7 +343,8 @@ function downgradeToUnknown(checkResult: RunCheckResult, explanation: string): R
  * Checks a run for invariant violations, crashes, liveness failures and consistency violations. The
  * same outcome always gives the same result.
  *
- * @param guarantees The consistency guarantees to check. Default: `['linearizable']`.
+ * @param guarantees The guarantees to check. Default: the run's convergence and delivery
+ * guarantees, or `['linearizable']`.
  * @param sessionOf Maps processes to clients, usually `sessionMapping(scenario)`. Default: one session
  * per process.
  * @param statesMax The state budget of each check. Default: 2,000,000 for linearizability alone,
@@ -348,7 +359,8 @@ function downgradeToUnknown(checkResult: RunCheckResult, explanation: string): R
  */
 export function checkRun(
   outcome: CheckableOutcome,
-  guarantees: readonly Guarantee[] = LINEARIZABLE,
+  guarantees: readonly Guarantee[] = outcome.eventual?.map(({ guarantee }) => guarantee) ??
+    LINEARIZABLE,
   sessionOf: SessionMapping = (process) => process,
   statesMax: number | null = null,
 ): RunCheckResult {

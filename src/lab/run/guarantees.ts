@@ -14,6 +14,7 @@ import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { AnyModel } from './operations.ts';
 import { locateProcess } from '../scenario/size.ts';
+import { isEventual } from '../scenario/guarantee.ts';
 
 /** The result of checking a history against one consistency guarantee. */
 export interface GuaranteeResult {
@@ -72,6 +73,9 @@ const SEQUENTIAL_EXPLANATION =
  */
 const UNSUPPORTED_MODEL_EXPLANATION =
   'session guarantees can be checked only with the key-value model';
+
+const NEEDS_SERVER =
+  'it is checked only while a system with `node` or `command` runs. Use linlab run or linlab replay, or porcupine-ts --eventual for a recorded history';
 
 function holds(explanation: string): CheckOutput {
   return { verdict: 'holds', explanation, core: [] };
@@ -156,6 +160,7 @@ class GuaranteeChecker {
 
   #compute(guarantee: Guarantee): CheckOutput {
     if (guarantee === 'linearizable') return checkLinearizability(this.#input);
+    if (isEventual(guarantee)) return { verdict: 'unknown', explanation: NEEDS_SERVER, core: [] };
     const linearizability = this.check('linearizable');
     if (linearizability.verdict === 'holds') return linearizability;
     switch (guarantee) {

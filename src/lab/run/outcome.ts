@@ -7,6 +7,7 @@ import type { CustomViolation } from './custom-violation.ts';
 import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
 import type { Observations } from './observations.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
 
 /**
  * The names of the coverage points that runs report. A system declares its own names here and in
@@ -92,6 +93,17 @@ export interface IneffectiveFault {
   readonly reason: string;
 }
 
+/** A host's verdict on a convergence or delivery guarantee. */
+export interface EventualOutcome {
+  readonly guarantee: Guarantee;
+  readonly verdict: 'holds' | 'violation' | 'unknown';
+  /** The kind of violation, such as `lost`. */
+  readonly anomaly?: string;
+  readonly explanation: string;
+  /** The indices in `operationsOf(history)` of the operations that show the violation. */
+  readonly core: readonly number[];
+}
+
 /** Results of a run that a campaign keeps even if the run passes. */
 export interface RunArtifacts {
   /** Named figures, such as `messagesPerOperation.servers`. */
@@ -119,6 +131,8 @@ export interface RunOutcome extends RunLog, Observations {
   readonly witness?: readonly number[];
   /** A violation found by a system-specific check. */
   readonly complaint?: CustomViolation;
+  /** The verdicts on convergence and delivery, if the run had such guarantees. */
+  readonly eventual?: readonly EventualOutcome[];
   /**
    * All network messages, for a system whose protocol is opaque to linlab. Present if a trace was
    * requested.

@@ -8,6 +8,8 @@ import type { Noise, Scenario } from '../scenario/scenario.ts';
 import type { Vocabulary } from '../scenario/vocabulary.ts';
 import type { ShrinkHooks } from '../shrink/hooks.ts';
 import type { AnyModel, Operations } from './operations.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
+import { isEventual } from '../scenario/guarantee.ts';
 
 /**
  * The environment in which a system runs: simulated in this process (`sim`), as processes in
@@ -91,6 +93,15 @@ export interface SystemUnderTest {
   readonly cases?: () => Promise<GenerationHooks>;
   /** The property that a pass shows, such as `unique IDs`. Default: linearizability. */
   readonly property?: string;
+  /** The guarantees to check unless others are requested. Default: `['linearizable']`. */
+  readonly guarantees?: readonly Guarantee[];
+  /** Present if the system can be checked for convergence and delivery. `defineSystem` sets this. */
+  readonly eventual?: {
+    /** The definition's `settleMs`. */
+    readonly settleMs: number | undefined;
+    /** Explains why one of the guarantees cannot be checked, or returns null. */
+    readonly findProblem: (guarantees: readonly Guarantee[]) => string | null;
+  };
   /** A fixed number of nodes. Default: the number of replicas that the campaign requests. */
   readonly nodes?: number;
   /**
@@ -163,6 +174,15 @@ export function withStart(
     ...(known === undefined ? {} : { known: known.bind(system) }),
     start,
   };
+}
+
+/** Returns the scenario field that tells the host which guarantees to check, if the host must know. */
+export function guaranteesField(
+  system: SystemUnderTest,
+  guarantees: readonly Guarantee[],
+): Pick<Scenario, 'guarantees'> {
+  const affectsRun = system.guarantees !== undefined || guarantees.some(isEventual);
+  return system.eventual !== undefined && affectsRun ? { guarantees } : {};
 }
 
 /** Returns the version stored in the system's run records and scenario expectations. */

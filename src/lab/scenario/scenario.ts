@@ -196,6 +196,11 @@ export interface Scenario {
    * are partitioned from that quorum. By default, all replicas are healed.
    */
   readonly progressBy?: 'quorum';
+  /**
+   * The guarantees to check on a server. Convergence and delivery guarantees add final reads to the
+   * run. Default: those of the system.
+   */
+  readonly guarantees?: readonly Guarantee[];
   /** The result that `linlab replay --expected` compares with. Default: none. */
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */

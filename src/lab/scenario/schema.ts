@@ -6,7 +6,7 @@ import { assert } from '../../base/assert.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { Fault, FaultKind, Faults } from '../faults/fault.ts';
 import { checkTrigger, createReplicaValidator, triggerSchema } from '../faults/schema-parts.ts';
-import { GUARANTEES } from './guarantee.ts';
+import { ALL_GUARANTEES } from './guarantee.ts';
 import type { RejectField } from './schema-parts.ts';
 import { NODES_MAX, REPLICAS_MAX } from './cluster-size.ts';
 import { SYSTEM_SCENARIO_FORMAT } from './scenario.ts';
@@ -44,7 +44,7 @@ const noiseSchema = z.strictObject({
 export const verdictSchema = z.enum(['linearizable', 'holds', 'violation', 'unknown']);
 
 export const guaranteesSchema = z
-  .array(z.enum(GUARANTEES))
+  .array(z.enum(ALL_GUARANTEES))
   .describe('Consistency guarantees to check. Default: linearizability only.');
 
 export const traceHashSchema = z

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import type { Override } from './scenario.ts';
-import { assertSameType } from './schema.ts';
+import { assertSameType, guaranteesSchema } from './schema.ts';
 import { boundedInt, count, ms, replica } from './schema-parts.ts';
 
 const endpointSchema = (description: string): z.ZodString =>
@@ -102,5 +102,8 @@ export const SHARED_FIELDS = {
       .describe(
         'Heal only one quorum for the final liveness check. The other replicas keep their faults and are partitioned from that quorum.',
       ),
+    guarantees: z
+      .exactOptional(guaranteesSchema)
+      .describe('Guarantees to check. Default: those of the system.'),
   },
 };

@@ -82,7 +82,7 @@ export interface ShrinkRequest {
    * accepted.
    */
   readonly willDo?: (signature: string) => boolean;
-  /** The guarantees to check in each run. Default: `['linearizable']`. */
+  /** The guarantees to check in each run. Default: those of the scenario, or `['linearizable']`. */
   readonly guarantees?: readonly Guarantee[];
   /**
    * The maximum number of states that the checker may explore per run. Default: the default budget
@@ -342,7 +342,7 @@ async function shrinkThoroughly(state: ShrinkState, request: ShrinkRequest): Pro
 export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   const { scenario, signature, execute, drawn: generatedCase, willDo: acceptsSignature } = request;
   const {
-    guarantees = LINEARIZABLE,
+    guarantees = request.scenario.guarantees ?? LINEARIZABLE,
     runsMax = SHRINK_RUNS_MAX,
     operations = null,
     shrinking,

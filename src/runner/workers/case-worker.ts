@@ -5,7 +5,7 @@ import { executeBatch } from '../../lab/campaign/batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
 import { newGenerator } from '../../lab/generate/generate.ts';
 import type { HostName, RunningSystem } from '../../lab/run/system.ts';
-import { generatorSettingsFor } from '../../lab/run/system.ts';
+import { generatorSettingsFor, guaranteesField } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { loadSystem } from '../load/load-system.ts';
 
@@ -50,13 +50,14 @@ async function startRunner(task: CaseTask): Promise<CaseRunner> {
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
+    ...guaranteesField(system, task.guarantees),
   });
   return { running: await system.start(host), generator };
 }
 
 function runnerFor(task: CaseTask): Promise<CaseRunner> {
-  const { system, cwd, host, replicas, limits } = task;
-  const key = JSON.stringify([system, cwd, host, replicas, limits]);
+  const { system, cwd, host, replicas, limits, guarantees } = task;
+  const key = JSON.stringify([system, cwd, host, replicas, limits, guarantees]);
   const runner = runners.get(key) ?? startRunner(task);
   runners.set(key, runner);
   return runner;

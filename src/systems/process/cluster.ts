@@ -102,18 +102,31 @@ export class Cluster {
     const cluster = new Cluster(definition, platform);
     try {
       await cluster.network.open();
-      for (const role of [...Object.keys(roles), null]) {
-        const group = cluster.nodes.filter((node) => node.role === role);
-        for (const node of group) cluster.launch(node);
-        await Promise.all(group.map((node) => cluster.untilReady(node)));
-      }
+      const workers = Object.keys(roles).filter((role) => roles[role]?.listens === false);
+      await cluster.#startRoles([
+        ...Object.keys(roles).filter((role) => !workers.includes(role)),
+        null,
+      ]);
       await cluster.#runSetup();
+      await cluster.#startRoles(workers);
       await platform.verify(cluster.nodes, cluster.context);
     } catch (error) {
       await cluster.stop();
       throw error;
     }
     return cluster;
+  }
+
+  async #startRoles(roles: readonly (string | null)[]): Promise<void> {
+    for (const role of roles) {
+      const group = this.nodes.filter((node) => node.role === role);
+      for (const node of group) this.launch(node);
+      await Promise.all(group.map((node) => this.untilReady(node)));
+    }
+  }
+
+  get isSimulated(): boolean {
+    return this.#platform.isSimulated === true;
   }
 
   get context(): unknown {

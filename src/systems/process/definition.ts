@@ -3,6 +3,7 @@
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import type { Condition } from '../shared/monitor.ts';
+import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 
 /** The network address of a node. */
 export interface NodeAddress {
@@ -89,6 +90,11 @@ export interface NodeProgramOptions {
 export interface Role extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
   /** The number of nodes with this role. Default: `1`. */
   readonly nodes?: number;
+  /**
+   * Set this to `false` for a worker that listens on no port. It starts last, after `setup`, and only
+   * `ready` decides when it is ready. Default: `true`.
+   */
+  readonly listens?: boolean;
 }
 
 /** The argument of the `failover` callback. */
@@ -160,6 +166,17 @@ export interface ProcessDefinition<
   readonly expected?: 'linearizable' | 'violation';
   readonly model: AnyModel;
   readonly operations: Operations;
+  /**
+   * The guarantees to check unless a campaign requests others, such as `['eventual']` or
+   * `['at-least-once', 'in-order']`. Default: `['linearizable']`.
+   */
+  readonly guarantees?: readonly Guarantee[];
+  /**
+   * For convergence and delivery: the milliseconds without any change after which the final reads
+   * count. It must exceed the system's longest retry, sync or visibility timeout. Default: 20 minutes
+   * in the simulator. Real processes get 10 seconds, after which a missing item gives `unknown`.
+   */
+  readonly settleMs?: number;
   /** The number of nodes that serve clients. Default: `1`. */
   readonly nodes?: number;
   /** The name of those nodes in reports, which append each node's ID. Default: `n`. */

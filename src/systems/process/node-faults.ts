@@ -117,6 +117,7 @@ export class NodeFaultState {
     // A program that is exiting because of the full disk closes its port before linlab sees the
     // exit.
     await this.#enqueue(async () => {
+      if (this.#node.listens === false) return;
       if (this.#pauses === 0 && !(await this.#cluster.network.accepts(address.id)))
         await program.kill();
     });

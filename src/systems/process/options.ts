@@ -1,9 +1,11 @@
 // Validates the option values of a process system. Definitions are loaded without a type check.
 
 import { inspect } from 'node:util';
-import type { ProcessDefinition } from './definition.ts';
+import type { ProcessDefinition, Role } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import { warnUnknownOptions } from '../../lab/run/warnings.ts';
+import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
+import { findGuaranteeProblem } from '../eventual/workload.ts';
 
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
@@ -25,7 +27,7 @@ const DURATION: Rule = [
   (value) => typeof value === 'number' && value >= 0,
 ];
 
-const RULES: Partial<Record<keyof ProcessDefinition, Rule>> = {
+const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   command: ['a shell command or a function', (value) => isText(value) || isFunction(value)],
   node: [
     "an object such as { entry: './server.js', args: ({ port }) => [port] }",
@@ -48,6 +50,12 @@ const RULES: Partial<Record<keyof ProcessDefinition, Rule>> = {
   ],
   readyWithinMs: DURATION,
   timeoutMs: ['a positive integer', isCount],
+  guarantees: [
+    `a list from ${ALL_GUARANTEES.join(', ')}`,
+    (value) => Array.isArray(value) && value.length > 0 && value.every(isOneOf(ALL_GUARANTEES)),
+  ],
+  settleMs: ['a positive integer below 2^31', (value) => isCount(value) && Number(value) < 2 ** 31],
+  listens: ['true or false', isOneOf([true, false])],
   leader: FUNCTION,
   failoverMs: DURATION,
   failover: FUNCTION,
@@ -85,6 +93,8 @@ function validate(owner: string, values: object, otherRequired: readonly string[
 export function validateOptions(definition: ProcessDefinition): void {
   const { name, role: mainRole = 'n', roles = {} } = definition;
   validate(name, definition, ['perform']);
+  const problem = findGuaranteeProblem(definition, definition.guarantees ?? []);
+  if (problem !== null) throw new TypeError(`${name}: ${problem}`);
   for (const { command } of [definition, ...Object.values(roles)]) {
     const placeholders =
       typeof command === 'string' ? command.matchAll(/\{(\w+)\.(?:port|host|url)\}/g) : [];
@@ -98,7 +108,11 @@ export function validateOptions(definition: ProcessDefinition): void {
   for (const [role, options] of Object.entries(roles)) {
     const owner = `${name}: roles.${role}`;
     validate(owner, options, []);
-    warnUnknownOptions(owner, options, ['command', 'node', 'ready', 'nodes']);
+    warnUnknownOptions(owner, options, ['command', 'node', 'ready', 'nodes', 'listens']);
+    if (options.listens === false && typeof options.ready === 'string')
+      throw new TypeError(
+        `${owner}: \`ready\` is a URL path, but \`listens\` is false. Use a regular expression for the worker's output`,
+      );
     if (role === mainRole)
       throw new TypeError(`${owner} has the same name as \`role\`. Rename one of them`);
   }

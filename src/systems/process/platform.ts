@@ -44,6 +44,8 @@ export interface RunningNode extends NodeRole, NodeParts {
 }
 
 export interface Platform {
+  /** Whether time is virtual, so that long waits are cheap. */
+  readonly isSimulated?: boolean;
   readonly ports: readonly number[];
   /** Null unless the platform was prepared for disk faults. */
   readonly disks: Disks | null;

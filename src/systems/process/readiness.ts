@@ -16,11 +16,15 @@ const POLL_INTERVAL_MS = 10;
 /** Returns the reason why a node is not ready, or null if it is ready. */
 export async function whyNotReady(
   network: Network,
-  { ready, program }: NodeRole & Endpoint,
+  { ready, program, role, listens }: NodeRole & Endpoint,
   node: ClusterNode,
 ): Promise<string | null> {
   const { id, host, port, url } = node;
-  if (!(await network.accepts(id))) return `nothing accepts connections at ${host}:${String(port)}`;
+  if (listens !== false && !(await network.accepts(id))) {
+    const hint =
+      role === null ? '' : `. If it needs no port, set \`listens: false\` in roles.${role}`;
+    return `nothing accepts connections at ${host}:${String(port)}${hint}`;
+  }
   if (ready === undefined) return null;
   if (typeof ready === 'object') {
     return program.output.search(ready) >= 0 ? null : `its output does not match ${String(ready)}`;

@@ -1,10 +1,10 @@
 // Expands the roles of a definition into one entry for each node, and builds their commands.
 
-import type { ClusterNode, ProcessDefinition } from './definition.ts';
+import type { ClusterNode, ProcessDefinition, Role } from './definition.ts';
 import { commandOf, launchOf } from './node-program.ts';
 import { encodeForShell, fillTemplate } from './template.ts';
 
-export interface NodeRole extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
+export interface NodeRole extends Omit<Role, 'nodes'> {
   /** The key in `roles`, or null for a node that serves clients. */
   readonly role: string | null;
   /** The name in reports, such as `n1` or `db0`. */
@@ -16,7 +16,7 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   const { role: mainName = 'n', roles = {} } = definition;
   const expand = (
     role: string | null,
-    { nodes = 1, command, node, ready }: Partial<ProcessDefinition>,
+    { nodes = 1, command, node, ready, listens }: Role,
   ): NodeRole[] =>
     Array.from({ length: nodes }, (_, nth) => ({
       role,
@@ -24,6 +24,7 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
       ...(command === undefined ? {} : { command }),
       ...(node === undefined ? {} : { node }),
       ...(ready === undefined ? {} : { ready }),
+      ...(role !== null && listens === false ? { listens } : {}),
     }));
   return [
     ...expand(null, definition),

@@ -18,6 +18,9 @@ import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { ClusterObserver } from './observer.ts';
 import { Sequencer } from './sequencer.ts';
 import { OPERATION_TIMEOUT_MS } from './timeouts.ts';
+import { isEventual } from '../../lab/scenario/guarantee.ts';
+import { SettlingPhase } from '../eventual/settle.ts';
+import type { SettlingHost } from '../eventual/settle.ts';
 
 /** Failed final reads are retried, because some systems briefly return errors after a leader change. */
 const FINAL_READ_RETRY_MS = 3000;
@@ -58,15 +61,36 @@ async function connectClients(
   await Promise.all(opened.filter((promise) => promise !== undefined));
 }
 
+/** Returns null unless the run has a convergence or delivery guarantee. */
+function settlingPhaseFor(
+  definition: ProcessDefinition,
+  { guarantees = definition.guarantees ?? [] }: Scenario,
+  cluster: Cluster,
+  clients: Pick<SettlingHost, 'driver' | 'nowMs'>,
+): SettlingPhase | null {
+  if (!guarantees.some(isEventual)) return null;
+  return new SettlingPhase(definition, guarantees, {
+    ...clients,
+    kind: cluster.isSimulated ? 'sim' : 'live',
+    nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
+    findObstacle: () => cluster.describeUnexpectedExit(),
+  });
+}
+
 /** Reads every key from every node. With a liveness deadline, also writes to every node. */
 async function checkRecovery(
   { operations, timeoutMs = OPERATION_TIMEOUT_MS }: ProcessDefinition,
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
+  settling: SettlingPhase | null,
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
-  const untilMs = clients.nowMs() + (progressWithinMs ?? FINAL_READ_RETRY_MS);
+  if (settling !== null && progressWithinMs === null) {
+    await settling.run(operationsIn(scenario));
+    return null;
+  }
+  let untilMs = clients.nowMs() + (progressWithinMs ?? FINAL_READ_RETRY_MS);
   const shouldRetry = (): boolean =>
     clients.nowMs() < untilMs && cluster.describeUnexpectedExit() === null;
   const options = { nodes: cluster.mainCount, shouldRetry };
@@ -77,6 +101,11 @@ async function checkRecovery(
     options,
   );
   if (failure !== null || progressWithinMs === null) return failure;
+  if (settling !== null) {
+    const leftMs = untilMs - clients.nowMs();
+    await settling.run(operationsIn(scenario));
+    untilMs = clients.nowMs() + leftMs;
+  }
   // The writes come last, because they would hide a lost write from the reads.
   return runProbes(driver, progressWritesFor(operations), options);
 }
@@ -129,10 +158,12 @@ export async function runScenario(
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
   faults.onWipe = (index) => observer.forget(index);
+  const settling = settlingPhaseFor(definition, scenario, cluster, { driver, nowMs: clock.nowMs });
   const outcomeSoFar = (): RunOutcome => ({
     history: driver.history as unknown as RunOutcome['history'],
     failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
     ...observer.outcome(),
+    ...(settling && { eventual: settling.results }),
     nodeNames: cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,
@@ -154,7 +185,7 @@ export async function runScenario(
   await injection;
   const failed =
     faults.firstError === null
-      ? await checkRecovery(definition, scenario, cluster, [clients, driver])
+      ? await checkRecovery(definition, scenario, cluster, [clients, driver], settling)
       : null;
   const failedAtMs = clock.nowMs();
   await observer.stop();

@@ -16,6 +16,7 @@ import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
 import { triggersFor } from '../shared/triggers.ts';
 import { nodeRolesOf } from './roles.ts';
 import { assertSupported, runScenario } from './run.ts';
+import { findGuaranteeProblem } from '../eventual/workload.ts';
 
 /**
  * The processes are replaced after this many runs, so that a verdict does not depend on
@@ -225,6 +226,11 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     hosts: ['live'],
     capabilities: { live: { runsServers: true, followsOrder: true, allowsWorkers: true } },
     ...declareChecks(definition, operations, true),
+    ...(definition.guarantees && { guarantees: definition.guarantees }),
+    eventual: {
+      settleMs: definition.settleMs,
+      findProblem: (guarantees) => findGuaranteeProblem(definition, guarantees),
+    },
     nodes: roles.length,
     roleNodes: Object.keys(definition.roles ?? {}).map((name) =>
       roles.findIndex(({ role }) => role === name),

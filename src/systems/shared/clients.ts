@@ -85,9 +85,20 @@ export class ClientDriver {
     this.activeCount += lanes.length;
     await Promise.all(
       lanes.map(
-        (lane) => new Promise<void>((done) => this.#next(lane, lane.firstProcess, null, done)),
+        (lane) =>
+          new Promise<void>((done) => this.#next(lane, this.#usableProcess(lane), null, done)),
       ),
     );
+  }
+
+  /** Skips the process IDs that an earlier lane has left with an indeterminate operation. */
+  #usableProcess({ firstProcess, stride }: Lane): number {
+    const retired = new Set(
+      this.history.filter(({ type }) => type === 'info').map((event) => event.process),
+    );
+    let process = firstProcess;
+    while (retired.has(process)) process += stride;
+    return process;
   }
 
   #next(lane: Lane, process: number, last: CallOutcome | null, done: () => void): void {

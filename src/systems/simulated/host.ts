@@ -32,6 +32,7 @@ const EMPTY_SCENARIO: Scenario = {
   seed: 0,
   noise: null,
   progressWithinMs: null,
+  guarantees: [],
   clients: [],
   faults: [],
   overrides: [],

@@ -58,6 +58,7 @@ function disksOf({ world, machines }: Environment): Disks {
 }
 
 export class SimulatedPlatform implements Platform {
+  readonly isSimulated = true;
   readonly ports: readonly number[];
   readonly disks: Disks;
   readonly startupAdvice =

@@ -270,7 +270,8 @@ declare const GUARANTEES: readonly [
   'monotonic-reads',
   'read-your-writes',
 ];
-type Guarantee = (typeof GUARANTEES)[number];
+// The list of guarantees grows.
+type Guarantee = import('linlab').Guarantee;
 interface ClusterPlan {
   readonly spares?: number;
   readonly settings?: Partial<Settings>;
@@ -1878,15 +1879,7 @@ declare const campaignSchema: z.ZodObject<
             holds: z.ZodNumber;
             violation: z.ZodNumber;
             unknown: z.ZodNumber;
-            guarantee: z.ZodEnum<{
-              linearizable: 'linearizable';
-              sequential: 'sequential';
-              session: 'session';
-              'writes-follow-reads': 'writes-follow-reads';
-              'monotonic-writes': 'monotonic-writes';
-              'monotonic-reads': 'monotonic-reads';
-              'read-your-writes': 'read-your-writes';
-            }>;
+            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
           },
           z.core.$strict
         >
@@ -2225,15 +2218,7 @@ declare const replaySchema: z.ZodObject<
       z.ZodArray<
         z.ZodObject<
           {
-            guarantee: z.ZodEnum<{
-              linearizable: 'linearizable';
-              sequential: 'sequential';
-              session: 'session';
-              'writes-follow-reads': 'writes-follow-reads';
-              'monotonic-writes': 'monotonic-writes';
-              'monotonic-reads': 'monotonic-reads';
-              'read-your-writes': 'read-your-writes';
-            }>;
+            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
             verdict: z.ZodEnum<{
               holds: 'holds';
               violation: 'violation';

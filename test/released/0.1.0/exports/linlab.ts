@@ -42,7 +42,8 @@ export const GUARANTEES: typeof then.GUARANTEES = now.GUARANTEES;
 export type Generator = Both<then.Generator, now.Generator>;
 export type GeneratorSettings = Both<then.GeneratorSettings, now.GeneratorSettings>;
 export type GrantedLease = Both<then.GrantedLease, now.GrantedLease>;
-export type Guarantee = Both<then.Guarantee, now.Guarantee>;
+// Guarantees may be added, but not removed.
+export type Guarantee = Input<(typeof then.GUARANTEES)[number], now.Guarantee>;
 export type HistoryFile = Both<then.HistoryFile<string, string>, now.HistoryFile<string, string>>;
 export const HostError: typeof then.HostError = now.HostError;
 export type HostError = [

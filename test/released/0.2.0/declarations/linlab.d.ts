@@ -148,7 +148,8 @@ declare const GUARANTEES: readonly [
   'monotonic-reads',
   'read-your-writes',
 ];
-type Guarantee = (typeof GUARANTEES)[number];
+// The list of guarantees grows.
+type Guarantee = import('linlab').Guarantee;
 interface ClusterPlan {
   readonly spares?: number;
   readonly clocksPerMille?: readonly number[];
@@ -1848,15 +1849,7 @@ declare const campaignSchema: z.ZodObject<
             holds: z.ZodNumber;
             violation: z.ZodNumber;
             unknown: z.ZodNumber;
-            guarantee: z.ZodEnum<{
-              linearizable: 'linearizable';
-              'monotonic-reads': 'monotonic-reads';
-              'monotonic-writes': 'monotonic-writes';
-              'read-your-writes': 'read-your-writes';
-              sequential: 'sequential';
-              session: 'session';
-              'writes-follow-reads': 'writes-follow-reads';
-            }>;
+            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
           },
           z.core.$strict
         >
@@ -2208,15 +2201,7 @@ declare const replaySchema: z.ZodObject<
       z.ZodArray<
         z.ZodObject<
           {
-            guarantee: z.ZodEnum<{
-              linearizable: 'linearizable';
-              'monotonic-reads': 'monotonic-reads';
-              'monotonic-writes': 'monotonic-writes';
-              'read-your-writes': 'read-your-writes';
-              sequential: 'sequential';
-              session: 'session';
-              'writes-follow-reads': 'writes-follow-reads';
-            }>;
+            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
             verdict: z.ZodEnum<{
               holds: 'holds';
               unknown: 'unknown';

@@ -72,7 +72,8 @@ export type GeneratedCase = Both<then.GeneratedCase, now.GeneratedCase>;
 export type Generator = Both<then.Generator, now.Generator>;
 export type GeneratorSettings = Both<then.GeneratorSettings, now.GeneratorSettings>;
 export type GrantedLease = Both<then.GrantedLease, now.GrantedLease>;
-export type Guarantee = Both<then.Guarantee, now.Guarantee>;
+// Guarantees may be added, but not removed.
+export type Guarantee = Input<(typeof then.GUARANTEES)[number], now.Guarantee>;
 export type GuaranteeCounts = Both<then.GuaranteeCounts, now.GuaranteeCounts>;
 export type GuaranteeResult = Both<then.GuaranteeResult, now.GuaranteeResult>;
 export type HistoryFile = Both<then.HistoryFile<string, string>, now.HistoryFile<string, string>>;

@@ -1,0 +1,279 @@
+// The last phase of a run with convergence or delivery guarantees. It reads from every node, or drains
+// the queue, until the guarantees hold or the results have stopped changing.
+
+import { pairEvents } from 'linlab/porcupine';
+import type { Operation } from '../../lab/run/operations.ts';
+import type { EventualOutcome } from '../../lab/run/outcome.ts';
+import { HostError } from '../../lab/run/system.ts';
+import type { EventualGuarantee, Guarantee } from '../../lab/scenario/guarantee.ts';
+import { isEventual, SETTLE_MS } from '../../lab/scenario/guarantee.ts';
+import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
+import { formatOperationCall } from '../definition.ts';
+import type { ClientDriver } from '../shared/clients.ts';
+import { hasKey, runProbes } from '../shared/probes.ts';
+import { hasDelivery } from './items.ts';
+import type { Call, Check, Problem, RunView } from './run-view.ts';
+import { isAcknowledged } from './run-view.ts';
+import type { Workload } from './workload.ts';
+import {
+  checkFor,
+  comparesReplicas,
+  findMalformedResult,
+  isQueue,
+  isRead,
+  samplesOf,
+} from './workload.ts';
+
+/** Correct results must last this long, because updates may still be in flight. */
+const STABLE_MS = { sim: 5000, live: 300 } as const;
+
+/** The pause between rounds of reads is a multiple of the time since the last change. */
+const PAUSE = { minMs: 100, factor: 3 } as const;
+
+/** Results that change more often than this are assumed never to settle. */
+const CHANGES_MAX = { base: 100, perOperation: 10 } as const;
+
+/** Numbers the `fresh()` values of added writes, apart from those of scenarios and liveness probes. */
+const FIRST_VALUE = 80_000;
+const ADDED_WRITES_MAX = 3;
+
+export interface SettlingHost {
+  readonly driver: ClientDriver;
+  readonly kind: keyof typeof SETTLE_MS;
+  /** The names of the nodes that serve clients, by scenario index. */
+  readonly nodeNames: readonly string[];
+  readonly nowMs: () => number;
+  /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
+  readonly findObstacle: () => string | null;
+}
+
+/** The state of one guarantee: a problem, the reason why there is no verdict, or null if it holds. */
+type Status = Problem | string | null;
+
+const formatDuration = (ms: number): string =>
+  ms >= 120_000
+    ? `${String(Math.floor(ms / 60_000))} minutes`
+    : `${String(Math.floor(ms / 100) / 10)} s`;
+
+const isPermanent = (status: Status): boolean =>
+  typeof status === 'object' && status?.isPermanent === true;
+
+export class SettlingPhase {
+  /** The verdicts if the run ends now. */
+  results: readonly EventualOutcome[] = [];
+  readonly #workload: Workload & { readonly settleMs?: number };
+  readonly #host: SettlingHost;
+  readonly #checks = new Map<EventualGuarantee, Check>();
+  readonly #settleMs: number;
+
+  /** Throws a HostError if the system cannot be checked for one of the guarantees. */
+  constructor(
+    workload: Workload & { readonly settleMs?: number },
+    guarantees: readonly Guarantee[],
+    host: SettlingHost,
+  ) {
+    [this.#workload, this.#host] = [workload, host];
+    this.#settleMs = workload.settleMs ?? SETTLE_MS[host.kind];
+    for (const guarantee of guarantees.filter(isEventual)) {
+      const check = checkFor(workload, guarantee, guarantees);
+      if (typeof check === 'string')
+        throw new HostError('unsupported', `the guarantee ${guarantee} ${check}`);
+      this.#checks.set(guarantee, check);
+    }
+    this.#leaveUndecided('the run ended before the final reads');
+  }
+
+  /** Call this after all faults have ended. `planned` holds the operations of the scenario. */
+  async run(planned: readonly Operation[]): Promise<void> {
+    const { operations } = this.#workload;
+    const { writes } = samplesOf(this.#workload);
+    const sent = [...planned];
+    // If the faults left nothing to check, add a write. An earlier one could repair a divergence.
+    for (let nth = 0; (await this.#wait(sent)) === 'no-evidence' && nth < ADDED_WRITES_MAX; nth++) {
+      const write = operations.draw(
+        writes[nth % writes.length]?.kind ?? '',
+        nth,
+        FIRST_VALUE + nth,
+      );
+      sent.push(write);
+      await runProbes(this.#host.driver, [() => write], { nodes: 1, shouldRetry: () => false });
+    }
+  }
+
+  /** A duplicate or a late item can arrive at any time, so only the full wait can exclude it. */
+  get #stableMs(): number {
+    const has = (guarantee: EventualGuarantee): boolean => this.#checks.has(guarantee);
+    const needsFullWait =
+      has('at-most-once') || has('exactly-once') || (has('in-order') && !has('at-least-once'));
+    return needsFullWait ? this.#settleMs : Math.min(this.#settleMs, STABLE_MS[this.#host.kind]);
+  }
+
+  async #wait(sent: readonly Operation[]): Promise<'no-evidence' | void> {
+    const { nowMs, findObstacle } = this.#host;
+    const reads = this.#finalReadsFor(sent);
+    const seen = new Set<string>();
+    let changesLeft = CHANGES_MAX.base + CHANGES_MAX.perOperation * sent.length;
+    let [changedMs, pauseMs] = [nowMs(), 0];
+    while (changesLeft > 0) {
+      const startMs = nowMs() + pauseMs;
+      const { view, failure, outputs } = await this.#readAll(reads, pauseMs);
+      const statuses = this.#examine(view, failure);
+      if (typeof statuses === 'string') return this.#leaveUndecided(statuses);
+      if (statuses.some(isPermanent))
+        return this.#decide(
+          statuses.map((status) =>
+            isPermanent(status) ? status : 'another violation ended the run',
+          ),
+          0,
+        );
+      const obstacle = findObstacle();
+      if (obstacle !== null) return this.#leaveUndecided(obstacle);
+      const isDraining = isQueue(this.#workload) && outputs.some((output) => output !== null);
+      if (isDraining || !seen.has(JSON.stringify(outputs)))
+        [changedMs, changesLeft] = [nowMs(), changesLeft - 1];
+      seen.add(JSON.stringify(outputs));
+      const quietMs = Math.max(0, startMs - changedMs);
+      const isCorrect = statuses.every((status) => status === null);
+      const gap = this.#findMissingEvidence(view);
+      const isComplete = isCorrect && (gap === null || !view.writes.some(isAcknowledged));
+      const neededMs = isComplete ? this.#stableMs : this.#settleMs;
+      if (quietMs >= neededMs) {
+        this.#decide(
+          statuses.map((status) => status ?? gap),
+          neededMs,
+        );
+        return isCorrect && gap !== null ? 'no-evidence' : undefined;
+      }
+      this.#leaveUndecided(
+        `the run was stopped after ${formatDuration(quietMs)} of a final wait of ${formatDuration(neededMs)}. Lower \`settleMs\`, or make the system poll less often`,
+      );
+      const leftMs = Math.ceil(changedMs + neededMs - nowMs()) + 1;
+      pauseMs = isDraining
+        ? 0
+        : Math.max(0, Math.min(leftMs, Math.max(PAUSE.minMs, Math.ceil(PAUSE.factor * quietMs))));
+    }
+    this.#leaveUndecided(
+      isQueue(this.#workload)
+        ? 'the queue never became empty. Make `deq` acknowledge the item that it returns'
+        : 'the final reads never stopped changing. Remove timestamps and similar fields from their results',
+    );
+  }
+
+  /** Returns the scenario's distinct reads, and each kind of read for every key. */
+  #finalReadsFor(sent: readonly Operation[]): Operation[] {
+    const keys = sent.filter(hasKey).map(({ key }) => key);
+    const reads = [
+      ...samplesOf(this.#workload).reads.flatMap((read) =>
+        hasKey(read) && keys.length > 0 ? keys.map((key) => ({ ...read, key })) : [read],
+      ),
+      ...sent.filter((operation) => isRead(this.#workload, operation)),
+    ];
+    return [...new Map(reads.map((read) => [formatOperationCall(read), read])).values()];
+  }
+
+  /** Sends each read once to every node. */
+  async #readAll(
+    reads: readonly Operation[],
+    afterMs: number,
+  ): Promise<{ view: RunView; failure: string | null; outputs: unknown[] }> {
+    const { driver, nodeNames } = this.#host;
+    const [firstEvent, nodes] = [driver.history.length, nodeNames.length];
+    const failed = await runProbes(
+      driver,
+      reads.map((read) => () => read),
+      { nodes, afterMs, shouldRetry: () => false },
+    );
+    const calls = pairEvents(driver.history)
+      .flatMap(({ operation }, index) =>
+        operation === null
+          ? []
+          : [{ ...operation, node: nodeNames[driver.responders[index] ?? -1] ?? '' }],
+      )
+      .map((call, id): Call => ({ ...call, id }));
+    const latest = calls.filter((call) => call.call >= firstEvent && isAcknowledged(call));
+    const targetOf = ({ process }: Call): number => (process - FIRST_PROBE_PROCESS) % nodes;
+    const finalReads = reads.map((read) =>
+      latest.filter(({ input }) => input === read).sort((a, b) => targetOf(a) - targetOf(b)),
+    );
+    // A refused read moves on to the next node, and then says nothing about the first one.
+    const moved = latest.find((call) => call.node !== nodeNames[targetOf(call)]);
+    const unread =
+      failed ??
+      (moved && [...this.#checks.keys()].some(comparesReplicas)
+        ? { node: targetOf(moved), note: 'the node refused it' }
+        : null);
+    return {
+      view: {
+        writes: calls.filter(({ input }) => !isRead(this.#workload, input)),
+        reads: calls.filter(({ input }) => isRead(this.#workload, input)),
+        finalReads: unread === null ? finalReads : [],
+      },
+      failure:
+        unread && `the final read at ${String(nodeNames[unread.node])} failed: ${unread.note}`,
+      outputs: finalReads.flat().map(({ output }) => output),
+    };
+  }
+
+  /** Returns the status of each guarantee, or the reason why the results cannot be checked. */
+  #examine(view: RunView, failure: string | null): Status[] | string {
+    for (const { output } of view.reads.filter(isAcknowledged)) {
+      const mistake = findMalformedResult(this.#workload, output);
+      if (mistake !== null) return mistake;
+    }
+    try {
+      return [...this.#checks.values()]
+        .map((check) => check(view))
+        .map((found) => (isPermanent(found) ? found : (failure ?? found)));
+    } catch (error) {
+      if (error instanceof RangeError) return error.message;
+      throw error;
+    }
+  }
+
+  #findMissingEvidence(view: RunView): string | null {
+    if (!view.writes.some(isAcknowledged)) {
+      const note = this.#host.driver.history.findLast((event) => event.note !== undefined)?.note;
+      return `no write was acknowledged${note === undefined ? '' : `: ${note}`}`;
+    }
+    return [...this.#checks.keys()].every(comparesReplicas) || hasDelivery(view)
+      ? null
+      : 'no item was delivered';
+  }
+
+  #leaveUndecided(reason: string): void {
+    this.#decide(
+      Array.from(this.#checks, () => reason),
+      0,
+    );
+  }
+
+  #decide(statuses: readonly Status[], quietMs: number): void {
+    const wait = `After all faults had ended, nothing changed for ${formatDuration(quietMs)}`;
+    const isDefault = this.#workload.settleMs === undefined;
+    this.results = [...this.#checks.keys()].map((guarantee, index): EventualOutcome => {
+      const status = statuses[index] ?? null;
+      const unknown = { guarantee, verdict: 'unknown', core: [] } as const;
+      if (status === null)
+        return {
+          guarantee,
+          verdict: 'holds',
+          core: [],
+          explanation: `The final reads were correct. ${wait}.`,
+        };
+      if (typeof status === 'string') return { ...unknown, explanation: status };
+      const { anomaly, sentence, core } = status;
+      const violation = { guarantee, verdict: 'violation', anomaly, core } as const;
+      if (status.isPermanent) return { ...violation, explanation: sentence };
+      // The default wait in real time is shorter than common retry and visibility timeouts.
+      if (isDefault && this.#host.kind === 'live')
+        return {
+          ...unknown,
+          explanation: `the system may need more than ${formatDuration(quietMs)} to catch up. Set \`settleMs\` above its longest timeout to get a verdict on this suspicion: ${sentence}`,
+        };
+      return {
+        ...violation,
+        explanation: `${sentence} ${wait}${isDefault ? '. If the system has a longer timeout, raise `settleMs`' : ' (`settleMs`)'}.`,
+      };
+    });
+  }
+}
