@@ -265,7 +265,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   signal?.throwIfAborted();
   if (verdict === 'unknown')
     throw new Error(
-      `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : 'no nearby schedule completed a call and reached a verdict'}`,
+      `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'}`,
     );
 }
 

@@ -11,6 +11,8 @@ import type { NearbyOutput } from '../../schemas/output.ts';
 export function describeNearby(nearby: NearbyOutput, expectedSignature: string | null): string {
   const { verdict, signature, variations, passed } = nearby;
   const variationCount = pluralize(variations, 'variation');
+  if (verdict === 'unknown' && passed > 0)
+    return `inconclusive: the saved schedule passes, but ${String(variations - passed)} of ${variationCount} had no verdict; set \`settleMs\`, or skip the search with --exact`;
   if (verdict === 'unknown') {
     return `inconclusive: the saved schedule passes, but none of ${variationCount} completed a call and reached a verdict; check the system's errors, raise --budget, or skip the search with --exact`;
   }

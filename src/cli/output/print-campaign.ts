@@ -99,7 +99,9 @@ function printCorpus(io: Io, output: CampaignOutput): void {
     const reason =
       nearby === undefined
         ? 'the checker could not reach a verdict'
-        : 'no nearby schedule reached a verdict';
+        : nearby.passed > 0
+          ? 'some nearby schedules had no verdict'
+          : 'no nearby schedule reached a verdict';
     const [line = ''] = (broken?.message ?? reason).split('\n');
     const detail = broken === undefined ? line : `${broken.code}: ${line}`;
     print(io, colors.yellow(`    ? ${scenario}: ${detail}`));

@@ -6,9 +6,10 @@ import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
 import { HostError } from '../run/system.ts';
-import { buildCheckedRecord, withSystem, withGuarantees } from './execute.ts';
+import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
+import { isEventual } from '../scenario/guarantee.ts';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -108,7 +109,10 @@ export async function searchNearby(
   if (found === null || (isAborted() && found.failure === null))
     found = { variations: 0, passed: 0, failure: null };
   const { variations, passed, failure } = found;
-  const verdict = failure !== null ? 'violation' : passed > 0 ? 'holds' : 'unknown';
+  // A run without a verdict on convergence or delivery may be the saved failure with too short a wait.
+  const { guarantees = guaranteesFor(request.scenario, request.system) } = request;
+  const isFixed = passed > 0 && (passed === variations || !guarantees.some(isEventual));
+  const verdict = failure !== null ? 'violation' : isFixed ? 'holds' : 'unknown';
   const nearby: NearbyResult = {
     verdict,
     signature: failure?.judgement.signature ?? null,

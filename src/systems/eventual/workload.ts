@@ -34,10 +34,39 @@ export function samplesOf(workload: Workload): Record<'reads' | 'writes', Operat
   return { reads, writes: samples.filter((operation) => !reads.includes(operation)) };
 }
 
-function convergenceCheck(
-  { model, operations }: Workload,
-  allowsDuplicates: boolean,
-): Check | string {
+/** The operations that the checks understand, with their required arguments, by model name. */
+const SIGNATURES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  setall: { add: ['element'], read: [] },
+  queue: { enq: ['value'], deq: [] },
+  counter: { add: ['amount'], read: [] },
+  kv: { put: ['key', 'value'], delete: ['key'], cas: ['key', 'from', 'to'], get: ['key'] },
+  register: { write: ['value'], read: [] },
+  'cas-register': { write: ['value'], cas: ['from', 'to'], read: [] },
+};
+
+/** A custom model may have the name of a built-in one, and the checks would misread its operations. */
+function findUnsupportedOperation(
+  { name }: AnyModel,
+  samples: readonly Operation[],
+): string | null {
+  const signatures = SIGNATURES[name];
+  if (signatures === undefined) return null;
+  const unsupported = samples.find((operation) => {
+    const required = signatures[operation.kind];
+    return (
+      required?.every((argument) => argument in operation) !== true ||
+      ('key' in operation && !required.includes('key'))
+    );
+  });
+  if (unsupported === undefined) return null;
+  const supported = Object.entries(signatures).map(
+    ([kind, names]) => `${kind}(${names.join(', ')})`,
+  );
+  const { kind, ...args } = unsupported;
+  return `does not support ${kind}(${Object.keys(args).join(', ')}). With the model ${name}, use only ${supported.join(', ')}`;
+}
+
+function convergenceCheck({ model }: Workload, allowsDuplicates: boolean): Check | string {
   switch (model.name) {
     case 'setall': {
       const duplicates = allowsDuplicates ? [] : [items.duplicatedAtEnd];
@@ -48,9 +77,7 @@ function convergenceCheck(
     case 'kv':
     case 'register':
     case 'cas-register':
-      return operations.kinds.includes('append')
-        ? 'does not support `append`. Remove that operation, or use models.setall'
-        : allOf(divergedValues, lostOverwrite(model.init()));
+      return allOf(divergedValues, lostOverwrite(model.init()));
     default:
       return `needs the model setall, counter, kv or register, but the model is ${model.name}. Use ${model.name === 'queue' ? 'at-least-once' : 'same-state to check only that the replicas agree'}`;
   }
@@ -66,6 +93,8 @@ export function checkFor(
   const { reads, writes } = samplesOf(workload);
   if (reads.length === 0 || writes.length === 0)
     return 'needs an operation that writes and one that reads. A custom model marks its reads with `isReadOnly`';
+  const unsupported = findUnsupportedOperation(model, [...writes, ...reads]);
+  if (unsupported !== null && guarantee !== 'same-state') return unsupported;
   if (guarantee === 'eventual')
     return convergenceCheck(workload, guarantees.includes('at-least-once'));
   if (guarantee === 'same-state')

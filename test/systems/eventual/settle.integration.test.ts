@@ -5,6 +5,7 @@ import { kvModel, models } from 'linlab/porcupine';
 import { describe, expect, test } from 'vitest';
 import { Aborted, checkRun, defineSystem, fresh, Refused } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { scenarioWith } from '../simulated/systems.ts';
 
 type Input = Record<string, unknown>;
@@ -169,6 +170,23 @@ describe('convergence', () => {
     ).toMatch(expected);
   });
 
+  test('does not call a failure fixed if a nearby schedule has no verdict', async () => {
+    let runs = 0;
+    const system = define(eventual, ({ nth }) => {
+      if (nth === 0) runs++;
+      return runs === 7 ? fail() : ['a'];
+    });
+    const scenario = scenarioWith(adds('a'), { provenance: { seed: 1, case: 0 } });
+    const { nearby } = await replayScenario({
+      system,
+      host: 'sim',
+      scenario,
+      runsMax: 5,
+      msMax: Infinity,
+    });
+    expect(nearby).toMatchObject({ verdict: 'unknown', passed: 4 });
+  });
+
   test('reports a loss on real processes if settleMs is set', async () => {
     expect(await resultOf({ ...eventual, settleMs: 100 }, adds('a'), () => [], {}, 'live')).toMatch(
       /^lost/,
@@ -227,6 +245,10 @@ describe('delivery', () => {
 test.each([
   [{ guarantees: 'eventual' }, /`guarantees` must be a list/],
   [{ ...QUEUE, guarantees: ['eventual'] }, /Use at-least-once/],
+  [
+    { model: models.counter, operations: { increment: {}, read: {} }, guarantees: ['eventual'] },
+    /does not support increment\(\)/,
+  ],
   [{ nodes: 1, guarantees: ['same-state'] }, /`nodes` of 2 or more/],
   [
     { operations: { add: { element: fc.nat() }, read: {} }, guarantees: ['in-order'] },
