@@ -155,6 +155,16 @@ export class ProcessTree {
     });
   }
 
+  /** Sends SIGTERM to all processes once, as systemd does, and waits up to `withinMs` for them to exit. */
+  async terminate(withinMs: number): Promise<void> {
+    const [pids, deadline] = [this.scan(), performance.now() + withinMs];
+    for (const pid of pids) send(pid, 'SIGTERM');
+    if (pids.length === 0) signalGroup(this.#rootPid, 'SIGTERM');
+    const isRunning = (): boolean =>
+      this.#rootPid !== null || this.scan().some((pid) => !allThreadsAre(EXITED, pid));
+    while (isRunning() && performance.now() < deadline) await wait(10 * POLL_MS);
+  }
+
   /** Sends SIGSTOP to all processes in the tree without waiting for them to stop. */
   stop(): void {
     signalGroup(this.#rootPid, 'SIGSTOP');

@@ -1,6 +1,7 @@
 // Renders the body of a campaign report: the overall result, each finding with its run, and
 // statistics.
 
+import { describeUncovered } from '../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict } from '../lab/campaign/verdict.ts';
 import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
@@ -145,7 +146,11 @@ function renderEvidence(campaign: CampaignSummary): Markup {
   const items = describeGaps(campaign).map((gap) => html`<li>${escapeInvisible(gap)}</li>`);
   if (items.length === 0) {
     if (evidence === undefined || verdicts.violation > 0) return NOTHING;
-    return html`<p class="note">Evidence: ${describeEvidence(evidence)}.</p>`;
+    const uncovered = describeUncovered(evidence).map(
+      (item) => html`<p class="note">Not covered: ${escapeInvisible(item)}.</p>`,
+    );
+    return html`<p class="note">Evidence: ${describeEvidence(evidence)}.</p>
+      ${uncovered}`;
   }
   return html`<p class="note">This campaign is inconclusive:</p>
     <ul>

@@ -5,6 +5,9 @@ export const FAULT_COLOR_GROUPS = {
   crash: [
     'crash',
     'tear',
+    'silent-crash',
+    'restart',
+    'io-error',
     'damage',
     'wipe',
     'disk-full',
@@ -14,5 +17,5 @@ export const FAULT_COLOR_GROUPS = {
     'move',
   ],
   learn: ['reconfigure', 'transfer', 'second-start'],
-  pause: ['pause'],
+  pause: ['pause', 'idle'],
 } as const;

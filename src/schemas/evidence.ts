@@ -23,6 +23,15 @@ export const evidenceSchema = z
       .readonly()
       .optional()
       .describe('Coverage points that the campaign must reach.'),
+    reach: z
+      .strictObject({
+        crashPoints: counts.describe('For each system call seen, 1 if a node crashed there.'),
+        timers: counts.describe('For each line that set a timer, 1 if the timer fired.'),
+        idleMs: count('The longest idle period.'),
+        unobserved: z.array(z.string()).readonly().describe('What the host could not observe.'),
+      })
+      .optional()
+      .describe('The crash points and timers of servers.'),
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })
   .optional()

@@ -2,6 +2,7 @@
 // run.
 
 import * as z from 'zod';
+import { crashPointSchema } from '../lab/faults/server-faults.ts';
 import type { RunFailure } from '../lab/run/outcome.ts';
 import type { RunCheckResult } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
@@ -107,6 +108,7 @@ const periodSchema = z.strictObject({
     .nullable()
     .describe('End time in milliseconds, or null if the fault lasted until the end of the run.'),
   replica: z.exactOptional(count('Replica that the fault affected.').nullable()),
+  point: z.exactOptional(crashPointSchema).describe('System call after which the node crashed.'),
 });
 
 const logLineSchema = z.strictObject({

@@ -1,7 +1,7 @@
 // The schema of scenario files for systems that define their own operations.
 
 import * as z from 'zod';
-import { COMMON_FAULTS } from '../lab/faults/common.ts';
+import { SERVER_FAULTS } from '../lab/faults/server-faults.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
 import {
@@ -30,14 +30,14 @@ const span = z
 
 export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT, {
   operation: anyOperationSchema,
-  fault: faultSchemaOf(COMMON_FAULTS, 'common-fault'),
+  fault: faultSchemaOf(SERVER_FAULTS, 'common-fault'),
   clusterFields: {},
   ...SHARED_FIELDS,
   operationFields: { ...SHARED_FIELDS.operationFields, span },
   clientFields: {},
 })
   .superRefine((scenario, context) => {
-    checkScenario(scenario as unknown as Scenario, COMMON_FAULTS, createIssueReporter(context));
+    checkScenario(scenario as unknown as Scenario, SERVER_FAULTS, createIssueReporter(context));
     checkSpans(scenario as unknown as Scenario, createIssueReporter(context));
   })
   .transform(({ $schema: _forEditors, ...scenario }) => scenario)

@@ -1,6 +1,7 @@
 // Adds the `sim` host to a system whose nodes are Node.js programs.
 
 import { pathToFileURL } from 'node:url';
+import type { FaultKind } from '../lab/faults/fault.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import { HostError } from '../lab/run/system.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../lab/shrink/hooks.ts';
@@ -20,16 +21,27 @@ let importSimulated: ((specifier: string, parent: string | URL) => Promise<unkno
 export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   const live = processSystem(definition);
   if (nodeRolesOf(definition).some(({ node }) => node === undefined)) return live;
+  const faults = definition.faults ?? [
+    ...new Set<FaultKind>([...live.faults, 'silent-crash', 'slow-reader']),
+  ];
   let needsNamespaces = false;
   return {
     ...live,
     hosts: ['sim', 'live'],
     capabilities: {
       ...live.capabilities,
-      sim: { isExpensive: true, runsServers: true, allowsWorkers: true, confirmsOn: 'live' },
+      sim: {
+        isExpensive: true,
+        runsServers: true,
+        hasServerFaults: true,
+        allowsWorkers: true,
+        confirmsOn: 'live',
+      },
     },
     isServer: true,
     noise: ['delayMsMax'],
+    faults,
+    faultsOn: (hostName) => (hostName === 'sim' ? faults : live.faults),
     otherFaults: PROCESS_FAULTS,
     shrinkRunsMax: SHRINK_RUNS_MAX,
     shrinking: () => Promise.resolve({ ...DEFAULT_SHRINK_HOOKS, hasFixedSize: true }),

@@ -1,6 +1,7 @@
 // Prints a campaign's result as text.
 
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { describeUncovered } from '../../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import {
   describeAnomaly,
@@ -144,6 +145,8 @@ function printEvidence(io: Io, output: CampaignOutput): void {
   const { evidence, verdicts, allowInconclusive = false } = output;
   if (verdicts.violation > 0) return;
   if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
+  for (const item of evidence ? describeUncovered(evidence) : [])
+    print(io, `  not covered: ${item}`);
   const { yellow } = colorsFor(io, io.stdout);
   const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
   for (const gap of describeGaps(output)) print(io, yellow(`  ${label}: ${gap}`));

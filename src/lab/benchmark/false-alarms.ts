@@ -4,8 +4,8 @@
 import { searchCases } from '../campaign/search.ts';
 import type { SearchLimits } from '../generate/generate.ts';
 import { newGenerator } from '../generate/generate.ts';
+import { generatorSettingsFor } from '../generate/settings.ts';
 import type { SystemUnderTest } from '../run/system.ts';
-import { generatorSettingsFor } from '../run/system.ts';
 
 export interface AlarmSettings {
   readonly seed: number;

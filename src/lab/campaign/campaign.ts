@@ -8,9 +8,10 @@
 
 import type { GeneratedCase, Generator, SearchLimits } from '../generate/generate.ts';
 import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../generate/generate.ts';
+import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { generatorSettingsFor, capabilitiesOf, guaranteesField } from '../run/system.ts';
+import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';

@@ -12,6 +12,9 @@ import { isEventual, SETTLE_MS } from '../scenario/guarantee.ts';
 /** The runs alternate between the scenario's delays and the order of events in the simulator. */
 const LIVE_RUNS = 4;
 
+/** The limit on the planned duration of all runs together. */
+const LIVE_MS_MAX = 60_000;
+
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
   system: SystemUnderTest,
@@ -28,11 +31,18 @@ export async function confirmLive(
     history: record.history,
     faultPeriods: record.faultPeriods ?? [],
   });
+  const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / record.virtualMs));
+  if (runs === 0) {
+    const seconds = Math.round(record.virtualMs / 1000).toLocaleString('en');
+    return { live: null, liveError: `a run takes ${seconds} s; replay it with --host live` };
+  }
   let running: RunningSystem | null = null;
   try {
-    running = await system.start('live');
-    for (let nth = 0; nth < LIVE_RUNS; nth++) {
+    for (let nth = 0; nth < runs; nth++) {
       if (signal.aborted) return { live: null, liveError: 'the campaign was interrupted' };
+      // As in the simulator, each run starts with empty disks.
+      await running?.stop();
+      running = await system.start('live');
       const outcome = await running.execute(nth % 2 === 0 ? scenario : (ordered ?? scenario));
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       if (mayBeSameFailure(judgement.signature, signature)) return { live: true };

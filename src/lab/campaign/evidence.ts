@@ -7,6 +7,8 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { Counts } from './counts.ts';
 import { incrementCount, mergeCounts, totalOf } from './counts.ts';
+import type { Reach } from './reach.ts';
+import { reachOf, addReach, describeReach } from './reach.ts';
 
 type Messages = Readonly<Record<string, string>>;
 
@@ -43,6 +45,8 @@ export interface Evidence {
   readonly uncaughtError: string | null;
   /** The coverage points that even a short campaign must reach. Default: none. */
   readonly requiredMarks?: readonly string[] | undefined;
+  /** The crash points and timers of servers. Absent for other systems. */
+  readonly reach?: Reach | undefined;
 }
 
 const zeros = (names: readonly string[]): Counts =>
@@ -119,7 +123,9 @@ export function evidenceOf(scenario: Scenario, outcome: RunOutcome): Evidence {
     if (call.kind === 'cas' && event.output === false) casMismatches++;
   }
   for (const { kind } of pending.values()) errors[kind] ??= 'the call never returned';
+  const reach = reachOf(scenario, outcome);
   return {
+    ...(reach && { reach }),
     cases: 1,
     declaresOperations: false,
     completed,
@@ -163,7 +169,9 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
   const completed = addCounts(left.completed, right.completed);
   const faults = addCounts(left.faults, right.faults);
   const { requiredMarks = right.requiredMarks } = left;
+  const reach = addReach(left.reach, right.reach);
   return {
+    ...(reach && { reach }),
     ...(requiredMarks === undefined ? {} : { requiredMarks }),
     cases: left.cases + right.cases,
     declaresOperations: left.declaresOperations || right.declaresOperations,
@@ -182,12 +190,13 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
 }
 
 /** Formats the evidence on one line: `812 operations completed, 240 overlaps, 31 faults applied`. */
-export function describeEvidence({ completed, overlaps, faults }: Evidence): string {
+export function describeEvidence({ completed, overlaps, faults, reach }: Evidence): string {
   const plural = (count: number, noun: string): string =>
     `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
   return [
     `${plural(totalOf(completed), 'operation')} completed`,
     plural(overlaps, 'overlap'),
     `${plural(totalOf(faults), 'fault')} applied`,
+    ...(reach === undefined ? [] : describeReach(reach)),
   ].join(', ');
 }

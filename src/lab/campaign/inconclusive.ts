@@ -121,7 +121,9 @@ function* coverageGaps(sum: CaseStatistics, marks: readonly string[]): Iterable<
   // cases for a single node deliberately avoid writing while the node is down.
   const hasCrashed = CRASH_KINDS.some((kind) => (evidence?.faults[kind] ?? 0) > 0);
   const isExempt = isShort && hasCrashed && evidence?.declaresOperations === true;
-  if (hasFaults && faultyWrites === 0 && !isExempt) {
+  const applied = Object.entries(evidence?.faults ?? {}).filter(([, count]) => count > 0);
+  const wasOnlyIdle = applied.map(([kind]) => kind).join() === 'idle';
+  if (hasFaults && faultyWrites === 0 && !isExempt && !wasOnlyIdle) {
     const remedy = `${MORE_CASES} with the system's faults enabled`;
     yield gap('no write was in flight during any fault', remedy, isShort);
   }

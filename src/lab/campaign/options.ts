@@ -7,9 +7,10 @@ import { joinWithAnd } from '../faults/describe.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import type { SearchLimits } from '../generate/generate.ts';
 import { DEFAULT_LIMITS, supportedStrategies } from '../generate/generate.ts';
+import { generatorSettingsFor } from '../generate/settings.ts';
 import type { CampaignStrategy } from '../generate/strategies.ts';
 import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
-import { defaultHost, faultsOn, generatorSettingsFor } from '../run/system.ts';
+import { defaultHost, faultsOn } from '../run/system.ts';
 import type { UnavailableFault } from '../run/system.ts';
 import { warnUnknownOptions } from '../run/warnings.ts';
 import { LINEARIZABLE, isEventual } from '../scenario/guarantee.ts';
@@ -149,7 +150,7 @@ async function chooseStrategies(
 ): Promise<readonly CampaignStrategy[]> {
   const { strategies = PORTFOLIO } = limits;
   const supported: CampaignStrategy[] = [
-    ...supportedStrategies(await generatorSettingsFor(system, host, 1)),
+    ...supportedStrategies(await generatorSettingsFor(system, host, 1, [])),
   ];
   if (host !== 'live') supported.push(NOVELTY);
   const usable = strategies.filter((name) => supported.includes(name));

@@ -105,6 +105,38 @@ interface LinkFaultFields extends FaultTiming {
   readonly perMille: number;
 }
 
+/** The system calls after which a server can crash. Other calls leave no trace outside the process. */
+export const SYSTEM_CALLS = [
+  'open',
+  'write',
+  'fsync',
+  'truncate',
+  'rename',
+  'unlink',
+  'mkdir',
+  'link',
+  'send',
+] as const;
+
+export type SystemCall = (typeof SYSTEM_CALLS)[number];
+
+/** Selects a system call of a server. An omitted field matches every call. */
+export interface CrashPoint {
+  readonly call?: SystemCall;
+  /** The program's innermost stack frames, each as `file:line`. */
+  readonly stack?: readonly string[];
+  /** Which matching call to select, counted from 1 at `atMs`. Default: `1`. */
+  readonly nth?: number;
+}
+
+interface CrashFields extends ReplicaFaultFields {
+  /**
+   * For servers: the fault waits from `atMs` until the target has made this system call. If the call
+   * never occurs, the fault never starts.
+   */
+  readonly point?: CrashPoint;
+}
+
 /** The fields of each fault kind. A system adds its own kinds through declaration merging. */
 export interface Faults {
   /** `connections` applies to hosts with real sockets. If it is absent, the seed decides. */
@@ -113,9 +145,31 @@ export interface Faults {
     readonly connections?: ConnectionMode;
   } & FaultTiming;
   /** Volatile state and unsynced writes are lost; the replica restarts from its disk. */
-  readonly crash: ReplicaFaultFields;
-  /** A crash in which each unsynced write may be kept, lost or torn. */
-  readonly tear: ReplicaFaultFields;
+  readonly crash: CrashFields;
+  /**
+   * A crash in which each unsynced write may be kept, lost or torn. For servers, `silent` leaves the
+   * connections half open, and `seed` selects the same losses on every host.
+   */
+  readonly tear: { readonly silent?: true; readonly seed?: number } & CrashFields;
+  /** A server's machine stops without closing its connections. Its completed writes survive. */
+  readonly 'silent-crash': CrashFields;
+  /** A server receives SIGTERM, and starts again once it has exited and the fault has ended. */
+  readonly restart: ReplicaFaultFields;
+  /** Each of these calls on a server's disk fails with `EIO`. */
+  readonly 'io-error': { readonly call: 'write' | 'fsync' } & ReplicaFaultFields;
+  /**
+   * The requests to a server (`in`) or its responses (`out`) are held until the fault ends, or are lost
+   * when their connection is reset. `most` limits the number of affected connections.
+   */
+  readonly 'client-link': {
+    readonly direction: 'in' | 'out';
+    readonly connections: ConnectionMode;
+    readonly most?: number;
+  } & ReplicaFaultFields;
+  /** A server stops reading from its connections, and the senders' buffers are full. */
+  readonly 'slow-reader': ReplicaFaultFields;
+  /** Clients start no operation, while the servers keep running. */
+  readonly idle: FaultTiming;
   /**
    * A crash that also corrupts sectors already synced to disk, provided that the cluster can
    * tolerate losing them. With `recent`, one of the last log sectors is corrupted, which may hold
@@ -180,7 +234,10 @@ export function targetOf(fault: Fault): Target | null {
 export const FAULT_BITS = 14;
 
 /** The faults that kill a node and restart it. */
-export const CRASH_KINDS: readonly FaultKind[] = ['crash', 'wipe', 'tear'];
+export const CRASH_KINDS: readonly FaultKind[] = ['crash', 'wipe', 'tear', 'silent-crash'];
+
+export const crashPointOf = (fault: Fault): CrashPoint | undefined =>
+  'point' in fault ? fault.point : undefined;
 
 /** Returns the index of the node that a target names in a cluster of `size` nodes. */
 export function resolveTarget(

@@ -2,6 +2,7 @@
 // random generation. Each fault kind targets the leader and then a follower, while clients write
 // and read one key on every node.
 
+import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, FaultKind, Target, ConnectionMode } from '../faults/fault.ts';
 import { CRASH_KINDS } from '../faults/fault.ts';
 import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
@@ -43,11 +44,12 @@ export interface InitialFault {
   readonly connections: ConnectionMode;
 }
 
-/** Returns the fault of an initial case, or null for later cases. */
-export function selectInitialFault(
-  { index, faults, replicas }: InterpretContext,
+/** Returns the fault of each initial case. */
+export function initialFaults(
+  { faults: allowed, replicas }: InterpretContext,
   roleNodes: readonly number[] = [],
-): InitialFault | null {
+): InitialFault[] {
+  const faults = allowed.filter((kind) => kind in COMMON_FAULTS);
   // Scenarios number nodes starting from the leader, so node 1 is a follower.
   const targets: readonly Target[] =
     replicas === 1 ? [0] : [...new Set(['leader' as const, 1, ...roleNodes])];
@@ -55,7 +57,7 @@ export function selectInitialFault(
     targets.flatMap((target) => kinds.map((kind) => ({ kind, target, connections })));
   // A node notices a reset at once. It serves clients for longer if its connections only hang.
   const partitions = faults.filter((kind) => kind === 'partition');
-  return [...combine(faults, 'hold'), ...combine(partitions, 'reset')][index ?? -1] ?? null;
+  return [...combine(faults, 'hold'), ...combine(partitions, 'reset')];
 }
 
 /** Directs a generated fault at one node, at maximum severity. */

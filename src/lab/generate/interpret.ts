@@ -15,6 +15,8 @@ import type {
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
+import type { ScenarioParts } from './directed.ts';
+import { withServerDisks, stageOf, directedParts, withServerFaults } from './directed.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
@@ -23,7 +25,7 @@ import type { NextOperation } from './initial-cases.ts';
 import {
   INITIAL_FAULT_DRAFT,
   buildInitialFault,
-  selectInitialFault,
+  initialFaults,
   singleNodeClients,
   FAULT_START_MS,
 } from './initial-cases.ts';
@@ -40,6 +42,7 @@ import {
 } from './schedules.ts';
 import type { Strategy } from './strategies.ts';
 import { KNOBS_MAX } from './draft.ts';
+import type { Survey } from './survey.ts';
 
 /** The information needed to generate cases for a system other than kvpaxos. */
 export interface WorkloadSettings {
@@ -62,6 +65,10 @@ export interface WorkloadSettings {
   readonly progressWithinMs?: number | undefined;
   /** Further nodes that the first cases target. Default: none. */
   readonly roleNodes?: readonly number[] | undefined;
+  /** Whether the host has crash points and the other faults of servers. Default: `false`. */
+  readonly hasServerFaults?: boolean | undefined;
+  /** What simulated runs have shown about the programs. Default: nothing. */
+  readonly survey?: Survey | undefined;
 }
 
 /**
@@ -158,8 +165,8 @@ function initialScenario(
   draft: Draft,
   context: InterpretContext,
 ): Scenario | null {
-  const selection = selectInitialFault(context, roleNodes);
-  if (selection === null) return null;
+  const selection = initialFaults(context, roleNodes)[context.index ?? -1];
+  if (selection === undefined) return null;
   const { replicas } = context;
   const faultContext = {
     ...faultContextOf(draft, context, replicas, COMMON_FAULTS),
@@ -290,20 +297,39 @@ export function denseScenario(
   return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
 }
 
+/** Turns the clients and faults of a case into a scenario for the given workload. */
+export function completeScenario(workload: WorkloadSettings, parts: ScenarioParts): Scenario {
+  const { operations, progressWithinMs = null, hasServerFaults = false } = workload;
+  const scenario = withExpectedValues({ ...BASE_SCENARIO, ...parts, progressWithinMs }, operations);
+  return hasServerFaults ? withServerDisks(scenario) : scenario;
+}
+
 /** Converts a draft into a scenario for the given workload. */
 export function interpretWorkload(
   workload: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
 ): Scenario {
-  const { operations, progressWithinMs = null, isRealTime = false } = workload;
+  const { isRealTime = false, hasServerFaults = false, roleNodes } = workload;
   const pooled = withArgumentPool(workload, context);
-  let scenario = isRealTime ? initialScenario(pooled, draft, context) : null;
-  if (scenario === null) {
+  const stage = stageOf(workload, context.replicas, context.faults);
+  let parts: ScenarioParts | null = isRealTime ? initialScenario(pooled, draft, context) : null;
+  if (hasServerFaults && context.index !== undefined)
+    parts ??= directedParts(
+      workload,
+      stage,
+      context.index - initialFaults(context, roleNodes).length,
+      draft.seed,
+    );
+  if (parts === null) {
     const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
-    scenario = denseScenario(pooled, draft, context, random) ?? random;
+    parts = withServerFaults(
+      workload,
+      stage,
+      denseScenario(pooled, draft, context, random) ?? random,
+    );
   }
-  return withExpectedValues({ ...scenario, progressWithinMs }, operations);
+  return completeScenario(workload, parts);
 }
 
 /** Real processes that spend most of a case without a quorum test little, so they get fewer faults. */

@@ -8,7 +8,7 @@ import { describeTarget, joinWithAnd, replicaName, describeFraction } from '../f
 import type { MessageAddress, Noise, Override } from '../scenario/scenario.ts';
 import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { FaultDescriptor } from '../faults/descriptor.ts';
-import { COMMON_FAULTS } from '../faults/common.ts';
+import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { KvFormatter } from './key-value.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import type { Wording } from './narrator.ts';
@@ -85,7 +85,7 @@ export function faultDescriptorOf(
   { faults }: Wording,
   { kind }: Fault,
 ): FaultDescriptor<FaultKind> {
-  return faults[kind] ?? COMMON_FAULTS[kind as keyof typeof COMMON_FAULTS];
+  return faults[kind] ?? SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS];
 }
 
 /**

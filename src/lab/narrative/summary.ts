@@ -2,9 +2,10 @@
 
 import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
+import { describeCrashPoint } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
 import type { NarratedRun } from './narrator.ts';
-import { clientName, responderOf } from './names.ts';
+import { clientName, responderOf, nodeName } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import {
   describeOperationResult,
@@ -260,11 +261,7 @@ const normalizeNames = (record: NarratedRun, explanation: string): string =>
     .replace(/\bclient (\d+)\b/g, (_, process) => clientName(record, Number(process)))
     .replace(/\breplica (r\d+)\b/g, '$1');
 
-/**
- * Summarizes the failure of a run with the values involved. For a run without a failure, returns
- * the checker's explanation of the verdict.
- */
-export function summarizeVerdict(record: NarratedRun): string {
+function summarizeAnomaly(record: NarratedRun): string {
   const { anomaly, core } = record.judgement;
   const [explanation] = splitExplanation(record.judgement);
   const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(record.history);
@@ -284,4 +281,15 @@ export function summarizeVerdict(record: NarratedRun): string {
     summarize({ record, operations, core: sorted })?.join(' ') ??
     normalizeNames(record, explanation)
   );
+}
+
+/**
+ * Summarizes the failure of a run with the values involved. For a run without a failure, returns
+ * the checker's explanation of the verdict.
+ */
+export function summarizeVerdict(record: NarratedRun): string {
+  const summary = summarizeAnomaly(record);
+  const { point, replica } = record.faultPeriods?.find((period) => period.point) ?? {};
+  if (point === undefined || record.judgement.verdict !== 'violation') return summary;
+  return `${summary.replace(/\.$/, '')}. ${nodeName(record, replica ?? 0)} crashed just after ${describeCrashPoint(point)}.`;
 }

@@ -51,12 +51,12 @@ function faultEvents(record: NarratedRun): RunEvent[] {
     return { kind: 'other', atMs: fault.atMs, text, isFailure: false };
   };
   if (faultPeriods !== undefined) {
-    return faultPeriods.flatMap(({ fault: index, fromMs, toMs, replica = null }) => {
+    return faultPeriods.flatMap(({ fault: index, fromMs, toMs, replica = null, point }) => {
       const fault = scenario.faults[index];
       if (fault === undefined) return [];
       const forMs = Math.round((toMs ?? virtualMs) - fromMs);
       const targetName = replica === null ? '' : replicaName(replica);
-      return toEvent({ ...fault, atMs: fromMs, forMs }, targetName, fault);
+      return toEvent({ ...fault, ...(point && { point }), atMs: fromMs, forMs }, targetName, fault);
     });
   }
   return scenario.faults

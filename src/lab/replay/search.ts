@@ -3,12 +3,13 @@
 // bug is gone.
 
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
+import { generatorSettingsFor } from '../generate/settings.ts';
 import type { Verdict } from '../run/check-run.ts';
 import { mayBeSameFailure } from '../run/check-run.ts';
 import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { generatorSettingsFor, defaultHost, HostError, capabilitiesOf } from '../run/system.ts';
+import { defaultHost, HostError, capabilitiesOf } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';

@@ -2,7 +2,8 @@
 // and cluster settings. It changes timing and client routing, and may repeat reads. It drops or
 // duplicates messages only if the original does, so the system never faces a new kind of fault.
 
-import type { Fault, Trigger } from '../faults/fault.ts';
+import type { Fault, Trigger, CrashPoint } from '../faults/fault.ts';
+import { crashPointOf } from '../faults/fault.ts';
 import type { Choose } from '../generate/pick.ts';
 import type {
   ClientOperation,
@@ -80,6 +81,18 @@ const shiftFaults: Edit = (scenario, random) => ({
     atMs: shiftTime(fault.atMs, random),
     forMs: Math.max(1, shiftTime(fault.forMs, random)),
   })),
+});
+
+/** An edit of the program moves its lines, so a variation crashes at any of the next system calls. */
+const shiftCrashPoints: Edit = (scenario, { choose }) => ({
+  ...scenario,
+  faults: scenario.faults.map((fault) => {
+    const point = crashPointOf(fault);
+    if (point === undefined) return fault;
+    const { stack: _, ...sameCall } = point;
+    const nth = choose([1, 2, 3, 4, 5, 6, 7, 8]);
+    return { ...fault, point: choose<CrashPoint>([sameCall, { ...sameCall, nth }, { nth }]) };
+  }),
 });
 
 function shiftOverride(override: Override, random: Random): Override {
@@ -224,6 +237,7 @@ export function variationOf(scenario: Scenario, attempt: number, baseline: Basel
     unpinOrder,
     ...choose([[overlapOperations], shifts, shifts]),
     shiftFaults,
+    shiftCrashPoints,
     shiftOverrides,
     ...sometimes(redirectClients),
     ...sometimes(addNoise),

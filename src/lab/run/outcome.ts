@@ -1,7 +1,9 @@
 // Types for the outcome of executing a scenario, shared by all hosts.
 
 import type { History, KvOutput } from 'linlab/porcupine';
+import type { CrashPoint } from '../faults/fault.ts';
 import type { ClientOperation, Override } from '../scenario/scenario.ts';
+import type { Activity } from './activity.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
 import type { RunLog } from './log.ts';
@@ -83,6 +85,8 @@ export interface FaultPeriod {
    * report targets.
    */
   readonly replica?: number | null;
+  /** The system call after which a server crashed, if the fault waited for one. */
+  readonly point?: CrashPoint;
 }
 
 /** A fault that the host injected and then found to have had no effect. */
@@ -167,6 +171,8 @@ export interface RunOutcome extends RunLog, Observations {
    * the system was exercised enough to pass.
    */
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
+  /** The system calls and timers of servers. Default: none. */
+  readonly activity?: Activity;
   /** An error that the adapter threw outside any operation. It makes a campaign inconclusive. */
   readonly uncaughtError?: string;
   /**

@@ -35,6 +35,8 @@ interface HostCapabilities {
   readonly isExpensive?: boolean;
   /** The nodes are servers, which need longer faults and time to recover. */
   readonly runsServers?: boolean;
+  /** The host has crash points and the other faults that `defineSystem` gives to servers. */
+  readonly hasServerFaults?: boolean;
   /** Runs use real time, but follow the order of events that a scenario has recorded. */
   readonly followsOrder?: boolean;
   /** Several worker processes can run cases at once. */
@@ -224,38 +226,6 @@ export function faultsOn(system: SystemUnderTest, host: HostName): readonly Faul
  */
 export function defaultHost({ hosts }: SystemUnderTest): HostName {
   return hosts.includes('sim') ? 'sim' : (hosts[0] ?? 'live');
-}
-
-/**
- * Returns the generator settings for a system on a host. `replicas` applies unless the system has a
- * fixed number of nodes. `faults` overrides the default fault kinds.
- */
-export async function generatorSettingsFor(
-  system: SystemUnderTest,
-  host: HostName,
-  replicas: number,
-  faults: readonly FaultKind[] = faultsOn(system, host),
-) {
-  const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
-  const { triggers, progressWithinMs, roleNodes } = system;
-  const { followsOrder, runsServers = false } = capabilitiesOf(system, host);
-  const workloadOptions = {
-    noise: followsOrder ? [] : noise,
-    failoverMs,
-    triggers,
-    progressWithinMs,
-    roleNodes,
-    isRealTime: runsServers,
-  };
-  const workloadSettings =
-    operations === undefined ? {} : { asked: { operations, ...workloadOptions } };
-  return {
-    replicas: nodes,
-    faults,
-    hasSockets: host === 'live',
-    ...workloadSettings,
-    ...(await system.cases?.()),
-  };
 }
 
 /**

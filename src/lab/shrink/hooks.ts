@@ -1,6 +1,6 @@
 // The hooks through which a system adds its own simplifications to the shrinker.
 
-import { COMMON_FAULTS } from '../faults/common.ts';
+import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import type {
@@ -80,7 +80,7 @@ export interface ShrinkHooks {
 
 /** The default hooks, which make no system-specific simplifications. */
 export const DEFAULT_SHRINK_HOOKS: ShrinkHooks = {
-  faults: COMMON_FAULTS,
+  faults: SERVER_FAULTS,
   simpler: () => [],
   usual: (planned) => planned,
   endingAsUsual: (scenario) => scenario,

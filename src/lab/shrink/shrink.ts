@@ -39,7 +39,7 @@ import {
 import { searchNearby } from './nearby.ts';
 import { replaceTimesWithTriggers, removeAndAdjustTriggers } from './triggers.ts';
 import { partsOf } from './parts.ts';
-import { simplifyValues } from './simplify.ts';
+import { simplifyValues, simplifyServerFaults } from './simplify.ts';
 import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import type { ShrinkHooks, StandardTier } from './hooks.ts';
 import { shrinkOnLowBudget } from './low-budget.ts';
@@ -361,10 +361,12 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   state.matchesTarget = (actual) =>
     actual === signature || (actual !== null && acceptsSignature?.(actual) === true);
   state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
+  await simplifyServerFaults(state);
   // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
   if (generatedCase !== undefined && !isLowBudget && !hasManyOperations(scenario))
     await shrinkDraft(state, generatedCase);
-  if (!(isLowBudget && (await shrinkOnLowBudget(state, request.failed))))
+  const failed = state.current === scenario ? request.failed : undefined;
+  if (!(isLowBudget && (await shrinkOnLowBudget(state, failed))))
     await shrinkThoroughly(state, request);
   const finished = !isBudgetExhausted(state);
   state.runsMax = runsMax;

@@ -2,6 +2,7 @@
 // names. No operations or faults are removed.
 
 import type { Fault } from '../faults/fault.ts';
+import { crashPointOf } from '../faults/fault.ts';
 import type {
   ClientOperation,
   Override,
@@ -129,4 +130,24 @@ export async function simplifyValues(state: ShrinkState): Promise<void> {
   await simplifyOperations(state);
   await roundOverrides(state);
   await tryCandidate(state, state.shrinking.renamed(state.current));
+}
+
+/**
+ * Shortens idle periods, which makes all later runs faster, and moves each crash point to its first
+ * occurrence, so that it no longer depends on the operations before it.
+ */
+export async function simplifyServerFaults(state: ShrinkState): Promise<void> {
+  for (const [position, fault] of state.current.faults.entries()) {
+    const tryWith = (fields: object): Promise<boolean> =>
+      tryCandidate(state, withFault(state.current, position, { ...fault, ...fields }));
+    const { nth, ...point } = crashPointOf(fault) ?? {};
+    if (nth !== undefined) await tryWith({ point });
+    if (fault.kind !== 'idle') continue;
+    let [passingMs, failingMs] = [100, fault.forMs];
+    while (failingMs > 1.2 * passingMs) {
+      const forMs = Number(Math.sqrt(passingMs * failingMs).toPrecision(2));
+      if (await tryWith({ forMs })) failingMs = forMs;
+      else passingMs = forMs;
+    }
+  }
 }

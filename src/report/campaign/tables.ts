@@ -8,7 +8,7 @@ import type { CampaignSummary } from '../campaign-summary.ts';
 import { timeTable } from './over-time.ts';
 import { describeStatus } from '../corpus-section.ts';
 import type { Cell, DataTable } from '../data-table.ts';
-import { COMMON_FAULTS } from '../../lab/faults/common.ts';
+import { SERVER_FAULTS } from '../../lab/faults/server-faults.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';
 
 type Row = readonly Cell[];
@@ -23,7 +23,7 @@ function sortByOrder(names: readonly string[], order: readonly string[]): string
   return [...names].sort((left, right) => rank(left) - rank(right) || byName(left, right));
 }
 
-const FAULT_ORDER: readonly string[] = ['quiet', ...Object.keys(COMMON_FAULTS)];
+const FAULT_ORDER: readonly string[] = ['quiet', ...Object.keys(SERVER_FAULTS)];
 
 const percentOf = (part: number, whole: number): number | null =>
   whole === 0 ? null : Math.round((part * 10_000) / whole) / 100;

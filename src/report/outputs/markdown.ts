@@ -1,6 +1,7 @@
 // Formats a campaign as Markdown for a pull request or a CI job summary.
 
 import { printable } from 'linlab/porcupine';
+import { describeUncovered } from '../../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
@@ -112,7 +113,10 @@ export function formatCampaignMarkdown(
     '',
     ...(sign === '✗' || evidence === undefined
       ? []
-      : [`Evidence: ${describeEvidence(evidence)}.\n`]),
+      : [
+          `Evidence: ${describeEvidence(evidence)}.\n`,
+          ...describeUncovered(evidence).map((item) => `Not covered: ${escapeMarkdown(item)}.\n`),
+        ]),
     ...describeGaps(campaign).map((reason) => `> Inconclusive: ${escapeMarkdown(reason)}.\n`),
     ...corpusFailures.map(
       ({ scenario, signature }) =>

@@ -4,9 +4,10 @@
 
 import { createHash } from 'node:crypto';
 import { newGenerator, generateScenario } from '../../lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../lab/generate/settings.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { generatorSettingsFor, HostError } from '../../lab/run/system.ts';
+import { HostError } from '../../lab/run/system.ts';
 import type { CaseTask } from '../workers/case-worker.ts';
 
 const CASES = 8;

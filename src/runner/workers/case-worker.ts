@@ -4,8 +4,9 @@ import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
 import { executeBatch } from '../../lab/campaign/batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
 import { newGenerator } from '../../lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../lab/generate/settings.ts';
 import type { HostName, RunningSystem } from '../../lab/run/system.ts';
-import { generatorSettingsFor, guaranteesField } from '../../lab/run/system.ts';
+import { guaranteesField } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { loadSystem } from '../load/load-system.ts';
 

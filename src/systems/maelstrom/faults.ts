@@ -1,7 +1,7 @@
 // Injects a scenario's faults into Maelstrom nodes, in virtual time.
 
 import type { Fault, FaultKind } from '../../lab/faults/fault.ts';
-import { targetOf, resolveTarget } from '../../lab/faults/fault.ts';
+import { targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -30,6 +30,11 @@ function requireSupported(fault: Fault): SupportedFault {
       `Maelstrom nodes do not support the fault ${fault.kind}. Use partition, crash or pause`,
     );
   }
+  if (crashPointOf(fault) !== undefined)
+    throw new HostError(
+      'unsupported',
+      'Maelstrom nodes have no crash points. Remove `point` from the fault',
+    );
   requireTriggers([fault], ['answers']);
   return fault;
 }

@@ -46,6 +46,8 @@ export interface ClientSettings {
   /** Prepended to every key, so that each run uses keys that the system has not seen before. */
   readonly prefix: string;
   readonly onResponse: () => void;
+  /** The active idle periods, which operations wait for. */
+  readonly idlePeriods: ReadonlySet<Promise<void>>;
 }
 
 export class ProcessClients implements ClientHost {
@@ -68,7 +70,12 @@ export class ProcessClients implements ClientHost {
 
   schedule({ planned }: Call, start: () => void): void {
     const span = spanOf(planned);
-    const begin = span === null ? start : () => void this.#startInOrder(span, start);
+    const begin = (): void => {
+      const [idle] = this.#settings.idlePeriods;
+      if (span !== null) void this.#startInOrder(span, start);
+      else if (idle === undefined) start();
+      else void idle.then(begin);
+    };
     // An open span replaces the delay, so that a slow response does not postpone later operations.
     const isOpen = span !== null && span.toMs === undefined;
     if (planned.afterMs > 0 && !isOpen) setTimeout(begin, planned.afterMs);
@@ -106,6 +113,8 @@ export class ProcessClients implements ClientHost {
     const size = cluster.mainCount;
     for (let attempt = 0; ; attempt++) {
       const node = (lane.node + attempt) % size;
+      const { program } = cluster.nodeAt(node);
+      const { group } = program;
       try {
         const result = await connections.use(
           lane.firstProcess,
@@ -115,7 +124,10 @@ export class ProcessClients implements ClientHost {
         );
         return { type: 'ok', output: toJsonValue(result), node };
       } catch (error) {
-        if (!isRefusal(error) && !isConnectionRefused(error))
+        // If the node died during the call, the refusal may answer the client library's own retry.
+        const mayHaveArrived =
+          group !== null && program.group !== group && !this.isReadOnly(operation);
+        if (!isRefusal(error) && (mayHaveArrived || !isConnectionRefused(error)))
           return { type: 'info', note: formatError(error) };
         if (isRefusal(error) && error.name === 'Aborted')
           return { type: 'fail', note: formatError(error) };

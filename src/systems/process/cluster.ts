@@ -185,11 +185,12 @@ export class Cluster {
 
   /**
    * Waits until a node is ready for requests. Rejects with a HostError if the node exits or the
-   * wait times out.
+   * wait times out. `signal` ends the polling.
    */
   async untilReady(
     node: RunningNode,
     readyWithinMs = this.#definition.readyWithinMs ?? READY_WITHIN_MS,
+    signal?: AbortSignal,
   ): Promise<void> {
     const { program } = node;
     const { name } = this.#definition;
@@ -197,6 +198,7 @@ export class Cluster {
     let notReadyReason: string | null = null;
     do {
       if (notReadyReason !== null) await sleep(POLL_INTERVAL_MS);
+      if (signal?.aborted === true) return;
       const { exitReason } = program;
       if (exitReason !== null) {
         throw this.#startupError(

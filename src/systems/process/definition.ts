@@ -132,6 +132,12 @@ export const PROCESS_FAULTS = [
   'drop',
   'delay',
   'tear',
+  'silent-crash',
+  'client-link',
+  'slow-reader',
+  'idle',
+  'restart',
+  'io-error',
 ] as const satisfies readonly FaultKind[];
 
 export type ProcessFault = (typeof PROCESS_FAULTS)[number];
@@ -144,6 +150,7 @@ export const PREPARED_FAULTS = [
   'clock',
   'disk-full',
   'tear',
+  'io-error',
 ] as const satisfies readonly ProcessFault[];
 
 export type PreparedFault = (typeof PREPARED_FAULTS)[number];
@@ -287,8 +294,8 @@ export interface ProcessDefinition<
    */
   readonly progressWithinMs?: number;
   /**
-   * The faults that the system should tolerate. Default: `crash` and `pause`. On Linux, clusters of
-   * two or more nodes also get `partition`, `drop` and, with proxies, `delay`.
+   * The faults that the system should tolerate. Default: `crash`, `pause`, `client-link` and `idle`
+   * and, where the host has them, `partition`, `drop`, `delay`, `silent-crash` and `slow-reader`.
    */
   readonly faults?: readonly ProcessFault[];
 }

@@ -9,12 +9,15 @@ export interface Disks {
   fill(id: number): Promise<void>;
   /** Returns whether a program was refused space, or queried the free space, since the disk became full. */
   wasFullNoticed?(id: number): Promise<boolean>;
+  /** Makes every such call fail with EIO. */
+  fail?(id: number, call: 'write' | 'fsync'): Promise<void>;
+  /** Ends the effect of `fill` and `fail`. */
   free(id: number): Promise<void>;
   /**
    * Simulates a power failure that loses some or all unsynced data, as determined by `seed`. The
-   * disk must not be in use.
+   * disk must not be in use. With `isPortable`, the seed selects the same data on every host.
    */
-  cutPower?(id: number, seed: number): Promise<void>;
+  cutPower?(id: number, seed: number, isPortable?: boolean): Promise<void>;
   /** Unmounts all disks. They must no longer be in use. */
   unmount(): Promise<void>;
 }

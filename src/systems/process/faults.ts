@@ -3,23 +3,20 @@
 
 import { setMaxListeners } from 'node:events';
 import type { Fault, FaultKind, Target, Trigger } from '../../lab/faults/fault.ts';
-import { CRASH_KINDS, targetOf, resolveTarget } from '../../lab/faults/fault.ts';
-import { createPartitionFilter, defaultConnectionMode } from '../../lab/faults/partition-filter.ts';
-import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
+import { CRASH_KINDS, targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
+import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
+import type { CallSite } from '../../lab/run/activity.ts';
+import type { FaultPeriod } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Cluster } from './cluster.ts';
-import type { RunningNode } from './platform.ts';
-import type { ProcessFault } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
-import { bypassesFaketime } from './faketime.ts';
-import { hasFiles, wipe } from './data-directory.ts';
+import type { SupportedFault } from './fault-effects.ts';
+import { FaultEffects } from './fault-effects.ts';
+import type { Network } from './network.ts';
 import type { Sequencer } from './sequencer.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
-import { NO_EFFECT, NodeFaultState } from './node-faults.ts';
-
-type SupportedFault = Extract<Fault, { readonly kind: ProcessFault }>;
 
 const isSupported = (fault: Fault): fault is SupportedFault =>
   (PROCESS_FAULTS as readonly FaultKind[]).includes(fault.kind);
@@ -28,23 +25,26 @@ const isSupported = (fault: Fault): fault is SupportedFault =>
  * Returns the faults unchanged, or throws a HostError if any cannot be injected into external
  * processes.
  */
-export function requireSupportedFaults(faults: readonly Fault[]): readonly SupportedFault[] {
+export function requireSupportedFaults(
+  faults: readonly Fault[],
+  network: Network,
+): readonly SupportedFault[] {
   return faults.map((fault) => {
     if (!isSupported(fault)) {
       throw new HostError('unsupported', `process systems do not support the fault ${fault.kind}`);
     }
+    if (fault.kind === 'slow-reader' && network.stopReading === undefined)
+      throw new HostError('unsupported', 'the fault slow-reader needs the simulator');
     requireTriggers([fault], ['answers', 'leads', 'marks']);
     if (fault.kind === 'disk-full' && fault.io === true) {
       throw new HostError(
         'unsupported',
-        'process systems do not support disk I/O errors. Remove `io` from the disk-full fault',
+        'process systems do not support `io` in a disk-full fault. Use the fault io-error',
       );
     }
     return fault;
   });
 }
-
-const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full'];
 
 /** Returns whether a fault makes the initial leader unreachable for a majority of the cluster. */
 function isolatesLeader(
@@ -53,7 +53,7 @@ function isolatesLeader(
   { nodes, mainCount: size }: Cluster,
 ): boolean {
   if (fault.kind !== 'partition')
-    return targetIndex === 0 && [...CRASH_KINDS, 'pause'].includes(fault.kind);
+    return targetIndex === 0 && [...CRASH_KINDS, 'pause', 'restart'].includes(fault.kind);
   const isCut = createPartitionFilter(fault.shape, targetIndex, nodes.length);
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
@@ -67,20 +67,20 @@ export class FaultInjector {
   readonly periods: FaultPeriod[] = [];
   /** The first error from injecting a fault or recovering a node, or null. */
   firstError: string | null = null;
+  readonly effects: FaultEffects;
   readonly #cluster: Cluster;
-  readonly #nodeStates: readonly NodeFaultState[];
   readonly #clientsDone = new AbortController();
-  readonly #seed: number;
   readonly #nowMs: () => number;
   readonly #sequencer: Sequencer;
   readonly #triggers: Triggers;
   /** The number of faults that have started and not yet begun to heal. */
   #activeCount = 0;
-  /** Called with the scenario index of a node whose data was erased. */
-  onWipe: (index: number) => void = () => undefined;
-  readonly #ineffective: IneffectiveFault[] = [];
-  /** The disk faults that found the node's data directory empty, keyed by fault index. */
-  readonly #emptyFolders = new Map<number, RunningNode>();
+  /** The number of faults that have not ended, except those that wait for a crash point. */
+  #unfinishedCount = 0;
+  /** Aborts when neither a client nor a restart can reach a crash point anymore. */
+  readonly #pointsClosed = new AbortController();
+  /** Resolves when the planned idle periods have ended. */
+  idleEnded: Promise<unknown> = Promise.resolve();
   readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
 
   constructor(
@@ -92,23 +92,11 @@ export class FaultInjector {
   ) {
     this.#triggers = triggers;
     this.#sequencer = sequencer;
-    this.#seed = seed;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
-    this.#nodeStates = cluster.nodes.map(
-      (_, index) => new NodeFaultState(cluster, cluster.nodeAt(index), () => this.#activeCount > 0),
-    );
+    this.effects = new FaultEffects(cluster, seed, () => this.#activeCount > 0);
     // Each fault adds a listener, so disable the listener limit.
-    setMaxListeners(0, this.#clientsDone.signal);
-  }
-
-  /**
-   * Lists the faults that had no effect. Call this after the run, because a disk fault is listed
-   * only if the node's data directory is still empty then.
-   */
-  ineffective(): IneffectiveFault[] {
-    const unused = [...this.#emptyFolders].filter(([, node]) => !hasFiles(node.dir));
-    return [...this.#ineffective, ...unused.map(([fault]) => ({ fault, reason: NO_EFFECT.disk }))];
+    setMaxListeners(0, this.#clientsDone.signal, this.#pointsClosed.signal);
   }
 
   /**
@@ -116,7 +104,19 @@ export class FaultInjector {
    * recovered.
    */
   async injectAll(faults: readonly SupportedFault[]): Promise<void> {
-    await Promise.all(faults.map((fault, index) => this.#inject(fault, index)));
+    this.#unfinishedCount = faults.length;
+    const injections = faults.map((fault, index) =>
+      this.#inject(fault, index).finally(() => this.#countUnfinished(-1)),
+    );
+    this.idleEnded = Promise.all(
+      injections.filter((_, index) => faults[index]?.kind === 'idle' && !faults[index].after),
+    );
+    await Promise.all(injections);
+  }
+
+  #countUnfinished(change: number): void {
+    this.#unfinishedCount += change;
+    if (this.#unfinishedCount === 0 && this.#clientsDone.signal.aborted) this.#pointsClosed.abort();
   }
 
   /**
@@ -127,24 +127,47 @@ export class FaultInjector {
   windDown(): void {
     this.#triggers.close();
     this.#clientsDone.abort();
+    this.#countUnfinished(0);
   }
 
   async #inject(fault: SupportedFault, index: number): Promise<void> {
-    const { kind, after, atMs, forMs } = fault;
+    const { after, atMs, forMs } = fault;
     if (after !== undefined && !(await this.#untilTriggered(after))) return;
     // The times of a triggered fault are relative, so it takes no part in the recorded order.
     const sequencer = after === undefined ? this.#sequencer : null;
     await this.#wait(atMs);
     await sequencer?.waitForEarlier(atMs);
-    const isTooLate = this.#clientsDone.signal.aborted && !CRASH_KINDS.includes(kind);
-    const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index));
+    const point = crashPointOf(fault);
+    if (point === undefined) return this.#apply(fault, index, sequencer);
+    const target = await this.#recordError(this.#resolveTarget(targetOf(fault) ?? 0));
+    const { calls } = this.#cluster.nodeAt(target ?? 0);
+    // A node whose calls cannot be observed crashes at once.
+    if (target === null || !calls.isWatching) return this.#apply(fault, index, sequencer);
+    const stopped = calls.stopAt(point, this.#pointsClosed.signal);
+    for (const ms of [atMs, atMs + forMs]) sequencer?.markDone(ms);
+    this.#countUnfinished(-1);
+    const site = await stopped;
+    this.#countUnfinished(1);
+    if (site !== null) await this.#apply({ ...fault, target } as SupportedFault, index, null, site);
+  }
+
+  /** Starts a fault now, and ends it after its duration. `site` is the call at which its target has stopped. */
+  async #apply(
+    fault: SupportedFault,
+    index: number,
+    sequencer: Sequencer | null,
+    site?: CallSite,
+  ): Promise<void> {
+    const { kind, atMs, forMs } = fault;
+    const isTooLate =
+      this.#clientsDone.signal.aborted && ![...CRASH_KINDS, 'restart'].includes(kind);
+    const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index, site));
     sequencer?.markDone(atMs);
-    if (end !== null) {
-      this.#activeCount++;
-      await this.#wait(forMs, FAULT_GRACE_MS);
-    }
+    const disturbances = Number(end !== null && kind !== 'idle');
+    this.#activeCount += disturbances;
+    if (end !== null) await this.#wait(forMs, FAULT_GRACE_MS);
     await sequencer?.waitForEarlier(atMs + forMs);
-    if (end !== null) this.#activeCount--;
+    this.#activeCount -= disturbances;
     const ended = end === null ? null : this.#recordError(end());
     // A restarting node may not become ready until another fault ends, so that must not wait for it.
     if (this.#activeCount === 0) await ended;
@@ -170,24 +193,30 @@ export class FaultInjector {
   }
 
   /** Starts a fault and records its period. Returns a function that ends the fault. */
-  async #beginPeriod(fault: SupportedFault, index: number): Promise<() => Promise<void>> {
+  async #beginPeriod(
+    fault: SupportedFault,
+    index: number,
+    site?: CallSite,
+  ): Promise<() => Promise<void>> {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
-    const end = await this.#begin(fault, index, targetIndex);
+    const end = await this.effects.begin(fault, index, targetIndex);
     const endPeriod = beginPeriod(
       this.periods,
       index,
       target === null ? null : targetIndex,
       this.#nowMs,
     );
+    const period = Object.assign(this.periods.at(-1) as FaultPeriod, site && { point: site });
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {
       const recoveries = [cancelFailover?.(), end()];
       // Wait for a restarting node even if the failover failed.
       await Promise.allSettled(recoveries);
-      await Promise.all(recoveries);
+      const [, hadEffect] = await Promise.all(recoveries);
       endPeriod();
+      if (hadEffect === false) this.periods.splice(this.periods.indexOf(period), 1);
     };
   }
 
@@ -218,73 +247,5 @@ export class FaultInjector {
       : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => this.#leaders.leader()));
     this.#leaders.see(leader);
     return resolveTarget(target, size, this.#leaders);
-  }
-
-  /** Applies a fault and returns a function that heals it. */
-  async #begin(
-    fault: SupportedFault,
-    index: number,
-    targetIndex: number,
-  ): Promise<() => Promise<void> | void> {
-    const { network, nodes } = this.#cluster;
-    const state = this.#nodeStates[targetIndex] as NodeFaultState;
-    const node = this.#cluster.nodeAt(targetIndex);
-    const reportNoEffect = (reason: string): void =>
-      void this.#ineffective.push({ fault: index, reason });
-    const heal = (): Promise<void> | void => {
-      if (!network.sawTraffic(index)) reportNoEffect(NO_EFFECT.network);
-      return network.heal(index);
-    };
-    if (DISK_FAULTS.includes(fault.kind) && !hasFiles(node.dir))
-      this.#emptyFolders.set(index, node);
-    switch (fault.kind) {
-      case 'crash':
-        await state.crash(() => undefined);
-        return () => state.restart();
-      case 'wipe':
-        await state.crash(() => wipe(node.dir));
-        this.onWipe(targetIndex);
-        return () => state.restart();
-      case 'tear': {
-        const { id } = node.address;
-        // The seed does not depend on the fault's index, so the data loss stays equally severe
-        // while the scenario is shrunk.
-        await state.crash(() => this.#cluster.disks?.cutPower?.(id, this.#seed));
-        return () => state.restart();
-      }
-      case 'pause':
-        await state.pause();
-        if (node.hasForeignServer) reportNoEffect(NO_EFFECT.signal);
-        return () => state.resume();
-      case 'disk-full':
-        await state.fillDisk();
-        return async () => {
-          if ((await this.#cluster.disks?.wasFullNoticed?.(node.address.id)) === false) {
-            reportNoEffect(NO_EFFECT.full);
-          }
-          await state.freeDisk();
-        };
-      case 'clock': {
-        const restore = node.clock?.injectFault(fault);
-        return async () => {
-          if (restore?.() === true) return;
-          // If the server loaded libfaketime but never read the skewed clock, the fault still
-          // counts as injected.
-          const pids = node.program.tree?.scan() ?? [];
-          if (await bypassesFaketime(pids, node.address.port)) reportNoEffect(NO_EFFECT.clock);
-        };
-      }
-      case 'partition':
-        await network.partition(index, {
-          isCut: createPartitionFilter(fault.shape, targetIndex, nodes.length),
-          resetsConnections:
-            (fault.connections ?? defaultConnectionMode(this.#seed, index)) === 'reset',
-        });
-        return heal;
-      case 'drop':
-      case 'delay':
-        await network.degrade(index, fault, targetIndex, this.#seed);
-        return heal;
-    }
   }
 }

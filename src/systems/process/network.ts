@@ -2,6 +2,7 @@
 // with network namespaces.
 
 import type { LinkFault } from '../../lab/faults/fault.ts';
+import { ClientLink } from './client-link.ts';
 import type { NodeAddress } from './definition.ts';
 
 /** Returns whether a directed link is blocked. Nodes are identified by their scenario indexes. */
@@ -45,6 +46,15 @@ export interface Network {
    * node.
    */
   degrade(index: number, fault: DropOrDelayFault, target: number, seed: number): Promise<void>;
+  /**
+   * Hides from a node's peers that its connections are about to close. `heal` brings its machine back,
+   * which then answers data on those connections with a reset.
+   */
+  silence(fault: number, node: number): Promise<void>;
+  /** Starts a `client-link` fault, and returns a function that ends it. */
+  disturbClients(link: ClientLink): () => void;
+  /** Makes a node stop reading, as if the buffers of its connections were full. */
+  stopReading?(fault: number, node: number): void;
   /** Returns whether nodes have used the network under an active fault. Call it before `heal`. */
   sawTraffic(fault: number): boolean;
   heal(fault: number): Promise<void> | void;

@@ -2,9 +2,12 @@
 
 import type { Cluster } from './cluster.ts';
 import type { RunningNode } from './platform.ts';
-import { sleep } from './timeouts.ts';
+import { sleep, rejectOnAbort } from './timeouts.ts';
 
 const RESTART_DELAY_MS = 200;
+
+/** The time between SIGTERM and SIGKILL, which is the default of Kubernetes. */
+const TERMINATE_WITHIN_MS = 30_000;
 
 /** The reasons why a fault can have no effect, each with its remedy. */
 export const NO_EFFECT = {
@@ -35,6 +38,8 @@ export class NodeFaultState {
   /** Serializes kills and starts. */
   #lifecycle: Promise<void> = Promise.resolve();
 
+  /** Ends the wait for a starting node, so that a crash can interrupt its startup. */
+  #startup = new AbortController();
   readonly #hasActiveFaults: () => boolean;
 
   constructor(cluster: Cluster, node: RunningNode, hasActiveFaults: () => boolean) {
@@ -52,6 +57,7 @@ export class NodeFaultState {
   /** Kills the node, then calls `damageDisk` while the node is down. */
   crash(damageDisk: () => Promise<void> | void): Promise<void> {
     this.#crashes++;
+    this.#startup.abort();
     return this.#enqueue(async () => {
       await this.#node.program.kill();
       const { address } = this.#node;
@@ -61,6 +67,15 @@ export class NodeFaultState {
         );
       }
       await damageDisk();
+    });
+  }
+
+  /** Asks the node to exit, and kills it if it does not. */
+  terminate(): Promise<void> {
+    this.#crashes++;
+    return this.#enqueue(async () => {
+      await this.#node.program.terminate(TERMINATE_WITHIN_MS);
+      await this.#node.program.kill();
     });
   }
 
@@ -76,7 +91,8 @@ export class NodeFaultState {
     return this.#enqueue(async () => {
       const { program } = this.#node;
       if (this.#crashes > 0 || this.#diskFullFaults > 0 || program.group !== null) return;
-      while (!(await this.#launch())) await sleep(RESTART_DELAY_MS);
+      const { signal } = (this.#startup = new AbortController());
+      while (!signal.aborted && !(await this.#launch(signal))) await sleep(RESTART_DELAY_MS);
       if (this.#pauses > 0) await this.#applyPauses();
     });
   }
@@ -85,7 +101,7 @@ export class NodeFaultState {
    * Returns false if the node failed to start while another fault was active. Many servers exit at
    * startup if they cannot reach their database or their peers, and a supervisor then retries.
    */
-  async #launch(): Promise<boolean> {
+  async #launch(signal: AbortSignal): Promise<boolean> {
     const { program } = this.#node;
     const isDisturbed = this.#hasActiveFaults();
     // A program that exited on its own may have left processes that are still terminating.
@@ -93,24 +109,29 @@ export class NodeFaultState {
     try {
       program.isStarting = true;
       this.#cluster.launch(this.#node);
-      await this.#cluster.untilReady(this.#node);
+      await Promise.race([
+        this.#cluster.untilReady(this.#node, undefined, signal),
+        rejectOnAbort(signal),
+      ]);
       program.isStarting = false;
       return true;
     } catch (error) {
+      if (signal.aborted) return true;
       if (isDisturbed || this.#hasActiveFaults()) return false;
       program.isStarting = false;
       throw error;
     }
   }
 
-  /** Fills the node's disk. The program is allowed to exit while it cannot write. */
-  async fillDisk(): Promise<void> {
+  /** Fills the node's disk, or makes `call` fail. The program is allowed to exit while it cannot write. */
+  async breakDisk(call?: 'write' | 'fsync'): Promise<void> {
     this.#diskFullFaults++;
     this.#node.program.mayExit = true;
-    await this.#cluster.disks?.fill(this.#node.address.id);
+    const [{ disks }, { id }] = [this.#cluster, this.#node.address];
+    await (call === undefined ? disks?.fill(id) : disks?.fail?.(id, call));
   }
 
-  async freeDisk(): Promise<void> {
+  async repairDisk(): Promise<void> {
     if (--this.#diskFullFaults > 0) return;
     const { address, program } = this.#node;
     await this.#cluster.disks?.free(address.id);

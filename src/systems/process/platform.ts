@@ -1,6 +1,7 @@
 // The interface between a cluster and its platform: real processes or the simulator.
 
-import type { Faults } from '../../lab/faults/fault.ts';
+import type { Faults, CrashPoint } from '../../lab/faults/fault.ts';
+import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { ClusterNode, NodeAddress } from './definition.ts';
 import type { Disks } from './disks.ts';
 import type { ClusterLayout, Network } from './network.ts';
@@ -14,6 +15,19 @@ export interface NodeClock {
   /** Starts a fault. The returned function ends it, and returns whether the fault had an effect. */
   injectFault(fault: Faults['clock']): () => boolean;
   close(): void;
+}
+
+/** Observes the system calls of one node, across restarts. */
+export interface CallWatcher {
+  /** False if the node's program hides its calls, so that `stopAt` would never find one. */
+  readonly isWatching: boolean;
+  /**
+   * Stops the program just after a system call. The caller must then kill it. Resolves to that call, or
+   * to null if `signal` aborts first.
+   */
+  stopAt(point: CrashPoint, signal: AbortSignal): Promise<CallSite | null>;
+  /** `replica` is the node's index in the scenario. */
+  activity(replica: number): Activity;
 }
 
 export interface NodeSettings {
@@ -30,6 +44,7 @@ export interface NodeSettings {
 export interface NodeParts {
   readonly dir: string;
   readonly program: NodeProgram;
+  readonly calls: CallWatcher;
   /** Null unless the platform was prepared for clock faults. */
   readonly clock: NodeClock | null;
 }

@@ -44,8 +44,8 @@ export async function prepareFaults(
         Promise.reject(unsupportedFaultError('clock', message)),
       )
     : null;
-  // The disks that simulate power loss (`tear`) also support `disk-full`.
-  const fault = faults.has('tear') ? 'tear' : 'disk-full';
+  // The disks that simulate power loss (`tear`) also support the other faults.
+  const fault = faults.has('tear') ? 'tear' : faults.has('io-error') ? 'io-error' : 'disk-full';
   if (!faults.has(fault)) return { faketime, disks: null, prefix: [] };
   let disks: Disks | undefined;
   try {
@@ -53,7 +53,7 @@ export async function prepareFaults(
     // Without FUSE, fall back to tmpfs. A full tmpfs still accepts short appends and does not
     // report rejected writes to linlab.
     disks = await FuseDisks.mount(directory, nodes).catch((error: Error) =>
-      fault === 'tear' ? Promise.reject<Disks>(error) : TmpfsDisks.mount(directory, nodes),
+      fault !== 'disk-full' ? Promise.reject<Disks>(error) : TmpfsDisks.mount(directory, nodes),
     );
     return { faketime, disks, prefix: await mountPrefix(disks, definition) };
   } catch (error) {

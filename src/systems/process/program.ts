@@ -18,8 +18,8 @@ export interface ProgramOptions {
    */
   readonly commandPrefix: readonly string[];
   readonly cwd: string | undefined;
-  /** Environment variables to add to those of the linlab process. */
-  readonly environment: NodeJS.ProcessEnv;
+  /** Returns the environment variables to add to those of the linlab process. */
+  readonly environment: (commandLine: string) => NodeJS.ProcessEnv;
   /** Called when the process group starts or exits. */
   readonly onChange: () => void;
   /** Called with each complete line of output. */
@@ -84,7 +84,7 @@ export class Program {
     this.#isRunning = true;
     const child: Child = new Child(file, args, {
       cwd,
-      env: { ...process.env, ...environment },
+      env: { ...process.env, ...environment(this.commandLine) },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
       tag: this.tag,
@@ -122,6 +122,15 @@ export class Program {
     this.#killTree();
     await this.#killed;
     this.#options.onChange();
+  }
+
+  /** Sends SIGTERM. Resolves when all processes have exited, or after `withinMs`. Call `kill` next. */
+  async terminate(withinMs: number): Promise<void> {
+    const [{ tree }, child] = [this, this.#child];
+    if (tree === null || child === null) return;
+    // A shell exits at once, which must not end the server that it started.
+    child.isKilled = true;
+    await tree.terminate(withinMs);
   }
 
   /** Kills the program for the last time, and removes its shared memory. Never rejects. */

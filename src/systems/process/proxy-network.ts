@@ -6,6 +6,8 @@ import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { mixInt, hashToUnitInterval } from '../../base/hash.ts';
+import { proxySockets, disturbSockets } from './client-link.ts';
+import { resetWhenNoticed } from './half-open.ts';
 import type { NodeProcesses } from './socket-owners.ts';
 import { connectionKey, findConnectionOwners } from './socket-owners.ts';
 import type { NodeAddress } from './definition.ts';
@@ -70,6 +72,7 @@ interface ProxyConnection {
   /** The node that opened the connection. Null before the lookup, or if the owner is not a node. */
   caller: number | null;
   isLookedUp: boolean;
+  isHalfOpen: boolean;
 }
 
 export class ProxyNetwork implements Network {
@@ -83,6 +86,8 @@ export class ProxyNetwork implements Network {
   readonly #linkFaults = new Map<number, ActiveLinkFault>();
   /** The active faults that have applied to a connection between two nodes. */
   readonly #effective = new Set<number>();
+  /** The function that brings back the machine of each silent crash. */
+  readonly #silences = new Map<number, () => void>();
   #lastLookup: Promise<void> = Promise.resolve();
   /** Pending during the backoff that follows the reset of a new connection. */
   #backoff: Promise<void> | null = null;
@@ -153,7 +158,9 @@ export class ProxyNetwork implements Network {
       relay: new Relay(inbound, outbound, () => this.#connections.delete(connection)),
       caller: null,
       isLookedUp: false,
+      isHalfOpen: false,
     };
+    proxySockets.add(outbound);
     this.#connections.add(connection);
     outbound.once('connect', () => void this.#startForwarding(connection));
   }
@@ -164,7 +171,7 @@ export class ProxyNetwork implements Network {
     if (!this.#connections.has(connection)) return;
     const { relay, route } = connection;
     const policyOf = (endpoints: () => Endpoints): FlowPolicy => ({
-      isHeld: () => this.#partitionsOn(endpoints()).length > 0,
+      isHeld: () => connection.isHalfOpen || this.#partitionsOn(endpoints()).length > 0,
       plan: (bytes) => [
         { bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false },
       ],
@@ -261,6 +268,24 @@ export class ProxyNetwork implements Network {
     this.#refresh();
   }
 
+  async silence(fault: number, node: number): Promise<void> {
+    await this.#identify();
+    const cut = [...this.#connections].filter(
+      ({ caller, route }) => (caller === node) !== (route.node === node),
+    );
+    if (cut.length === 0) return;
+    for (const connection of cut) connection.isHalfOpen = true;
+    await resetWhenNoticed(
+      cut.map(({ caller, relay }) => ({
+        relay,
+        survivor: caller === node ? relay.outbound : relay.inbound,
+      })),
+      new Promise((resolve) => this.#silences.set(fault, resolve)),
+    );
+  }
+
+  readonly disturbClients = disturbSockets;
+
   sawTraffic(fault: number): boolean {
     return this.#effective.has(fault);
   }
@@ -281,6 +306,7 @@ export class ProxyNetwork implements Network {
   }
 
   heal(fault: number): void {
+    this.#silences.get(fault)?.();
     this.#effective.delete(fault);
     this.#linkFaults.delete(fault);
     if (this.#partitions.delete(fault)) this.#refresh();

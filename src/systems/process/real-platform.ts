@@ -15,6 +15,7 @@ import { prepareFaults } from './preparation.ts';
 import { Program } from './program.ts';
 import { ProxyNetwork } from './proxy-network.ts';
 import { verifyClockIsRead } from './readiness.ts';
+import { RealCalls } from './real-calls.ts';
 import { commandFor, nodeRolesOf } from './roles.ts';
 import { hasForeignListener } from './socket-owners.ts';
 
@@ -52,16 +53,21 @@ export async function openRealPlatform(
     createNode({ id, role, network, describe, onChange, onLine }) {
       const dir = disks ? linkFolder(disks, id) : join(directory, `n${String(id)}`);
       const clock = faketime && new Clock(join(faketime.folder, `clock${String(id)}`));
+      const calls = new RealCalls(join(directory, `calls${String(id)}`), cwd);
       const program = new Program({
         command: () => commandFor(role, describe(dir), cwd),
-        environment: { ...faketime?.environment, ...clock?.environment },
+        environment: (commandLine) => ({
+          ...faketime?.environment,
+          ...clock?.environment,
+          ...calls.environmentFor(commandLine),
+        }),
         commandPrefix: [...network.commandPrefix(id), ...prefix],
         cwd,
         onChange,
         onLine,
       });
       [tags[id], clocks[id]] = [program.tag, clock];
-      return { dir, program, clock };
+      return { dir, program, clock, calls };
     },
     async verify(nodes, context) {
       await Promise.all(

@@ -1,5 +1,6 @@
 // Executes one scenario on a running cluster, and then checks that the cluster has recovered.
 
+import { mergeActivities } from '../../lab/run/activity.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -138,13 +139,14 @@ export async function runScenario(
   prefix: string,
   onStart?: (run: StartedRun) => void,
 ): Promise<RunOutcome> {
-  const plannedFaults = requireSupportedFaults(scenario.faults);
+  const plannedFaults = requireSupportedFaults(scenario.faults, cluster.network);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
   cluster.clearLog();
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const onResponse = (): void => triggers.record({ event: 'answers' }, clock.nowMs());
+  const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
   const clients = new ProcessClients({
     definition,
     cluster,
@@ -153,11 +155,11 @@ export async function runScenario(
     clock,
     prefix,
     onResponse,
+    idlePeriods: faults.effects.idlePeriods,
   });
   const driver = new ClientDriver(clients);
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
-  const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
-  faults.onWipe = (index) => observer.forget(index);
+  faults.effects.onWipe = (index) => observer.forget(index);
   const settling = settlingPhaseFor(definition, scenario, cluster, { driver, nowMs: clock.nowMs });
   const outcomeSoFar = (): RunOutcome => ({
     history: driver.history as unknown as RunOutcome['history'],
@@ -171,7 +173,10 @@ export async function runScenario(
     virtualMs: driver.history.at(-1)?.time ?? 0,
     faultsBegun: faults.periods.length,
     faultPeriods: faults.periods,
-    ineffectiveFaults: faults.ineffective(),
+    ineffectiveFaults: faults.effects.ineffective(),
+    activity: mergeActivities(
+      cluster.nodes.map((_, index) => cluster.nodeAt(index).calls.activity(index)),
+    ),
     ...cluster.log((ms) => clock.msAt(ms)),
     trace: null,
     deviations: null,
@@ -180,6 +185,7 @@ export async function runScenario(
   observer.start();
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
+  await faults.idleEnded;
   const virtualMs = clock.nowMs();
   faults.windDown();
   await injection;

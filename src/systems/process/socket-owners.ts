@@ -71,6 +71,22 @@ export async function findConnectionOwners(
   return nodeByConnection;
 }
 
+/** Both addresses of an established connection, the kind of its timer, and the 10 ms ticks until it expires. */
+const TIMER_LINE = /^ *\d+: (\S+) (\S+) 01 \S+ (\w+):(\w+)/gm;
+
+/** Returns the milliseconds until the kernel next probes each connection, keyed by `connectionKey`. */
+export async function readSocketTimers(): Promise<ReadonlyMap<string, number>> {
+  const tables = await Promise.all(TABLES.map((file) => readFile(file, 'utf8').catch(() => '')));
+  return new Map(
+    [...tables.join('\n').matchAll(TIMER_LINE)].map(
+      ([, local = '', remote = '', kind, ticks = '']) => [
+        connectionKey(portOf(local), portOf(remote)),
+        kind === '00' ? Infinity : 10 * parseInt(ticks, 16),
+      ],
+    ),
+  );
+}
+
 /** The local address and the inode of a listening socket (state 0A). */
 const LISTENING = /^ *\d+: (\S+) \S+ 0A +(?:\S+ +){5}(\d+)/gm;
 

@@ -9,6 +9,7 @@ import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
+import { isSilent } from './fault-effects.ts';
 import { validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
@@ -92,7 +93,9 @@ class RunningProcesses implements RunningSystem {
       const hasIndeterminate = outcome.history.some(({ type }) => type === 'info');
       const isUnusable =
         outcome.undecided !== undefined || outcome.failures.length > 0 || cluster.hasFailedOver;
-      if (isUnusable || (reset !== undefined && hasIndeterminate)) await this.#discard();
+      const mayBeHalfOpen = cluster.nodes.length > 1 && scenario.faults.some(isSilent);
+      if (isUnusable || mayBeHalfOpen || (reset !== undefined && hasIndeterminate))
+        await this.#discard();
       return { ...outcome, model: this.#definition.model };
     } catch (error) {
       await this.#discard();
@@ -158,16 +161,19 @@ const faultsNeedingPreparation = (kinds: readonly FaultKind[]): readonly Prepare
  */
 function supportedFaultsOf(definition: ProcessDefinition): readonly ProcessFault[] {
   const canPartition = nodeRolesOf(definition).length > 1 && process.platform === 'linux';
-  if (!canPartition) return ['crash', 'wipe', 'pause', ...PREPARED_FAULTS];
+  if (!canPartition)
+    return ['crash', 'wipe', 'pause', 'client-link', 'idle', 'restart', ...PREPARED_FAULTS];
   // Delaying packets between namespaces would require netem, which many kernels lack.
-  return PROCESS_FAULTS.filter((kind) => kind !== 'delay' || definition.network !== 'namespaces');
+  return PROCESS_FAULTS.filter(
+    (kind) => kind !== 'slow-reader' && (kind !== 'delay' || definition.network !== 'namespaces'),
+  );
 }
 
 /**
  * The default faults are those that every system should tolerate and that need no special setup.
  */
 const isDefaultFault = (kind: ProcessFault): boolean =>
-  kind !== 'wipe' && faultsNeedingPreparation([kind]).length === 0;
+  kind !== 'wipe' && kind !== 'restart' && faultsNeedingPreparation([kind]).length === 0;
 
 /**
  * Returns the requested faults that cannot be injected, with reasons. Faults that need preparation
@@ -185,7 +191,10 @@ async function findUnsupportedFaults(
     const requirement = possible.includes('partition')
       ? "network: 'proxies'"
       : 'Linux and `nodes` of 2 or more';
-    impossible.push({ fault, why: `the fault ${fault} needs ${requirement}` });
+    impossible.push({
+      fault,
+      why: `the fault ${fault} needs ${fault === 'slow-reader' ? 'the simulator' : requirement}`,
+    });
   }
   for (const fault of faultsNeedingPreparation(kinds)) {
     try {
@@ -224,7 +233,9 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     operations,
     model,
     hosts: ['live'],
-    capabilities: { live: { runsServers: true, followsOrder: true, allowsWorkers: true } },
+    capabilities: {
+      live: { runsServers: true, hasServerFaults: true, followsOrder: true, allowsWorkers: true },
+    },
     ...declareChecks(definition, operations, true),
     ...(definition.guarantees && { guarantees: definition.guarantees }),
     eventual: {

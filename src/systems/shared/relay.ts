@@ -94,13 +94,13 @@ class Flow {
 /** Joins an accepted socket and the socket to its destination. Nothing is forwarded before `start`. */
 export class Relay {
   readonly inbound: Socket;
-  readonly #outbound: Socket;
+  readonly outbound: Socket;
   readonly #onClose: () => void;
   #flows: readonly Flow[] = [];
 
   constructor(inbound: Socket, outbound: Socket, onClose: () => void) {
     this.inbound = inbound;
-    this.#outbound = outbound;
+    this.outbound = outbound;
     this.#onClose = onClose;
     for (const socket of [inbound, outbound]) {
       socket.setNoDelay(true).on('error', () => undefined);
@@ -115,8 +115,8 @@ export class Relay {
 
   start(forth: FlowPolicy, back: FlowPolicy): void {
     this.#flows = [
-      new Flow(this.inbound, this.#outbound, forth),
-      new Flow(this.#outbound, this.inbound, back),
+      new Flow(this.inbound, this.outbound, forth),
+      new Flow(this.outbound, this.inbound, back),
     ];
   }
 
@@ -129,7 +129,7 @@ export class Relay {
    * down reading the kernel's connection table.
    */
   reset(): void {
-    for (const socket of [this.inbound, this.#outbound]) {
+    for (const socket of [this.inbound, this.outbound]) {
       if (socket.readyState === 'open') socket.resetAndDestroy();
     }
     this.close();
@@ -140,6 +140,6 @@ export class Relay {
     this.#onClose();
     for (const flow of this.#flows) flow.discard();
     this.inbound.destroy();
-    this.#outbound.destroy();
+    this.outbound.destroy();
   }
 }

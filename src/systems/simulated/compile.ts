@@ -188,6 +188,18 @@ export function compileModule(file: string): CompiledModule {
   return module;
 }
 
+export const isCompiled = (file: string): boolean => compiled.has(file);
+
+/** Converts a line and a column of compiled code, counted from 1, to those of its source. */
+export function sourcePosition(file: string, line: number, column: number): [number, number] {
+  const map = sourceMaps.get(file);
+  if (map === undefined) return [line, column];
+  const { originalLine, originalColumn = 0 }: Partial<SourceMapping> = new SourceMap(
+    JSON.parse(map) as SourceMapPayload,
+  ).findEntry(line - 1, column - 1);
+  return originalLine === undefined ? [line, column] : [originalLine + 1, originalColumn + 1];
+}
+
 /** Makes the positions in a stack trace refer to the source files, and removes linlab's own frames. */
 export function mapStack(stack: string): string {
   const isForeign = (line: string): boolean =>
@@ -195,18 +207,9 @@ export function mapStack(stack: string): string {
   const lines = stack.split('\n').filter((line) => !isForeign(line));
   return lines
     .join('\n')
-    .replace(/([^\s(]+):(\d+):(\d+)/g, (position, file: string, line: string, column: string) => {
-      const map = sourceMaps.get(file);
-      const entry: Partial<SourceMapping> =
-        map === undefined
-          ? {}
-          : new SourceMap(JSON.parse(map) as SourceMapPayload).findEntry(
-              Number(line) - 1,
-              Number(column) - 1,
-            );
-      const { originalLine, originalColumn = 0 } = entry;
-      return originalLine === undefined
-        ? position
-        : `${file}:${String(originalLine + 1)}:${String(originalColumn + 1)}`;
-    });
+    .replace(/([^\s(]+):(\d+):(\d+)/g, (position, file: string, line: string, column: string) =>
+      sourceMaps.has(file)
+        ? [file, ...sourcePosition(file, Number(line), Number(column))].join(':')
+        : position,
+    );
 }

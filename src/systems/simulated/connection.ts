@@ -20,6 +20,14 @@ const SPLIT_SHARE = 0.1;
 const MERGE_SHARE = 0.5;
 const SPLIT_GAP_MS = 0.3;
 
+/** About the most that Linux buffers for a connection whose reader has stopped. */
+const BUFFER_BYTES = 4 << 20;
+
+const KEEP_ALIVE_MS_MIN = 100;
+
+/** Linux waits this long before its first keep-alive probe, unless the program sets a time. */
+export const DEFAULT_KEEP_ALIVE_MS = 7_200_000;
+
 interface Packet {
   /** A function is a step of the handshake, which runs when the packet arrives. */
   content: Segment | (() => void);
@@ -39,11 +47,24 @@ export class Connection {
   isClosed = false;
   /** Whether the connection was opened to the loopback address, and not to a node's own address. */
   isLoopback = true;
+  /** Whether the connection keeps its process running. */
+  hasRef = true;
+  /** False while the program has more unread data than it wants. */
+  isReading = true;
+  /** Returns the time after which keep-alive probes or heartbeats notice a dead peer, or null. */
+  keepAliveMs = (): number | null => null;
   readonly #network: SimulatedNetwork;
   #peer: Connection | null = null;
   /** The packets on their way to the peer, oldest first. */
   readonly #packets: Packet[] = [];
   #isHeld = false;
+  #isServer = false;
+  /** Whether this end disappeared without telling its peer. */
+  #hasVanished = false;
+  /** The segments that arrived during a `slow-reader` fault. */
+  readonly #inbox: Segment[] = [];
+  readonly #bytes = { sent: 0, delivered: 0, read: 0 };
+  #onWritable: (() => void) | null = null;
 
   private constructor(
     process: SimulatedProcess,
@@ -54,7 +75,7 @@ export class Connection {
     [this.process, this.#network] = [process, networkOf(process)];
     [this.localPort, this.remoteMachine, this.remotePort] = [localPort, remoteMachine, remotePort];
     process.resources.add(this);
-    this.#network.watchers.add(this.#onPartitionChange);
+    this.#network.watchers.add(this.#onFaultChange);
   }
 
   /** Connects to a listening socket. `onResult` is called in `process`, unless the connection was closed. */
@@ -91,6 +112,7 @@ export class Connection {
         client.localPort,
       );
       [client.#peer, server.#peer, server.isLoopback] = [server, client, client.isLoopback];
+      server.#isServer = true;
       server.#enqueue(() => report(true, 0));
       world.schedule(world.nowMs, listener.process, () => listener.handler(server));
     });
@@ -98,9 +120,40 @@ export class Connection {
   }
 
   send(segment: Segment): void {
-    if (this.isClosed || this.#peer === null) return;
+    if (this.isClosed || this.#peer === null || this.process.isDead) return;
     if (typeof segment === 'string') return this.#enqueue(segment);
+    this.#sendData(segment);
+    this.process.afterCall('send');
+  }
+
+  /** Whether the buffers are full, so that a write has to wait for the peer to read. */
+  get isBlocked(): boolean {
+    const peer = this.#peer;
+    if (this.isClosed || peer === null || (peer.isClosed && !peer.#hasVanished)) return false;
+    return (
+      this.#network.isSlow(this.remoteMachine) || this.#bytes.sent - peer.#bytes.read > BUFFER_BYTES
+    );
+  }
+
+  /** Calls `action` in this end's process when it is no longer blocked. */
+  whenWritable(action: () => void): void {
+    this.#onWritable = action;
+  }
+
+  #wakeWriter(): void {
+    if (this.#onWritable === null || this.isBlocked) return;
+    this.process.world.schedule(this.process.world.nowMs, this.process, this.#onWritable);
+    this.#onWritable = null;
+  }
+
+  resumeReading(): void {
+    [this.isReading, this.#bytes.read] = [true, this.#bytes.delivered];
+    if (this.#peer !== null) this.#peer.#wakeWriter();
+  }
+
+  #sendData(segment: Buffer | readonly Buffer[]): void {
     const isBytes = Buffer.isBuffer(segment);
+    if (isBytes) this.#bytes.sent += segment.length;
     const parts = isBytes ? [segment] : segment;
     for (const part of parts) this.process.world.traceBytes(part);
     const onArrival = this.#network.record(this.process.machine.id, this.remoteMachine, () =>
@@ -126,6 +179,8 @@ export class Connection {
   ): void {
     const packet = { content, onArrival: [onArrival], ...this.#transmit() };
     packet.atMs = Math.max(packet.atMs, (this.#packets.at(-1)?.atMs ?? 0) + gapMs);
+    // The reset with which a vanished end answers may itself be held.
+    if (this.#hasVanished) this.#network.watchers.add(this.#onFaultChange);
     if (this.#packets.push(packet) === 1) this.#scheduleNext();
   }
 
@@ -137,7 +192,7 @@ export class Connection {
   #scheduleNext(): void {
     const [next] = this.#packets;
     if (next !== undefined) this.process.world.schedule(next.atMs, null, () => this.#arrive(next));
-    else if (this.isClosed) this.#network.watchers.delete(this.#onPartitionChange);
+    else if (this.isClosed) this.#network.watchers.delete(this.#onFaultChange);
   }
 
   #arrive(packet: Packet): void {
@@ -147,55 +202,91 @@ export class Connection {
       return this.#scheduleNext();
     }
     const { content, onArrival } = packet;
-    const cut = this.#network.cutOf(this.process.machine.id, this.remoteMachine);
-    if (cut === 'hold') {
+    const [from, to, peer] = [this.process.machine.id, this.remoteMachine, this.#peer];
+    const clientCut =
+      typeof content === 'object'
+        ? this.#network.clientCutOf(this, this.#isServer ? 'out' : 'in', from, to)
+        : null;
+    if (clientCut === 'reset') {
+      if (peer !== null) peer.#reset();
+      return this.#reset();
+    }
+    if (this.#network.cutOf(from, to) === 'hold' || clientCut === 'hold') {
       this.#isHeld = true;
       for (const held of this.#packets) for (const record of held.onArrival) record?.('partition');
       return;
     }
     this.#packets.shift();
-    const peer = this.#peer;
     if (typeof content === 'function') content();
     else if (peer?.isClosed === false) peer.#receive(content);
     // A closed socket answers data with a reset.
-    else if (peer !== null && typeof content !== 'string') peer.#enqueue('reset');
+    else if (
+      peer !== null &&
+      (typeof content !== 'string' || (peer.#hasVanished && content === 'end'))
+    )
+      peer.#enqueue('reset');
     for (const record of onArrival) record?.(peer?.process.isDead === true ? 'crash' : undefined);
     this.#scheduleNext();
   }
 
   #receive(segment: Segment): void {
-    const { world } = this.process;
+    const { world, machine } = this.process;
+    if (this.#network.isSlow(machine.id)) return void this.#inbox.push(segment);
     world.schedule(world.nowMs, this.process, () => {
       if (this.isClosed) return;
       if (segment === 'reset') this.close(null);
+      if (Buffer.isBuffer(segment)) this.#bytes.delivered += segment.length;
       this.onSegment(segment);
+      if (this.isReading) this.resumeReading();
     });
   }
 
-  readonly #onPartitionChange = (): void => {
+  readonly #onFaultChange = (): void => {
     const [own, remote] = [this.process.machine.id, this.remoteMachine];
     const isReset = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)].includes(
       'reset',
     );
-    if (isReset && this.#peer !== null) {
-      for (const { onArrival } of this.#packets.splice(0))
-        for (const record of onArrival) record?.('partition');
-      this.#peer = null;
-      this.#receive('reset');
-    } else if (!this.#isHeld) return;
+    for (const segment of this.#inbox.splice(0)) this.#receive(segment);
+    this.#wakeWriter();
+    if (isReset && this.#peer !== null) return this.#reset();
+    if (!this.#isHeld) return;
     this.#isHeld = false;
     this.#scheduleNext();
   };
 
+  #reset(): void {
+    for (const { onArrival } of this.#packets.splice(0))
+      for (const record of onArrival) record?.('partition');
+    [this.#peer, this.#isHeld] = [null, false];
+    this.#receive('reset');
+    this.#scheduleNext();
+  }
+
   /** Closes this end. `last` is the segment that the peer receives after the pending data. */
   close(last: 'end' | 'reset' | null = 'end'): void {
-    if (last !== null) this.send(last);
+    // The fault that stopped the process decides how its connections end.
+    if (!this.process.isDead) this.#release(last);
+  }
+
+  #release(last: 'end' | 'reset' | null): void {
+    if (last !== null && !this.isClosed && this.#peer !== null) this.#enqueue(last);
     this.isClosed = true;
     this.process.resources.delete(this);
-    if (this.#packets.length === 0) this.#network.watchers.delete(this.#onPartitionChange);
+    if (this.#packets.length === 0) this.#network.watchers.delete(this.#onFaultChange);
+    this.#wakeWriter();
+    if (this.#peer !== null) this.#peer.#wakeWriter();
   }
 
   abandon(): void {
-    this.close();
+    const [{ world, machine }, peer] = [this.process, this.#peer];
+    this.#hasVanished = this.#network.isSilent(machine.id);
+    this.#release(this.#hasVanished ? null : 'end');
+    if (!this.#hasVanished || peer === null) return;
+    // A peer that is only just being connected has not set its options yet.
+    world.schedule(world.nowMs + KEEP_ALIVE_MS_MIN, peer.process, () => {
+      const ms = peer.keepAliveMs();
+      if (ms !== null)
+        world.schedule(world.nowMs + ms - KEEP_ALIVE_MS_MIN, null, () => peer.#receive('reset'));
+    });
   }
 }

@@ -36,6 +36,8 @@ export const isDirectory = (inode: Inode): boolean => typeOf(inode) === FILE_TYP
 export class Disk {
   readonly tree = new InodeTree();
   isFull = false;
+  /** The system call that fails with EIO, or null. */
+  failing: 'write' | 'fsync' | null = null;
   /** Whether a program was refused space, or asked for the free space, while the disk was full. */
   wasFullNoticed = false;
   readonly #mounts = new Map<Inode, Disk>();

@@ -14,13 +14,14 @@ import {
   readFile,
   sync,
   truncate,
-  vectored,
   withFile,
   write,
   writeFileWith,
+  readv,
+  writev,
 } from './file-contents.ts';
 import type { Caller, Existing, Options, Path } from './file-paths.ts';
-import { create, existing, locate, optionsOf, textOf } from './file-paths.ts';
+import { create, existing, locate, optionsOf, textOf, afterChange } from './file-paths.ts';
 import { refuse } from './process.ts';
 
 const PAGE = 4096;
@@ -55,8 +56,10 @@ const statAt = (follows: boolean) => (caller: Caller, path: Path, options?: Opti
 };
 
 function mkdir(caller: Caller, path: Path, options?: Options): string | undefined {
-  if (optionsOf(options).recursive !== true)
-    return void create(caller, path, 'mkdir', FILE_TYPE.directory | 0o755);
+  if (optionsOf(options).recursive !== true) {
+    create(caller, path, 'mkdir', FILE_TYPE.directory | 0o755);
+    return void afterChange(caller, 'mkdir');
+  }
   const absolute = posix.resolve(caller.cwd, textOf(path));
   const found = tryOr(undefined, () => existing(caller, path, 'mkdir'));
   if (found !== undefined && isDirectory(found.inode)) return undefined;
@@ -106,10 +109,11 @@ function readdir(caller: Caller, path: Path, options?: Options): (string | fs.Di
   });
 }
 
-function remove({ disk, directory, name, inode }: Existing): void {
+function remove(caller: Caller, { disk, directory, name, inode }: Existing): void {
   // A data directory is a mount point, so removing it only empties it.
   if (inode !== disk.tree.root) disk.tree.setEntry(directory, name, null);
   else for (const child of disk.list(inode)) disk.tree.setEntry(inode, child, null);
+  afterChange(caller, 'unlink');
 }
 
 function rm(caller: Caller, path: Path, options?: Options): void {
@@ -119,7 +123,7 @@ function rm(caller: Caller, path: Path, options?: Options): void {
   if (place === undefined) return;
   if (isDirectory(place.inode) && recursive !== true)
     throw Object.assign(fileError('EISDIR', 'rm', textOf(path)), { code: 'ERR_FS_EISDIR' });
-  remove(place);
+  remove(caller, place);
 }
 
 function rename(caller: Caller, from: Path, to: Path): void {
@@ -136,6 +140,7 @@ function rename(caller: Caller, from: Path, to: Path): void {
     fail(isDirectory(source.inode) ? 'ENOTDIR' : 'EISDIR');
   if (target.inode !== undefined && target.disk.list(target.inode).length > 0) fail('ENOTEMPTY');
   source.disk.tree.move(source.directory, source.name, target.directory, target.name);
+  afterChange(caller, 'rename');
 }
 
 function setTimes(inode: Inode, ...times: (Date | number | string)[]): void {
@@ -161,8 +166,8 @@ export const FILE_CALLS = {
   ftruncate: truncate,
   stat: statAt(true),
   lstat: statAt(false),
-  readv: vectored(read),
-  writev: vectored(write),
+  readv,
+  writev,
   writeFile: writeFileWith('w'),
   appendFile: writeFileWith('a'),
   close: (caller: Caller, descriptor: number) =>
@@ -188,16 +193,19 @@ export const FILE_CALLS = {
       to,
       readFile(caller, from),
     ),
-  symlink: (caller: Caller, target: Path, path: Path) =>
-    create(caller, path, 'symlink', FILE_TYPE.link | 0o777).content.write(
-      0,
-      Buffer.from(textOf(target)),
-    ),
+  symlink(caller: Caller, target: Path, path: Path): void {
+    const { content } = create(caller, path, 'symlink', FILE_TYPE.link | 0o777);
+    content.write(0, Buffer.from(textOf(target)));
+    // The target is metadata, so it is durable as soon as the entry is.
+    content.sync();
+    afterChange(caller, 'link');
+  },
   link(caller: Caller, from: Path, to: Path): void {
     const { disk, inode } = existing(caller, from, 'link', false);
     if (disk !== locate(caller, to, 'link', false).disk)
       throw fileError('EXDEV', 'link', textOf(from));
     create(caller, to, 'link', 0, inode);
+    afterChange(caller, 'link');
   },
   readlink(caller: Caller, path: Path): string {
     const { inode } = existing(caller, path, 'readlink', false);
@@ -207,14 +215,14 @@ export const FILE_CALLS = {
   unlink(caller: Caller, path: Path): void {
     const place = existing(caller, path, 'unlink', false);
     if (isDirectory(place.inode)) throw fileError('EISDIR', 'unlink', textOf(path));
-    remove(place);
+    remove(caller, place);
   },
   rmdir(caller: Caller, path: Path, options?: Options): void {
     const place = existing(caller, path, 'rmdir', false);
     if (!isDirectory(place.inode)) throw fileError('ENOTDIR', 'rmdir', textOf(path));
     if (optionsOf(options).recursive !== true && place.disk.list(place.inode).length > 0)
       throw fileError('ENOTEMPTY', 'rmdir', textOf(path));
-    remove(place);
+    remove(caller, place);
   },
   mkdtemp(caller: Caller, prefix: Path): string {
     const path = textOf(prefix) + caller.random().toString(36).padEnd(8, '0').slice(2, 8);

@@ -6,7 +6,7 @@ import type { OpenFile } from './disk.ts';
 import { isDirectory } from './disk.ts';
 import { fileError } from './errors.ts';
 import type { Caller, Options, Path } from './file-paths.ts';
-import { create, locate, optionsOf, textOf } from './file-paths.ts';
+import { create, locate, optionsOf, textOf, afterChange } from './file-paths.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC = 0, O_SYNC } = fs.constants;
 
@@ -71,6 +71,12 @@ function isAllZeros(bytes: Buffer): boolean {
   return true;
 }
 
+function store({ disk, inode }: OpenFile, syscall: string): void {
+  if (disk.failing !== 'fsync') return disk.tree.sync(inode);
+  inode.content.failSync();
+  throw fileError('EIO', syscall);
+}
+
 export function write(
   caller: Caller,
   descriptor: number,
@@ -84,6 +90,7 @@ export function write(
   const file = fileOf(caller, descriptor, 'write');
   const { disk, inode, flags } = file;
   if ((flags & (O_WRONLY | O_RDWR)) === 0) throw fileError('EBADF', 'write');
+  if (disk.failing === 'write') throw fileError('EIO', 'write');
   const at = (flags & O_APPEND) === 0 ? (position ?? file.position) : inode.content.size;
   const grows = at + bytes.length > inode.content.size;
   if (grows) disk.requireSpace('write');
@@ -92,7 +99,8 @@ export function write(
   else inode.content.write(at, bytes);
   inode.modifiedMs = inode.changedMs = Date.now();
   if (position === null) file.position = at + bytes.length;
-  if ((flags & (O_SYNC | O_DSYNC)) !== 0) disk.tree.sync(inode);
+  if ((flags & (O_SYNC | O_DSYNC)) !== 0) store(file, 'write');
+  afterChange(caller, 'write');
   return bytes.length;
 }
 
@@ -111,17 +119,28 @@ export function read(
   return count;
 }
 
-/** Applies `read` or `write` to several buffers in turn. */
-export const vectored =
-  (transfer: typeof read) =>
-  (caller: Caller, descriptor: number, buffers: readonly ArrayBufferView[], position?: unknown) => {
-    const start = positionOf(position);
-    return buffers.reduce(
-      (done, buffer) =>
-        done + transfer(caller, descriptor, bytesOf(buffer), start === null ? null : start + done),
-      0,
-    );
-  };
+export function readv(
+  caller: Caller,
+  descriptor: number,
+  buffers: readonly ArrayBufferView[],
+  position?: unknown,
+): number {
+  const start = positionOf(position);
+  return buffers.reduce(
+    (done, buffer) =>
+      done + read(caller, descriptor, bytesOf(buffer), start === null ? null : start + done),
+    0,
+  );
+}
+
+/** This is one system call, so a crash cannot separate the buffers. */
+export const writev: typeof readv = (caller, descriptor, buffers, position) =>
+  write(
+    caller,
+    descriptor,
+    Buffer.concat(buffers.map((buffer) => bytesOf(buffer))),
+    positionOf(position),
+  );
 
 export function open(
   caller: Caller,
@@ -149,6 +168,7 @@ export function open(
   if ((flags & O_TRUNC) !== 0) disk.tree.resize(inode, 0);
   const descriptor = FIRST_DESCRIPTOR + caller.openedFiles++;
   caller.files.set(descriptor, { disk, inode, flags, position: 0 });
+  if (place.inode === undefined || (flags & O_TRUNC) !== 0) afterChange(caller, 'open');
   return descriptor;
 }
 
@@ -170,13 +190,14 @@ export function withFile<T>(
 
 export function sync(caller: Caller, descriptor: number): void {
   if (descriptor === 1 || descriptor === 2) return;
-  const { disk, inode } = fileOf(caller, descriptor, 'fsync');
-  disk.tree.sync(inode);
+  store(fileOf(caller, descriptor, 'fsync'), 'fsync');
+  afterChange(caller, 'fsync');
 }
 
 export function truncate(caller: Caller, descriptor: number, size = 0): void {
   const { disk, inode } = fileOf(caller, descriptor, 'ftruncate');
   disk.tree.resize(inode, size);
+  afterChange(caller, 'truncate');
 }
 
 export function readFile(caller: Caller, file: Path | number, options?: Options): Buffer | string {
@@ -201,9 +222,9 @@ export const writeFileWith =
   ): void => {
     const { encoding, flag = defaultFlag, mode, flush } = optionsOf(options);
     const bytes = bytesOf(data, encoding);
-    const store = (descriptor: number): void => {
+    const fill = (descriptor: number): void => {
       write(caller, descriptor, bytes, null);
       if (flush === true) sync(caller, descriptor);
     };
-    withFile(caller, file, flag, store, mode);
+    withFile(caller, file, flag, fill, mode);
   };

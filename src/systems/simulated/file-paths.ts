@@ -3,6 +3,7 @@
 import type fs from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { SystemCall } from '../../lab/faults/fault.ts';
 import type { Inode } from '../process/power/tree.ts';
 import type { Place } from './disk.ts';
 import { fileError } from './errors.ts';
@@ -53,4 +54,10 @@ export function create(
   const inode = linked ?? disk.tree.createInode(mode, 0, 0);
   disk.tree.setEntry(directory, name, inode);
   return inode;
+}
+
+/** Reports a change to a disk. Throws if the process has died at that point, so that no further step follows. */
+export function afterChange(caller: Caller, call: SystemCall): void {
+  caller.afterCall(call);
+  if (caller.isDead) throw new Error('the process has exited');
 }

@@ -30,33 +30,54 @@ function call(process: SimulatedProcess, name: CallName, args: readonly unknown[
 const isRealDescriptor = ({ machine }: SimulatedProcess, first: unknown): boolean =>
   machine.id === CLIENT_MACHINE && typeof first === 'number' && first < FIRST_DESCRIPTOR;
 
+/** These calls change nothing, so no crash point needs their stack. */
+const READS = /^(?:read|[lf]?stat|access|realpath|close)/;
+
+const stackFor = ({ machine }: SimulatedProcess, name: CallName): readonly string[] =>
+  (READS.test(name) ? undefined : machine.calls?.stack()) ?? [];
+
 function callLater(
   process: SimulatedProcess,
   name: CallName,
   args: readonly unknown[],
   done: Done,
+  stack = stackFor(process, name),
 ): void {
   const [file, data, options] = args as [unknown, string, never];
   if ((name === 'writeFile' || name === 'appendFile') && typeof file !== 'number') {
     // The file is opened, and possibly emptied, some time before it receives the data.
     const { flag = name === 'writeFile' ? 'w' : 'a', mode, encoding } = optionsOf(options);
     const bytes = bytesOf(data, encoding);
-    return callLater(process, 'open', [file, flag, mode], (openError, descriptor) => {
-      if (openError !== null) return done(openError);
-      callLater(process, name, [descriptor, bytes, options], (error) => {
-        process.files.delete(descriptor as number);
-        done(error);
-      });
-    });
+    return callLater(
+      process,
+      'open',
+      [file, flag, mode],
+      (openError, descriptor) => {
+        if (openError !== null) return done(openError);
+        callLater(
+          process,
+          name,
+          [descriptor, bytes, options],
+          (error) => {
+            process.files.delete(descriptor as number);
+            done(error);
+          },
+          stack,
+        );
+      },
+      stack,
+    );
   }
   process.after((0.5 + process.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
-    let result: unknown;
+    let outcome: Parameters<Done>;
+    process.callerStack = stack;
     try {
-      result = call(process, name, args);
+      outcome = [null, call(process, name, args)];
     } catch (error) {
-      return done(error);
+      outcome = [error];
     }
-    done(null, result);
+    process.callerStack = undefined;
+    if (!process.isDead) done(...outcome);
   });
 }
 
@@ -64,10 +85,15 @@ const promiseOf = (
   process: SimulatedProcess,
   name: CallName,
   args: readonly unknown[],
+  stack?: readonly string[],
 ): Promise<unknown> =>
   new Promise((resolve, reject) =>
-    callLater(process, name, args, (error, result) =>
-      error === null ? resolve(result) : reject(error as Error),
+    callLater(
+      process,
+      name,
+      args,
+      (error, result) => (error === null ? resolve(result) : reject(error as Error)),
+      stack,
     ),
   );
 
@@ -162,9 +188,10 @@ function formsOf(name: CallName): Record<'sync' | 'callback' | 'promise', Replac
       });
     },
     async promise(process, first: unknown, ...rest: unknown[]) {
+      const stack = stackFor(process, name);
       if (name === 'writeFile' || name === 'appendFile') rest[0] = await collect(rest[0]);
       const file = (first as { fd?: number } | null)?.fd ?? first;
-      const result = await promiseOf(process, name, [file, ...rest]);
+      const result = await promiseOf(process, name, [file, ...rest], stack);
       return name === 'open' ? createFileHandle(process, result as number) : result;
     },
   };

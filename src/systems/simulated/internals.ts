@@ -10,11 +10,16 @@ import zlib from 'node:zlib';
 import { ORIGINAL, patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
 import { outside } from './world.ts';
+import type { Connection } from './connection.ts';
 
 type Done = (error?: Error | null) => void;
 
 /** The operations that a socket performs on its connection. */
 export interface Transport {
+  readonly flow: Pick<
+    Connection,
+    'hasRef' | 'isReading' | 'isBlocked' | 'whenWritable' | 'resumeReading'
+  >;
   write(bytes: Buffer): void;
   end(): void;
   close(isReset: boolean): void;
@@ -35,6 +40,7 @@ interface SocketInternals {
   connecting: boolean;
   timeout?: number;
   parser?: Parser | null;
+  _writableState: { highWaterMark: number };
   _undestroy(): void;
 }
 
@@ -87,8 +93,8 @@ function createHandle(
     readStop: succeed,
     setNoDelay: succeed,
     setKeepAlive: succeed,
-    ref: succeed,
-    unref: succeed,
+    ref: () => (transport.flow.hasRef = true),
+    unref: () => (transport.flow.hasRef = false),
     getpeername: nameOf('remote'),
     getsockname: nameOf('local'),
     getAsyncId: () => context.asyncId(),
@@ -99,6 +105,58 @@ function createHandle(
     },
   };
   return handle;
+}
+
+/** Returns the methods through which a socket's stream reads and writes. */
+function createStreamMethods(socket: net.Socket, transport: Transport, handle: Handle): object {
+  const { flow } = transport;
+  const whenWritten = (done: Done): void => {
+    if (!flow.isBlocked) return done();
+    // A test sends too little to reach the stream's limit, so `write` reports back-pressure at once.
+    const state = internalsOf(socket)._writableState;
+    const { highWaterMark } = state;
+    state.highWaterMark = 1;
+    flow.whenWritable(
+      AsyncResource.bind(() => {
+        state.highWaterMark = highWaterMark;
+        done();
+      }),
+    );
+  };
+  const whenConnected = (action: () => void, done: Done): void => {
+    if (socket.connecting) return void socket.once('connect', () => whenConnected(action, done));
+    idleTimers.get(socket)?.refresh();
+    action();
+    done();
+  };
+  const write = (bytes: Buffer, done: Done): void =>
+    whenConnected(
+      () => {
+        handle.bytesWritten += bytes.length;
+        if (bytes.length > 0) transport.write(bytes);
+      },
+      () => whenWritten(done),
+    );
+  return {
+    _read: () => flow.resumeReading(),
+    _write: (chunk: string, encoding: BufferEncoding, done: Done) =>
+      write(Buffer.from(chunk, encoding), done),
+    _writev: (chunks: { chunk: string; encoding: BufferEncoding }[], done: Done) =>
+      write(Buffer.concat(chunks.map(({ chunk, encoding }) => Buffer.from(chunk, encoding))), done),
+    _final: (done: Done) => whenConnected(() => transport.end(), done),
+  };
+}
+
+/** Returns the idle time before a TCP keep-alive probe, 0 for the default, or null if there are no probes. */
+export function keepAliveSecondsOf(socket: net.Socket, server: net.Server | null): number | null {
+  const option = (name: string): unknown =>
+    Reflect.get(
+      socket,
+      Object.getOwnPropertySymbols(socket).find(({ description }) => description === name) ?? '',
+    );
+  if (option('kSetKeepAlive') === true) return Number(option('kSetKeepAliveInitialDelay'));
+  const { keepAlive, keepAliveInitialDelay = 0 } = (server ?? {}) as net.ServerOpts;
+  return keepAlive === true ? keepAliveInitialDelay : null;
 }
 
 /** Puts a socket on a transport. `server` is the server that accepted it, or null if it is connecting. */
@@ -114,27 +172,12 @@ export function attachSocket(
   simulatedSockets.add(socket);
   const context = new AsyncResource('SimulatedSocket');
   const handle = createHandle(process, socket, transport, context);
-  const whenConnected = (action: () => void, done: Done): void => {
-    if (socket.connecting) return void socket.once('connect', () => whenConnected(action, done));
-    idleTimers.get(socket)?.refresh();
-    action();
-    done();
-  };
-  const write = (bytes: Buffer, done: Done): void =>
-    whenConnected(() => {
-      handle.bytesWritten += bytes.length;
-      if (bytes.length > 0) transport.write(bytes);
-    }, done);
   Object.assign(socket, {
     _handle: handle,
     _peername: null,
     _sockname: null,
     connecting: server === null,
-    _write: (chunk: string, encoding: BufferEncoding, done: Done) =>
-      write(Buffer.from(chunk, encoding), done),
-    _writev: (chunks: { chunk: string; encoding: BufferEncoding }[], done: Done) =>
-      write(Buffer.concat(chunks.map(({ chunk, encoding }) => Buffer.from(chunk, encoding))), done),
-    _final: (done: Done) => whenConnected(() => transport.end(), done),
+    ...createStreamMethods(socket, transport, handle),
     resetAndDestroy(): net.Socket {
       handle.isReset = true;
       return socket.destroy();
@@ -162,7 +205,7 @@ export function attachSocket(
       context.runInAsyncScope(() => {
         idleTimers.get(socket)?.refresh();
         handle.bytesRead += bytes?.length ?? 0;
-        socket.push(bytes);
+        transport.flow.isReading = socket.push(bytes);
         if (bytes === null) socket.read(0);
       }),
     fail: (error) => void context.runInAsyncScope(() => socket.destroy(error)),
@@ -213,11 +256,7 @@ export function replaceInternalTimers(): void {
       clearTimeout(idleTimers.get(this));
       idleTimers.delete(this);
       internals.timeout = ms;
-      if (ms > 0)
-        idleTimers.set(
-          this,
-          setTimeout(() => this.emit('timeout'), ms),
-        );
+      if (ms > 0) idleTimers.set(this, setTimeout(() => this.emit('timeout'), ms).unref());
       if (listener !== undefined) this[ms > 0 ? 'once' : 'off']('timeout', listener);
       return this;
     },

@@ -7,6 +7,7 @@ import { isIP } from 'node:net';
 import type { RecordedMessage } from '../../lab/run/recorded-message.ts';
 import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { ClientLink } from '../process/client-link.ts';
 import type { NodeAddress } from '../process/definition.ts';
 import type {
   ClusterLayout,
@@ -65,7 +66,7 @@ export class SimulatedNetwork implements Network {
   messages: RecordedMessage[] | null = null;
   /** Whether the bytes of TCP connections are split and merged at random. */
   readonly splitsChunks: boolean;
-  /** Functions that are called whenever a partition begins or heals. */
+  /** Functions that are called whenever a fault that holds or resets connections begins or heals. */
   readonly watchers = new Set<() => void>();
   /** Whether a node has sent a datagram to another node. */
   carriesUdp = false;
@@ -85,6 +86,10 @@ export class SimulatedNetwork implements Network {
   readonly #randoms = new Map<number, () => number>();
   readonly #partitions = new Map<number, NetworkPartition>();
   readonly #linkFaults = new Map<number, ActiveLinkFault>();
+  /** The node of each silent crash, and of each `slow-reader` fault. */
+  readonly #silent = new Map<number, number>();
+  readonly #slow = new Map<number, number>();
+  readonly #clientLinks = new Set<ClientLink>();
   readonly #effective = new Set<number>();
   #ephemeralPorts = 0;
 
@@ -115,7 +120,7 @@ export class SimulatedNetwork implements Network {
 
   partition(fault: number, partition: NetworkPartition): Promise<void> {
     this.#partitions.set(fault, partition);
-    for (const watcher of [...this.watchers]) watcher();
+    this.#notify();
     return Promise.resolve();
   }
 
@@ -126,7 +131,49 @@ export class SimulatedNetwork implements Network {
 
   heal(fault: number): void {
     this.#linkFaults.delete(fault);
-    if (this.#partitions.delete(fault)) for (const watcher of [...this.watchers]) watcher();
+    if ([this.#partitions, this.#silent, this.#slow].some((faults) => faults.delete(fault)))
+      this.#notify();
+  }
+
+  #notify(): void {
+    for (const watcher of [...this.watchers]) watcher();
+  }
+
+  silence(fault: number, node: number): Promise<void> {
+    this.#silent.set(fault, node);
+    return Promise.resolve();
+  }
+
+  stopReading(fault: number, node: number): void {
+    this.#slow.set(fault, node);
+  }
+
+  isSilent = (machine: number): boolean =>
+    this.#silent.size > 0 && [...this.#silent.values()].includes(machine);
+  isSlow = (machine: number): boolean =>
+    this.#slow.size > 0 && [...this.#slow.values()].includes(machine);
+
+  disturbClients(link: ClientLink): () => void {
+    this.#clientLinks.add(link);
+    return () => {
+      this.#clientLinks.delete(link);
+      this.#notify();
+    };
+  }
+
+  /** Returns the mode of the `client-link` fault that affects a connection's next data, or null. */
+  clientCutOf(
+    connection: object,
+    direction: 'in' | 'out',
+    from: number,
+    to: number,
+  ): 'hold' | 'reset' | null {
+    for (const link of this.#clientLinks) {
+      if (from === to || link.address.id !== (direction === 'in' ? to : from)) continue;
+      if (link.affects(connection, direction, this.#isBetweenNodes(from, to)))
+        return link.fault.connections;
+    }
+    return null;
   }
 
   ephemeralPort(): number {
@@ -186,11 +233,11 @@ export class SimulatedNetwork implements Network {
     return from !== to && from !== CLIENT_MACHINE && to !== CLIENT_MACHINE;
   }
 
-  /** Returns the mode of the partition that blocks traffic in this direction, or null if none does. */
+  /** Returns the mode of the fault that blocks traffic in this direction, or null if none does. */
   cutOf(from: number, to: number): 'hold' | 'reset' | null {
-    if (this.#partitions.size === 0 || !this.#isBetweenNodes(from, to)) return null;
+    let cut: 'hold' | 'reset' | null = this.isSilent(to) ? 'hold' : null;
+    if (this.#partitions.size === 0 || !this.#isBetweenNodes(from, to)) return cut;
     const { scenarioIndexOf } = this.#layout;
-    let cut: 'hold' | 'reset' | null = null;
     for (const [fault, { isCut, resetsConnections }] of this.#partitions) {
       // A partition that happens to cut no link still shows that the nodes' traffic passes through here.
       this.#effective.add(fault);

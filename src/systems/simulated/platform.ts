@@ -8,10 +8,12 @@ import type { ClusterLayout, Network } from '../process/network.ts';
 import { launchOf } from '../process/node-program.ts';
 import type { NodeClock, NodeParts, NodeSettings, Platform } from '../process/platform.ts';
 import { nodeRolesOf } from '../process/roles.ts';
+import { SimulatedCalls } from './call-sites.ts';
 import { Disk } from './disk.ts';
 import { SimulatedNetwork } from './network.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProgram } from './program.ts';
+import { createRandom } from '../process/power/content.ts';
 
 const FIRST_PORT = 7000;
 
@@ -47,9 +49,11 @@ function disksOf({ world, machines }: Environment): Disks {
     folderOf: (id) => `/linlab/${machines[id]?.name ?? ''}`,
     fill: (id) =>
       change(id, (disk) => Object.assign(disk, { isFull: true, wasFullNoticed: false })),
-    free: (id) => change(id, (disk) => (disk.isFull = false)),
+    fail: (id, call) => change(id, (disk) => (disk.failing = call)),
+    free: (id) => change(id, (disk) => Object.assign(disk, { isFull: false, failing: null })),
     wasFullNoticed: (id) => Promise.resolve(machines[id]?.disk.wasFullNoticed === true),
-    cutPower(id) {
+    cutPower(id, seed, isPortable) {
+      if (isPortable === true) return change(id, ({ tree }) => tree.cutPower(createRandom(seed)));
       const random = world.randomFor('power');
       return change(id, ({ tree }) => tree.cutPower((limit) => Math.floor(random() * limit)));
     },
@@ -106,7 +110,11 @@ export class SimulatedPlatform implements Platform {
       onLine,
     });
     this.programs.push(program);
-    return { dir, program, clock: clockOf(environment, machine) };
+    const calls = (machine.calls = new SimulatedCalls(
+      environment,
+      () => this.network?.startedMs ?? 0,
+    ));
+    return { dir, program, calls, clock: clockOf(environment, machine) };
   }
 
   verify = (): Promise<void> => Promise.resolve();

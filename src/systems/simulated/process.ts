@@ -3,6 +3,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import http from 'node:http';
 import type { VirtualClock } from 'linlab/porcupine/race';
+import type { SystemCall } from '../../lab/faults/fault.ts';
 import type { Disk, OpenFile } from './disk.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
@@ -24,6 +25,15 @@ const READ_MS = 0.01;
 /** The node ID of the machine on which the clients and the adapter's callbacks run. */
 export const CLIENT_MACHINE = -1;
 
+export interface CallRecorder {
+  /** Returns the innermost frames of the program's current stack. */
+  stack(): string[];
+  /** Returns true if the process must stop after this call. */
+  recordCall(call: SystemCall, stack: readonly string[]): boolean;
+  /** Returns the record to update when the timer fires, or null if the timer is not tracked. */
+  recordTimer(ms: number): { hasFired: boolean } | null;
+}
+
 /** The state of a node that survives its process. */
 export interface Machine {
   readonly id: number;
@@ -32,6 +42,8 @@ export interface Machine {
   /** The functions that return the current offset of each active clock fault. */
   readonly skews: Set<() => number>;
   starts: number;
+  /** Absent on the clients' machine. */
+  calls?: CallRecorder;
 }
 
 /** The parts of a run that all processes share. */
@@ -61,7 +73,9 @@ export class SimulatedProcess implements Actor, VirtualClock {
   /** The sequence behind the timing of I/O, which the program's own draws do not shift. */
   readonly jitter: () => number;
   /** The sockets and servers that are closed when the process ends. */
-  readonly resources = new Set<{ abandon(): void }>();
+  readonly resources = new Set<{ abandon(): void; readonly hasRef?: boolean }>();
+  /** While an asynchronous file operation takes effect, the stack that started it. */
+  callerStack: readonly string[] | undefined;
   readonly files = new Map<number, OpenFile>();
   openedFiles = 0;
   /** Writes to stdout or stderr. */
@@ -118,8 +132,15 @@ export class SimulatedProcess implements Actor, VirtualClock {
     return BigInt(Math.round(this.read() * 1e6)) + this.#nanoReads++;
   }
 
-  schedule({ kind, dueMs, fire }: Parameters<VirtualClock['schedule']>[0]): () => void {
+  schedule({
+    kind,
+    delayMs,
+    dueMs,
+    fire,
+    hasRef,
+  }: Parameters<VirtualClock['schedule']>[0]): () => void {
     const length = this.#chainLength + 1;
+    const timer = this.machine.calls?.recordTimer(delayMs);
     const event =
       kind === 'immediate'
         ? this.world.schedule(
@@ -130,7 +151,11 @@ export class SimulatedProcess implements Actor, VirtualClock {
               fire();
             },
           )
-        : this.world.schedule(this.#startedMs + dueMs, this, fire);
+        : this.world.schedule(this.#startedMs + dueMs, this, () => {
+            if (timer) timer.hasFired = true;
+            fire();
+          });
+    event.hasRef = hasRef;
     return () => void (event.run = null);
   }
 
@@ -140,9 +165,24 @@ export class SimulatedProcess implements Actor, VirtualClock {
     return this.world.schedule(this.world.nowMs + ms, this, () => context.runInAsyncScope(action));
   }
 
+  /**
+   * Reports a completed system call. At a crash point, the process dies here. Its current callback may
+   * continue, but can no longer affect a disk or the network.
+   */
+  afterCall(call: SystemCall): void {
+    const { calls } = this.machine;
+    this.isDead ||= calls?.recordCall(call, this.callerStack ?? calls.stack()) === true;
+  }
+
+  /** Whether Node.js would exit, because the process waits for nothing. */
+  get isIdle(): boolean {
+    return (
+      [...this.resources].every(({ hasRef }) => hasRef === false) && !this.world.hasWorkFor(this)
+    );
+  }
+
   /** Ends the process at once. The operating system closes its sockets and keeps its writes. */
   kill(): void {
-    if (this.isDead) return;
     for (const resource of this.resources) resource.abandon();
     this.isDead = true;
   }
@@ -160,6 +200,6 @@ export function refuse(what: string, caller = currentProcess()): never {
   const user = caller?.machine.id === CLIENT_MACHINE ? 'the adapter' : caller?.machine.name;
   const text = `${user ?? 'the program'} uses ${what}, which linlab cannot simulate`;
   const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED' });
-  if (caller !== null) caller.world.refusal ??= error;
+  if (caller?.isDead === false) caller.world.refusal ??= error;
   throw error;
 }

@@ -12,12 +12,14 @@ import { EXIT, createGlobals } from './globals.ts';
 import { ModuleLoader } from './modules.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
+import { sleep } from '../process/timeouts.ts';
 
 /** A process takes up to this long to start, so that the nodes' timers are not in step. */
 const STARTUP_MS = 20;
 
 const OUTPUT_MAX = 64_000;
 const STACK_LINES = 10;
+const EXIT_POLL_MS = 10;
 
 /** The first line of the stack of a program that the watchdog stopped. */
 export const ENDLESS_LOOP = 'linlab stopped an endless loop';
@@ -44,6 +46,8 @@ export class SimulatedProgram implements NodeProgram {
   readonly #machine: Machine;
   readonly #options: SimulatedProgramOptions;
   #process: SimulatedProcess | null = null;
+  /** The `process` object of the last start. */
+  #global: NodeJS.Process | null = null;
 
   constructor(environment: Environment, machine: Machine, options: SimulatedProgramOptions) {
     [this.#environment, this.#machine, this.#options] = [environment, machine, options];
@@ -75,7 +79,7 @@ export class SimulatedProgram implements NodeProgram {
       env: { ...this.#environment.variables, ...env },
       onExit,
     });
-    const events: NodeJS.EventEmitter = globals.process;
+    const events: NodeJS.EventEmitter = (this.#global = globals.process);
     owner.onUncaught = (error, rejection) => {
       if (error === EXIT || owner.isDead) return;
       try {
@@ -125,6 +129,20 @@ export class SimulatedProgram implements NodeProgram {
     this.#process?.kill();
     this.#options.onChange();
     return Promise.resolve();
+  }
+
+  async terminate(withinMs: number): Promise<void> {
+    const [owner, global, { mayExit }] = [this.#process, this.#global, this];
+    if (owner === null || global === null) return;
+    this.mayExit = true;
+    owner.after(0, () => global.emit('SIGTERM', 'SIGTERM') || owner.kill());
+    for (let ms = 0; ms < withinMs && !owner.isDead; ms += EXIT_POLL_MS) {
+      await sleep(EXIT_POLL_MS);
+      if (!owner.isIdle) continue;
+      owner.after(0, () => global.emit('beforeExit', 0));
+      owner.after(0, () => owner.isIdle && global.exit());
+    }
+    this.mayExit = mayExit;
   }
 
   dispose(): Promise<void> {

@@ -4,7 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import dns from 'node:dns';
 import net from 'node:net';
 import type { Accept } from './connection.ts';
-import { Connection } from './connection.ts';
+import { Connection, DEFAULT_KEEP_ALIVE_MS } from './connection.ts';
 import { socketError, toPort } from './errors.ts';
 import type { SocketDriver } from './internals.ts';
 import {
@@ -12,6 +12,7 @@ import {
   attachSocket,
   createAcceptedSocket,
   normalizeArguments,
+  keepAliveSecondsOf,
 } from './internals.ts';
 import { LOOPBACK, addressOf, networkOf } from './network.ts';
 import { forEachName, patch } from './patch.ts';
@@ -43,6 +44,7 @@ function drive(
     process,
     socket,
     {
+      flow: connection,
       write: (bytes) => connection.send(bytes),
       end() {
         hasEnded = true;
@@ -56,6 +58,10 @@ function drive(
     },
     server,
   );
+  connection.keepAliveMs = () => {
+    const seconds = keepAliveSecondsOf(socket, server);
+    return seconds === null ? null : 1000 * seconds || DEFAULT_KEEP_ALIVE_MS;
+  };
   connection.onSegment = (segment) => {
     if (segment === 'reset') driver.fail(socketError('ECONNRESET', 'read'));
     // A ZeroMQ peer sends frames.

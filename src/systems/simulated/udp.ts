@@ -93,7 +93,10 @@ export class UdpSocket extends EventEmitter {
     const bytes = whole.subarray(offset, offset + length);
     const error =
       bytes.length > DATAGRAM_BYTES_MAX ? socketError('EMSGSIZE', 'send', host, port) : null;
-    if (error === null) this.#transmit(bytes, host, Number(port));
+    if (error === null && !process.isDead) {
+      this.#transmit(bytes, host, Number(port));
+      process.afterCall('send');
+    }
     if (done !== undefined) process.after(0, () => done(error, bytes.length));
   }
 

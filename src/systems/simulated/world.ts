@@ -33,6 +33,8 @@ export interface Event {
   readonly actor: Actor | null;
   /** Null once the event is canceled. */
   run: (() => void) | null;
+  /** Returns whether the event keeps its process running. Default: it does. */
+  hasRef?: (() => boolean) | undefined;
 }
 
 let running: Actor | null = null;
@@ -116,6 +118,12 @@ export class World {
     const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order++, actor, run };
     push(this.#heap, event);
     return event;
+  }
+
+  hasWorkFor(actor: Actor): boolean {
+    return [...this.#heap, ...(actor.deferred ?? [])].some(
+      (event) => event.actor === actor && event.run !== null && event.hasRef?.() !== false,
+    );
   }
 
   /** Ends a pause. The deferred events keep their original times, and therefore run first. */

@@ -1,5 +1,6 @@
 // The options, errors and blocking calls of simulated ZeroMQ sockets.
 
+import { DEFAULT_KEEP_ALIVE_MS } from './connection.ts';
 import { refuse } from './process.ts';
 
 /** The numbers of the socket options that the simulator uses, from zmq.h. */
@@ -14,9 +15,12 @@ export const OPTION = {
   sendTimeout: 28,
   lastEndpoint: 32,
   mandatory: 33,
+  tcpKeepalive: 34,
+  tcpKeepaliveIdle: 36,
   immediate: 39,
   relaxed: 53,
   connectRoutingId: 61,
+  heartbeatInterval: 75,
 } as const;
 
 const DEFAULTS: Readonly<Record<number, number>> = {
@@ -110,4 +114,11 @@ export class Waiter<T> {
     clearTimeout(pending?.timer);
     return pending;
   }
+}
+
+/** Returns the time after which a socket with these options probes an idle connection, or null. */
+export function keepAliveMsOf(values: ReadonlyMap<number, unknown>): number | null {
+  const positive = (option: number): number => Math.max(0, Number(values.get(option) ?? 0));
+  const tcpMs = 1000 * positive(OPTION.tcpKeepaliveIdle) || DEFAULT_KEEP_ALIVE_MS;
+  return positive(OPTION.heartbeatInterval) || (positive(OPTION.tcpKeepalive) > 0 ? tcpMs : null);
 }

@@ -7,7 +7,7 @@ import type { Address } from './network.ts';
 import { networkOf } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
-import { OPTION, Options, Waiter, zeromqError } from './zeromq-parts.ts';
+import { OPTION, Options, Waiter, zeromqError, keepAliveMsOf } from './zeromq-parts.ts';
 
 /** The socket types in the order of their numbers in libzmq. */
 const TYPES = ['pair', 'pub', 'sub', 'req', 'rep', 'dealer', 'router', 'pull', 'push'] as const;
@@ -181,6 +181,7 @@ class Socket extends Options {
   /** Exchanges greetings, which hold the routing IDs, and then passes on the peer's messages. */
   #open(pipe: Pipe, connection: Connection, address: string): void {
     connection.send([toFrame(this.values.get(OPTION.routingId))]);
+    connection.keepAliveMs = () => keepAliveMsOf(this.values);
     connection.onSegment = (segment) => {
       if (typeof segment === 'string' || Buffer.isBuffer(segment)) {
         connection.close();

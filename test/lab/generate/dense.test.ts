@@ -8,9 +8,9 @@ import {
   generateScenario,
   newGenerator,
 } from '../../../src/lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { AnyModel } from '../../../src/lab/run/operations.ts';
-import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
 import type { ClientPlan, Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { countPlannedOperations } from '../../../src/lab/scenario/size.ts';
 import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';

@@ -9,8 +9,8 @@ import {
   newGenerator,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { PROCESS_FAULTS } from '../../../src/systems/process/definition.ts';
 
 it.each([1, 2, 3])(

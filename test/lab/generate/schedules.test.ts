@@ -9,8 +9,8 @@ import {
   generateScenario,
   newGenerator,
 } from '../../../src/lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
-import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
 import { spanOf } from '../../../src/lab/scenario/span.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { STORE } from '../../systems/process/store.ts';

@@ -7,10 +7,10 @@ import {
   newGenerator,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import type { RunCheckResult } from '../../../src/lab/run/check-run.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system.ts';
-import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { MaelstromOptions } from '../../../src/systems/maelstrom/command-line.ts';
 import { definitionOf } from '../../../src/systems/maelstrom/command-line.ts';

@@ -9,7 +9,7 @@ import {
   newGenerator,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { generatorSettingsFor } from '../../../src/lab/run/system.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { requestFor } from '../../lab/campaign/map-system.ts';
 import { command, executeAndCheck, STORE } from './store.ts';

@@ -11,6 +11,8 @@ export interface Alarm {
   readonly delayMs: number;
   readonly dueMs: number;
   readonly fire: () => void;
+  /** Returns whether the alarm keeps its process running. Default: it does. */
+  readonly hasRef?: () => boolean;
 }
 
 /** The time and the timers of one simulated process. */

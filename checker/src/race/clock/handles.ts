@@ -115,6 +115,7 @@ export class Timeout extends Handle {
       delayMs: this._idleTimeout,
       dueMs: startMs + this._idleTimeout,
       fire: () => this.#fire(),
+      hasRef: () => this.hasRef(),
     });
   }
 

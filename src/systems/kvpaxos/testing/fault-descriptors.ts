@@ -18,6 +18,7 @@ import {
 import type { ReplicaValidator } from '../../../lab/faults/schema-parts.ts';
 import { targetSchema, timingFields } from '../../../lab/faults/schema-parts.ts';
 import { replicaName } from '../../../lab/faults/describe.ts';
+import { SERVER_FAULTS } from '../../../lab/faults/server-faults.ts';
 import type { FaultDraft } from '../../../lab/generate/draft.ts';
 import { faultDurationMs } from '../../../lab/generate/faults.ts';
 import { pick } from '../../../lab/generate/pick.ts';
@@ -170,7 +171,7 @@ const {
   ...remainingFaults
 } = COMMON_FAULTS;
 /** The `clock` fault is excluded because no kvpaxos guarantee depends on wall-clock time. */
-const { clock, ...otherFaults } = remainingFaults;
+const { clock: _clock, ...otherFaults } = remainingFaults;
 
 const oldCopySchema = z
   .exactOptional(z.literal(true))
@@ -328,9 +329,11 @@ export const STORE_FAULTS = {
   ),
 } as const satisfies FaultDescriptors;
 
+const ALL_FAULTS = { ...SERVER_FAULTS, ...STORE_FAULTS };
+
 /**
- * Returns the descriptor for any fault, including `clock`, which kvpaxos itself does not support.
+ * Returns the descriptor for any fault, including those that kvpaxos itself does not support.
  */
 export function faultDescriptorOf({ kind }: Fault): FaultDescriptor<FaultKind> {
-  return kind === 'clock' ? clock : STORE_FAULTS[kind];
+  return ALL_FAULTS[kind];
 }

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { createServer } from 'node:net';
 import { HostError } from '../../../lab/run/system.ts';
+import { disturbSockets } from '../client-link.ts';
 import type { NodeAddress } from '../definition.ts';
 import type {
   NetworkPartition,
@@ -88,6 +89,14 @@ export class NamespaceNetwork implements Network {
       `${sampling}drop`,
     ]);
   }
+
+  /** The kernel repeats its FIN, so the peers learn of the crash once the fault has ended. */
+  silence(fault: number, node: number): Promise<void> {
+    const index = this.#layout.scenarioIndexOf(node);
+    return this.#addRules(fault, (from, to) => from === index || to === index, ['drop']);
+  }
+
+  readonly disturbClients = disturbSockets;
 
   sawTraffic(fault: number): boolean {
     return this.#router.peerPackets !== this.#packetsBefore.get(fault);

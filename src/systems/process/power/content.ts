@@ -1,6 +1,8 @@
 // The contents of one file, tracking which pages are durable. A power failure may keep, lose or
 // tear each page written since the last sync. Of unsynced appended data, only a prefix survives.
 
+import { hashToUnitInterval } from '../../../base/hash.ts';
+
 const PAGE = 4096;
 /** Disks write each sector atomically. */
 const SECTOR = 512;
@@ -14,6 +16,12 @@ const RESERVED = Buffer.alloc(PAGE);
 /** Returns a random integer in [0, limit). */
 export type RandomInt = (limit: number) => number;
 
+/** Returns a seeded generator of random integers in [0, limit). */
+export function createRandom(seed: number): RandomInt {
+  let count = 0;
+  return (limit) => Math.floor(hashToUnitInterval(seed, ++count) * limit);
+}
+
 export class FileContent {
   size = 0;
   /** The end of the reserved space, which may lie beyond the end of the file. */
@@ -22,6 +30,8 @@ export class FileContent {
   /** The last synced version of each dirty page, or null if the page did not exist then. */
   readonly #syncedPages = new Map<number, Buffer | null>();
   #syncedSize = 0;
+  /** The pages that a failed sync did not store. Linux marks them as clean, so no later sync stores them. */
+  readonly #abandoned = new Set<number>();
 
   /** The number of allocated pages. */
   get pages(): number {
@@ -76,6 +86,7 @@ export class FileContent {
   /** Marks a page as dirty, saving its synced version, and returns the buffer to write to. */
   #dirtyPage(pageIndex: number): Buffer {
     const page = this.#pages.get(pageIndex);
+    this.#abandoned.delete(pageIndex);
     if (page !== undefined && this.#syncedPages.has(pageIndex)) return page;
     this.#syncedPages.set(pageIndex, page ?? null);
     const changed = page === undefined ? Buffer.alloc(PAGE) : Buffer.from(page);
@@ -107,8 +118,13 @@ export class FileContent {
     if (from > 0 && this.#pages.has(pageIndex)) this.#dirtyPage(pageIndex).fill(0, from);
   }
 
+  failSync(): void {
+    for (const pageIndex of this.#syncedPages.keys()) this.#abandoned.add(pageIndex);
+  }
+
   sync(): void {
-    this.#syncedPages.clear();
+    for (const pageIndex of this.#syncedPages.keys())
+      if (!this.#abandoned.has(pageIndex)) this.#syncedPages.delete(pageIndex);
     this.#syncedSize = this.size;
   }
 
@@ -124,7 +140,8 @@ export class FileContent {
       ([left], [right]) => left - right,
     )) {
       const start = pageIndex * PAGE;
-      const keptBytes = losesAll ? 0 : choosePersistedBytes(randomInt);
+      const keptBytes =
+        losesAll || this.#abandoned.has(pageIndex) ? 0 : choosePersistedBytes(randomInt);
       if (keptBytes >= PAGE) continue;
       const page = this.#dirtyPage(pageIndex);
       if (syncedPage === null) page.fill(0, keptBytes);

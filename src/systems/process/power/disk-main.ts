@@ -7,7 +7,7 @@ import { openSync, readSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { hashToUnitInterval } from '../../../base/hash.ts';
+import { createRandom } from './content.ts';
 import { MemoryFileSystem, WRITE_MAX } from './file-system.ts';
 import { decodeFuseRequest } from './fuse-protocol.ts';
 
@@ -26,12 +26,6 @@ function mount(path: string): number {
   );
   if (status !== 0) throw error ?? new Error(String(stderr).trim());
   return disk;
-}
-
-/** Returns a seeded generator of random integers in [0, limit). */
-function createRandom(seed: number): (limit: number) => number {
-  let count = 0;
-  return (limit) => Math.floor(hashToUnitInterval(seed, ++count) * limit);
 }
 
 function serve(disk: number, size: number): void {

@@ -72,7 +72,10 @@ export class FuseDisks implements Disks {
       await bundle(program);
       const disks = new FuseDisks(program, directory, count, bytes);
       await disks.#untilMounted();
-      for (let id = 0; id < count; id++) await mkdir(disks.folderOf(id));
+      for (let id = 0; id < count; id++) {
+        await mkdir(disks.folderOf(id));
+        await disks.#sendCommand(id, 'sync');
+      }
       return disks;
     } finally {
       rmSync(scratch, { recursive: true });
@@ -111,6 +114,10 @@ export class FuseDisks implements Disks {
       () => true,
       () => false,
     );
+  }
+
+  fail(id: number, call: string): Promise<void> {
+    return this.#sendCommand(id, `fail ${call}`);
   }
 
   free(id: number): Promise<void> {

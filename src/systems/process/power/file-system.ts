@@ -23,8 +23,8 @@ import { FILE_TYPE, InodeTree } from './tree.ts';
 import { handleXattr } from './xattrs.ts';
 
 /**
- * The control file in the root of each disk. It accepts `cut SEED`, `fill`, `free` and
- * `assert-noticed`.
+ * The control file in the root of each disk. It accepts `cut SEED`, `fill`, `fail CALL`, `free`,
+ * `sync` and `assert-noticed`.
  */
 export const CONTROL_FILE = 'orders';
 
@@ -58,6 +58,8 @@ export class MemoryFileSystem {
   readonly #openDirectories = new Map<number, [string, Inode][]>();
   #handles = 0;
   #isFull = false;
+  /** The system call that fails with EIO. */
+  #failing: string | undefined;
   #wasFullNoticed = false;
   /**
    * An upper bound on the number of allocated pages. Pages are recounted only when this bound
@@ -175,6 +177,10 @@ export class MemoryFileSystem {
         return handleXattr((inode.xattrs ??= new Map()), request);
       case OPCODE.fsync:
       case OPCODE.fsyncdir:
+        if (this.#failing === 'fsync') {
+          inode.content.failSync();
+          throw new ErrnoError('EIO');
+        }
         this.#tree.sync(inode);
         return EMPTY_BODY;
       case OPCODE.opendir: {
@@ -306,6 +312,7 @@ export class MemoryFileSystem {
 
   #write(inode: Inode, offset: number, bytes: Buffer): Buffer {
     if (inode === this.#controlFile) this.#runCommand(bytes.toString('latin1').trim());
+    else if (this.#failing === 'write') throw new ErrnoError('EIO');
     else {
       // On a full disk, reject every write that grows a file, even if it fits in the file's last
       // page. Otherwise, short appends would rarely fail.
@@ -363,10 +370,13 @@ export class MemoryFileSystem {
   }
 
   #runCommand(line: string): void {
-    const [command, seed] = line.split(' ');
-    if (command === 'cut') this.#tree.cutPower(this.#createRandom(Number(seed)));
+    const [command, argument] = line.split(' ');
+    if (command === 'cut') this.#tree.cutPower(this.#createRandom(Number(argument)));
     else if (command === 'fill') this.#isFull = true;
-    else if (command === 'free') this.#isFull = this.#wasFullNoticed = false;
+    else if (command === 'fail') this.#failing = argument;
+    else if (command === 'sync') this.#tree.sync(this.#controlFile);
+    else if (command === 'free')
+      [this.#isFull, this.#wasFullNoticed, this.#failing] = [false, false, undefined];
     else if (command !== 'assert-noticed' || !this.#wasFullNoticed) throw new ErrnoError('EINVAL');
   }
 }

@@ -1,0 +1,99 @@
+// Tracks the crash points and timers that a campaign on servers has seen, and which of them it covered.
+
+import { describeCrashPoint } from '../faults/server-faults.ts';
+import type { RunOutcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Counts } from './counts.ts';
+
+export interface Reach {
+  /** For each system call that the programs made, 1 if a node has crashed there and 0 otherwise. */
+  readonly crashPoints: Counts;
+  /** For each line that set a timer, 1 if the timer has fired and 0 otherwise. */
+  readonly timers: Counts;
+  /** The longest idle period. */
+  readonly idleMs: number;
+  /** What the host could not observe. */
+  readonly unobserved: readonly string[];
+}
+
+export function reachOf(
+  { faults }: Scenario,
+  { activity, faultPeriods }: RunOutcome,
+): Reach | undefined {
+  if (activity === undefined) return undefined;
+  const started = faultPeriods.flatMap(({ fault }) => faults[fault] ?? []);
+  return {
+    crashPoints: Object.fromEntries([
+      ...activity.calls.map((site) => [describeCrashPoint(site), 0] as const),
+      ...faultPeriods.flatMap(({ point }) =>
+        point ? [[describeCrashPoint(point), 1] as const] : [],
+      ),
+    ]),
+    timers: Object.fromEntries(
+      [...activity.timers, ...activity.timers.filter(({ hasFired }) => hasFired)].map(
+        ({ place, hasFired }) => [place, Number(hasFired)],
+      ),
+    ),
+    idleMs: Math.max(0, ...started.map(({ kind, forMs }) => (kind === 'idle' ? forMs : 0))),
+    unobserved: activity.unobserved,
+  };
+}
+
+const largestOf = (left: Counts, right: Counts): Counts =>
+  Object.fromEntries(
+    Object.keys({ ...left, ...right })
+      .sort()
+      .map((name) => [name, Math.max(left[name] ?? 0, right[name] ?? 0)]),
+  );
+
+export function addReach(left?: Reach, right?: Reach): Reach | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  return {
+    crashPoints: largestOf(left.crashPoints, right.crashPoints),
+    timers: largestOf(left.timers, right.timers),
+    idleMs: Math.max(left.idleMs, right.idleMs),
+    unobserved: [...new Set([...left.unobserved, ...right.unobserved])].sort(),
+  };
+}
+
+const missingIn = (counts: Counts): string[] =>
+  Object.keys(counts).filter((name) => counts[name] === 0);
+
+/** Returns phrases such as `7 of 9 crash points tried`. */
+export function describeReach({ crashPoints, timers, idleMs }: Reach): string[] {
+  const share = (counts: Counts, text: string): string[] => {
+    const { length } = Object.keys(counts);
+    return length === 0
+      ? []
+      : [`${String(length - missingIn(counts).length)} of ${String(length)} ${text}`];
+  };
+  return [
+    ...share(crashPoints, 'crash points tried'),
+    ...share(timers, 'timers fired'),
+    ...(idleMs === 0 ? [] : [`idle for up to ${Math.round(idleMs / 1000).toLocaleString('en')} s`]),
+  ];
+}
+
+const LISTED_MAX = 3;
+
+/** Lists what a campaign on servers did not cover. `faults` counts the applied faults by kind. */
+export function describeUncovered({
+  reach,
+  faults,
+}: {
+  readonly reach?: Reach | undefined;
+  readonly faults: Counts;
+}): string[] {
+  if (reach === undefined) return [];
+  const list = (label: string, names: readonly string[], most = LISTED_MAX): string[] => {
+    const rest = names.length > most ? ` and ${String(names.length - most)} more` : '';
+    return names.length === 0 ? [] : [`${label} ${names.slice(0, most).join(', ')}${rest}`];
+  };
+  return [
+    ...list('a crash after', missingIn(reach.crashPoints)),
+    ...list('timers that never fired, at', missingIn(reach.timers)),
+    ...list('faults that were never applied:', missingIn(faults), Infinity),
+    ...('tear' in faults ? [] : ['the loss of unsynced writes (add the fault tear)']),
+    ...reach.unobserved,
+  ];
+}

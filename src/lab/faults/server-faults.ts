@@ -1,0 +1,125 @@
+// Descriptors for the faults of user-defined systems: the common faults, and those that only servers
+// have. The latter occur in directed cases, and are never drawn from the `faultKinds` mask.
+
+import * as z from 'zod';
+import { boundedInt, count } from '../scenario/schema-parts.ts';
+import { COMMON_FAULTS } from './common.ts';
+import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
+import type { CrashPoint } from './fault.ts';
+import { SYSTEM_CALLS } from './fault.ts';
+import { defineReplicaFault } from './replica-faults.ts';
+import { timingFields } from './schema-parts.ts';
+
+const NO_BIT = 0;
+
+const optionalCount = (description: string): z.ZodExactOptional<z.ZodNumber> =>
+  z.exactOptional(boundedInt(1, Number.MAX_SAFE_INTEGER, description));
+
+export const crashPointSchema = z.strictObject({
+  call: z.exactOptional(z.enum(SYSTEM_CALLS)).describe('The system call. Default: any.'),
+  stack: z
+    .exactOptional(z.array(z.string()))
+    .describe("The program's innermost stack frames, each as file:line. Default: any."),
+  nth: optionalCount('Which matching call to select, counted from `atMs`. Default: 1.'),
+});
+
+const point = z
+  .exactOptional(crashPointSchema)
+  .describe('For servers: wait from `atMs` until the target has made this system call.');
+
+/** Returns a phrase such as `the rename at store.js:12, called from server.js:40`. */
+export function describeCrashPoint({ call, stack = [] }: CrashPoint): string {
+  const [place, ...callers] = stack;
+  if (place === undefined)
+    return `${/^[ouf]/.test(call ?? '') ? 'an' : 'a'} ${call ?? 'system'} call`;
+  return `the ${call ?? 'call'} at ${place}${callers.length === 0 ? '' : ` (called from ${callers.join(', ')})`}`;
+}
+
+const momentOf = ({ point: at }: { readonly point?: CrashPoint }): string =>
+  at === undefined ? '' : ` just after ${describeCrashPoint(at)}`;
+
+const idle: FaultDescriptor<'idle'> = {
+  bit: NO_BIT,
+  schema: z
+    .strictObject({ kind: z.literal('idle'), ...timingFields })
+    .describe('Clients start no operation, while the servers keep running.'),
+  check: () => undefined,
+  draw: () => ({}),
+  renamed: (fault) => fault,
+  tell: () => 'the clients are idle',
+  label: () => 'idle',
+};
+
+export const SERVER_FAULTS = {
+  ...COMMON_FAULTS,
+  crash: defineReplicaFault('crash', COMMON_FAULTS.crash.bit, 'The node is killed and restarts.', {
+    fields: { point },
+    state: 'down',
+    tell: (fault, targetName) => `${targetName} crashes${momentOf(fault)}`,
+  }),
+  tear: defineReplicaFault(
+    'tear',
+    COMMON_FAULTS.tear.bit,
+    'A crash in which each unsynced write may be kept, lost or torn.',
+    {
+      fields: {
+        point,
+        silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
+        seed: z.exactOptional(count('Selects the same losses on every host.')),
+      },
+      isWorseCrash: true,
+      state: 'down',
+      tell: (fault, targetName) =>
+        `${targetName} loses power${momentOf(fault)}, and each unsynced write may be kept, lost or torn`,
+    },
+  ),
+  'silent-crash': defineReplicaFault(
+    'silent-crash',
+    NO_BIT,
+    'A crash that leaves the connections half open.',
+    {
+      fields: { point },
+      isWorseCrash: true,
+      state: 'down',
+      tell: (fault, targetName) =>
+        `${targetName} crashes${momentOf(fault)} without closing its connections`,
+    },
+  ),
+  restart: defineReplicaFault('restart', NO_BIT, 'The node receives SIGTERM, exits and restarts.', {
+    state: 'down',
+    tell: (_, targetName) => `${targetName} receives SIGTERM and restarts`,
+  }),
+  'io-error': defineReplicaFault('io-error', NO_BIT, 'Writes or syncs fail with EIO.', {
+    fields: { call: z.enum(['write', 'fsync']).describe('The system call that fails.') },
+    state: 'failing',
+    tell: ({ call }, targetName) => `every ${call} on the disk of ${targetName} fails with EIO`,
+  }),
+  'client-link': defineReplicaFault(
+    'client-link',
+    NO_BIT,
+    'Data between a node and its clients is held or lost.',
+    {
+      fields: {
+        direction: z.enum(['in', 'out']).describe('Whether to affect requests or responses.'),
+        connections: z
+          .enum(['hold', 'reset'])
+          .describe('Hold the data until the fault ends, or lose it and reset the connection.'),
+        most: optionalCount('Maximum number of connections to affect. Default: no limit.'),
+      },
+      tell({ direction, connections, most }, targetName) {
+        const data = `${most === 1 ? 'the next' : 'each'} ${direction === 'in' ? 'request to' : 'response from'} ${targetName}`;
+        const limit = (most ?? 1) > 1 ? ` on up to ${String(most)} connections` : '';
+        return `${data}${limit} is ${connections === 'hold' ? 'held back' : 'lost, and its connection is reset'}`;
+      },
+    },
+  ),
+  'slow-reader': defineReplicaFault(
+    'slow-reader',
+    NO_BIT,
+    "The node stops reading, and the senders' buffers are full.",
+    {
+      tell: (_, targetName) => `${targetName} stops reading, so writes to it have to wait`,
+    },
+  ),
+  idle,
+} as const satisfies FaultDescriptors;

@@ -1,0 +1,178 @@
+// Directed cases try, one after another, the faults of servers that random timing would rarely or never
+// produce. After the first round, they repeat with random variations.
+
+import { COMMON_FAULTS } from '../faults/common.ts';
+import type { Fault, FaultKind } from '../faults/fault.ts';
+import type { Operations } from '../run/operations.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { MS_MAX } from '../scenario/schema-parts.ts';
+import type { Dice } from './dice.ts';
+import { newDice } from './dice.ts';
+import type { CrashKind, Recipe, Script, Stage } from './scripts.ts';
+import { crashKindsOf, crashOf, DOWN_MS, finalRestart, recipesFor } from './scripts.ts';
+import { steadyClients, WARM_MS } from './steady-load.ts';
+import type { SurveyedPoint, Survey } from './survey.ts';
+
+interface Workload {
+  readonly operations: Operations;
+  readonly failoverMs?: number;
+  readonly roleNodes?: readonly number[] | undefined;
+  readonly survey?: Survey | undefined;
+}
+
+export function stageOf(
+  { roleNodes = [], failoverMs = 0 }: Workload,
+  replicas: number,
+  faults: readonly FaultKind[],
+): Stage {
+  const [servers = replicas] = roleNodes;
+  const targets = [...(servers > 1 ? [0, 1] : [0]), ...roleNodes];
+  return { faults, replicas, servers, targets, outageMs: 300 + 2 * failoverMs };
+}
+
+export type ScenarioParts = Pick<Scenario, 'replicas' | 'clients' | 'faults' | 'seed'>;
+
+export function partsOfScript(
+  { operations }: Workload,
+  { replicas, servers }: Stage,
+  { faults, added = [], writes, seed = 0 }: Script,
+): ScenarioParts {
+  const clients = steadyClients({ operations, servers, seed, writes }, faults);
+  // A crash that is still pending occurs as soon as the clients have finished.
+  const endMs = 30_000 + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
+  const later = added.map((fault) =>
+    fault.atMs === Infinity ? { ...fault, atMs: Math.min(MS_MAX, endMs) } : fault,
+  );
+  return { replicas, clients, faults: [...faults, ...later], seed };
+}
+
+const randomSeed = ({ random }: Dice): number => Math.floor(random() * 2 ** 30);
+
+/** A power loss needs several attempts, because its seed decides what is lost. */
+const pointRecipe =
+  (
+    stage: Stage,
+    kind: CrashKind,
+    { script, target, occurrences, isInRecovery }: SurveyedPoint,
+    lossSeed: number,
+  ): Recipe =>
+  (dice) => {
+    const { atMs = 0, point = {} } =
+      dice?.oneOf(...occurrences) ?? occurrences[occurrences.length >> 1] ?? {};
+    const forMs = dice?.oneOf(DOWN_MS, stage.outageMs) ?? DOWN_MS;
+    const crash = {
+      ...crashOf(kind, target, atMs, forMs),
+      point,
+      ...(kind === 'tear' && { seed: lossSeed }),
+    };
+    // The second crash interrupts the recovery from the first one.
+    const again = { ...crash, point: { ...point, nth: (point.nth ?? 1) + 1 } };
+    const repeats = isInRecovery && (dice?.chance(0.5) ?? true);
+    return {
+      ...script,
+      seed: 0,
+      added: [crash, ...(repeats ? [again] : []), ...finalRestart(stage, target, kind)],
+    };
+  };
+
+/** Without a survey, a fault waits for the next call of a kind, wherever the program makes it. */
+function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
+  const occurrencesOf = (fields: object, nths: readonly number[]): SurveyedPoint['occurrences'] =>
+    nths.map((nth) => ({ atMs: WARM_MS + 2, point: { ...fields, nth } }));
+  return (
+    ['open', 'write', null, 'rename', 'unlink', 'send', 'truncate', 'fsync'] as const
+  ).flatMap((call) =>
+    targets.map((target) => ({
+      target,
+      isInRecovery: call === null,
+      script: { faults: call === null ? [crashOf(kind, target, WARM_MS, DOWN_MS)] : [] },
+      occurrences: occurrencesOf(call === null ? {} : { call }, [2, 3, 1, 4, 5]),
+    })),
+  );
+}
+
+const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
+  Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }).flatMap((_, nth) =>
+    lists.flatMap((list) => list.slice(nth, nth + 1)),
+  );
+
+/** Real processes spend their idle periods in real time. */
+const REAL_IDLE_MS = 3000;
+
+function allRecipes({ survey }: Workload, stage: Stage, seed: number): Recipe[] {
+  const kinds = crashKindsOf(stage).filter((kind, nth) => nth === 0 || kind === 'tear');
+  const points = kinds.map((kind) =>
+    (survey?.points ?? guessedPoints(stage, kind)).map((point) =>
+      pointRecipe(stage, kind, point, seed),
+    ),
+  );
+  const repeated = (survey?.scripts ?? []).toReversed().map((script): Recipe => () => ({
+    ...script,
+    added: finalRestart(stage, stage.targets.at(-1) ?? 0),
+  }));
+  const others = interleave(recipesFor(stage, survey?.idleMs ?? [REAL_IDLE_MS]));
+  return interleave([interleave(points), [...others, ...repeated]]);
+}
+
+/**
+ * Returns the directed case at `index`, counted from the end of the initial cases, or null if that case
+ * is random. Two cases in three are directed during the first round, and then one in three. A real
+ * cluster, which runs few cases, always has the lower share.
+ */
+export function directedParts(
+  workload: Workload,
+  stage: Stage,
+  index: number,
+  seed: number,
+): ScenarioParts | null {
+  const recipes = allRecipes(workload, stage, seed);
+  const isEager = workload.survey !== undefined || stage.replicas === 1;
+  const [group, place] = [Math.floor(index / 3), index % 3];
+  const eagerGroups = isEager ? Math.ceil(recipes.length / 2) : 0;
+  const hasRandomFaults = stage.faults.some((kind) => kind in COMMON_FAULTS);
+  if (hasRandomFaults && place < (group < eagerGroups ? 1 : 2)) return null;
+  const nth = !hasRandomFaults
+    ? index
+    : group < eagerGroups
+      ? 2 * group + place - 1
+      : group + eagerGroups;
+  const dice = nth < recipes.length ? null : newDice(seed, 0xd1ec);
+  const script = recipes[nth % recipes.length]?.(dice);
+  return script
+    ? partsOfScript(workload, stage, { ...(dice && { seed: randomSeed(dice) }), ...script })
+    : null;
+}
+
+/** Adds the faults of servers to some random cases, so that they also occur in combinations. */
+export function withServerFaults({ survey }: Workload, stage: Stage, scenario: Scenario): Scenario {
+  const dice = newDice(scenario.seed, 0xfa17);
+  if (survey === undefined || dice.chance(0.5)) return scenario;
+  const faults = scenario.faults.map((fault): Fault => {
+    if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
+    if (fault.kind === 'crash' && stage.faults.includes('silent-crash') && dice.chance(0.3))
+      return { ...fault, kind: 'silent-crash' };
+    // This also reaches calls that the survey never saw.
+    return { ...fault, point: { nth: Math.ceil(30 ** dice.random()) - 1 || 1 } };
+  });
+  const links = stage.faults.filter((kind) => kind === 'client-link' || kind === 'slow-reader');
+  const recipes = recipesFor({ ...stage, faults: links }, []).flat();
+  const added = recipes.length === 0 ? [] : dice.oneOf(...recipes)(dice).faults;
+  return {
+    ...scenario,
+    faults: [
+      ...faults,
+      ...added.map((fault) => ({ ...fault, atMs: Math.floor(dice.random() * fault.atMs) })),
+    ],
+  };
+}
+
+/** Gives the disk faults of a generated case the form that they have on servers. */
+export function withServerDisks(scenario: Scenario): Scenario {
+  const faults = scenario.faults.map((fault): Fault => {
+    if (fault.kind === 'tear') return { seed: scenario.seed, ...fault, silent: true };
+    if (fault.kind !== 'disk-full') return fault;
+    const { io: _, ...full } = fault;
+    return full;
+  });
+  return { ...scenario, faults };
+}

@@ -1,0 +1,64 @@
+// The workload of directed cases. Clients take turns, and each reads a key just before it writes that
+// key, so that a write cannot hide the loss of an earlier one.
+
+import type { Fault } from '../faults/fault.ts';
+import type { Operations } from '../run/operations.ts';
+import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+
+/** By this time, every client has completed several writes. */
+export const WARM_MS = 200;
+
+const [TURN_MS, WARM_TURNS, LATER_TURNS] = [40, 4, 5];
+
+export interface LoadSettings {
+  readonly operations: Operations;
+  /** The number of nodes that serve clients. */
+  readonly servers: number;
+  readonly seed: number;
+  /** The total number of writes. Default: nine for each client. */
+  readonly writes?: number | undefined;
+}
+
+/** Returns clients that write before the faults, during them and after them. */
+export function steadyClients(
+  { operations, servers, seed, writes }: LoadSettings,
+  faults: readonly Fault[],
+): ClientPlan[] {
+  const isRead = (kind: string): boolean => operations.isReadOnly(operations.draw(kind, 0, 0));
+  const readKinds = operations.kinds.filter(isRead);
+  const writeKinds = operations.kinds.filter((kind) => !isRead(kind));
+  const clients = Math.max(2, servers);
+  const turns = writes === undefined ? WARM_TURNS + LATER_TURNS : Math.ceil(writes / clients);
+  // An idle period postpones the remaining operations by itself.
+  const ends = faults.some(({ kind }) => kind === 'idle')
+    ? []
+    : faults.map(({ atMs, forMs }) => atMs + forMs);
+  const laterMs = Math.max(
+    TURN_MS,
+    ...ends.map((ms) => Math.ceil((ms - WARM_MS) / (LATER_TURNS - 3))),
+  );
+  // The request or response that a link loses should be that of a write.
+  const writesFirst = faults.some(({ kind }) => kind === 'client-link');
+  const turnOf = (client: number, turn: number): PlannedOperation[] => {
+    const nth = turn * clients + client;
+    const [read, write] = [readKinds, writeKinds].map((kinds, offset) => {
+      const kind = kinds[(turn + client) % kinds.length];
+      return kind === undefined ? undefined : operations.draw(kind, seed + nth, 2 * nth + offset);
+    });
+    const hasKeys = typeof read?.['key'] === 'string' && typeof write?.['key'] === 'string';
+    // The first operations of all clients overlap.
+    const staggerMs = turn === 1 ? Math.floor((client * TURN_MS) / clients) : 0;
+    const pauseMs = turn < WARM_TURNS ? TURN_MS : turn === WARM_TURNS ? 2 * TURN_MS : laterMs;
+    const pair = [hasKeys ? { ...read, key: write['key'] } : read, write];
+    return (writesFirst ? pair.reverse() : pair)
+      .filter((operation) => operation !== undefined)
+      .map((operation, position) => ({
+        afterMs: position > 0 || turn === 0 ? 0 : pauseMs + staggerMs,
+        operation: operation as unknown as ClientOperation,
+      }));
+  };
+  return Array.from({ length: clients }, (_, client) => ({
+    firstReplica: client % servers,
+    operations: Array.from({ length: turns }, (_, turn) => turnOf(client, turn)).flat(),
+  }));
+}

@@ -1,0 +1,37 @@
+// What the programs of a cluster did in one run: the places where they could have crashed, and the
+// timers that they set.
+
+import type { CrashPoint } from '../faults/fault.ts';
+
+/** This many stack frames tell the callers of a shared helper apart. */
+export const SITE_FRAMES = 3;
+
+export type CallSite = Required<Omit<CrashPoint, 'nth'>>;
+
+export interface SeenCall extends CallSite {
+  /** The node's index in the scenario. */
+  readonly replica: number;
+  /** The times of the first calls since the clients started. Empty on real processes. */
+  readonly timesMs: readonly number[];
+}
+
+export interface SeenTimer {
+  /** The `file:line` that set the timer. */
+  readonly place: string;
+  /** The longest delay. */
+  readonly ms: number;
+  readonly hasFired: boolean;
+}
+
+export interface Activity {
+  readonly calls: readonly SeenCall[];
+  readonly timers: readonly SeenTimer[];
+  /** What the host could not observe, as noun phrases. */
+  readonly unobserved: readonly string[];
+}
+
+export const mergeActivities = (all: readonly Activity[]): Activity => ({
+  calls: all.flatMap(({ calls }) => calls),
+  timers: all.flatMap(({ timers }) => timers),
+  unobserved: [...new Set(all.flatMap(({ unobserved }) => unobserved))],
+});

@@ -1,0 +1,169 @@
+// Preloaded into real Node.js servers. It reports their system calls, and stops a server just after
+// the call that a fault waits for. `real-calls.ts` describes the files through which linlab directs it.
+
+'use strict';
+
+const fs = require('node:fs');
+const { Socket } = require('node:net');
+const { join, relative } = require('node:path');
+const { fileURLToPath } = require('node:url');
+
+const { folder, cwd, framesMax } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
+const seen = new Set();
+/** Node.js implements some of these functions with the others, and so does this file. */
+let isNested = false;
+
+function programStack() {
+  const [holder, limit] = [{}, Error.stackTraceLimit];
+  Error.stackTraceLimit = 30;
+  Error.captureStackTrace(holder);
+  Error.stackTraceLimit = limit;
+  return [...String(holder.stack).matchAll(/^ +at (?!async )(?:.*? \()?(.+):(\d+):\d+\)?$/gm)]
+    .filter(([, file]) => !file.startsWith('node:') && file !== __filename)
+    .slice(0, framesMax)
+    .map(
+      ([, file, line]) =>
+        `${relative(cwd, file.startsWith('file:') ? fileURLToPath(file) : file)}:${line}`,
+    );
+}
+
+/** The simulator loads modules differently, so only the frames that both stacks have are compared. */
+const isSameStack = (wanted, stack) =>
+  wanted[0] === stack[0] && wanted.every((frame, depth) => frame === (stack[depth] ?? frame));
+
+/** Counts a call. Returns the IDs of the faults that it triggers. */
+function count(call, stack) {
+  const site = JSON.stringify({ call, stack });
+  if (!seen.has(site)) fs.appendFileSync(join(folder, 'seen'), `${site}\n`);
+  seen.add(site);
+  return fs.readdirSync(join(folder, 'armed')).flatMap((name) => {
+    const [id, left] = name.split('.');
+    const wanted = JSON.parse(fs.readFileSync(join(folder, 'armed', name), 'utf8'));
+    if ((wanted.call ?? call) !== call || !isSameStack(wanted.stack ?? stack, stack)) return [];
+    if (left === '1') return id;
+    fs.renameSync(join(folder, 'armed', name), join(folder, 'armed', `${id}.${left - 1}`));
+    return [];
+  });
+}
+
+/** Ignores errors, because linlab may withdraw a fault at any moment. */
+function attempt(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+/** `steps` lists the system calls of one function, each with an action that performs all up to that one. */
+function stopIfWanted(steps) {
+  const stack = steps.length > 0 ? programStack() : [];
+  for (const [call, perform] of steps) {
+    const [id] = count(call, stack);
+    if (id === undefined) continue;
+    fs.unlinkSync(join(folder, 'armed', `${id}.1`));
+    attempt(perform);
+    fs.writeFileSync(join(folder, `stopped.${id}`), `${JSON.stringify({ call, stack })}\n`);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  }
+}
+
+function hook(owner, name, stepsOf) {
+  const original = owner[name];
+  if (typeof original !== 'function') return;
+  owner[name] = new Proxy(original, {
+    apply(_, self, args) {
+      if (isNested) return original.apply(self, args);
+      isNested = true;
+      try {
+        attempt(() => stopIfWanted(stepsOf(args, self)));
+        return original.apply(self, args);
+      } finally {
+        isNested = false;
+      }
+    },
+  });
+}
+
+const { O_CREAT, O_TRUNC } = fs.constants;
+
+/** Returns whether opening a file creates or empties it. */
+function isChangedByOpen(file, flags) {
+  const has = (letter, bit) =>
+    typeof flags === 'number' ? (flags & bit) !== 0 : flags?.includes(letter);
+  return has('w', O_TRUNC) || (has('a', O_CREAT) && !fs.existsSync(file));
+}
+
+const FUNCTIONS = {
+  open: ['open'],
+  write: ['write', 'writev', 'writeFile', 'appendFile', 'copyFile'],
+  fsync: ['fsync', 'fdatasync'],
+  truncate: ['truncate', 'ftruncate'],
+  rename: ['rename'],
+  unlink: ['unlink', 'rm', 'rmdir'],
+  mkdir: ['mkdir', 'mkdtemp'],
+  link: ['link', 'symlink'],
+};
+
+/** A process that is about to be killed can perform an asynchronous call synchronously. */
+function fileSteps(call, name, [first, ...given]) {
+  const file = first?.fd ?? first;
+  const args = given.filter((argument) => typeof argument !== 'function');
+  const whole = () => fs[`${name}Sync`](file, ...args);
+  if (file === 1 || file === 2 || (name === 'open' && !isChangedByOpen(file, args[0]))) return [];
+  if (name === 'mkdir' && fs.existsSync(file)) return [];
+  if (name === 'copyFile')
+    return [
+      ['open', () => fs.openSync(args[0], args[1] & fs.constants.COPYFILE_EXCL ? 'wx' : 'w')],
+      [call, whole],
+    ];
+  if (!name.endsWith('File')) return [[call, whole]];
+  const options = typeof args[1] === 'string' ? { encoding: args[1] } : (args[1] ?? {});
+  const flag = options.flag ?? (name === 'writeFile' ? 'w' : 'a');
+  const open = () => fs.openSync(file, flag, options.mode);
+  return [
+    ...(typeof file === 'number' || !isChangedByOpen(file, flag) ? [] : [['open', open]]),
+    ['write', () => fs[`${name}Sync`](file, args[0], { ...options, flush: false })],
+    ...(options.flush ? [['fsync', whole]] : []),
+  ];
+}
+
+const forEachFunction = (action) =>
+  Object.entries(FUNCTIONS).forEach(([call, names]) => names.forEach((name) => action(call, name)));
+
+/** Node.js does not export the class of file handles, so the first handle supplies it. */
+function hookFileHandles() {
+  const { open } = fs.promises;
+  let isHooked = false;
+  fs.promises.open = async (...args) => {
+    const handle = await open(...args);
+    if (isHooked) return handle;
+    isHooked = true;
+    forEachFunction((call, name) => {
+      if (name === 'truncate') return;
+      hook(Object.getPrototypeOf(handle), name.replace(/^f/, ''), (rest, self) =>
+        fileSteps(call, name, [self, ...rest]),
+      );
+    });
+    return handle;
+  };
+}
+
+if (folder !== undefined) {
+  attempt(() => fs.appendFileSync(join(folder, 'seen'), ''));
+  hookFileHandles();
+  forEachFunction((call, name) => {
+    for (const [owner, form] of [
+      [fs, name],
+      [fs, `${name}Sync`],
+      [fs.promises, name],
+    ])
+      hook(owner, form, (args) => fileSteps(call, name, args));
+  });
+  hook(Socket.prototype, '_writeGeneric', (args, socket) =>
+    socket.remotePort === undefined || args[1].length === 0
+      ? []
+      : [['send', () => socket._writeGeneric(...args)]],
+  );
+  require('node:module').syncBuiltinESMExports();
+}

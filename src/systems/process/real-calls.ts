@@ -1,0 +1,106 @@
+// Watches the system calls of a real Node.js server through `call-hooks.cjs`. The two share a folder,
+// which outlives the server's restarts:
+//
+//   seen          One line for each distinct call.
+//   armed/ID.N    A crash point that is N matching calls away. Whoever removes it decides its outcome.
+//   stopped.ID    The call at which the server has stopped.
+
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { CrashPoint } from '../../lab/faults/fault.ts';
+import { SITE_FRAMES } from '../../lab/run/activity.ts';
+import type { CallSite, Activity } from '../../lab/run/activity.ts';
+import type { CallWatcher } from './platform.ts';
+import { sleep } from './timeouts.ts';
+
+/** The script is not built, so it stays in the source directory. */
+const HOOKS = fileURLToPath(
+  new URL('../../../src/systems/process/call-hooks.cjs', import.meta.url),
+);
+
+const STARTS_NODE = /(?:^|[\s/'"])(?:node|tsx|npm|npx|pnpm|yarn)['"]?\s/;
+/** Such a process may be unable to read the script, and would then fail to start. */
+const IS_CONFINED = /-permission\b|(?:^|\s)(?:su|sudo|runuser|setpriv|chroot|bwrap)\s/;
+
+const POLL_MS = 3;
+/** A server that has claimed a crash point reports it within this time, unless another fault stops it. */
+const REPORT_WITHIN_MS = 2000;
+
+export class RealCalls implements CallWatcher {
+  readonly #folder: string;
+  readonly #cwd: string;
+  #points = 0;
+
+  constructor(folder: string, cwd: string | URL = '.') {
+    [this.#folder, this.#cwd] = [folder, cwd instanceof URL ? fileURLToPath(cwd) : resolve(cwd)];
+    mkdirSync(join(folder, 'armed'), { recursive: true });
+  }
+
+  /** Returns the variables that load the hooks, if the command starts Node.js. */
+  environmentFor(commandLine: string): NodeJS.ProcessEnv {
+    if (!STARTS_NODE.test(commandLine) || IS_CONFINED.test(commandLine)) return {};
+    return {
+      NODE_OPTIONS: `--require ${JSON.stringify(HOOKS)} ${process.env['NODE_OPTIONS'] ?? ''}`,
+      LINLAB_CALLS: JSON.stringify({
+        folder: this.#folder,
+        cwd: this.#cwd,
+        framesMax: SITE_FRAMES,
+      }),
+    };
+  }
+
+  get isWatching(): boolean {
+    return existsSync(join(this.#folder, 'seen'));
+  }
+
+  #sitesIn(name: string): CallSite[] {
+    const file = join(this.#folder, name);
+    const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+    return [...new Set(lines)].map((line) => JSON.parse(line) as CallSite);
+  }
+
+  /** Returns false if the server has claimed the point, or has just renamed its file. */
+  #withdraw(id: string): boolean {
+    const armed = join(this.#folder, 'armed');
+    const name = readdirSync(armed).find((entry) => entry.startsWith(`${id}.`));
+    try {
+      if (name !== undefined) unlinkSync(join(armed, name));
+      return name !== undefined;
+    } catch {
+      return false;
+    }
+  }
+
+  async stopAt({ nth = 1, ...site }: CrashPoint, signal: AbortSignal): Promise<CallSite | null> {
+    const id = String(this.#points++);
+    writeFileSync(join(this.#folder, 'next'), JSON.stringify(site));
+    renameSync(join(this.#folder, 'next'), join(this.#folder, 'armed', `${id}.${String(nth)}`));
+    for (let waitedMs = 0; waitedMs < REPORT_WITHIN_MS; waitedMs += signal.aborted ? POLL_MS : 0) {
+      const [stopped] = this.#sitesIn(`stopped.${id}`);
+      if (stopped !== undefined) return stopped;
+      if (signal.aborted && this.#withdraw(id)) break;
+      await sleep(POLL_MS);
+    }
+    return null;
+  }
+
+  activity(replica: number): Activity {
+    return {
+      calls: this.#sitesIn('seen').map((site) => ({ ...site, replica, timesMs: [] })),
+      timers: [],
+      unobserved: [
+        'timers of real processes that outlast a case',
+        'crash points outside JavaScript code that runs on Node.js',
+      ],
+    };
+  }
+}

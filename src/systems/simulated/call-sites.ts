@@ -1,0 +1,124 @@
+// Records where the program of one simulated node makes system calls and sets timers, and stops it at
+// crash points.
+
+import { relative, sep } from 'node:path';
+import type { CrashPoint, SystemCall } from '../../lab/faults/fault.ts';
+import { SITE_FRAMES } from '../../lab/run/activity.ts';
+import type { CallSite, Activity } from '../../lab/run/activity.ts';
+import type { CallWatcher } from '../process/platform.ts';
+import { isCompiled, sourcePosition } from './compile.ts';
+import { currentProcess } from './process.ts';
+import type { CallRecorder, Environment } from './process.ts';
+
+/** Sending an HTTP response passes through about 15 frames of Node.js and linlab. */
+const DEPTH = { call: 30, timer: 10 } as const;
+const TIMES_MAX = 200;
+/** Shorter timers fire in ordinary cases, and are too frequent to look at their stacks. */
+const TIMER_MS_MIN = 500;
+
+function captureFrames(depth: number): NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder = { stack: [] as NodeJS.CallSite[] };
+  Object.assign(Error, {
+    stackTraceLimit: depth,
+    prepareStackTrace: (_: Error, frames: unknown) => frames,
+  });
+  Error.captureStackTrace(holder, captureFrames);
+  const { stack } = holder;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return stack;
+}
+
+const places = new Map<string, string>();
+
+/** Returns the `file:line` of each of the program's innermost frames. */
+function placesOf(frames: readonly NodeJS.CallSite[], cwd: string): string[] {
+  const own = frames.filter((frame) => isCompiled(frame.getFileName() ?? '') && !frame.isAsync());
+  return own.slice(0, SITE_FRAMES).map((frame) => {
+    const [file, line, column] = [
+      frame.getFileName() ?? '',
+      frame.getLineNumber() ?? 0,
+      frame.getColumnNumber() ?? 0,
+    ];
+    const key = [cwd, file, line, column].join();
+    const place =
+      places.get(key) ??
+      `${relative(cwd, file).replaceAll(sep, '/')}:${String(sourcePosition(file, line, column)[0])}`;
+    places.set(key, place);
+    return place;
+  });
+}
+
+interface Trap extends CrashPoint {
+  left: number;
+  readonly onStop: (site: CallSite) => void;
+}
+
+export class SimulatedCalls implements CallWatcher, CallRecorder {
+  readonly isWatching = true;
+  readonly #environment: Environment;
+  readonly #startedMs: () => number;
+  readonly #calls = new Map<string, CallSite & { readonly timesMs: number[] }>();
+  readonly #timers = new Map<string, { place: string; ms: number; hasFired: boolean }>();
+  readonly #traps = new Set<Trap>();
+
+  /** `startedMs` returns the virtual time at which the clients started. */
+  constructor(environment: Environment, startedMs: () => number) {
+    [this.#environment, this.#startedMs] = [environment, startedMs];
+  }
+
+  stack(): string[] {
+    return placesOf(captureFrames(DEPTH.call), this.#environment.cwd);
+  }
+
+  recordCall(call: SystemCall, stack: readonly string[]): boolean {
+    const place = stack.join();
+    const seen = this.#calls.get(call + place) ?? { call, stack, timesMs: [] };
+    this.#calls.set(call + place, seen);
+    if (seen.timesMs.length < TIMES_MAX) seen.timesMs.push(this.#environment.world.nowMs);
+    const [trap] = [...this.#traps].filter(
+      (wanted) =>
+        (wanted.call ?? call) === call &&
+        (wanted.stack?.join() ?? place) === place &&
+        --wanted.left <= 0,
+    );
+    trap?.onStop({ call, stack });
+    return trap !== undefined;
+  }
+
+  recordTimer(ms: number): { hasFired: boolean } | null {
+    if (ms < TIMER_MS_MIN) return null;
+    const frames = captureFrames(DEPTH.timer);
+    // A timer that Node.js sets, such as the timeout of a socket, is not the program's.
+    const end = frames.findIndex((frame) => frame.getFileName()?.startsWith('node:'));
+    const [place] = placesOf(end < 0 ? frames : frames.slice(0, end), this.#environment.cwd);
+    if (place === undefined) return null;
+    const timer = this.#timers.get(place) ?? { place, ms, hasFired: false };
+    this.#timers.set(place, timer);
+    timer.ms = Math.max(timer.ms, ms);
+    return timer;
+  }
+
+  stopAt(point: CrashPoint, signal: AbortSignal): Promise<CallSite | null> {
+    const caller = currentProcess();
+    return new Promise((resolve) => {
+      const onStop = (site: CallSite | null): void => {
+        // The code that awaits the result must not run as the node that has stopped.
+        if (this.#traps.delete(trap)) caller?.after(0, () => resolve(site));
+      };
+      const trap = { ...point, left: point.nth ?? 1, onStop };
+      this.#traps.add(trap);
+      signal.addEventListener('abort', () => onStop(null));
+    });
+  }
+
+  activity(replica: number): Activity {
+    const startedMs = this.#startedMs();
+    const calls = [...this.#calls.values()].map(({ timesMs, ...site }) => ({
+      ...site,
+      replica,
+      timesMs: timesMs.map((ms) => ms - startedMs).filter((ms) => ms > 0),
+    }));
+    return { calls, timers: [...this.#timers.values()], unobserved: [] };
+  }
+}
