@@ -79,20 +79,21 @@ export function replaceRandomness(replacements: Replacements): void {
     const world = seededWorld();
     return world === undefined ? original(options) : uuid(world);
   });
-  replacements.replace(
-    crypto,
-    'randomBytes',
-    (original) =>
-      ((size: number, done?: (...args: unknown[]) => void) => {
-        const world = seededWorld();
-        if (world === undefined) return Reflect.apply(original as never, crypto, [size, done]);
-        const bytes = Buffer.alloc(size);
-        fill(world, bytes);
-        if (done === undefined) return bytes;
-        setImmediate(() => done(null, bytes));
-        return undefined;
-      }) as typeof original,
-  );
+  for (const name of ['randomBytes', 'pseudoRandomBytes'])
+    replacements.replace(
+      crypto,
+      name as 'randomBytes',
+      (original) =>
+        ((size: number, done?: (...args: unknown[]) => void) => {
+          const world = seededWorld();
+          if (world === undefined) return Reflect.apply(original as never, crypto, [size, done]);
+          const bytes = Buffer.alloc(size);
+          fill(world, bytes);
+          if (done === undefined) return bytes;
+          setImmediate(() => done(null, bytes));
+          return undefined;
+        }) as typeof original,
+    );
   replacements.replace(
     crypto,
     'randomInt',

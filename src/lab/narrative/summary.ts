@@ -289,7 +289,11 @@ function summarizeAnomaly(record: NarratedRun): string {
  */
 export function summarizeVerdict(record: NarratedRun): string {
   const summary = summarizeAnomaly(record);
-  const { point, replica } = record.faultPeriods?.find((period) => period.point) ?? {};
-  if (point === undefined || record.judgement.verdict !== 'violation') return summary;
-  return `${summary.replace(/\.$/, '')}. ${nodeName(record, replica ?? 0)} crashed just after ${describeCrashPoint(point)}.`;
+  const crashes = (record.faultPeriods ?? []).flatMap(({ point, replica }) =>
+    point === undefined
+      ? []
+      : `${nodeName(record, replica ?? 0)} crashed just after ${describeCrashPoint(point)}.`,
+  );
+  if (crashes.length === 0 || record.judgement.verdict !== 'violation') return summary;
+  return [summary.replace(/\.?$/, '.'), ...new Set(crashes)].join(' ');
 }

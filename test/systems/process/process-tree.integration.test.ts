@@ -23,7 +23,7 @@ async function start(command: string): Promise<[Program, number]> {
     command: () => command,
     commandPrefix: [],
     cwd: undefined,
-    environment: {},
+    environment: () => ({}),
     onChange: () => undefined,
   });
   onTestFinished(() => program.dispose());

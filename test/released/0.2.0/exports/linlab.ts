@@ -58,7 +58,7 @@ export type HostError = [
   Input<ConstructorParameters<typeof then.HostError>, ConstructorParameters<typeof now.HostError>>,
 ];
 export type HostName = Both<then.HostName, now.HostName>;
-export type HttpDefinition = Both<then.HttpDefinition, now.HttpDefinition>;
+export type HttpDefinition = Input<then.HttpDefinition, now.HttpDefinition>;
 export type HttpOperation = Input<then.HttpOperation, now.HttpOperation>;
 export const InputError: typeof then.InputError = now.InputError;
 export type InputError = [
@@ -99,7 +99,7 @@ export type PartitionShape = Both<then.PartitionShape, now.PartitionShape>;
 export type Plan = Both<then.Plan, now.Plan>;
 export type PlannedOperation = Both<then.PlannedOperation, now.PlannedOperation>;
 export type ProcessNode = Output<then.ProcessNode, now.ProcessNode>;
-export type ProgramDefinition = Both<
+export type ProgramDefinition = Input<
   then.ProgramDefinition<Operations>,
   now.ProgramDefinition<Operations>
 >;

@@ -83,9 +83,9 @@ export type HostError = [
   Input<ConstructorParameters<typeof then.HostError>, ConstructorParameters<typeof now.HostError>>,
 ];
 export type HostName = Both<then.HostName, now.HostName>;
-export type HttpDefinition = Both<then.HttpDefinition, now.HttpDefinition>;
+export type HttpDefinition = Input<then.HttpDefinition, now.HttpDefinition>;
 export type HttpOperation = Input<then.HttpOperation, now.HttpOperation>;
-export type HttpServerDefinition = Both<
+export type HttpServerDefinition = Input<
   then.HttpServerDefinition<string, string>,
   now.HttpServerDefinition<string, string>
 >;
@@ -145,7 +145,7 @@ export type PartitionShape = Both<then.PartitionShape, now.PartitionShape>;
 export type Plan = Both<then.Plan, now.Plan>;
 export type PlannedOperation = Both<then.PlannedOperation, now.PlannedOperation>;
 export type ProcessNode = Both<then.ProcessNode, now.ProcessNode>;
-export type ProgramDefinition = Both<
+export type ProgramDefinition = Input<
   then.ProgramDefinition<{ readonly [x: string]: Readonly<Record<string, Arbitrary<unknown>>> }>,
   now.ProgramDefinition<{ readonly [x: string]: Readonly<Record<string, Arbitrary<unknown>>> }>
 >;
@@ -181,7 +181,7 @@ export const SYSTEMS: typeof then.SYSTEMS = now.SYSTEMS;
 export type Scenario = Both<then.Scenario, now.Scenario>;
 export type SearchLimits = Both<then.SearchLimits, now.SearchLimits>;
 export type SentFrame = Both<then.SentFrame, now.SentFrame>;
-export type ServerDefinition = Both<
+export type ServerDefinition = Input<
   then.ServerDefinition<
     { readonly [x: string]: Readonly<Record<string, Arbitrary<unknown>>> },
     string,
