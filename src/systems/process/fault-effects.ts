@@ -4,7 +4,7 @@ import type { Fault } from '../../lab/faults/fault.ts';
 import { createPartitionFilter, defaultConnectionMode } from '../../lab/faults/partition-filter.ts';
 import type { IneffectiveFault } from '../../lab/run/outcome.ts';
 import { ClientLink } from './client-link.ts';
-import { Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { hasFiles, wipe } from './data-directory.ts';
 import type { ProcessFault } from './definition.ts';
 import { bypassesFaketime } from './faketime.ts';
@@ -105,7 +105,11 @@ export class FaultEffects {
           if (await bypassesFaketime(pids, node.address.port)) reportNoEffect(NO_EFFECT.clock);
         };
       }
-      default:
+      case 'partition':
+      case 'drop':
+      case 'delay':
+      case 'client-link':
+      case 'slow-reader':
         return this.#disturbNetwork(fault, index, targetIndex);
     }
   }

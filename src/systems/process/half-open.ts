@@ -1,7 +1,7 @@
 // Keeps proxied connections half open after the machine at one end has stopped.
 
 import type { Socket } from 'node:net';
-import { Relay } from '../shared/relay.ts';
+import type { Relay } from '../shared/relay.ts';
 import { readSocketTimers, connectionKey } from './socket-owners.ts';
 
 export interface HalfOpen {

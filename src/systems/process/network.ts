@@ -2,7 +2,7 @@
 // with network namespaces.
 
 import type { LinkFault } from '../../lab/faults/fault.ts';
-import { ClientLink } from './client-link.ts';
+import type { ClientLink } from './client-link.ts';
 import type { NodeAddress } from './definition.ts';
 
 /** Returns whether a directed link is blocked. Nodes are identified by their scenario indexes. */

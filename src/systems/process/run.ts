@@ -125,6 +125,14 @@ function livenessFailure(
   return { kind: 'liveness', atMs, detail };
 }
 
+function describeNodes(cluster: Cluster): Pick<RunOutcome, 'nodeNames' | 'activity'> {
+  const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
+  return {
+    nodeNames: nodes.map(({ name }) => name),
+    activity: mergeActivities(nodes.map(({ calls }, index) => calls.activity(index))),
+  };
+}
+
 /** A run in progress, for a host that may end it early. */
 export interface StartedRun {
   readonly driver: ClientDriver;
@@ -145,7 +153,6 @@ export async function runScenario(
   await connectClients(scenario, cluster, connections);
   cluster.clearLog();
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
-  const onResponse = (): void => triggers.record({ event: 'answers' }, clock.nowMs());
   const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
   const clients = new ProcessClients({
     definition,
@@ -154,7 +161,7 @@ export async function runScenario(
     sequencer,
     clock,
     prefix,
-    onResponse,
+    onResponse: () => triggers.record({ event: 'answers' }, clock.nowMs()),
     idlePeriods: faults.effects.idlePeriods,
   });
   const driver = new ClientDriver(clients);
@@ -166,7 +173,7 @@ export async function runScenario(
     failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
     ...observer.outcome(),
     ...(settling && { eventual: settling.results }),
-    nodeNames: cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
+    ...describeNodes(cluster),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,
     steps: 0,
@@ -174,9 +181,6 @@ export async function runScenario(
     faultsBegun: faults.periods.length,
     faultPeriods: faults.periods,
     ineffectiveFaults: faults.effects.ineffective(),
-    activity: mergeActivities(
-      cluster.nodes.map((_, index) => cluster.nodeAt(index).calls.activity(index)),
-    ),
     ...cluster.log((ms) => clock.msAt(ms)),
     trace: null,
     deviations: null,

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import type { RecordedMessage } from '../../lab/run/recorded-message.ts';
 import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { ClientLink } from '../process/client-link.ts';
+import type { ClientLink } from '../process/client-link.ts';
 import type { NodeAddress } from '../process/definition.ts';
 import type {
   ClusterLayout,

@@ -200,6 +200,7 @@ export function refuse(what: string, caller = currentProcess()): never {
   const user = caller?.machine.id === CLIENT_MACHINE ? 'the adapter' : caller?.machine.name;
   const text = `${user ?? 'the program'} uses ${what}, which linlab cannot simulate`;
   const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED' });
-  if (caller?.isDead === false) caller.world.refusal ??= error;
+  // The rest of a callback that passed a crash point would never have run.
+  if (caller !== null && currentProcess()?.isDead !== true) caller.world.refusal ??= error;
   throw error;
 }
