@@ -21,6 +21,9 @@ export const crashPointSchema = z.strictObject({
     .exactOptional(z.array(z.string()))
     .describe("The program's innermost stack frames, each as file:line. Default: any."),
   nth: optionalCount('Which matching call to select, counted from `atMs`. Default: 1.'),
+  firstStart: z
+    .exactOptional(z.literal(true))
+    .describe("Count the calls of the node's first start, before the run."),
 });
 
 const point = z
@@ -36,7 +39,9 @@ export function describeCrashPoint({ call, stack = [] }: CrashPoint): string {
 }
 
 const momentOf = ({ point: at }: { readonly point?: CrashPoint }): string =>
-  at === undefined ? '' : ` just after ${describeCrashPoint(at)}`;
+  at === undefined
+    ? ''
+    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}`;
 
 const idle: FaultDescriptor<'idle'> = {
   bit: NO_BIT,

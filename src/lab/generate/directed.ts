@@ -79,7 +79,13 @@ const pointRecipe =
 function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
   const occurrencesOf = (fields: object, nths: readonly number[]): SurveyedPoint['occurrences'] =>
     nths.map((nth) => ({ atMs: WARM_MS + 2, point: { ...fields, nth } }));
-  return (
+  const inFirstStart = targets.map((target) => ({
+    target,
+    isInRecovery: false,
+    script: { faults: [] },
+    occurrences: occurrencesOf({ firstStart: true }, [2, 3, 1, 4, 5]),
+  }));
+  const later = (
     ['open', 'write', null, 'rename', 'unlink', 'send', 'truncate', 'fsync'] as const
   ).flatMap((call) =>
     targets.map((target) => ({
@@ -89,6 +95,7 @@ function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
       occurrences: occurrencesOf(call === null ? {} : { call }, [2, 3, 1, 4, 5]),
     })),
   );
+  return [...later, ...inFirstStart];
 }
 
 const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>

@@ -78,12 +78,18 @@ function pointsOf(
     const point = { ...site, ...(nth > 1 && { nth }) };
     return nth === 0 ? [] : [{ isInRecovery: restart !== undefined, occurrence: { atMs, point } }];
   });
-  return [false, true].flatMap((isInRecovery) => {
+  const occurrence = { atMs: 0, point: { ...site, firstStart: true } } as const;
+  const inFirstStart =
+    site.call !== 'send' && timesMs.some((ms) => ms <= 0)
+      ? [{ script, target: replica, isInRecovery: false, occurrences: [occurrence] }]
+      : [];
+  const later = [false, true].flatMap((isInRecovery) => {
     const occurrences = found.flatMap((entry) =>
       entry.isInRecovery === isInRecovery ? entry.occurrence : [],
     );
     return occurrences.length === 0 ? [] : { script, target: replica, isInRecovery, occurrences };
   });
+  return [...later, ...inFirstStart];
 }
 
 /** Calls that destroy data come first, and sends come last. */
@@ -94,17 +100,17 @@ const rankOf = (call = ''): number =>
 function distinctPoints(all: readonly SurveyedPoint[], { targets }: Stage): SurveyedPoint[] {
   const [seen, turns] = [new Set<string>(), new Map<string, number>()];
   const ranked = all.flatMap((entry) => {
-    const { call, stack = [] } = entry.occurrences[0]?.point ?? {};
+    const { call, stack = [], firstStart } = entry.occurrences[0]?.point ?? {};
     const role = targets.findLast((first) => first <= entry.target);
     const [key, line] = [
-      [role, entry.isInRecovery, call, stack].join(),
-      [entry.isInRecovery, call, stack[0]].join(),
+      [role, entry.isInRecovery, firstStart, call, stack].join(),
+      [entry.isInRecovery, firstStart, call, stack[0]].join(),
     ];
     if (seen.has(key)) return [];
     seen.add(key);
     const turn = turns.get(line) ?? 0;
     turns.set(line, turn + 1);
-    return { entry, rank: 3 * turn + rankOf(call) };
+    return { entry, rank: 3 * turn + (firstStart ? 2 : rankOf(call)) };
   });
   return ranked.sort((left, right) => left.rank - right.rank).map(({ entry }) => entry);
 }

@@ -91,7 +91,8 @@ const shiftCrashPoints: Edit = (scenario, { choose }) => ({
     if (point === undefined) return fault;
     const { stack: _, ...sameCall } = point;
     const nth = choose([1, 2, 3, 4, 5, 6, 7, 8]);
-    return { ...fault, point: choose<CrashPoint>([sameCall, { ...sameCall, nth }, { nth }]) };
+    const anyCall = { nth, ...(point.firstStart && { firstStart: point.firstStart }) };
+    return { ...fault, point: choose<CrashPoint>([sameCall, { ...sameCall, nth }, anyCall]) };
   }),
 });
 

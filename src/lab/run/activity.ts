@@ -6,12 +6,12 @@ import type { CrashPoint } from '../faults/fault.ts';
 /** This many stack frames tell the callers of a shared helper apart. */
 export const SITE_FRAMES = 3;
 
-export type CallSite = Required<Omit<CrashPoint, 'nth'>>;
+export type CallSite = Required<Pick<CrashPoint, 'call' | 'stack'>>;
 
 export interface SeenCall extends CallSite {
   /** The node's index in the scenario. */
   readonly replica: number;
-  /** The times of the first calls since the clients started. Empty on real processes. */
+  /** The times of the first calls. The clients start at 0. Empty on real processes. */
   readonly timesMs: readonly number[];
 }
 

@@ -216,3 +216,18 @@ export interface RunOptions {
    */
   readonly stepsMax?: number;
 }
+
+export const EMPTY_OUTCOME: RunOutcome = {
+  history: [],
+  failures: [],
+  traceHash: null,
+  steps: 0,
+  virtualMs: 0,
+  marks: new Map(),
+  reigns: null,
+  faultsBegun: 0,
+  faultPeriods: [],
+  states: null,
+  trace: null,
+  deviations: null,
+};

@@ -35,6 +35,9 @@ const CHANGES_MAX = { base: 100, perOperation: 10 } as const;
 
 /** Numbers the `fresh()` values of added writes, apart from those of scenarios and liveness probes. */
 const FIRST_VALUE = 80_000;
+/** A timer of more than a day usually just keeps a process alive. */
+const TIMER = { maxMs: 86_400_000, periods: 2.5 } as const;
+
 const ADDED_WRITES_MAX = 3;
 
 export interface SettlingHost {
@@ -43,6 +46,8 @@ export interface SettlingHost {
   /** The names of the nodes that serve clients, by scenario index. */
   readonly nodeNames: readonly string[];
   readonly nowMs: () => number;
+  /** Returns the durations of the timers that the programs have set, if the host can see them. */
+  readonly timersMs: () => readonly number[];
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
   readonly findObstacle: () => string | null;
 }
@@ -64,7 +69,6 @@ export class SettlingPhase {
   readonly #workload: Workload & { readonly settleMs?: number };
   readonly #host: SettlingHost;
   readonly #checks = new Map<EventualGuarantee, Check>();
-  readonly #settleMs: number;
 
   /** Throws a HostError if the system cannot be checked for one of the guarantees. */
   constructor(
@@ -73,7 +77,6 @@ export class SettlingPhase {
     host: SettlingHost,
   ) {
     [this.#workload, this.#host] = [workload, host];
-    this.#settleMs = workload.settleMs ?? SETTLE_MS[host.kind];
     for (const guarantee of guarantees.filter(isEventual)) {
       const check = checkFor(workload, guarantee, guarantees);
       if (typeof check === 'string')
@@ -98,6 +101,13 @@ export class SettlingPhase {
       sent.push(write);
       await runProbes(this.#host.driver, [() => write], { nodes: 1, shouldRetry: () => false });
     }
+  }
+
+  /** By default, the wait outlasts the programs' timers, because any of them may start a retry. */
+  get #settleMs(): number {
+    const { kind, timersMs } = this.#host;
+    const waits = timersMs().flatMap((ms) => (ms <= TIMER.maxMs ? TIMER.periods * ms : []));
+    return this.#workload.settleMs ?? Math.ceil(Math.max(SETTLE_MS[kind], ...waits));
   }
 
   /** A duplicate or a late item can arrive at any time, so only the full wait can exclude it. */
@@ -144,8 +154,11 @@ export class SettlingPhase {
         );
         return isCorrect && gap !== null ? 'no-evidence' : undefined;
       }
+      const suspicion = statuses.find(
+        (status): status is Problem => typeof status === 'object' && status !== null,
+      );
       this.#leaveUndecided(
-        `the run was stopped after ${formatDuration(quietMs)} of a final wait of ${formatDuration(neededMs)}. Lower \`settleMs\`, or make the system poll less often`,
+        `the run was stopped after ${formatDuration(quietMs)} of a final wait of ${formatDuration(neededMs)}. Lower \`settleMs\`, or make the system poll less often${suspicion ? `. The suspicion: ${suspicion.sentence}` : ''}`,
       );
       const leftMs = Math.ceil(changedMs + neededMs - nowMs()) + 1;
       pauseMs = isDraining

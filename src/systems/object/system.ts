@@ -1,5 +1,8 @@
 // Adapts an in-process object to the `SystemUnderTest` interface. The object runs in virtual time.
 
+import { COMMON_FAULTS } from '../../lab/faults/common.ts';
+import { crashPointOf } from '../../lab/faults/fault.ts';
+import { SERVER_FAULTS } from '../../lab/faults/server-faults.ts';
 import type { AnyModel, Operations } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -31,6 +34,20 @@ function checkOperations({ name, operations }: SystemDescription, { clients }: S
   }
 }
 
+/** Rejects the faults of servers, which would otherwise act as ordinary outages of the dependencies. */
+function checkFaults({ name }: SystemDescription, { faults }: Scenario): void {
+  const fault = faults.find(
+    (each) =>
+      crashPointOf(each) !== undefined ||
+      (each.kind in SERVER_FAULTS && !(each.kind in COMMON_FAULTS)),
+  );
+  if (fault !== undefined)
+    throw new HostError(
+      'unsupported',
+      `${name}: this ${fault.kind} fault needs a server, not an in-process object. Remove it from the scenario`,
+    );
+}
+
 export function createObjectSystem(
   definition: SystemDescription,
   object: AnyObject,
@@ -57,6 +74,7 @@ export function createObjectSystem(
       return Promise.resolve({
         execute: async (scenario, options) => {
           checkOperations(definition, scenario);
+          checkFaults(definition, scenario);
           return execute(object, definition, scenario, options);
         },
         stop: () => Promise.resolve(),

@@ -31,6 +31,9 @@ const TEARDOWN_WITHIN_MS = 10_000;
 const labelOf = ({ role, name, address }: RunningNode): string =>
   role === null ? String(address.id) : name;
 
+/** Waits until a node that has just been launched for the first time is ready. */
+type UntilReady = (cluster: Cluster, node: RunningNode) => Promise<void>;
+
 export class Cluster {
   readonly nodes: readonly RunningNode[];
   readonly #definition: ProcessDefinition;
@@ -85,6 +88,7 @@ export class Cluster {
   static async start(
     definition: ProcessDefinition,
     prepared: ReadonlySet<PreparedFault> = new Set(),
+    untilReady?: UntilReady,
   ): Promise<Cluster> {
     const { cwd, name } = definition;
     if (cwd && !existsSync(cwd)) {
@@ -93,22 +97,26 @@ export class Cluster {
         `${name}: \`cwd\` must be an existing directory, but is ${cwd}`,
       );
     }
-    return Cluster.startOn(definition, await openRealPlatform(definition, prepared));
+    return Cluster.startOn(definition, await openRealPlatform(definition, prepared), untilReady);
   }
 
   /** Like `start`, on the given platform. */
-  static async startOn(definition: ProcessDefinition, platform: Platform): Promise<Cluster> {
+  static async startOn(
+    definition: ProcessDefinition,
+    platform: Platform,
+    untilReady: UntilReady = (cluster, node) => cluster.untilReady(node),
+  ): Promise<Cluster> {
     const { roles = {} } = definition;
     const cluster = new Cluster(definition, platform);
     try {
       await cluster.network.open();
       const workers = Object.keys(roles).filter((role) => roles[role]?.listens === false);
-      await cluster.#startRoles([
-        ...Object.keys(roles).filter((role) => !workers.includes(role)),
-        null,
-      ]);
+      await cluster.#startRoles(
+        [...Object.keys(roles).filter((role) => !workers.includes(role)), null],
+        untilReady,
+      );
       await cluster.#runSetup();
-      await cluster.#startRoles(workers);
+      await cluster.#startRoles(workers, untilReady);
       await platform.verify(cluster.nodes, cluster.context);
     } catch (error) {
       await cluster.stop();
@@ -117,11 +125,11 @@ export class Cluster {
     return cluster;
   }
 
-  async #startRoles(roles: readonly (string | null)[]): Promise<void> {
+  async #startRoles(roles: readonly (string | null)[], untilReady: UntilReady): Promise<void> {
     for (const role of roles) {
       const group = this.nodes.filter((node) => node.role === role);
       for (const node of group) this.launch(node);
-      await Promise.all(group.map((node) => this.untilReady(node)));
+      await Promise.all(group.map((node) => untilReady(this, node)));
     }
   }
 

@@ -181,7 +181,7 @@ export interface ProcessDefinition<
   /**
    * For convergence and delivery: the milliseconds without any change after which the final reads
    * count. It must exceed the system's longest retry, sync or visibility timeout. Default: 20 minutes
-   * in the simulator. Real processes get 10 seconds, after which a missing item gives `unknown`.
+   * in the simulator, or more if the program has long timers. Real processes get 10 seconds, after which a missing item gives `unknown`.
    */
   readonly settleMs?: number;
   /** The number of nodes that serve clients. Default: `1`. */

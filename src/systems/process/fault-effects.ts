@@ -22,6 +22,20 @@ const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full', 'io-e
 export const isSilent = (fault: Fault): boolean =>
   fault.kind === 'silent-crash' || (fault.kind === 'tear' && fault.silent === true);
 
+/**
+ * Has an effect only for a power loss. The seed does not depend on the fault's index, so the loss stays
+ * equally severe while the scenario is shrunk.
+ */
+export const loseUnsyncedWrites = (
+  { disks }: Cluster,
+  fault: Fault,
+  id: number,
+  seed: number,
+): Promise<void> | void =>
+  fault.kind === 'tear'
+    ? disks?.cutPower?.(id, fault.seed ?? seed, fault.seed !== undefined)
+    : undefined;
+
 export class FaultEffects {
   /** Called with the scenario index of a node whose data was erased. */
   onWipe: (index: number) => void = () => undefined;
@@ -115,15 +129,9 @@ export class FaultEffects {
   }
 
   async #crash(fault: Fault, index: number, id: number, state: NodeFaultState): Promise<Heal> {
-    const { network, disks } = this.#cluster;
+    const { network } = this.#cluster;
     if (isSilent(fault)) await network.silence(index, id);
-    // The seed does not depend on the fault's index, so the data loss stays equally severe while the
-    // scenario is shrunk.
-    await state.crash(() =>
-      fault.kind === 'tear'
-        ? disks?.cutPower?.(id, fault.seed ?? this.#seed, fault.seed !== undefined)
-        : undefined,
-    );
+    await state.crash(() => loseUnsyncedWrites(this.#cluster, fault, id, this.#seed));
     return async () => {
       if (isSilent(fault)) await network.heal(index);
       await state.restart();

@@ -139,12 +139,14 @@ export class FaultInjector {
     await sequencer?.waitForEarlier(atMs);
     const point = crashPointOf(fault);
     if (point === undefined) return this.#apply(fault, index, sequencer);
+    const release = (): void => [atMs, atMs + forMs].forEach((ms) => sequencer?.markDone(ms));
+    if (point.firstStart) return release();
     const target = await this.#recordError(this.#resolveTarget(targetOf(fault) ?? 0));
     const { calls } = this.#cluster.nodeAt(target ?? 0);
     // A node whose calls cannot be observed crashes at once.
     if (target === null || !calls.isWatching) return this.#apply(fault, index, sequencer);
     const stopped = calls.stopAt(point, this.#pointsClosed.signal);
-    for (const ms of [atMs, atMs + forMs]) sequencer?.markDone(ms);
+    release();
     this.#countUnfinished(-1);
     const site = await stopped;
     this.#countUnfinished(1);

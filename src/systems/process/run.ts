@@ -74,6 +74,7 @@ function settlingPhaseFor(
     ...clients,
     kind: cluster.isSimulated ? 'sim' : 'live',
     nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
+    timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
     findObstacle: () => cluster.describeUnexpectedExit(),
   });
 }

@@ -10,6 +10,7 @@ import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { isSilent } from './fault-effects.ts';
+import { isInFirstStart, FirstStart } from './first-start.ts';
 import { validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
@@ -82,18 +83,26 @@ class RunningProcesses implements RunningSystem {
     const hasKeys = [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
     const needed = faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind));
     try {
-      if (needed.some((kind) => !this.#prepared.has(kind))) {
+      if (
+        needed.some((kind) => !this.#prepared.has(kind)) ||
+        scenario.faults.some(isInFirstStart)
+      ) {
         await this.#discard();
         this.#prepared = new Set([...this.#prepared, ...needed]);
       }
-      const cluster = await this.#clusterFor(hasKeys);
-      const prefix = reset === undefined && hasKeys ? `run${String(this.#runs)}-` : '';
-      const outcome = await runScenario(this.#definition, cluster, scenario, prefix);
+      const firstStart = new FirstStart(scenario);
+      const outcome = await firstStart.record(
+        this.#clusterFor(hasKeys, firstStart).then((cluster) => {
+          const prefix = reset === undefined && hasKeys ? `run${String(this.#runs)}-` : '';
+          return runScenario(this.#definition, cluster, scenario, prefix);
+        }),
+      );
+      const { hasFailedOver = false, nodes = [] } = this.#cluster ?? {};
       // An indeterminate operation could still take effect after a reset.
       const hasIndeterminate = outcome.history.some(({ type }) => type === 'info');
       const isUnusable =
-        outcome.undecided !== undefined || outcome.failures.length > 0 || cluster.hasFailedOver;
-      const mayBeHalfOpen = cluster.nodes.length > 1 && scenario.faults.some(isSilent);
+        outcome.undecided !== undefined || outcome.failures.length > 0 || hasFailedOver;
+      const mayBeHalfOpen = nodes.length > 1 && scenario.faults.some(isSilent);
       if (isUnusable || mayBeHalfOpen || (reset !== undefined && hasIndeterminate))
         await this.#discard();
       return { ...outcome, model: this.#definition.model };
@@ -104,7 +113,7 @@ class RunningProcesses implements RunningSystem {
   }
 
   /** Returns a cluster that holds no earlier state that the next run could observe. */
-  async #clusterFor(hasKeys: boolean): Promise<Cluster> {
+  async #clusterFor(hasKeys: boolean, { untilReady }: FirstStart): Promise<Cluster> {
     const { reset } = this.#definition;
     const isUsed = this.#runs > 0;
     if (this.#runs >= RUNS_MAX || (isUsed && reset === undefined && !hasKeys)) {
@@ -113,7 +122,7 @@ class RunningProcesses implements RunningSystem {
     // Starting new processes is faster than waiting for a slow leader election.
     await this.#cluster?.prepareNextRun(REELECTION_TIMEOUT_MS).catch(() => this.#discard());
     if (this.#cluster === null) {
-      this.#cluster = await Cluster.start(this.#definition, this.#prepared);
+      this.#cluster = await Cluster.start(this.#definition, this.#prepared, untilReady);
       await this.#cluster.renumberFromLeader();
     }
     if (reset !== undefined && this.#runs > 0) await reset(this.#cluster.targets(RESET_WITHIN_MS));

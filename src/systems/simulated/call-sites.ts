@@ -117,7 +117,7 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
     const calls = [...this.#calls.values()].map(({ timesMs, ...site }) => ({
       ...site,
       replica,
-      timesMs: timesMs.map((ms) => ms - startedMs).filter((ms) => ms > 0),
+      timesMs: timesMs.map((ms) => ms - startedMs),
     }));
     return { calls, timers: [...this.#timers.values()], unobserved: [] };
   }

@@ -5,12 +5,14 @@ import { relative } from 'node:path';
 import { hashHex, mixString } from '../../base/hash.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { BUSY_LIMIT_NOTE, startWatchdog } from '../object/watchdog.ts';
 import { Cluster } from '../process/cluster.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
+import { FirstStart } from '../process/first-start.ts';
 import { nodeRolesOf } from '../process/roles.ts';
 import type { StartedRun } from '../process/run.ts';
 import { assertSupported, runScenario } from '../process/run.ts';
@@ -36,21 +38,6 @@ const EMPTY_SCENARIO: Scenario = {
   clients: [],
   faults: [],
   overrides: [],
-};
-
-const EMPTY_OUTCOME: RunOutcome = {
-  history: [],
-  failures: [],
-  traceHash: null,
-  steps: 0,
-  virtualMs: 0,
-  marks: new Map(),
-  reigns: null,
-  faultsBegun: 0,
-  faultPeriods: [],
-  states: null,
-  trace: null,
-  deviations: null,
 };
 
 const FRAMES_MAX = 6;
@@ -97,9 +84,9 @@ class SimulatedRun {
     [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
   }
 
-  async #main(environment: Environment): Promise<RunOutcome> {
+  async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
     this.#platform = new SimulatedPlatform(environment, this.#definition, this.#scenario);
-    const cluster = await Cluster.startOn(this.#definition, this.#platform);
+    const cluster = await Cluster.startOn(this.#definition, this.#platform, untilReady);
     await cluster.renumberFromLeader();
     const onStart = (run: StartedRun): void => {
       this.#started = run;
@@ -145,10 +132,11 @@ class SimulatedRun {
     const { stepsMax = STEPS_MAX } = this.#options;
     const [isTrial, audits] = [purpose === 'trial', purpose === 'trial' || purpose === 'audit'];
     const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
+    const firstStart = new FirstStart(this.#scenario);
     const onUncaught = (error: unknown): void => void (this.#uncaughtError ??= String(error));
     const { environment, result } = await simulate(
       { seed: this.#scenario.seed, cwd, stepsMax, audits, journal, onUncaught },
-      (inside) => this.#main(inside),
+      (inside) => firstStart.record(this.#main(inside, firstStart)),
     );
     const [{ world }, network] = [environment, this.#platform?.network ?? null];
     this.carriesUdp = network?.carriesUdp === true;

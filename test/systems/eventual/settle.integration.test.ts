@@ -92,6 +92,13 @@ describe('convergence', () => {
     expect(await resultOf(eventual, adds('a', 'refused', 'unknown'), read)).toMatch(expected);
   });
 
+  test('outlasts an hourly timer of the program by default', async () => {
+    const entry = new URL('../simulated/fixtures/durable.mjs', import.meta.url);
+    const node = { entry, args: ({ port, dir }) => [port, dir, 'none'] };
+    const read: Read = ({ ms }) => (ms > 60 * MINUTE ? ['a'] : []);
+    expect(await resultOf({ ...eventual, node }, adds('a'), read)).toMatch(/^holds/);
+  });
+
   test('waits beyond settleMs while replicas make progress', async () => {
     const items = [...'abcdefgh'];
     const read: Read = ({ ms }) => items.slice(0, ms / 900);

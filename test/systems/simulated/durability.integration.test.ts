@@ -1,30 +1,14 @@
 // Campaigns find the bugs that need a crash point, a lost response, an idle period or an optional fault.
 
 import { expect, it } from 'vitest';
-import { kvModel } from 'porcupine-ts';
-import { defineSystem, fc, fresh, runCampaign } from '../../../src/index.ts';
+import { runCampaign } from '../../../src/index.ts';
 import { describeUncovered } from '../../../src/lab/campaign/reach.ts';
 import type { ProcessFault } from '../../../src/systems/process/definition.ts';
-
-const key = fc.constantFrom('x', 'y');
+import { durable } from './systems.ts';
 
 function campaignOn(bug: string, faults?: readonly ProcessFault[]) {
-  const system = defineSystem({
-    name: 'durable',
-    model: kvModel,
-    operations: { get: { key }, append: { key, value: fresh() } },
-    cwd: `${import.meta.dirname}/fixtures`,
-    node: { entry: 'durable.mjs', args: ({ port, dir }) => [port, dir, bug] },
-    ...(faults && { faults }),
-    async perform({ url, signal }, operation) {
-      const path =
-        operation.kind === 'append' ? `${operation.key}/${operation.value}` : operation.key;
-      const send = async () => (await fetch(`${url}/${path}`, { signal })).json();
-      return bug === 'retry' ? send().catch(send) : send();
-    },
-  });
   return runCampaign({
-    system: { ...system, hosts: ['sim'] },
+    system: { ...durable(bug, faults), hosts: ['sim'] },
     seed: 1,
     casesMax: 30,
     findingsMax: 1,
@@ -33,6 +17,7 @@ function campaignOn(bug: string, faults?: readonly ProcessFault[]) {
 
 it.each([
   ['overwrite', 'open', 'durable.mjs:12'],
+  ['first-start', 'open', 'durable.mjs:42'],
   ['recovery', 'unlink', 'durable.mjs:20'],
 ])('the bug %s is found at its crash point', async (bug, call, place) => {
   const { findings } = await campaignOn(bug);

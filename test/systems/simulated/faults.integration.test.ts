@@ -157,3 +157,33 @@ describe('network faults', () => {
     },
   );
 });
+
+describe('silent faults', () => {
+  it.each([
+    ['crash', {}, 'connect', [false, false]],
+    ['silent-crash', {}, 'connect', [true, true]],
+    ['tear', { silent: true }, 'connect', [true, true]],
+    ['silent-crash', {}, 'connect/5000', [true, false]],
+  ])(
+    'after %s %j, a peer that used %s sees an open connection: %j',
+    async (kind, fields, connect, expected) => {
+      const steps: Step[] = [
+        [0, connect, 1],
+        [2000, 'isOpen', 1],
+        [60_000, 'isOpen', 1],
+      ];
+      expect((await runAgents(steps, during(kind, fields))).results.slice(1)).toEqual(expected);
+    },
+  );
+
+  it('a slow reader makes a writer wait until the fault ends', async () => {
+    const steps: Step[] = [
+      [0, 'connect', 1],
+      [200, 'drainMs', 1],
+      [0, 'drainMs', 1],
+    ];
+    const [, blockedMs, freeMs] = (await runAgents(steps, during('slow-reader'))).results;
+    expect(blockedMs).toBeGreaterThan(800);
+    expect(freeMs).toBeLessThan(10);
+  });
+});

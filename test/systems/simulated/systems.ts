@@ -1,8 +1,10 @@
 // Builds systems and scenarios for the tests of simulated nodes.
 
 import fc from 'fast-check';
-import { defineSystem } from '../../../src/index.ts';
+import { defineSystem, fresh } from '../../../src/index.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { kvModel } from 'porcupine-ts';
+import type { ProcessFault } from '../../../src/systems/process/definition.ts';
 
 /** One client invokes the operations. `afterMs` is the delay before an operation, and not part of it. */
 export function scenarioWith(
@@ -74,4 +76,25 @@ export async function runAgents<Result = number>(
     ...outcome,
     results: results.slice(0, steps.length) as [Result, Result, Result, Result],
   };
+}
+
+const key = fc.constantFrom('x', 'y');
+
+/** One node that runs fixtures/durable.mjs. */
+export function durable(bug: string, faults?: readonly ProcessFault[], options = {}) {
+  return defineSystem({
+    name: 'durable',
+    model: kvModel,
+    operations: { get: { key }, append: { key, value: fresh() } },
+    cwd: `${import.meta.dirname}/fixtures`,
+    node: { entry: 'durable.mjs', args: ({ port, dir }) => [port, dir, bug] },
+    ...options,
+    ...(faults && { faults }),
+    async perform({ url, signal }, operation) {
+      const path =
+        operation.kind === 'append' ? `${operation.key}/${operation.value}` : operation.key;
+      const send = async () => (await fetch(`${url}/${path}`, { signal })).json();
+      return bug === 'retry' ? send().catch(send) : send();
+    },
+  });
 }

@@ -1,0 +1,64 @@
+// Crashes nodes in their first start, while they create their files. This happens before a run begins.
+
+import type { Fault } from '../../lab/faults/fault.ts';
+import { crashPointOf, targetOf } from '../../lab/faults/fault.ts';
+import type { FaultPeriod, RunOutcome } from '../../lab/run/outcome.ts';
+import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
+import { HostError } from '../../lab/run/system.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import type { Cluster } from './cluster.ts';
+import { loseUnsyncedWrites } from './fault-effects.ts';
+import type { RunningNode } from './platform.ts';
+
+export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.firstStart === true;
+
+export class FirstStart {
+  readonly #scenario: Scenario;
+  readonly #crashes: { readonly name: string; readonly period: Required<FaultPeriod> }[] = [];
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario;
+  }
+
+  /** Waits until a node that has just been launched is ready, and crashes it on the way if that is planned. */
+  readonly untilReady = async (cluster: Cluster, node: RunningNode): Promise<void> => {
+    const [{ faults, seed }, { id }] = [this.#scenario, node.address];
+    for (const [index, fault] of faults.entries()) {
+      if (!isInFirstStart(fault)) continue;
+      // No leader has been elected yet, so scenario indexes are node IDs.
+      const target = targetOf(fault);
+      if (cluster.nodeAt(typeof target === 'number' ? target : 0) !== node) continue;
+      const ended = new AbortController();
+      const stopped = node.calls.stopAt(crashPointOf(fault) ?? {}, ended.signal);
+      await Promise.race([stopped, cluster.untilReady(node, undefined, ended.signal)]).finally(() =>
+        ended.abort(),
+      );
+      const point = await stopped;
+      if (point === null) continue;
+      await node.program.kill();
+      await loseUnsyncedWrites(cluster, fault, id, seed);
+      this.#crashes.push({
+        name: node.name,
+        period: { fault: index, replica: id, fromMs: 0, toMs: 0, point },
+      });
+      cluster.launch(node);
+    }
+    await cluster.untilReady(node);
+  };
+
+  /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one gets no verdict. */
+  async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
+    const outcome = await run.catch((error: unknown): RunOutcome => {
+      if (this.#crashes.length === 0 || !(error instanceof HostError)) throw error;
+      return { ...EMPTY_OUTCOME, undecided: `after a crash in the first start: ${error.message}` };
+    });
+    const faultPeriods = [
+      ...this.#crashes.map(({ name, period }) => ({
+        ...period,
+        replica: outcome.nodeNames?.indexOf(name) ?? period.replica,
+      })),
+      ...outcome.faultPeriods,
+    ];
+    return { ...outcome, faultPeriods, faultsBegun: faultPeriods.length };
+  }
+}
