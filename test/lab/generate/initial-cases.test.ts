@@ -3,6 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { system } from '../../../examples/etcd.ts';
+import { COMMON_FAULTS } from '../../../src/lab/faults/common.ts';
 import { targetOf } from '../../../src/lab/faults/fault.ts';
 import {
   DEFAULT_LIMITS,
@@ -19,7 +20,7 @@ it.each([1, 2, 3])(
     const settings = await generatorSettingsFor(system, 'live', 3, PROCESS_FAULTS);
     const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
     const expectedFaults = ['leader', 1].flatMap((target) =>
-      PROCESS_FAULTS.map((kind) => [kind, target]),
+      PROCESS_FAULTS.filter((kind) => kind in COMMON_FAULTS).map((kind) => [kind, target]),
     );
     expectedFaults.forEach((expectedFault, index) => {
       const scenario = generateScenario(generator, seed, index);

@@ -94,7 +94,7 @@ describe('convergence', () => {
 
   test('outlasts an hourly timer of the program by default', async () => {
     const entry = new URL('../simulated/fixtures/durable.mjs', import.meta.url);
-    const node = { entry, args: ({ port, dir }) => [port, dir, 'none'] };
+    const node = { entry, args: ({ port, dir }: Input) => [port, dir, 'none'] };
     const read: Read = ({ ms }) => (ms > 60 * MINUTE ? ['a'] : []);
     expect(await resultOf({ ...eventual, node }, adds('a'), read)).toMatch(/^holds/);
   });

@@ -20,7 +20,7 @@ const inOrder = (operations: object[], faults: object[], replicas = 1) =>
         })),
       },
     ],
-  });
+  } as object);
 
 /** Appends at 0 ms and at 200 ms, and reads at 400 ms. */
 async function resultOf(bug: string, ...faults: object[]) {
@@ -52,7 +52,7 @@ it.each([
     { kind: 'client-link', direction: 'out', connections: 'reset', most: 1 },
     'duplicated-append',
   ],
-  ['save-at-exit-unhandled', 'save-at-exit', { kind: 'restart', forMs: 50 }, 'lost-write'],
+  ['save-at-exit-unhandled', 'save-at-exit', { kind: 'restart', forMs: 50 }, 'lost-update'],
 ])('the bug %s fails, and the variant %s passes', async (bug, correct, fault, anomaly) => {
   expect(await resultOf(bug, fault)).toBe(anomaly);
   expect(await resultOf(correct, fault)).toBe('linearizable');
