@@ -10,7 +10,7 @@ const file = `${dir}/queue.json`;
 const state = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : { jobs: [], results: [] };
 
 function save(changes) {
-  writeFileSync(`${file}.new`, JSON.stringify(Object.assign(state, changes)));
+  writeFileSync(`${file}.new`, JSON.stringify(Object.assign(state, changes)), { flush: true });
   renameSync(`${file}.new`, file);
 }
 

@@ -5,6 +5,7 @@ export const FAULT_COLOR_GROUPS = {
   crash: [
     'crash',
     'tear',
+    'power-loss',
     'silent-crash',
     'restart',
     'io-error',

@@ -22,7 +22,7 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   const live = processSystem(definition);
   if (nodeRolesOf(definition).some(({ node }) => node === undefined)) return live;
   const faults = definition.faults ?? [
-    ...new Set<FaultKind>([...live.faults, 'silent-crash', 'slow-reader']),
+    ...new Set<FaultKind>([...live.faults, 'power-loss', 'silent-crash', 'slow-reader']),
   ];
   let needsNamespaces = false;
   return {

@@ -93,7 +93,11 @@ export function describeUncovered({
     ...list('a crash after', missingIn(reach.crashPoints)),
     ...list('timers that never fired, at', missingIn(reach.timers)),
     ...list('faults that were never applied:', missingIn(faults), Infinity),
-    ...('tear' in faults ? [] : ['the loss of unsynced writes (add the fault tear)']),
+    ...('tear' in faults
+      ? []
+      : [
+          `the loss of unsynced ${'power-loss' in faults ? 'renames' : 'writes'} (add the fault tear)`,
+        ]),
     ...reach.unobserved,
   ];
 }

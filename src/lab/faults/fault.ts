@@ -153,6 +153,8 @@ export interface Faults {
    * connections half open, and `seed` selects the same losses on every host.
    */
   readonly tear: { readonly silent?: true; readonly seed?: number } & CrashFields;
+  /** A silent `tear` that keeps renames and all other changes to directories. */
+  readonly 'power-loss': { readonly seed?: number } & CrashFields;
   /** A server's machine stops without closing its connections. Its completed writes survive. */
   readonly 'silent-crash': CrashFields;
   /** A server receives SIGTERM, and starts again once it has exited and the fault has ended. */
@@ -236,7 +238,16 @@ export function targetOf(fault: Fault): Target | null {
 export const FAULT_BITS = 14;
 
 /** The faults that kill a node and restart it. */
-export const CRASH_KINDS: readonly FaultKind[] = ['crash', 'wipe', 'tear', 'silent-crash'];
+export const CRASH_KINDS: readonly FaultKind[] = [
+  'crash',
+  'wipe',
+  'tear',
+  'power-loss',
+  'silent-crash',
+];
+
+/** Returns whether a fault of this kind may discard a server's unsynced writes. */
+export const cutsPower = (kind: string): boolean => kind === 'tear' || kind === 'power-loss';
 
 export const crashPointOf = (fault: Fault): CrashPoint | undefined =>
   'point' in fault ? fault.point : undefined;

@@ -26,6 +26,8 @@ export const crashPointSchema = z.strictObject({
     .describe("Count the calls of the node's first start, before the run."),
 });
 
+const seed = z.exactOptional(count('Selects the same losses on every host.'));
+
 const point = z
   .exactOptional(crashPointSchema)
   .describe('For servers: wait from `atMs` until the target has made this system call.');
@@ -70,12 +72,24 @@ export const SERVER_FAULTS = {
       fields: {
         point,
         silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
-        seed: z.exactOptional(count('Selects the same losses on every host.')),
+        seed,
       },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
         `${targetName} loses power${momentOf(fault)}, and each unsynced write may be kept, lost or torn`,
+    },
+  ),
+  'power-loss': defineReplicaFault(
+    'power-loss',
+    NO_BIT,
+    'A silent crash that may lose unsynced file contents, but keeps changes to directories.',
+    {
+      fields: { point, seed },
+      isWorseCrash: true,
+      state: 'down',
+      tell: (fault, targetName) =>
+        `${targetName} loses power${momentOf(fault)}, and unsynced file contents may be lost`,
     },
   ),
   'silent-crash': defineReplicaFault(

@@ -3,6 +3,7 @@
 
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
+import { cutsPower } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { MS_MAX } from '../scenario/schema-parts.ts';
@@ -63,7 +64,7 @@ const pointRecipe =
     const crash = {
       ...crashOf(kind, target, atMs, forMs),
       point,
-      ...(kind === 'tear' && { seed: lossSeed }),
+      ...(cutsPower(kind) && { seed: lossSeed }),
     };
     // The second crash interrupts the recovery from the first one.
     const again = { ...crash, point: { ...point, nth: (point.nth ?? 1) + 1 } };
@@ -107,12 +108,19 @@ const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
 const REAL_IDLE_MS = 3000;
 
 function allRecipes({ survey }: Workload, stage: Stage, seed: number): Recipe[] {
-  const kinds = crashKindsOf(stage).filter((kind, nth) => nth === 0 || kind === 'tear');
-  const points = kinds.map((kind) =>
-    (survey?.points ?? guessedPoints(stage, kind)).map((point) =>
-      pointRecipe(stage, kind, point, seed),
-    ),
-  );
+  const kinds = crashKindsOf(stage).filter((kind, nth) => nth === 0 || cutsPower(kind));
+  const points = kinds.map((kind, nth) => {
+    const all = survey?.points ?? guessedPoints(stage, kind);
+    // For a node that writes no file, a power loss would only repeat the crash.
+    const writers = new Set(
+      all.flatMap(({ target, occurrences }) =>
+        occurrences[0]?.point.call === 'send' ? [] : target,
+      ),
+    );
+    return all
+      .filter(({ target }) => nth === 0 || writers.has(target))
+      .map((point) => pointRecipe(stage, kind, point, seed));
+  });
   const repeated = (survey?.scripts ?? []).toReversed().map((script): Recipe => () => ({
     ...script,
     added: finalRestart(stage, stage.targets.at(-1) ?? 0),
@@ -154,10 +162,11 @@ export function directedParts(
 export function withServerFaults({ survey }: Workload, stage: Stage, scenario: Scenario): Scenario {
   const dice = newDice(scenario.seed, 0xfa17);
   if (survey === undefined || dice.chance(0.5)) return scenario;
+  const silentKinds = crashKindsOf(stage).filter((kind) => !(kind in COMMON_FAULTS));
   const faults = scenario.faults.map((fault): Fault => {
     if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
-    if (fault.kind === 'crash' && stage.faults.includes('silent-crash') && dice.chance(0.3))
-      return { ...fault, kind: 'silent-crash' };
+    if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4))
+      return { ...fault, kind: dice.oneOf(...silentKinds) };
     // This also reaches calls that the survey never saw.
     return { ...fault, point: { nth: Math.ceil(30 ** dice.random()) - 1 || 1 } };
   });
@@ -177,6 +186,7 @@ export function withServerFaults({ survey }: Workload, stage: Stage, scenario: S
 export function withServerDisks(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((fault): Fault => {
     if (fault.kind === 'tear') return { seed: scenario.seed, ...fault, silent: true };
+    if (fault.kind === 'power-loss') return { seed: scenario.seed, ...fault };
     if (fault.kind !== 'disk-full') return fault;
     const { io: _, ...full } = fault;
     return full;

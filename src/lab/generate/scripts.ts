@@ -1,6 +1,7 @@
 // The fault schedules of directed cases on servers, other than those with crash points.
 
 import type { Fault, FaultKind } from '../faults/fault.ts';
+import { cutsPower } from '../faults/fault.ts';
 import type { Dice } from './dice.ts';
 import { WARM_MS } from './steady-load.ts';
 
@@ -29,7 +30,7 @@ export interface Script {
 /** Writes a script. `dice` is null the first time, which gets the most promising values. */
 export type Recipe = (dice: Dice | null) => Script;
 
-const CRASHES = ['crash', 'tear', 'silent-crash'] as const;
+const CRASHES = ['crash', 'tear', 'power-loss', 'silent-crash'] as const;
 export type CrashKind = (typeof CRASHES)[number];
 
 export const crashKindsOf = ({ faults }: Stage): CrashKind[] =>
@@ -129,7 +130,7 @@ const crashLoop =
 
 function ioErrorRecipes(stage: Stage): Recipe[] {
   // Only a power loss reveals what a failed sync did not store.
-  const kind = stage.faults.includes('tear') ? 'tear' : undefined;
+  const kind = crashKindsOf(stage).find(cutsPower);
   return (['write', 'fsync'] as const).flatMap((call) =>
     stage.targets.map((target): Recipe => (dice) => {
       const fault = {
@@ -174,6 +175,7 @@ export function recipesFor(stage: Stage, idleMs: readonly number[]): Recipe[][] 
     restart: [rollingRestart],
     'io-error': ioErrorRecipes(stage),
     crash: targets.map((target) => crashLoop('crash', target)),
+    'power-loss': targets.map((target) => crashLoop('power-loss', target)),
     tear: targets.map((target) => crashLoop('tear', target)),
   };
   return Object.entries(byKind).flatMap(([kind, recipes]) =>

@@ -110,7 +110,14 @@ function distinctPoints(all: readonly SurveyedPoint[], { targets }: Stage): Surv
     seen.add(key);
     const turn = turns.get(line) ?? 0;
     turns.set(line, turn + 1);
-    return { entry, rank: 3 * turn + (firstStart ? 2 : rankOf(call)) };
+    const rank = 3 * turn + (firstStart ? 2 : rankOf(call));
+    if (rankOf(call) > 0 || entry.occurrences.length === 1) return { entry, rank };
+    // A later write could replace the damaged file, so the last call gets a case of its own.
+    const last = { ...entry, occurrences: entry.occurrences.slice(-1) };
+    return [
+      { entry, rank },
+      { entry: last, rank: rank + 1 },
+    ];
   });
   return ranked.sort((left, right) => left.rank - right.rank).map(({ entry }) => entry);
 }

@@ -2,6 +2,7 @@
 
 import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
+import { cutsPower } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
 import type { NarratedRun } from './narrator.ts';
@@ -289,11 +290,15 @@ function summarizeAnomaly(record: NarratedRun): string {
  */
 export function summarizeVerdict(record: NarratedRun): string {
   const summary = summarizeAnomaly(record);
-  const crashes = (record.faultPeriods ?? []).flatMap(({ point, replica }) =>
-    point === undefined
-      ? []
-      : `${nodeName(record, replica ?? 0)} crashed just after ${describeCrashPoint(point)}.`,
-  );
+  const crashes = (record.faultPeriods ?? []).flatMap(({ fault, point, replica }) => {
+    const kind = record.scenario.faults[fault]?.kind ?? '';
+    const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;
+    if (moment === '' && kind !== 'power-loss') return [];
+    const node = nodeName(record, replica ?? 0);
+    return cutsPower(kind)
+      ? `${node} lost power${moment}, which can discard writes that have had no fsync.`
+      : `${node} crashed${moment}.`;
+  });
   if (crashes.length === 0 || record.judgement.verdict !== 'violation') return summary;
   return [summary.replace(/\.?$/, '.'), ...new Set(crashes)].join(' ');
 }

@@ -132,6 +132,7 @@ export const PROCESS_FAULTS = [
   'drop',
   'delay',
   'tear',
+  'power-loss',
   'silent-crash',
   'client-link',
   'slow-reader',
@@ -150,6 +151,7 @@ export const PREPARED_FAULTS = [
   'clock',
   'disk-full',
   'tear',
+  'power-loss',
   'io-error',
 ] as const satisfies readonly ProcessFault[];
 

@@ -15,9 +15,14 @@ export interface Disks {
   free(id: number): Promise<void>;
   /**
    * Simulates a power failure that loses some or all unsynced data, as determined by `seed`. The
-   * disk must not be in use. With `isPortable`, the seed selects the same data on every host.
+   * disk must not be in use. With `isPortable`, the seed selects the same data on every host. With
+   * `keepsEntries`, changes to directories survive.
    */
-  cutPower?(id: number, seed: number, isPortable?: boolean): Promise<void>;
+  cutPower?(
+    id: number,
+    seed: number,
+    options?: { isPortable?: boolean; keepsEntries?: boolean },
+  ): Promise<void>;
   /** Unmounts all disks. They must no longer be in use. */
   unmount(): Promise<void>;
 }

@@ -20,7 +20,9 @@ const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full', 'io-e
 
 /** Returns whether a fault leaves connections half open. */
 export const isSilent = (fault: Fault): boolean =>
-  fault.kind === 'silent-crash' || (fault.kind === 'tear' && fault.silent === true);
+  fault.kind === 'silent-crash' ||
+  fault.kind === 'power-loss' ||
+  (fault.kind === 'tear' && fault.silent === true);
 
 /**
  * Has an effect only for a power loss. The seed does not depend on the fault's index, so the loss stays
@@ -32,8 +34,11 @@ export const loseUnsyncedWrites = (
   id: number,
   seed: number,
 ): Promise<void> | void =>
-  fault.kind === 'tear'
-    ? disks?.cutPower?.(id, fault.seed ?? seed, fault.seed !== undefined)
+  fault.kind === 'tear' || fault.kind === 'power-loss'
+    ? disks?.cutPower?.(id, fault.seed ?? seed, {
+        isPortable: fault.seed !== undefined,
+        keepsEntries: fault.kind === 'power-loss',
+      })
     : undefined;
 
 export class FaultEffects {
@@ -77,6 +82,7 @@ export class FaultEffects {
     switch (fault.kind) {
       case 'crash':
       case 'silent-crash':
+      case 'power-loss':
       case 'tear':
         return this.#crash(fault, index, node.address.id, state);
       case 'wipe':

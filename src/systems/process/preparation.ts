@@ -45,7 +45,8 @@ export async function prepareFaults(
       )
     : null;
   // The disks that simulate power loss (`tear`) also support the other faults.
-  const fault = faults.has('tear') ? 'tear' : faults.has('io-error') ? 'io-error' : 'disk-full';
+  const fault =
+    (['tear', 'power-loss', 'io-error'] as const).find((kind) => faults.has(kind)) ?? 'disk-full';
   if (!faults.has(fault)) return { faketime, disks: null, prefix: [] };
   let disks: Disks | undefined;
   try {

@@ -81,7 +81,7 @@ function settlingPhaseFor(
 
 /** Reads every key from every node. With a liveness deadline, also writes to every node. */
 async function checkRecovery(
-  { operations, timeoutMs = OPERATION_TIMEOUT_MS }: ProcessDefinition,
+  { operations, timeoutMs = OPERATION_TIMEOUT_MS, failoverMs = 0 }: ProcessDefinition,
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
@@ -92,7 +92,8 @@ async function checkRecovery(
     await settling.run(operationsIn(scenario));
     return null;
   }
-  let untilMs = clients.nowMs() + (progressWithinMs ?? FINAL_READ_RETRY_MS);
+  let untilMs =
+    clients.nowMs() + (progressWithinMs ?? Math.max(FINAL_READ_RETRY_MS, 3 * failoverMs));
   const shouldRetry = (): boolean =>
     clients.nowMs() < untilMs && cluster.describeUnexpectedExit() === null;
   const options = { nodes: cluster.mainCount, shouldRetry };

@@ -56,6 +56,7 @@ interface Trap extends CrashPoint {
 
 export class SimulatedCalls implements CallWatcher, CallRecorder {
   readonly isWatching = true;
+  readonly unobserved = new Set<string>();
   readonly #environment: Environment;
   readonly #startedMs: () => number;
   readonly #calls = new Map<string, CallSite & { readonly timesMs: number[] }>();
@@ -119,6 +120,6 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
       replica,
       timesMs: timesMs.map((ms) => ms - startedMs),
     }));
-    return { calls, timers: [...this.#timers.values()], unobserved: [] };
+    return { calls, timers: [...this.#timers.values()], unobserved: [...this.unobserved] };
   }
 }

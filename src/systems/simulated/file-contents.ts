@@ -91,6 +91,8 @@ export function write(
   const { disk, inode, flags } = file;
   if ((flags & (O_WRONLY | O_RDWR)) === 0) throw fileError('EBADF', 'write');
   if (disk.failing === 'write') throw fileError('EIO', 'write');
+  if (disk !== caller.machine.disk)
+    caller.machine.calls?.unobserved.add("disk faults for files outside the node's `dir`");
   const at = (flags & O_APPEND) === 0 ? (position ?? file.position) : inode.content.size;
   const grows = at + bytes.length > inode.content.size;
   if (grows) disk.requireSpace('write');

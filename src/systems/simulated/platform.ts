@@ -52,10 +52,13 @@ function disksOf({ world, machines }: Environment): Disks {
     fail: (id, call) => change(id, (disk) => (disk.failing = call)),
     free: (id) => change(id, (disk) => Object.assign(disk, { isFull: false, failing: null })),
     wasFullNoticed: (id) => Promise.resolve(machines[id]?.disk.wasFullNoticed === true),
-    cutPower(id, seed, isPortable) {
-      if (isPortable === true) return change(id, ({ tree }) => tree.cutPower(createRandom(seed)));
+    cutPower(id, seed, { isPortable, keepsEntries } = {}) {
+      if (isPortable === true)
+        return change(id, ({ tree }) => tree.cutPower(createRandom(seed), keepsEntries));
       const random = world.randomFor('power');
-      return change(id, ({ tree }) => tree.cutPower((limit) => Math.floor(random() * limit)));
+      return change(id, ({ tree }) =>
+        tree.cutPower((limit) => Math.floor(random() * limit), keepsEntries),
+      );
     },
     unmount: () => Promise.resolve(),
   };

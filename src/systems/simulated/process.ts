@@ -26,6 +26,8 @@ const READ_MS = 0.01;
 export const CLIENT_MACHINE = -1;
 
 export interface CallRecorder {
+  /** What the faults cannot reach in this program. A pass lists it. */
+  readonly unobserved: Set<string>;
   /** Returns the innermost frames of the program's current stack. */
   stack(): string[];
   /** Returns true if the process must stop after this call. */

@@ -27,7 +27,8 @@ const system = processSystem({
 async function cases(strategy: Strategy) {
   const settings = await generatorSettingsFor(system, 'live', 3);
   // Directed cases follow scripts, so leave them out.
-  const asked = { ...settings.asked!, hasServerFaults: false };
+  if (settings.asked === undefined) throw new Error('the system has no workload');
+  const asked = { ...settings.asked, hasServerFaults: false };
   const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings, asked, strategies: [strategy] });
   return Array.from({ length: 200 }, (_, index) => generateScenario(generator, 1, index));
 }

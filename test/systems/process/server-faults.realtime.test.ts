@@ -71,6 +71,13 @@ it.skipIf(missing('fuse'))('a write that failed with EIO is lost in the next cra
   expect(await resultOf('ignore-errors', ...faults)).toBe('lost-write');
 });
 
+it.skipIf(missing('fuse'))('a power loss discards unsynced contents, but no rename', async () => {
+  const fault = { kind: 'power-loss', seed: 1, atMs: 300, forMs: 20 };
+  expect(await resultOf('no-sync', fault)).toBe('lost-write');
+  expect(await resultOf('no-directory-sync', fault)).toBe('linearizable');
+  expect(await resultOf('no-directory-sync', { ...fault, kind: 'tear' })).not.toBe('linearizable');
+});
+
 it.runIf(process.platform === 'linux').each([
   ['crash', false],
   ['silent-crash', true],

@@ -124,8 +124,8 @@ export class FuseDisks implements Disks {
     return this.#sendCommand(id, 'free');
   }
 
-  cutPower(id: number, seed: number): Promise<void> {
-    return this.#sendCommand(id, `cut ${String(seed)}`);
+  cutPower(id: number, seed: number, { keepsEntries = false } = {}): Promise<void> {
+    return this.#sendCommand(id, `${keepsEntries ? 'cut-contents' : 'cut'} ${String(seed)}`);
   }
 
   async unmount(): Promise<void> {

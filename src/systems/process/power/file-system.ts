@@ -371,7 +371,8 @@ export class MemoryFileSystem {
 
   #runCommand(line: string): void {
     const [command, argument] = line.split(' ');
-    if (command === 'cut') this.#tree.cutPower(this.#createRandom(Number(argument)));
+    if (command === 'cut' || command === 'cut-contents')
+      this.#tree.cutPower(this.#createRandom(Number(argument)), command !== 'cut');
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
     else if (command === 'sync') this.#tree.sync(this.#controlFile);

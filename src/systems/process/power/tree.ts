@@ -126,7 +126,9 @@ export class InodeTree {
     if (links === 0 && lookups <= 0) this.#inodes.delete(id);
   }
 
-  cutPower(randomInt: RandomInt): void {
+  /** With `keepsEntries`, the journal was committed just in time, so only file contents can be lost. */
+  cutPower(randomInt: RandomInt, keepsEntries = false): void {
+    if (keepsEntries) this.#undo = [];
     const losesAll = randomInt(2) === 0;
     const kept = losesAll ? 0 : randomInt(this.#undo.length + 1);
     for (const undo of this.#undo.splice(kept).reverse()) undo();
