@@ -4,6 +4,7 @@ import { printable } from 'linlab/porcupine/text';
 import type { WorkerResponse, CaseTask } from './case-worker.ts';
 import { executeTask } from './case-worker.ts';
 import { recordUncaughtError } from '../load/uncaught.ts';
+import { takeCoverage } from 'node:v8';
 
 let queue: Promise<unknown> = Promise.resolve();
 
@@ -14,6 +15,8 @@ async function handleTask(task: CaseTask): Promise<void> {
   } catch (error) {
     response = { kind: 'failed', reason: error instanceof Error ? error.message : String(error) };
   }
+  // The parent kills its workers, so Node.js would never write their coverage.
+  if (process.env['NODE_V8_COVERAGE']) takeCoverage();
   // Ignore send errors, because the parent may already have exited.
   process.send?.(response, undefined, undefined, () => undefined);
 }

@@ -8,8 +8,8 @@ const { Session } = require('node:inspector');
 const { SourceMap } = require('node:module');
 const { parentPort, workerData } = require('node:worker_threads');
 
-const { counts, busyMsMax, againMsMax } = workerData;
-const [HEARTBEATS, RUNS, STOPS] = [0, 1, 2];
+const { counts, busyMsMax, longMsMax, againMsMax } = workerData;
+const [HEARTBEATS, RUNS, STOPS, IS_LONG] = [0, 1, 2, 3];
 const POLL_INTERVAL_MS = 50;
 /**
  * The maximum number of debugger steps taken to get from Node's internals back to user code. A
@@ -54,7 +54,8 @@ setInterval(() => {
     lastHeartbeat = Atomics.load(counts, HEARTBEATS);
     sinceMs = cpuTimeMs();
     hasInspected = false;
-  } else if (busyMs >= busyMsMax) inspectMainThread(true);
+  } else if (busyMs >= (Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax))
+    inspectMainThread(true);
   else if (busyMs >= againMsMax && loops.size > 0 && !hasInspected) inspectMainThread(false);
 }, POLL_INTERVAL_MS);
 

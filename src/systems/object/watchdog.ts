@@ -12,6 +12,8 @@ import { isMainThread, Worker } from 'node:worker_threads';
  * loop.
  */
 const BUSY_MS_MAX = 2_000;
+/** The limit while a program initializes, or runs WebAssembly. */
+const LONG_BUSY_MS_MAX = 60_000;
 /** A lower CPU time limit for functions that have already been stopped once. */
 const REPEAT_BUSY_MS_MAX = 300;
 /** A finding names the limits, because a long computation reaches them too. */
@@ -35,11 +37,11 @@ interface Frame {
 }
 
 /**
- * Counters shared with the watchdog thread: event loop heartbeats, runs in progress and stopped
- * loops.
+ * Counters shared with the watchdog thread: event loop heartbeats, runs in progress, stopped
+ * loops, and 1 while the long limit applies.
  */
-const counts = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
-const [HEARTBEATS, RUNS, STOPS] = [0, 1, 2];
+const counts = new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
+const [HEARTBEATS, RUNS, STOPS, IS_LONG] = [0, 1, 2, 3];
 
 /** Captured before virtual time replaces the timer functions. */
 const { setInterval: setRealInterval } = timers;
@@ -53,7 +55,11 @@ let onStopped: (frames: readonly Frame[]) => void = () => undefined;
  */
 export function startWatchdog(): void {
   if (thread !== null || !isMainThread || debuggerUrl() !== undefined) return;
-  const limits = { busyMsMax: BUSY_MS_MAX, againMsMax: REPEAT_BUSY_MS_MAX };
+  const limits = {
+    busyMsMax: BUSY_MS_MAX,
+    longMsMax: LONG_BUSY_MS_MAX,
+    againMsMax: REPEAT_BUSY_MS_MAX,
+  };
   thread = new Worker(WORKER_URL, { workerData: { counts, ...limits } });
   thread.on('message', (frames) => {
     // Restore normal error handling. The watchdog suppressed uncaught exceptions while it
@@ -63,6 +69,13 @@ export function startWatchdog(): void {
   });
   thread.unref();
   setRealInterval(() => Atomics.add(counts, HEARTBEATS, 1), HEARTBEAT_INTERVAL_MS).unref();
+}
+
+/** Selects the limit for the code that runs next. A change of the limit starts a new measurement. */
+export function allowLongComputation(isAllowed: boolean): void {
+  if (counts[IS_LONG] === Number(isAllowed)) return;
+  Atomics.add(counts, HEARTBEATS, 1);
+  Atomics.store(counts, IS_LONG, Number(isAllowed));
 }
 
 /** Formats a stack frame, for example `get (cache.ts:12)`. */

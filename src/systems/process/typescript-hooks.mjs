@@ -1,30 +1,48 @@
-// Lets a real Node.js process load a node's TypeScript as ES modules. The process imports this file,
+// Lets a real Node.js process load a node's TypeScript. The process imports this file,
 // which then registers itself as the loader hooks.
 
-import { readFile } from 'node:fs/promises';
-import { register } from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import Module, { register } from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
+import project from './typescript.cjs';
+
+function emitWithMetadata(file) {
+  const { code, map } = project.emitWithMetadata(file, readFileSync(file, 'utf8'));
+  return `${code}//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+}
+
+const needsMetadata = (file) => project.compilerOptionsOf(file).emitDecoratorMetadata === true;
 
 if (isMainThread) register(import.meta.url);
 
-/** A TypeScript import may omit the extension, or name the JavaScript file that the compiler would write. */
-export async function resolve(specifier, context, next) {
-  let firstError;
-  const others = [
-    specifier.replace(/\.(m?)js$/, '.$1ts'),
-    `${specifier}.ts`,
-    `${specifier}/index.ts`,
-    `${specifier}.js`,
-  ];
-  for (const candidate of [specifier, ...(specifier.startsWith('.') ? others : [])]) {
+// Decorator metadata refers to classes across circular imports, so such a project stays CommonJS.
+if (isMainThread && needsMetadata(process.argv[1] ?? '')) {
+  const { _resolveFilename: resolveFilename } = Module;
+  Module._resolveFilename = (specifier, parent, ...rest) => {
     try {
-      return await next(candidate, context);
+      return resolveFilename(specifier, parent, ...rest);
     } catch (error) {
-      firstError ??= error;
+      const file = project.resolveTypeScript(specifier, parent?.filename ?? '');
+      if (file === null) throw error;
+      return file;
     }
+  };
+  Module._extensions['.ts'] = (module, file) =>
+    module._compile(emitWithMetadata(file), file, 'commonjs');
+}
+
+export async function resolve(specifier, context, next) {
+  try {
+    return await next(specifier, context);
+  } catch (error) {
+    const { parentURL = '' } = context;
+    const file =
+      parentURL.startsWith('file:') &&
+      project.resolveTypeScript(specifier, fileURLToPath(parentURL));
+    if (!file) throw error;
+    return next(pathToFileURL(file).href, context);
   }
-  throw firstError;
 }
 
 /** TypeScript that is meant for CommonJS may use these names. */
@@ -39,16 +57,21 @@ const COMMONJS_NAMES = {
 };
 
 export async function load(url, context, next) {
-  if (!/^file:.*\.[cm]?ts$/.test(url)) return next(url, context);
-  const { transform } = await import('esbuild');
+  if (!/^file:.*\.[cm]?tsx?$/.test(url)) return next(url, context);
   const sourcefile = fileURLToPath(url);
+  if (needsMetadata(sourcefile))
+    return project.isNativeModule(sourcefile)
+      ? { format: 'module', source: emitWithMetadata(sourcefile), shortCircuit: true }
+      : { format: 'commonjs', shortCircuit: true };
+  const { transform } = await import('esbuild');
   const options = {
-    loader: 'ts',
+    loader: url.endsWith('x') ? 'tsx' : 'ts',
+    tsconfigRaw: { compilerOptions: project.compilerOptionsOf(sourcefile) },
     target: `node${process.versions.node}`,
     sourcemap: 'inline',
     sourcefile,
   };
-  const { code } = await transform(await readFile(sourcefile, 'utf8'), {
+  const { code } = await transform(readFileSync(sourcefile, 'utf8'), {
     ...options,
     ...COMMONJS_NAMES,
   });

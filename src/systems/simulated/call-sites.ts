@@ -6,7 +6,7 @@ import type { CrashPoint, SystemCall } from '../../lab/faults/fault.ts';
 import { SITE_FRAMES } from '../../lab/run/activity.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { CallWatcher } from '../process/platform.ts';
-import { isCompiled, sourcePosition } from './compile.ts';
+import { isCompiled, sourcePosition } from './source-maps.ts';
 import { currentProcess } from './process.ts';
 import type { CallRecorder, Environment } from './process.ts';
 

@@ -2,20 +2,38 @@
 // that every process calls with its own `require` and globals. ES modules and TypeScript become
 // CommonJS.
 
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { SourceMap, createRequire } from 'node:module';
-import type { SourceMapPayload, SourceMapping } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { Script } from 'node:vm';
+import { compileFunction } from 'node:vm';
 import type { TransformFailure } from 'esbuild';
 import { transformSync } from 'esbuild';
 import { moduleResolve } from 'import-meta-resolve';
+import { allowLongComputation } from '../object/watchdog.ts';
 import { tryOr } from './disk.ts';
+import { mapComment, publishMap, recordCompiled } from './source-maps.ts';
+import { project } from './typescript.ts';
+import { outside } from './world.ts';
+
+/** The variables of a module. `$mport` is as long as `import`, so that positions in the code stay valid. */
+const LOCALS = [
+  'exports',
+  'require',
+  'module',
+  '__filename',
+  '__dirname',
+  'process',
+  'console',
+  'global',
+  'globalThis',
+  '$meta',
+  '$mport',
+] as const;
 
 export interface CompiledModule {
-  /** Returns the module's function for the given values of `SHADOWED_GLOBALS`. */
-  readonly instantiate: (...globals: unknown[]) => (...locals: unknown[]) => unknown;
+  readonly source: string;
+  readonly run: (locals: Record<(typeof LOCALS)[number], unknown>) => unknown;
   /** Whether the file uses `import` or `export`, so that its imports resolve as those of an ES module. */
   readonly isModule: boolean;
   /** Whether Node.js itself would load the file as an ES module. */
@@ -26,31 +44,14 @@ export interface CompiledModule {
   readonly imports: readonly string[];
 }
 
-/** These are parameters of an outer function, so that a module may declare the same names. */
-const SHADOWED_GLOBALS = 'process, console, global, globalThis, __linlab';
-
 const CONDITIONS = new Set([
   'node',
   'import',
   ...(import.meta.url.endsWith('.ts') ? ['@linlab/source'] : []),
 ]);
-const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 const compiled = new Map<string, CompiledModule>();
 const resolved = new Map<string, string | null>();
-const sourceMaps = new Map<string, string>();
-
-const isFile = (path: string): boolean =>
-  statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-
-/** TypeScript imports may omit the extension, or name the JavaScript file that the compiler would write. */
-function resolveTypeScript(specifier: string, parent: string): string | null {
-  const path = resolve(dirname(parent), specifier);
-  const found = [path.replace(/\.([cm]?)js$/, '.$1ts'), `${path}.ts`, join(path, 'index.ts')].find(
-    (file) => tryOr(false, () => isFile(file)),
-  );
-  return /^[./]/.test(specifier) && found !== undefined ? realpathSync(found) : null;
-}
 
 /** Returns the file that `parent` gets for a specifier, or null if there is none. */
 export function resolveModule(specifier: string, parent: string, isImport: boolean): string | null {
@@ -62,17 +63,10 @@ export function resolveModule(specifier: string, parent: string, isImport: boole
     const [first, second] = isImport ? [asImport, asRequire] : [asRequire, asImport];
     resolved.set(
       key,
-      tryOr(null, first) ?? tryOr(null, second) ?? resolveTypeScript(specifier, parent),
+      tryOr(null, first) ?? tryOr(null, second) ?? project.resolveTypeScript(specifier, parent),
     );
   }
   return resolved.get(key) ?? null;
-}
-
-function packageTypeOf(directory: string): unknown {
-  const manifest = join(directory, 'package.json');
-  if (existsSync(manifest))
-    return (JSON.parse(readFileSync(manifest, 'utf8')) as { type?: unknown }).type;
-  return dirname(directory) === directory ? undefined : packageTypeOf(dirname(directory));
 }
 
 /**
@@ -101,34 +95,55 @@ function hideTopLevelAwaits(text: string, { errors }: TransformFailure): string 
   return places.length === 0 ? null : lines.join('\n');
 }
 
+/** Reads the source map of a file that another tool has compiled. */
+const inlineMapOf = (file: string, text: string): string =>
+  text.replace(/\n\/\/# sourceMappingURL=(\S+\.map)\s*$/, (comment, name: string) =>
+    tryOr(comment, () => mapComment(readFileSync(resolve(dirname(file), name), 'utf8'))),
+  );
+
 function toCommonJs(
   file: string,
   text: string,
+  isModule: boolean,
+  isAsync = false,
 ): { readonly code: string; readonly isAsync: boolean } {
-  try {
-    const { code, map } = transformSync(text, {
+  const transform = (input: string, sourcesContent: boolean): { code: string; map: string } =>
+    transformSync(input, {
       format: 'cjs',
       platform: 'neutral',
       target: `node${process.versions.node}`,
       sourcemap: true,
-      sourcesContent: false,
+      sourcesContent,
       logLevel: 'silent',
       logLimit: 0,
       supported: { 'dynamic-import': true },
-      loader: TYPESCRIPT.test(file) ? 'ts' : 'js',
-      define: { 'import.meta': '__linlab.meta' },
+      loader: !project.isTypeScript(file) ? 'js' : file.endsWith('x') ? 'tsx' : 'ts',
+      tsconfigRaw: { compilerOptions: project.compilerOptionsOf(file) },
+      // esbuild would rename the inner class of `let A = class A {}`.
+      keepNames: /\b(\w+) = (?:\w+ = )?class \1\b/.test(text),
+      define: { 'import.meta': '$meta' },
+      banner: `${isModule ? "'use strict';" : ''}${isAsync ? 'return (async () => {' : ''}`,
+      footer: isAsync ? '})();' : '',
     });
-    sourceMaps.set(file, map);
-    return { code, isAsync: false };
+  try {
+    const { code, map } = transform(text, false);
+    recordCompiled(file, map);
+    const restored = code
+      .replaceAll(HIDDEN_AWAIT, 'await'.padEnd(HIDDEN_AWAIT.length))
+      .replace(/__forAwait:(\s*)for/g, '$1for await');
+    return {
+      code: publishMap(
+        file,
+        isAsync ? restored : code,
+        () => transform(inlineMapOf(file, text), true).map,
+      ),
+      isAsync,
+    };
   } catch (error) {
     const hidden =
       'errors' in Object(error) ? hideTopLevelAwaits(text, error as TransformFailure) : null;
     if (hidden === null) throw new SyntaxError(`${file}: ${(error as Error).message}`);
-    const { code } = toCommonJs(file, hidden);
-    return {
-      code: code.replaceAll(HIDDEN_AWAIT, 'await ').replace(/__forAwait:(\s*)for/g, '$1for await'),
-      isAsync: true,
-    };
+    return toCommonJs(file, hidden, isModule, true);
   }
 }
 
@@ -136,80 +151,89 @@ function toCommonJs(
 const DYNAMIC_IMPORT =
   /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|(?<![\w$.#`])(import)(?=\s*\((?![^()]*\)\s*\{))/g;
 
-function wrap(file: string, code: string, isAsync: boolean): CompiledModule['instantiate'] {
-  const body = /import\s*\(/.test(code)
-    ? code.replace(DYNAMIC_IMPORT, (token, keyword?: string) =>
-        keyword === undefined ? token : '__linlab.import',
-      )
+/** Libraries write this to hide an `import()` from compilers. */
+const HIDDEN_IMPORT =
+  /(?:new )?\bFunction\(\s*(['"])(\w+)\1,\s*['"`]return import\(\2\);?['"`],?\s*\)/g;
+
+const redirectImports = (code: string): string =>
+  /import\s*\(/.test(code)
+    ? code
+        .replace(HIDDEN_IMPORT, (call) => `$mport${call.slice('$mport'.length).replace(/./g, ' ')}`)
+        .replace(DYNAMIC_IMPORT, (token, keyword?: string) =>
+          keyword === undefined ? token : '$mport',
+        )
     : code;
-  const header = `(function (${SHADOWED_GLOBALS}) { return ${isAsync ? 'async ' : ''}function (exports, require, module, __filename, __dirname) {\n`;
-  return new Script(`${header}${body}\n}; })`, {
-    filename: file,
-    lineOffset: -1,
-  }).runInThisContext() as CompiledModule['instantiate'];
+
+/** The code gets no header, so that debuggers and coverage tools see its own positions. */
+function toFunction(
+  filename: string,
+  code: string,
+  names: readonly (typeof LOCALS)[number][] = LOCALS,
+): CompiledModule['run'] {
+  try {
+    const run = compileFunction(redirectImports(code), names, { filename });
+    return (locals) =>
+      run.apply(
+        locals.exports,
+        names.map((name) => locals[name]),
+      );
+  } catch (error) {
+    const others = names.filter(
+      (name) => !String(error).includes(`'${name}' has already been declared`),
+    );
+    if (others.length === names.length) throw error;
+    return toFunction(filename, code, others);
+  }
 }
 
-function compileFile(file: string): CompiledModule {
-  const text = readFileSync(file, 'utf8')
-    .replace(/^\uFEFF/, '')
-    .replace(/^#!.*/, '');
-  const plain = { isModule: false, isNativeModule: false, isAsync: false, imports: [] };
+function compileFile(file: string, source: string): CompiledModule {
+  const text = source.replace(/^\uFEFF/, '').replace(/^#!/, '//');
+  const plain = { source, isModule: false, isNativeModule: false, isAsync: false, imports: [] };
   if (file.endsWith('.json'))
+    return { ...plain, run: ({ module }) => void (Object(module).exports = JSON.parse(text)) };
+  const [isNativeModule, emitted] = [
+    project.isNativeModule(file),
+    project.emitWithMetadata(file, text),
+  ];
+  recordCompiled(file, emitted?.map ?? null);
+  if (emitted !== null && !isNativeModule)
     return {
       ...plain,
-      instantiate: wrap(file, `module.exports = JSON.parse(${JSON.stringify(text)});`, false),
+      run: toFunction(
+        file,
+        publishMap(file, emitted.code, () => emitted.map),
+      ),
     };
-  const isNativeModule =
-    /\.m[jt]s$/.test(file) ||
-    (!/\.c[jt]s$/.test(file) && packageTypeOf(dirname(file)) === 'module');
-  const instantiate =
-    isNativeModule || TYPESCRIPT.test(file) ? null : tryOr(null, () => wrap(file, text, false));
-  if (instantiate !== null) return { ...plain, instantiate };
-  const { code, isAsync } = toCommonJs(file, text);
+  const run =
+    isNativeModule || project.isTypeScript(file) ? null : tryOr(null, () => toFunction(file, text));
+  if (run !== null) return { ...plain, run };
   const isModule =
     isNativeModule || (!file.endsWith('.cts') && /^\s*(?:import|export)\b/m.test(text));
-  if (!isModule) return { ...plain, isAsync, instantiate: wrap(file, code, isAsync) };
+  const { code, isAsync } = toCommonJs(
+    file,
+    emitted ? emitted.code + mapComment(emitted.map) : text,
+    isModule,
+  );
   // An ES module may define its own `require` and `module`, which esbuild then renames.
   const imports = [
     ...code.matchAll(/^(?:var \w+ = |__reExport\(\w+, )?(?:__toESM\()?require\("(.+?)"\)/gm),
   ].map(([, name = '']) => name);
   return {
+    source,
     isModule,
     isNativeModule,
     isAsync,
-    imports,
-    instantiate: wrap(file, `'use strict';${code}`, isAsync),
+    imports: isModule ? imports : [],
+    run: toFunction(file, code),
   };
 }
 
-export function compileModule(file: string): CompiledModule {
-  const module = compiled.get(file) ?? compileFile(file);
+/** Without `source`, returns the file's last compilation, or compiles the real file. */
+export function compileModule(file: string, source?: string): CompiledModule {
+  const known = compiled.get(file);
+  if (known !== undefined && known.source === (source ?? known.source)) return known;
+  allowLongComputation(true);
+  const module = outside(() => compileFile(file, source ?? readFileSync(file, 'utf8')));
   compiled.set(file, module);
   return module;
-}
-
-export const isCompiled = (file: string): boolean => compiled.has(file);
-
-/** Converts a line and a column of compiled code, counted from 1, to those of its source. */
-export function sourcePosition(file: string, line: number, column: number): [number, number] {
-  const map = sourceMaps.get(file);
-  if (map === undefined) return [line, column];
-  const { originalLine, originalColumn = 0 }: Partial<SourceMapping> = new SourceMap(
-    JSON.parse(map) as SourceMapPayload,
-  ).findEntry(line - 1, column - 1);
-  return originalLine === undefined ? [line, column] : [originalLine + 1, originalColumn + 1];
-}
-
-/** Makes the positions in a stack trace refer to the source files, and removes linlab's own frames. */
-export function mapStack(stack: string): string {
-  const isForeign = (line: string): boolean =>
-    /^\s+at /.test(line) && !compiled.has(/([^\s(]+):\d+:\d+\)?$/.exec(line)?.[1] ?? '');
-  const lines = stack.split('\n').filter((line) => !isForeign(line));
-  return lines
-    .join('\n')
-    .replace(/([^\s(]+):(\d+):(\d+)/g, (position, file: string, line: string, column: string) =>
-      sourceMaps.has(file)
-        ? [file, ...sourcePosition(file, Number(line), Number(column))].join(':')
-        : position,
-    );
 }

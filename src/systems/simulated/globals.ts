@@ -4,9 +4,15 @@ import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
 import { Readable, Writable } from 'node:stream';
+import { noticeEssentialAddons, loadAddon } from './addons.ts';
+import { refusingExports } from './builtins.ts';
 import { socketError } from './errors.ts';
+import { createGlobalObject } from './global-object.ts';
 import type { SimulatedProcess } from './process.ts';
-import { currentProcess, refuse } from './process.ts';
+import { refuse } from './process.ts';
+import fs from 'node:fs';
+import { parseEnv } from 'node:util';
+import { outside } from './world.ts';
 
 export interface Globals {
   readonly process: NodeJS.Process;
@@ -22,64 +28,17 @@ const MEGABYTE = 2 ** 20;
 /** The members that a simulated process shares with the real one. Clocks are virtual in either. */
 const SHARED_MEMBERS =
   `arch platform version versions release config features execPath nextTick hrtime uptime
-  getuid geteuid getgid getegid getgroups allowedNodeEnvironmentFlags binding`.split(/\s+/);
-
-const ownGlobals = new WeakMap<SimulatedProcess, Map<PropertyKey, unknown>>();
-
-/** Makes a name that a program assigned to `globalThis` also work as a plain identifier. */
-function exposeGlobal(name: PropertyKey): void {
-  const variables = (): Map<PropertyKey, unknown> | undefined => {
-    const process = currentProcess();
-    return process === null ? undefined : ownGlobals.get(process);
-  };
-  let realValue: unknown;
-  Object.defineProperty(globalThis, name, {
-    configurable: true,
-    get: () => (variables() === undefined ? realValue : variables()?.get(name)),
-    set: (value: unknown) => void (variables()?.set(name, value) ?? (realValue = value)),
-  });
-  exposed.add(name);
-}
-
-const exposed = new Set<PropertyKey>();
-
-function createGlobal(owner: SimulatedProcess, initial: object): object {
-  const variables = new Map<PropertyKey, unknown>(Object.entries(initial));
-  ownGlobals.set(owner, variables);
-  const set = (name: PropertyKey, value: unknown): boolean => {
-    if (!(name in globalThis)) exposeGlobal(name);
-    variables.set(name, value);
-    return true;
-  };
-  const has = (name: PropertyKey): boolean =>
-    variables.has(name) || (name in globalThis && !exposed.has(name));
-  const get = (name: PropertyKey): unknown =>
-    variables.has(name) ? variables.get(name) : Reflect.get(globalThis, name);
-  const global = new Proxy(
-    {},
-    {
-      get: (_, name) => get(name),
-      set: (_, name, value) => set(name, value),
-      has: (_, name) => has(name),
-      deleteProperty: (_, name) => variables.delete(name) || true,
-      // A property that cannot be changed must also exist on the proxy's target.
-      defineProperty: (target, name, property) =>
-        set(name, property.get === undefined ? property.value : property.get()) &&
-        (property.configurable !== false || Reflect.defineProperty(target, name, property)),
-      getOwnPropertyDescriptor: (target, name) =>
-        Reflect.getOwnPropertyDescriptor(target, name) ??
-        (has(name) ? { value: get(name), writable: true, configurable: true } : undefined),
-    },
+  getuid geteuid getgid getegid getgroups allowedNodeEnvironmentFlags debugPort ref unref hasUncaughtExceptionCaptureCallback`.split(
+    /\s+/,
   );
-  variables.set('global', global).set('globalThis', global);
-  return global;
-}
 
 export interface ProgramSettings {
   readonly argv: string[];
   readonly env: NodeJS.ProcessEnv;
   /** Ends the process. */
   readonly onExit: (code: number) => void;
+  /** Ends the process because of an error that no listener handled. */
+  readonly onFatal: (error: unknown) => void;
 }
 
 function createOutput(owner: SimulatedProcess, fd: number): Writable {
@@ -99,56 +58,132 @@ const memoryUsage = (): object => ({
 });
 memoryUsage.rss = (): number => 64 * MEGABYTE;
 
+/** A process that `fork` did not start lacks these functions. */
+const ABSENT = /^(?:send|_send|disconnect|_disconnect)$/;
+
+/** Libraries read the report to detect the C library. */
+let report: object | undefined;
+
+/** The members that describe a machine without load. */
+const MEASUREMENTS = {
+  umask: () => 0o022,
+  memoryUsage,
+  cpuUsage: () => ({ user: 0, system: 0 }),
+  resourceUsage: () =>
+    Object.fromEntries(Object.keys(process.resourceUsage()).map((name) => [name, 0])),
+  constrainedMemory: () => 0,
+  availableMemory: () => 2 ** 32,
+  getActiveResourcesInfo: () => [],
+  _getActiveHandles: () => [],
+  _getActiveRequests: () => [],
+  setSourceMapsEnabled: () => undefined,
+};
+
+function getReport(): object {
+  const { excludeNetwork } = Object(process.report);
+  // The network section makes reverse DNS queries.
+  Object.assign(process.report, { excludeNetwork: true });
+  report ??= outside(() => process.report.getReport());
+  Object.assign(process.report, { excludeNetwork });
+  return report;
+}
+
+/** Returns the members of `process` that do not depend on the program. Any other function is refused. */
+function commonMembers(): object {
+  const functions = Object.keys(process).filter(
+    (name) =>
+      typeof Object.getOwnPropertyDescriptor(process, name)?.value === 'function' &&
+      !ABSENT.test(name) &&
+      !(name in EventEmitter.prototype),
+  );
+  return {
+    ...Object.fromEntries(functions.map((name) => [name, () => refuse(`process.${name}`)])),
+    ...Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
+    ...MEASUREMENTS,
+    report: { getReport, writeReport: () => refuse('process.report.writeReport') },
+    binding: (name: string): unknown =>
+      /^(?:buffer|config|constants|natives|util|uv)$/.test(name)
+        ? outside(() => Object(process).binding(name))
+        : refusingExports((member) => `process.binding('${name}').${member}`),
+  };
+}
+
+function handleUncaught(
+  owner: SimulatedProcess,
+  events: EventEmitter,
+  onFatal: ProgramSettings['onFatal'],
+): void {
+  owner.onUncaught = (error, rejection) => {
+    if (error === EXIT || owner.isDead) return;
+    noticeEssentialAddons(owner.world, error);
+    const origin = rejection === undefined ? 'uncaughtException' : 'unhandledRejection';
+    try {
+      if (rejection !== undefined && events.emit(origin, error, rejection)) return;
+      events.emit('uncaughtExceptionMonitor', error, origin);
+      if (events.emit('uncaughtException', error, origin)) return;
+    } catch (thrown) {
+      return thrown === EXIT ? undefined : onFatal(thrown);
+    }
+    onFatal(error);
+  };
+}
+
 export function createGlobals(
   owner: SimulatedProcess,
-  { argv, env, onExit }: ProgramSettings,
+  { argv, env, onExit, onFatal }: ProgramSettings,
 ): Globals {
   const [stdout, stderr] = [createOutput(owner, 1), createOutput(owner, 2)];
   const emitter = new EventEmitter();
+  handleUncaught(owner, emitter, onFatal);
   const exit = (code: unknown = Reflect.get(emitter, 'exitCode')): never => {
     const listeners = emitter.listeners('exit');
     emitter.removeAllListeners('exit');
-    for (const listener of listeners) listener(Number(code ?? 0));
+    owner.isExiting = true;
+    for (const listener of listeners) {
+      try {
+        if (!owner.isDead) listener(Number(code ?? 0));
+      } catch (error) {
+        if (error !== EXIT) throw error;
+      }
+    }
     onExit(Number(code ?? 0));
     throw EXIT;
   };
-  const own = Object.assign(
-    emitter,
-    Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
-    {
-      [Symbol.toStringTag]: 'process',
-      title: 'node',
-      argv0: 'node',
-      argv,
-      execArgv: [],
-      env: new Proxy(env, { set: (_, name, value) => Reflect.set(env, name, String(value)) }),
-      pid: owner.pid,
-      ppid: 1,
-
-      stdout,
-      stderr,
-      stdin: Readable.from([]),
-      exit,
-      abort: () => exit(134),
-      cwd: () => owner.cwd,
-      chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, path)),
-      umask: () => 0o022,
-      memoryUsage,
-      cpuUsage: () => ({ user: 0, system: 0 }),
-      constrainedMemory: () => 0,
-      setSourceMapsEnabled: () => undefined,
-      emitWarning: (warning: unknown) => owner.print(2, `Warning: ${String(warning)}\n`),
-      dlopen: () => refuse('a native addon'),
-      kill(pid: number, signal: string | number = 'SIGTERM'): boolean {
-        if (pid !== owner.pid) throw socketError('ESRCH', 'kill');
-        if (signal !== 0) owner.after(0, () => emitter.emit(String(signal), signal) || exit(128));
-        return true;
-      },
+  const own = Object.assign(emitter, commonMembers(), {
+    [Symbol.toStringTag]: 'process',
+    title: 'node',
+    argv0: 'node',
+    argv,
+    execArgv: [],
+    env: new Proxy(env, { set: (_, name, value) => Reflect.set(env, name, String(value)) }),
+    pid: owner.main.pid,
+    ppid: 1,
+    stdout,
+    stderr,
+    stdin: Readable.from([]),
+    exit,
+    reallyExit: exit,
+    abort: () => exit(134),
+    cwd: () => owner.cwd,
+    chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, path)),
+    loadEnvFile: (path = '.env') =>
+      void Object.assign(env, parseEnv(fs.readFileSync(path, 'utf8')), { ...env }),
+    emitWarning: (warning: unknown) => owner.print(2, `Warning: ${String(warning)}\n`),
+    dlopen: (module: { exports: unknown }, file: string) =>
+      void (module.exports = loadAddon(owner, file)),
+    kill(pid: number, signal: string | number = 'SIGTERM'): boolean {
+      if (pid !== owner.main.pid) throw socketError('ESRCH', 'kill');
+      if (signal !== 0) owner.after(0, () => emitter.emit(String(signal), signal) || exit(128));
+      return true;
     },
-  ) as unknown as NodeJS.Process;
+  }) as unknown as NodeJS.Process;
   const console = Object.assign(
     new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }),
     { Console },
   );
-  return { process: own, console, global: createGlobal(owner, { process: own, console }) };
+  return {
+    process: own,
+    console,
+    global: createGlobalObject(owner, { process: own, console }, true),
+  };
 }

@@ -16,7 +16,8 @@ import { FirstStart } from '../process/first-start.ts';
 import { nodeRolesOf } from '../process/roles.ts';
 import type { StartedRun } from '../process/run.ts';
 import { assertSupported, runScenario } from '../process/run.ts';
-import { mapStack } from './compile.ts';
+import type { Simulation } from './simulate.ts';
+import { mapStack } from './source-maps.ts';
 import { tryOr } from './disk.ts';
 import { SimulatedPlatform } from './platform.ts';
 import type { Environment } from './process.ts';
@@ -68,6 +69,11 @@ function describeDifference(first: readonly string[], second: readonly string[])
     );
   return `in one run, ${excerpt(one)}; in the other, ${excerpt(other) || 'nothing more happened'}`;
 }
+
+/** A `trial` is the first start, in which a crash is a mistake in the definition. */
+type Purpose = 'trial' | 'audit' | 'comparison' | 'case';
+
+const ATTEMPTS_MAX = 10;
 
 class SimulatedRun {
   /** The journal of the run's world, if it has one. */
@@ -126,18 +132,29 @@ class SimulatedRun {
     ];
   }
 
-  /** A `trial` is the first start, in which a crash is a mistake in the definition. */
-  async execute(purpose: 'trial' | 'audit' | 'comparison' | 'case'): Promise<RunOutcome> {
-    const { name, cwd, model } = this.#definition;
-    const { stepsMax = STEPS_MAX } = this.#options;
-    const [isTrial, audits] = [purpose === 'trial', purpose === 'trial' || purpose === 'audit'];
+  async #simulate(purpose: Purpose, attempt = 1): Promise<Simulation<RunOutcome>> {
+    const [{ cwd }, { stepsMax = STEPS_MAX }] = [this.#definition, this.#options];
+    const audits = purpose === 'trial' || purpose === 'audit';
     const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
     const firstStart = new FirstStart(this.#scenario);
     const onUncaught = (error: unknown): void => void (this.#uncaughtError ??= String(error));
-    const { environment, result } = await simulate(
+    [this.journal.length, this.#uncaughtError, this.#started] = [0, null, null];
+    const simulation = await simulate(
       { seed: this.#scenario.seed, cwd, stepsMax, audits, journal, onUncaught },
       (inside) => firstStart.record(this.#main(inside, firstStart)),
     );
+    const { world } = simulation.environment;
+    if (!world.mustRepeat) return simulation;
+    if (attempt < ATTEMPTS_MAX) return this.#simulate(purpose, attempt + 1);
+    world.refusal ??= new Error(
+      'each run changes other properties of built-in objects, which linlab cannot isolate',
+    );
+    return simulation;
+  }
+
+  async execute(purpose: Purpose): Promise<RunOutcome> {
+    const { name, model } = this.#definition;
+    const { environment, result } = await this.#simulate(purpose);
     const [{ world }, network] = [environment, this.#platform?.network ?? null];
     this.carriesUdp = network?.carriesUdp === true;
     if (world.refusal === null) tryOr(undefined, () => network?.refuseStrayPorts());
@@ -147,7 +164,7 @@ class SimulatedRun {
         `${name}: ${world.refusal.message}. Use --host live${describeCallers(mapStack(world.refusal.stack ?? '')).replace(' in', ', or avoid the call in')}`,
       );
     const crashes = this.#crashFailure();
-    if (result?.status === 'rejected' && (isTrial || crashes.length === 0)) {
+    if (result?.status === 'rejected' && (purpose === 'trial' || crashes.length === 0)) {
       const reason: unknown = result.reason;
       throw reason instanceof HostError
         ? reason

@@ -1,53 +1,33 @@
 // Loads modules into one simulated process, which gets its own copy of each.
 
-import Module, { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isBuiltin } from 'node:module';
+import { dirname, extname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { allowLongComputation } from '../object/watchdog.ts';
+import { isAddon, loadAddon } from './addons.ts';
+import { sharedBuiltin } from './builtins.ts';
+import type { CompiledModule } from './compile.ts';
 import { compileModule, resolveModule } from './compile.ts';
+import { isDirectory, tryOr } from './disk.ts';
+import { createGlobalObject } from './global-object.ts';
 import type { Globals } from './globals.ts';
+import type { LoadedModule, ModuleClass } from './module-class.ts';
+import { createModuleClass, toPath } from './module-class.ts';
 import type { SimulatedProcess } from './process.ts';
-import { refuse } from './process.ts';
+import type { ThreadData } from './threads.ts';
+import { threadExports } from './threads.ts';
+import { project } from './typescript.ts';
 import { outside } from './world.ts';
-import { createZeromqAddon } from './zeromq.ts';
-
-interface LoadedModule {
-  exports: unknown;
-  readonly id: string;
-  readonly filename: string;
-  readonly parent: LoadedModule | null;
-  readonly paths: string[];
-  readonly children: LoadedModule[];
-  loaded: boolean;
-  require?: unknown;
-}
-
-const requireBuiltin = createRequire(import.meta.url);
-
-const ZEROMQ_ADDON = /[\\/]zeromq[\\/]lib[\\/]native\.js$/;
-
-/** Packages such as graceful-fs modify these modules, so each process gets a copy. */
-const COPIED_BUILTINS: ReadonlySet<string> = new Set(['fs', 'os']);
-
-/** Modules that would start real work as soon as they are used. */
-const REFUSED_BUILTINS: ReadonlySet<string> = new Set(['sqlite', 'wasi']);
-
-const toPath = (location: string | URL): string =>
-  String(location).startsWith('file:') ? fileURLToPath(location) : String(location);
 
 /** Whether each ES module, or one that it imports, uses `await` at its top level. */
-const needsAwait = new Map<string, boolean>();
+const needsAwait = new WeakMap<CompiledModule, boolean>();
 
-function isAsyncGraph(file: string): boolean {
-  if (!needsAwait.has(file) && !file.endsWith('.node')) {
-    needsAwait.set(file, false);
-    const { isAsync, imports } = compileModule(file);
-    const files = imports.flatMap((name) =>
-      isBuiltin(name) ? [] : (resolveModule(name, file, true) ?? []),
-    );
-    needsAwait.set(file, files.filter(isAsyncGraph).length > 0 || isAsync);
-  }
-  return needsAwait.get(file) === true;
-}
+const loaders = new WeakMap<SimulatedProcess, ModuleLoader>();
+
+/** The adapter's process gets its loader when it first needs one. */
+export const loaderOf = (owner: SimulatedProcess): ModuleLoader =>
+  loaders.get(owner) ??
+  new ModuleLoader(owner, { process, console, global: createGlobalObject(owner, {}, false) }, '');
 
 /** Node.js makes the exports of a CommonJS module its default export, even if they have a `default`. */
 function asNamespace(exports: unknown): unknown {
@@ -60,7 +40,7 @@ function asNamespace(exports: unknown): unknown {
       )
     : [];
   return Object.defineProperties(
-    {},
+    Object.create(isObject && fields.length === 0 ? exports : null) as object,
     {
       ...Object.fromEntries(fields),
       default: { value: exports, enumerable: true },
@@ -72,152 +52,213 @@ function asNamespace(exports: unknown): unknown {
 export class ModuleLoader {
   readonly #process: SimulatedProcess;
   readonly #globals: Globals;
-  readonly #cache: Record<string, LoadedModule> = Object.create(null);
+  readonly #Module: ModuleClass;
   readonly #builtins = new Map<string, unknown>();
   /** The evaluation of each module that has to wait, including the wait for its imports. */
   readonly #evaluations = new Map<string, Promise<unknown>>();
-  readonly #entry: string | null;
+  readonly #entry: string;
+  readonly #thread: ThreadData | undefined;
 
-  /** `entry` is the program's main file, if it has one. */
-  constructor(process: SimulatedProcess, globals: Globals, entry: string | null) {
-    [this.#process, this.#globals, this.#entry] = [process, globals, entry];
+  /** `entry` is the main file of the program or the worker thread. */
+  constructor(owner: SimulatedProcess, globals: Globals, entry: string, thread?: ThreadData) {
+    [this.#process, this.#globals, this.#entry, this.#thread] = [owner, globals, entry, thread];
+    loaders.set(owner, this);
+    this.#Module = createModuleClass(owner, {
+      run: (module, source) => this.#run(module, source),
+      sourceOf: (file) => this.#read(file) ?? '',
+      requireFor: (module) => this.#requireFor(module),
+      _resolveFilename: (specifier, parent, _, options) => {
+        const parents = options?.paths?.map((path) => join(resolve(path), 'index.js'));
+        const from = parents?.find((file) => this.#find(specifier, file, false)) ?? parents?.[0];
+        return this.#resolve(specifier, from ?? parent?.filename ?? entry, false);
+      },
+      _load: (specifier, parent) => {
+        const file = this.#Module._resolveFilename(specifier, parent);
+        const exports = this.#load(file, parent) as Record<string, unknown>;
+        return Object.hasOwn(Object(exports), 'module.exports')
+          ? exports['module.exports']
+          : exports;
+      },
+    });
+    if (globals.process !== process)
+      Object.assign(globals.process, {
+        getBuiltinModule: (name: string) => (isBuiltin(name) ? this.#builtin(name) : undefined),
+      });
+  }
+
+  #createBuiltin(name: string): unknown {
+    const owner = this.#process;
+    if (name === 'process' || name === 'console') return this.#globals[name];
+    if (name === 'module') return this.#Module;
+    if (name === 'fs')
+      return { ...sharedBuiltin(owner, name), promises: this.#builtin('fs/promises') };
+    if (name !== 'worker_threads') return sharedBuiltin(owner, name);
+    return threadExports(
+      owner,
+      this.#globals,
+      (thread, globals, data, file, source) => {
+        const loader = new ModuleLoader(thread, globals, file, data);
+        if (source === undefined) loader.start();
+        else loader.loadSource(file, source);
+      },
+      this.#thread,
+    );
   }
 
   #builtin(specifier: string): unknown {
     const name = specifier.replace(/^node:/, '');
-    if (REFUSED_BUILTINS.has(name)) refuse(specifier);
-    if (name === 'process' || name === 'console') return this.#globals[name];
-    if (!this.#builtins.has(name)) {
-      const real = outside(() => requireBuiltin(specifier) as object);
-      const createOwnRequire = (from: string | URL): unknown =>
-        this.#requireFor(toPath(from).replace(/\/$/, '/index.js'), null);
-      const copy =
-        name === 'module'
-          ? {
-              ...Module,
-              createRequire: createOwnRequire,
-              register: () => refuse('module.register'),
-            }
-          : null;
-      this.#builtins.set(name, copy ?? (COPIED_BUILTINS.has(name) ? { ...real } : real));
-    }
+    if (!this.#builtins.has(name)) this.#builtins.set(name, this.#createBuiltin(name));
     return this.#builtins.get(name);
   }
 
-  #resolve(specifier: string, parent: string, isImport: boolean): string {
-    const file = outside(() =>
-      resolveModule(isImport ? toPath(specifier) : specifier, parent, isImport),
+  /** Reads a file from the simulated disks, because a program may load what it has written. */
+  #read(file: string): string | undefined {
+    const place = tryOr(null, () =>
+      this.#process.environment.sharedDisk.locate(file, 'open', file),
     );
-    if (file !== null) return file;
+    if (place?.inode === undefined || isDirectory(place.inode)) return undefined;
+    place.disk.load(place.inode);
+    return place.inode.content.read(0, Infinity).toString();
+  }
+
+  #compile(file: string): CompiledModule {
+    return compileModule(file, file.includes('node_modules') ? undefined : this.#read(file));
+  }
+
+  #find(specifier: string, parent: string, isImport: boolean): string | undefined {
+    if (isBuiltin(specifier)) return specifier;
+    const path = isImport ? toPath(specifier) : specifier;
+    const file = outside(() => resolveModule(path, parent, isImport));
+    if (file !== null || !/^[./]/.test(path)) return file ?? undefined;
+    return ['', '.js', '.json']
+      .map((end) => resolve(dirname(parent), path + end))
+      .find((written) => this.#read(written) !== undefined);
+  }
+
+  #resolve(specifier: string, parent: string, isImport: boolean): string {
+    const file = this.#find(specifier, parent, isImport);
+    if (file !== undefined) return file;
     const code = isImport ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
     throw Object.assign(new Error(`Cannot find module '${specifier}' from ${parent}`), { code });
   }
 
-  #requireFor(
-    file: string,
-    module: LoadedModule | null,
-    isImport = false,
-    isNativeImport = false,
-  ): unknown {
+  /** The imports of a compiled ES module call this function too. As in Node.js, they bypass the hooks. */
+  #requireFor(module: LoadedModule, compiled?: CompiledModule): unknown {
     const require = (specifier: string): unknown => {
-      if (isBuiltin(specifier)) return this.#builtin(specifier);
-      const target = this.#resolve(specifier, file, isImport);
+      if (compiled?.isModule !== true) return module.require(specifier);
+      const target = this.#resolve(specifier, module.filename, true);
       const exports = this.#load(target, module);
-      if (ZEROMQ_ADDON.test(target) || !compileModule(target).isModule)
-        return isNativeImport && Object(exports).__esModule === true
-          ? asNamespace(exports)
-          : exports;
-      return !isImport && 'module.exports' in Object(exports)
-        ? Object(exports)['module.exports']
+      return compiled.isNativeModule &&
+        Object(exports).__esModule === true &&
+        !this.#isModule(target)
+        ? asNamespace(exports)
         : exports;
     };
-    const resolve = (specifier: string): string =>
-      isBuiltin(specifier) ? specifier : this.#resolve(specifier, file, false);
+    const { _cache: cache, _extensions: extensions } = this.#Module;
     return Object.assign(require, {
-      resolve,
-      cache: this.#cache,
-      extensions: {},
-      main: this.#cache[this.#entry ?? ''],
+      resolve: (specifier: string, options?: { paths?: string[] }) =>
+        this.#Module._resolveFilename(specifier, module, false, options),
+      cache,
+      extensions,
+      main: cache[this.#entry],
     });
   }
 
+  #isModule(file: string): boolean {
+    return !isBuiltin(file) && !isAddon(file) && compileModule(file).isModule;
+  }
+
   #load(file: string, parent: LoadedModule | null): unknown {
-    const cached = this.#cache[file];
-    if (cached !== undefined) return cached.exports;
-    if (file.endsWith('.node')) refuse(`the native addon ${basename(file)}`);
-    if (!ZEROMQ_ADDON.test(file) && outside(() => compileModule(file)).isAsync)
-      throw Object.assign(new Error(`require() cannot load ${file}, which uses top-level await`), {
-        code: 'ERR_REQUIRE_ASYNC_MODULE',
-      });
-    void this.#evaluate(file, parent);
-    return this.#cache[file]?.exports;
+    const { _cache: cache, _extensions: extensions } = this.#Module;
+    if (file in cache) return cache[file]?.exports;
+    if (isBuiltin(file)) return this.#builtin(file);
+    const module = (cache[file] = new this.#Module(file, parent));
+    try {
+      // linlab compiles TypeScript itself, even if the program registers a compiler.
+      if (project.isTypeScript(file)) this.#run(module);
+      else (extensions[extname(file)] ?? extensions['.js'])?.(module, file);
+    } catch (error) {
+      Reflect.deleteProperty(cache, file);
+      throw error;
+    }
+    module.loaded = true;
+    return module.exports;
   }
 
   /** Runs a module's code. Returns a promise if the module uses `await` at its top level. */
-  #evaluate(file: string, parent: LoadedModule | null): unknown {
-    const directory = dirname(file);
-    const module: LoadedModule = {
-      exports: {},
-      id: file,
-      filename: file,
-      parent,
-      paths: [join(directory, 'node_modules')],
-      children: [],
-      loaded: false,
-    };
-    this.#cache[file] = module;
-    if (ZEROMQ_ADDON.test(file)) return void (module.exports = createZeromqAddon(this.#process));
-    const { instantiate, isModule, isNativeModule } = outside(() => compileModule(file));
-    const meta = isModule && {
-      url: pathToFileURL(file).href,
-      filename: file,
-      dirname: directory,
-      main: file === this.#entry,
-      resolve: (specifier: string) => pathToFileURL(this.#resolve(specifier, file, true)).href,
-    };
-    const helpers = {
-      meta,
-      import: (specifier: string | URL) => this.import(String(specifier), file),
-    };
-    const { process, console, global } = this.#globals;
-    module.require = this.#requireFor(file, module, isModule, isNativeModule);
-    try {
-      const run = instantiate(process, console, global, global, helpers);
-      return run.call(module.exports, module.exports, module.require, module, file, directory);
-    } catch (error) {
-      Reflect.deleteProperty(this.#cache, file);
-      throw error;
-    } finally {
-      module.loaded = true;
+  #run(module: LoadedModule, source?: string): unknown {
+    const { filename: file } = module;
+    if (isAddon(file)) return void (module.exports = loadAddon(this.#process, file));
+    allowLongComputation(true);
+    const compiled = source === undefined ? this.#compile(file) : compileModule(file, source);
+    if (compiled.isAsync && !this.#evaluations.has(file))
+      throw Object.assign(new Error(`require() cannot load ${file}, which uses top-level await`), {
+        code: 'ERR_REQUIRE_ASYNC_MODULE',
+      });
+    return compiled.run({
+      ...this.#globals,
+      globalThis: this.#globals.global,
+      exports: module.exports,
+      require: this.#requireFor(module, compiled),
+      module,
+      __filename: file,
+      __dirname: dirname(file),
+      $mport: (specifier: string | URL) => this.import(String(specifier), file),
+      $meta: compiled.isModule && {
+        url: pathToFileURL(file).href,
+        filename: file,
+        dirname: dirname(file),
+        main: file === this.#entry,
+        resolve: (specifier: string) => pathToFileURL(this.#resolve(specifier, file, true)).href,
+      },
+    });
+  }
+
+  #isAsyncGraph(file: string | undefined): boolean {
+    if (file === undefined || isBuiltin(file) || isAddon(file)) return false;
+    const compiled = this.#compile(file);
+    if (!needsAwait.has(compiled)) {
+      needsAwait.set(compiled, false);
+      const waiting = compiled.imports.filter((name) =>
+        this.#isAsyncGraph(this.#find(name, file, true)),
+      );
+      needsAwait.set(compiled, waiting.length > 0 || compiled.isAsync);
     }
+    return needsAwait.get(compiled) === true;
   }
 
   /** Evaluates a module after its imports, waiting for each top-level `await` on the way. */
   #evaluateInOrder(file: string, importers: readonly string[]): Promise<unknown> | undefined {
     if (importers.includes(file)) return undefined;
-    if (ZEROMQ_ADDON.test(file) || !outside(() => isAsyncGraph(file)))
-      return void this.#load(file, null);
+    if (!this.#isAsyncGraph(file)) return void this.#load(file, null);
+    const { _cache: cache } = this.#Module;
     const evaluate = async (): Promise<void> => {
       for (const name of compileModule(file).imports.filter((specifier) => !isBuiltin(specifier)))
         await this.#evaluateInOrder(this.#resolve(name, file, true), [...importers, file]);
-      if (this.#cache[file] === undefined) await this.#evaluate(file, null);
+      if (!(file in cache)) await this.#run((cache[file] = new this.#Module(file, null)));
     };
-    if (!this.#evaluations.has(file)) this.#evaluations.set(file, evaluate());
+    if (!this.#evaluations.has(file)) this.#evaluations.set(file, Promise.resolve().then(evaluate));
     return this.#evaluations.get(file);
   }
 
   /** Runs the program's main file. */
   start(): void {
-    void this.#evaluateInOrder(this.#entry ?? '', []);
+    void this.#evaluateInOrder(this.#resolve(this.#entry, this.#entry, false), []);
+  }
+
+  /** Returns the exports of CommonJS code that has no file. The code runs once for each name. */
+  loadSource(name: string, source: string): unknown {
+    const { _cache: cache } = this.#Module;
+    if (!(name in cache)) this.#run((cache[name] = new this.#Module(name, null)), source);
+    return cache[name]?.exports;
   }
 
   /** Implements `import()` in the file `parent`. */
   async import(specifier: string, parent: string | URL): Promise<unknown> {
     await new Promise<void>((done) => this.#process.after(0, done));
-    if (isBuiltin(specifier)) return asNamespace(this.#builtin(specifier));
     const file = this.#resolve(specifier, toPath(parent), true);
     await this.#evaluateInOrder(file, []);
-    const { exports } = this.#cache[file] ?? {};
-    return compileModule(file).isModule ? exports : asNamespace(exports);
+    const exports = this.#load(file, null);
+    return this.#isModule(file) ? exports : asNamespace(exports);
   }
 }

@@ -28,9 +28,10 @@ export function patch(owner: object, replacements: Readonly<Record<string, Repla
     // Keeps `name`, `prototype`, `realpath.native` and the hooks for `util.promisify`.
     const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original);
     if ('prototype' in original) routed.prototype = original.prototype as object;
+    Object.setPrototypeOf(routed, Object.getPrototypeOf(original) as object);
     const { enumerable = false } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
     const value = Object.defineProperties(routed, properties);
-    Object.defineProperty(owner, name, { value, enumerable, writable: true, configurable: true });
+    Reflect.defineProperty(owner, name, { value, enumerable, writable: true, configurable: true });
   }
 }
 

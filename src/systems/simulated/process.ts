@@ -4,9 +4,11 @@ import { AsyncResource } from 'node:async_hooks';
 import http from 'node:http';
 import type { VirtualClock } from 'linlab/porcupine/race';
 import type { SystemCall } from '../../lab/faults/fault.ts';
+import { allowLongComputation } from '../object/watchdog.ts';
 import type { Disk, OpenFile } from './disk.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
+import type { SharedObjects } from './shared-objects.ts';
 
 /** A fixed date keeps replays exact. */
 const EPOCH_MS = Date.UTC(2025, 0, 1);
@@ -55,6 +57,7 @@ export interface Environment {
   /** The environment variables that every node inherits. */
   readonly variables: NodeJS.ProcessEnv;
   readonly sharedDisk: Disk;
+  readonly sharedObjects: SharedObjects;
   /** The machines of the nodes, by ID. */
   readonly machines: Machine[];
 }
@@ -66,8 +69,16 @@ export class SimulatedProcess implements Actor, VirtualClock {
   readonly world: World;
   readonly environment: Environment;
   readonly machine: Machine;
-  isDead = false;
-  deferred: Event[] | null = null;
+  /** The main thread of the process. Each worker thread is a `SimulatedProcess` too. */
+  readonly main: SimulatedProcess;
+  /** The number of worker threads that were started. */
+  threads = 0;
+  isExiting = false;
+  usesWebAssembly = false;
+  /** Called before each event. */
+  onEvent: (() => void) | null = null;
+  #isDead = false;
+  #deferred: Event[] | null = null;
   readonly uptimeMs: number = SimulatedProcess.UPTIME_MS;
   readonly timersById: VirtualClock['timersById'] = new Map();
   /** The sequence behind `Math.random` and `crypto`. */
@@ -95,7 +106,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
   #nanoReads = 0n;
   #chainLength = 0;
 
-  constructor(environment: Environment, machine: Machine) {
+  constructor(environment: Environment, machine: Machine, main?: SimulatedProcess) {
+    this.main = main ?? this;
     [this.environment, this.machine] = [environment, machine];
     [this.world, this.cwd] = [environment.world, environment.cwd];
     this.pid = this.world.newPid();
@@ -103,6 +115,18 @@ export class SimulatedProcess implements Actor, VirtualClock {
     this.random = this.world.randomFor(`${name} random`);
     this.jitter = this.world.randomFor(`${name} jitter`);
     this.#startedMs = Math.floor(this.world.nowMs);
+  }
+
+  get isDead(): boolean {
+    return this.#isDead || this.main.#isDead;
+  }
+
+  get deferred(): Event[] | null {
+    return this.main.#deferred;
+  }
+
+  set deferred(events: Event[] | null) {
+    this.main.#deferred = events;
   }
 
   get epochMs(): number {
@@ -113,12 +137,21 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   enter(): void {
     [this.#reads, this.#chainLength] = [0, 0];
+    const isNode = this.machine.id !== CLIENT_MACHINE;
+    this.environment.sharedObjects.switchTo(isNode ? this : null);
+    // A node that has opened no socket is still initializing.
+    allowLongComputation(this.usesWebAssembly || (isNode && this.resources.size === 0));
+    this.onEvent?.();
     // A shared pool would hand the connections of one process to another.
     http.globalAgent = this.#agent ??= new http.Agent({
       keepAlive: true,
       scheduling: 'lifo',
       timeout: 5000,
     });
+  }
+
+  leave(): void {
+    this.#agent = http.globalAgent;
   }
 
   now(): number {
@@ -173,7 +206,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
    */
   afterCall(call: SystemCall): void {
     const { calls } = this.machine;
-    this.isDead ||= calls?.recordCall(call, this.callerStack ?? calls.stack()) === true;
+    if (!this.isDead)
+      this.main.#isDead = calls?.recordCall(call, this.callerStack ?? calls.stack()) === true;
   }
 
   /** Whether Node.js would exit, because the process waits for nothing. */
@@ -186,7 +220,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
   /** Ends the process at once. The operating system closes its sockets and keeps its writes. */
   kill(): void {
     for (const resource of this.resources) resource.abandon();
-    this.isDead = true;
+    this.#isDead = true;
   }
 }
 

@@ -7,8 +7,8 @@ import { Endless } from '../object/watchdog.ts';
 import type { NodeLaunch } from '../process/node-program.ts';
 import { OutputLog } from '../process/output-log.ts';
 import type { NodeProgram } from '../process/platform.ts';
-import { mapStack } from './compile.ts';
-import { EXIT, createGlobals } from './globals.ts';
+import { mapStack } from './source-maps.ts';
+import { createGlobals } from './globals.ts';
 import { ModuleLoader } from './modules.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
@@ -78,25 +78,9 @@ export class SimulatedProgram implements NodeProgram {
       argv: owner.argv,
       env: { ...this.#environment.variables, ...env },
       onExit,
+      onFatal: (error) => this.crash(error),
     });
-    const events: NodeJS.EventEmitter = (this.#global = globals.process);
-    owner.onUncaught = (error, rejection) => {
-      if (error === EXIT || owner.isDead) return;
-      try {
-        if (rejection !== undefined && events.emit('unhandledRejection', error, rejection)) return;
-        if (
-          events.emit(
-            'uncaughtException',
-            error,
-            rejection === undefined ? 'uncaughtException' : 'unhandledRejection',
-          )
-        )
-          return;
-      } catch (thrown) {
-        return thrown === EXIT ? undefined : this.crash(thrown);
-      }
-      this.crash(error);
-    };
+    this.#global = globals.process;
     owner.crash = (error) => this.crash(error);
     this.#environment.world.schedule(owner.world.nowMs + owner.jitter() * STARTUP_MS, owner, () =>
       new ModuleLoader(owner, globals, entry).start(),

@@ -3,12 +3,14 @@
 import http from 'node:http';
 import { resolve } from 'node:path';
 import { withSimulatedTime } from 'linlab/porcupine/race';
-import { Endless, runWithWatchdog } from '../object/watchdog.ts';
+import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchdog.ts';
+import { noticeEssentialAddons } from './addons.ts';
 import { Disk } from './disk.ts';
 import { auditRealWork, captureUncaughtErrors, installReplacements } from './install.ts';
-import { ModuleLoader } from './modules.ts';
+import { loaderOf } from './modules.ts';
 import type { Environment } from './process.ts';
 import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
+import { SharedObjects } from './shared-objects.ts';
 import { World } from './world.ts';
 
 export interface SimulationOptions {
@@ -29,8 +31,6 @@ export interface Simulation<T> {
   readonly result: PromiseSettledResult<T> | null;
 }
 
-const loaders = new WeakMap<SimulatedProcess, ModuleLoader>();
-
 /** Loads a module into the current simulated process. Returns null outside a simulation. */
 export function importIntoSimulation(
   specifier: string,
@@ -38,10 +38,12 @@ export function importIntoSimulation(
 ): Promise<unknown> | null {
   const owner = currentProcess();
   if (owner === null) return null;
-  const loader =
-    loaders.get(owner) ?? new ModuleLoader(owner, { process, console, global: globalThis }, null);
-  loaders.set(owner, loader);
-  return loader.import(specifier, parent);
+  return loaderOf(owner)
+    .import(specifier, parent)
+    .catch((error: unknown) => {
+      noticeEssentialAddons(owner.world, error);
+      throw error;
+    });
 }
 
 /** Runs the world to its end. A node that loops forever is stopped, as if it had thrown an error. */
@@ -70,11 +72,13 @@ export function simulate<T>(
     const world = new World(seed, stepsMax);
     world.journal = journal;
     const sharedDisk = Disk.overlay();
+    const sharedObjects = new SharedObjects();
     const environment: Environment = {
       world,
       cwd: resolve(cwd),
       variables: { ...process.env },
       sharedDisk,
+      sharedObjects,
       machines: [],
     };
     const first = new SimulatedProcess(environment, {
@@ -96,10 +100,19 @@ export function simulate<T>(
     const { globalAgent } = http;
     const undo = [captureUncaughtErrors(), ...(audits ? [auditRealWork()] : [])];
     try {
-      await runToEnd(world, () => (http.globalAgent = globalAgent));
+      await runToEnd(world, () => {
+        http.globalAgent = globalAgent;
+        sharedObjects.switchTo(null);
+        allowLongComputation(false);
+      });
     } finally {
       for (const action of [...undo, ...world.cleanups]) action();
+      if (!sharedObjects.finish()) world.mustRepeat = true;
     }
+    for (const name of sharedObjects.permanent)
+      world.refusal ??= new Error(
+        `a node changes ${name} permanently, which linlab cannot isolate`,
+      );
     return { environment, result };
   });
 }

@@ -18,11 +18,13 @@ const JOURNAL_BYTES = 1000;
 export interface Actor {
   readonly pid: number;
   readonly machine: { readonly name: string };
-  isDead: boolean;
+  readonly isDead: boolean;
   /** The events that came due during a pause, in order. Null unless the process is paused. */
   deferred: Event[] | null;
   /** Called before each of the actor's events. */
   enter(): void;
+  /** Called when an event and its promise callbacks have run. */
+  leave(): void;
   onUncaught(error: unknown): void;
 }
 
@@ -43,9 +45,11 @@ let running: Actor | null = null;
 export const runningActor = (): Actor | null => running;
 
 /** Calls `action` with the real clock, file system and network. */
-export function outside<T>(action: () => T): T {
+export const outside = <T>(action: () => T): T => runAs(null, action);
+
+export function runAs<T>(other: Actor | null, action: () => T): T {
   const actor = running;
-  running = null;
+  running = other;
   try {
     return action();
   } finally {
@@ -62,6 +66,12 @@ export class World {
   /** Describes the first thing that a program did which cannot be simulated. */
   refusal: Error | null = null;
   isOver = false;
+  /** Whether the run is invalid, because the simulator learned something during it that the programs need. */
+  mustRepeat = false;
+  /** Whether messages may contain keys or signatures that differ between runs. */
+  hasUnseededBytes = false;
+  /** Real work that starts after the current event, and finishes before the next one. */
+  readonly realJobs: (() => Promise<unknown>)[] = [];
   /** The process of the most recent event. */
   lastActor: Actor | null = null;
   /** Functions that release resources that Node.js would otherwise retain after the run. */
@@ -103,6 +113,7 @@ export class World {
 
   /** Adds bytes that a process sends to the trace. */
   traceBytes(bytes: Buffer): void {
+    if (this.hasUnseededBytes) return;
     mixBytes(this.hash, bytes);
     if (this.journal !== null)
       this.#note(this.lastActor, `sent ${bytes.toString('latin1', 0, JOURNAL_BYTES)}`);
@@ -180,15 +191,17 @@ export class World {
       const step = (): void => void (continues = this.#step());
       const turn = (): void => {
         if (generation !== this.#generation) return;
+        running?.leave();
         if (isStopped()) [continues, running] = [false, null];
         else if (this.#skipsStep) this.#skipsStep = false;
-        else if (continues && left > 1) process.nextTick(step);
+        else if (continues && left > 1 && this.realJobs.length === 0) process.nextTick(step);
         // The last immediate of a batch runs no event, so that no process stays current after it.
         if (--left > 0) return;
         running = null;
         onBatchEnd();
-        if (continues) fill();
-        else resolve();
+        if (!continues) resolve();
+        else if (this.realJobs.length === 0) fill();
+        else void Promise.allSettled(this.realJobs.splice(0).map(async (job) => job())).then(fill);
       };
       const fill = (): void => {
         for (; left < BATCH_SIZE; left++) setRealImmediate(turn);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
@@ -76,9 +76,12 @@ it('a run that reaches its step limit keeps its history', async () => {
 describe('an escape from the simulation', () => {
   it.each([
     ['spawn', 'a child process (execSync)'],
-    ['worker', 'a worker thread'],
-    ['addon', 'the native addon'],
-    ['channel', 'a MessageChannel'],
+    ['worker', 'the option stdin of a worker thread'],
+    ['addon', 'the native addon bcrypt'],
+    ['channel', 'a BroadcastChannel'],
+    ['unlisted', 'v8.getHeapSnapshot'],
+    ['unlistedModule', 'WASI of node:wasi'],
+    ['unlistedProcess', 'process.setUncaughtExceptionCaptureCallback'],
     ['realIo', 'real I/O (TCPWRAP)'],
   ])(
     'is refused by name after the action "%s", although the program catches the error',
@@ -126,6 +129,11 @@ describe('an escape from the simulation', () => {
       'changed',
       'original',
     ]);
+    // The node leaves a callback behind, as an unknown asynchronous API would.
+    const { escapes } = Object.assign(constants, { escapes: [] as (() => void)[] });
+    await runAction(`escape/${encodeURIComponent(join(folder, 'file'))}`);
+    for (const escaped of escapes) escaped();
+    expect([escapes.length, readFileSync(join(folder, 'file'), 'utf8')]).toEqual([2, 'original']);
   });
 
   it('leaves the first case without a verdict if state outlives a run', async () => {

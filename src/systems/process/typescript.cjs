@@ -1,0 +1,80 @@
+// Applies a project's tsconfig.json to its nodes, in the simulator and in real processes.
+
+'use strict';
+
+const { existsSync, readFileSync, realpathSync, statSync } = require('node:fs');
+const { createRequire } = require('node:module');
+const { dirname, join, resolve } = require('node:path');
+const { createPathsMatcher, getTsconfig } = require('get-tsconfig');
+
+const cache = new Map();
+
+const isTypeScript = (file) => /\.[cm]?tsx?$/.test(file);
+
+const configOf = (file) =>
+  isTypeScript(file) ? getTsconfig(dirname(file), undefined, cache) : null;
+
+const compilerOptionsOf = (file) => configOf(file)?.config.compilerOptions ?? {};
+
+function packageTypeOf(directory) {
+  const manifest = join(directory, 'package.json');
+  if (existsSync(manifest)) return JSON.parse(readFileSync(manifest, 'utf8').trim()).type;
+  return dirname(directory) === directory ? undefined : packageTypeOf(dirname(directory));
+}
+
+const isNativeModule = (file) =>
+  /\.m[jt]s$/.test(file) || (!/\.c[jt]s$/.test(file) && packageTypeOf(dirname(file)) === 'module');
+
+function resolveTypeScript(specifier, parent) {
+  const config = configOf(parent);
+  const paths = /^[./]/.test(specifier)
+    ? [resolve(dirname(parent), specifier)]
+    : ((config && createPathsMatcher(config)?.(specifier)) ?? []);
+  const found = paths
+    .flatMap((path) => [
+      path.replace(/\.([cm]?)js$/, '.$1ts'),
+      ...['', '.ts', '.tsx', '/index.ts', '.js', '/index.js'].map((end) => path + end),
+    ])
+    .find((file) => existsSync(file) && statSync(file).isFile());
+  return found === undefined ? null : realpathSync(found);
+}
+
+function emitWithMetadata(file, text) {
+  const options = compilerOptionsOf(file);
+  if (options.emitDecoratorMetadata !== true) return null;
+  const load = createRequire(file);
+  let compiler;
+  try {
+    compiler = load('typescript');
+  } catch {
+    // The error below names the remedy.
+  }
+  if (compiler?.transpileModule === undefined)
+    throw new Error(
+      `${file} needs emitDecoratorMetadata. Install typescript 5 or 6, or compile the project and use its output as \`entry\``,
+    );
+  const { outputText, sourceMapText } = compiler.transpileModule(text, {
+    fileName: file,
+    compilerOptions: {
+      target: 'es2021',
+      ...options,
+      module: isNativeModule(file) ? 'esnext' : 'commonjs',
+      ...{
+        moduleResolution: undefined,
+        outDir: undefined,
+        sourceRoot: undefined,
+        mapRoot: undefined,
+      },
+      ...{ sourceMap: true, inlineSourceMap: false, inlineSources: true },
+    },
+  });
+  return { code: outputText.replace(/\/\/# sourceMappingURL=.*$/, ''), map: sourceMapText };
+}
+
+module.exports = {
+  compilerOptionsOf,
+  emitWithMetadata,
+  isNativeModule,
+  isTypeScript,
+  resolveTypeScript,
+};

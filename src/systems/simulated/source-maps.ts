@@ -1,0 +1,77 @@
+// Relates compiled code to its source, for stack traces, debuggers and coverage tools.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { url as debuggerUrl } from 'node:inspector';
+import { SourceMap } from 'node:module';
+import type { SourceMapPayload, SourceMapping } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** The source map of each compiled file, or null if its lines are unchanged. */
+const sourceMaps = new Map<string, string | SourceMap | null>();
+
+export const recordCompiled = (file: string, map: string | null): void =>
+  void sourceMaps.set(file, map);
+
+export const isCompiled = (file: string): boolean => sourceMaps.has(file);
+
+export const mapComment = (map: string): string =>
+  `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+
+/**
+ * Gives a source map to the debugger and the coverage tool, if there are any. Returns the code to run.
+ * Node.js records maps only for the modules that it loads, so each map gets a coverage file of its own.
+ */
+export function publishMap(file: string, code: string, createMap: () => string): string {
+  const [directory, url] = [process.env['NODE_V8_COVERAGE'], pathToFileURL(file).href];
+  const withUrls = (): object => {
+    const map = JSON.parse(createMap()) as SourceMapPayload;
+    return {
+      ...map,
+      sources: map.sources.map((source) => new URL(source === '<stdin>' ? '' : source, url).href),
+    };
+  };
+  if (directory) {
+    const entry = {
+      lineLengths: code.split('\n').map(({ length }) => length),
+      data: withUrls(),
+      url: null,
+    };
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(
+      join(directory, `coverage-${String(process.pid)}-map-${String(sourceMaps.size)}.json`),
+      JSON.stringify({ result: [], 'source-map-cache': { [url]: entry } }),
+    );
+  }
+  // Without a debugger, the watchdog runs, and must see the positions of the compiled code.
+  return debuggerUrl() === undefined ? code : code + mapComment(JSON.stringify(withUrls()));
+}
+
+/** Converts a line and a column of compiled code, counted from 1, to those of its source. */
+export function sourcePosition(file: string, line: number, column: number): [number, number] {
+  const stored = sourceMaps.get(file) ?? null;
+  if (stored === null) return [line, column];
+  const map =
+    typeof stored === 'string' ? new SourceMap(JSON.parse(stored) as SourceMapPayload) : stored;
+  sourceMaps.set(file, map);
+  const { originalLine, originalColumn = 0 }: Partial<SourceMapping> = map.findEntry(
+    line - 1,
+    column - 1,
+  );
+  return originalLine === undefined ? [line, column] : [originalLine + 1, originalColumn + 1];
+}
+
+/** Makes the positions in a stack trace refer to the source files, and removes linlab's own frames. */
+export function mapStack(stack: string): string {
+  const mapFrame = (frame: string): string | [] => {
+    if (!/^\s+at /.test(frame)) return frame;
+    const [, start, file = '', line, column, end = ''] =
+      /^(\s+at .*? \()(.+):(\d+):(\d+)(\))$/.exec(frame) ??
+      /^(\s+at (?:async )?)(.+):(\d+):(\d+)$/.exec(frame) ??
+      [];
+    return isCompiled(file)
+      ? `${start}${[file, ...sourcePosition(file, Number(line), Number(column))].join(':')}${end}`
+      : [];
+  };
+  return stack.split('\n').flatMap(mapFrame).join('\n');
+}

@@ -1,0 +1,72 @@
+// Provides the global `fetch`, `WebSocket` and `EventSource`. Node's implementation of them keeps timers
+// and connections, so each process that needs it gets a copy.
+
+import { simulatedFetch } from './fetch.ts';
+import { variablesOf } from './global-object.ts';
+import { loaderOf } from './modules.ts';
+import { patch } from './patch.ts';
+import type { SimulatedProcess } from './process.ts';
+import { currentProcess, refuse } from './process.ts';
+import { outside } from './world.ts';
+
+const DISPATCHERS = ['1', '2'].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+
+let source: string | undefined;
+
+function undiciOf(owner: SimulatedProcess): { readonly fetch: typeof fetch } {
+  const { binding } = process as unknown as { binding(name: string): Record<string, string> };
+  source ??= outside(() => binding('natives')['internal/deps/undici/undici']);
+  if (source === undefined) refuse('the WebSocket or the dispatchers of this build of Node.js');
+  return loaderOf(owner).loadSource('/linlab/undici.cjs', source) as ReturnType<typeof undiciOf>;
+}
+
+/** The copy does not recognize instances of the global `Request` and `FormData`. */
+async function fetchWithDispatcher(
+  owner: SimulatedProcess,
+  input: string | Request,
+  init?: RequestInit,
+): Promise<Response> {
+  const request = new Request(input, init);
+  const { url, method, headers, redirect, signal } = request;
+  const body = request.body === null ? null : await request.arrayBuffer();
+  const response = await undiciOf(owner).fetch(url, {
+    signal,
+    ...init,
+    method,
+    headers: [...headers],
+    redirect,
+    body,
+  });
+  return Object.defineProperties(
+    new Response(response.body, {
+      status: response.status,
+      statusText: response.statusText,
+      headers: [...response.headers],
+    }),
+    {
+      url: { value: response.url },
+      redirected: { value: response.redirected },
+    },
+  );
+}
+
+export function replaceWebClients(): void {
+  // Node.js loads its `fetch` classes on first use, which would add events to the first run.
+  void new Headers();
+  patch(globalThis, {
+    fetch: (owner, input: string, init?: RequestInit) =>
+      init?.dispatcher !== undefined || DISPATCHERS.some((key) => variablesOf(owner)?.has(key))
+        ? fetchWithDispatcher(owner, input, init)
+        : simulatedFetch(input, init),
+  });
+  for (const name of ['WebSocket', 'EventSource'].filter((known) => known in globalThis)) {
+    let real: unknown = Reflect.get(globalThis, name);
+    Object.defineProperty(globalThis, name, {
+      get() {
+        const owner = currentProcess();
+        return owner === null ? real : Reflect.get(undiciOf(owner), name);
+      },
+      set: (value: unknown) => void (real = value),
+    });
+  }
+}
