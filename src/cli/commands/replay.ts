@@ -37,6 +37,7 @@ import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
+import { logLines } from '../output/log-lines.ts';
 import { messageLines } from '../output/message-lines.ts';
 import { detectFileKind, loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { describeNearby } from '../output/nearby.ts';
@@ -55,6 +56,7 @@ export interface ReplayFlags {
   readonly update?: true;
   readonly emitTest?: string;
   readonly report?: string;
+  readonly logs?: true;
   readonly times?: number;
   readonly checkBudget?: number;
   readonly stepBudget?: number;
@@ -297,6 +299,8 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
     updated === null
       ? replayOutput(exact, scenario, nearby)
       : replayOutput(displayedRun, updated, nearby);
+  for (const line of flags.logs === true ? logLines(displayedRun, result.output) : [])
+    (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
     printReplay(io, system, displayedRun, updated ?? displayedRun.scenario);

@@ -1,6 +1,7 @@
 // Replays a saved scenario, and decides whether its failure is fixed.
 
 import type { Verdict } from '../run/check-run.ts';
+import type { RunLog } from '../run/log.ts';
 import type { Rate } from '../run/rate.ts';
 import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
@@ -34,6 +35,8 @@ export interface ReplayResult {
   readonly record: RunRecord;
   /** The first run of the saved schedule with the saved failure, or else with the worst verdict. */
   readonly exact: RunRecord;
+  /** The nodes' output in the run to show. A record keeps only an excerpt. */
+  readonly output: RunLog;
   /** Null if no search was needed or wanted. */
   readonly nearby: NearbyResult | null;
   readonly rate: Rate;
@@ -55,7 +58,7 @@ export async function replayExactly(
     ...(stepsMax !== undefined && { stepsMax }),
   };
   const signatures = new Map<string, number>();
-  const firstRuns = new Map<Verdict | 'reproduced', RunRecord>();
+  const firstRuns = new Map<Verdict | 'reproduced', { exact: RunRecord; output: RunLog }>();
   const errors: HostError[] = [];
   const runOnce = async (): Promise<boolean | null> => {
     try {
@@ -64,7 +67,7 @@ export async function replayExactly(
       const { signature, verdict } = record.judgement;
       const reproduced = isReproduced(record.judgement, scenario.expected?.signature ?? null);
       const kind = reproduced ? 'reproduced' : verdict;
-      if (!firstRuns.has(kind)) firstRuns.set(kind, record);
+      if (!firstRuns.has(kind)) firstRuns.set(kind, { exact: record, output: outcome });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
       return reproduced;
     } catch (error) {
@@ -74,15 +77,16 @@ export async function replayExactly(
     }
   };
   const rate = await measureRate(runOnce, times, () => times > 1 && signal?.aborted === true);
-  const [exact] = (
+  const [first] = (
     ['reproduced', 'violation', 'unknown', 'holds', 'linearizable'] as const
   ).flatMap((kind) => firstRuns.get(kind) ?? []);
-  if (exact === undefined)
+  if (first === undefined)
     throw errors.at(-1) ?? new HostError('interrupted', 'interrupted before any run completed');
+  const { exact, output } = first;
   const broken = errors.length;
   const verdict =
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;
-  return { verdict, record: exact, exact, nearby: null, rate, signatures, broken };
+  return { verdict, record: exact, exact, output, nearby: null, rate, signatures, broken };
 }
 
 /** An unrelated change can move the schedule away from a bug, so a pass of a saved failure proves little. */
@@ -123,6 +127,7 @@ export async function searchNearby(
     ...replay,
     nearby,
     record: failure ?? replay.exact,
+    output: failure ?? replay.output,
     verdict: verdict === 'holds' ? replay.verdict : verdict,
   };
 }
