@@ -1,7 +1,7 @@
 // One end of a simulated TCP connection. Data arrives in order. A partition holds it back or resets
 // the connection, and a dropped packet is retransmitted after a timeout.
 
-import { describeMessage } from './describe-message.ts';
+import { StreamDescriber, describeMessage } from './describe-message.ts';
 import type { Address, SimulatedNetwork } from './network.ts';
 import { LOOPBACK, networkOf } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
@@ -54,6 +54,7 @@ export class Connection {
   /** Returns the time after which keep-alive probes or heartbeats notice a dead peer, or null. */
   keepAliveMs = (): number | null => null;
   readonly #network: SimulatedNetwork;
+  readonly #describer = new StreamDescriber();
   #peer: Connection | null = null;
   /** The packets on their way to the peer, oldest first. */
   readonly #packets: Packet[] = [];
@@ -156,8 +157,10 @@ export class Connection {
     if (isBytes) this.#bytes.sent += segment.length;
     const parts = isBytes ? [segment] : segment;
     for (const part of parts) this.process.world.traceBytes(part);
-    const onArrival = this.#network.record(this.process.machine.id, this.remoteMachine, () =>
-      describeMessage(parts, isBytes ? 'TCP' : 'ZeroMQ'),
+    const onArrival = this.#network.record(
+      this.process.machine.id,
+      this.remoteMachine,
+      isBytes ? this.#describer.add(segment) : () => describeMessage(parts, 'ZeroMQ'),
     );
     if (!isBytes || !this.#network.splitsChunks) return this.#enqueue(segment, onArrival);
     const random = this.#network.randomOf(this.process.machine.id, this.remoteMachine);
