@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { inspect } from 'node:util';
 import { refusingExports } from './builtins.ts';
 import type { SimulatedProcess } from './process.ts';
+import { BETTER_SQLITE_ADDON, simulatedBetterSqlite } from './sqlite-better.ts';
 import type { World } from './world.ts';
 import { createZeromqAddon } from './zeromq.ts';
 
@@ -20,6 +21,7 @@ export const isAddon = (file: string): boolean => file.endsWith('.node') || ZERO
 /** Loading fails, so that the package falls back to JavaScript. If it cannot, the addon's calls are refused. */
 export function loadAddon(owner: SimulatedProcess, file: string): object {
   if (ZEROMQ_ADDON.test(file)) return createZeromqAddon(owner);
+  if (BETTER_SQLITE_ADDON.test(file)) return simulatedBetterSqlite(owner, file);
   const name = `the native addon ${/.*node_modules[\\/]((?:@.+?[\\/])?[^\\/]+)/.exec(file)?.[1] ?? basename(file)}`;
   if (isEssential.get(file) === true) return refusingExports(() => name);
   isEssential.set(file, false);

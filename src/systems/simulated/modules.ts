@@ -14,6 +14,7 @@ import type { Globals } from './globals.ts';
 import type { LoadedModule, ModuleClass } from './module-class.ts';
 import { createModuleClass, toPath } from './module-class.ts';
 import type { SimulatedProcess } from './process.ts';
+import { simulatedNodeSqlite } from './sqlite-node.ts';
 import type { ThreadData } from './threads.ts';
 import { threadExports } from './threads.ts';
 import { project } from './typescript.ts';
@@ -90,6 +91,7 @@ export class ModuleLoader {
     const owner = this.#process;
     if (name === 'process' || name === 'console') return this.#globals[name];
     if (name === 'module') return this.#Module;
+    if (name === 'sqlite') return simulatedNodeSqlite(owner);
     if (name === 'fs')
       return { ...sharedBuiltin(owner, name), promises: this.#builtin('fs/promises') };
     if (name !== 'worker_threads') return sharedBuiltin(owner, name);
