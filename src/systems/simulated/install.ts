@@ -1,6 +1,5 @@
 // Redirects Node's APIs for simulated processes, and refuses those that cannot be simulated.
 
-import asyncHooks from 'node:async_hooks';
 import dgram from 'node:dgram';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
@@ -115,34 +114,4 @@ export function captureUncaughtErrors(): () => void {
     void (own === undefined
       ? Reflect.deleteProperty(process, 'emit')
       : Object.defineProperty(process, 'emit', own));
-}
-
-/** The kinds of Node's asynchronous resources that never call back from the real event loop by themselves. */
-const INERT_RESOURCE =
-  /^(?:PROMISE|ZLIB|HTTP(?:INCOMINGMESSAGE|CLIENTREQUEST)|TLSWRAP|JSSTREAM|BLOBREADER|WRITEWRAP|SHUTDOWNWRAP)$/;
-/** The synchronous functions of `crypto` create these too. Its other functions are replaced or refused. */
-const CRYPTO_JOB = /REQUEST$/;
-
-const { asyncWrapProviders } = asyncHooks as unknown as { asyncWrapProviders: object };
-
-const isRealWork = (type: string): boolean =>
-  type === 'Timeout' ||
-  type === 'Immediate' ||
-  (type in asyncWrapProviders && !INERT_RESOURCE.test(type) && !CRYPTO_JOB.test(type));
-
-/** Refuses real timers and I/O that the replacements missed. This is slow. Returns a function that stops it. */
-export function auditRealWork(): () => void {
-  const hook = asyncHooks.createHook({
-    init(_, type) {
-      const current = currentProcess();
-      if (current === null || !isRealWork(type)) return;
-      try {
-        refuse(/Timeout|Immediate/.test(type) ? 'a real timer' : `real I/O (${type})`);
-      } catch {
-        // The run has recorded the refusal, and an error in a hook would end linlab.
-      }
-    },
-  });
-  hook.enable();
-  return () => void hook.disable();
 }

@@ -5,8 +5,9 @@ import { resolve } from 'node:path';
 import { withSimulatedTime } from 'linlab/porcupine/race';
 import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchdog.ts';
 import { noticeEssentialAddons } from './addons.ts';
+import { auditRealWork } from './audit.ts';
 import { Disk } from './disk.ts';
-import { auditRealWork, captureUncaughtErrors, installReplacements } from './install.ts';
+import { captureUncaughtErrors, installReplacements } from './install.ts';
 import { loaderOf } from './modules.ts';
 import type { Environment } from './process.ts';
 import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
@@ -17,7 +18,7 @@ export interface SimulationOptions {
   readonly seed: number;
   readonly cwd: string | undefined;
   readonly stepsMax: number;
-  /** Whether to look for real I/O that escaped the simulation. */
+  /** Whether to look for real I/O in the adapter. The nodes are always audited. */
   readonly audits: boolean;
   /** Receives a description of every event, unless it is null. */
   readonly journal: string[] | null;
@@ -98,7 +99,7 @@ export function simulate<T>(
       main(environment).then((value) => finish({ status: 'fulfilled', value }), first.crash);
     });
     const { globalAgent } = http;
-    const undo = [captureUncaughtErrors(), ...(audits ? [auditRealWork()] : [])];
+    const undo = [captureUncaughtErrors(), auditRealWork(audits)];
     try {
       await runToEnd(world, () => {
         http.globalAgent = globalAgent;

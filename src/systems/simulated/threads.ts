@@ -82,6 +82,9 @@ class SimulatedWorker extends EventEmitter {
       },
     });
     const { world } = owner;
+    owner.machine.calls?.unobserved.add(
+      'races on shared memory inside the callbacks of worker threads',
+    );
     thread.onEvent = () =>
       world.schedule(world.nowMs, null, () => {
         if (thread.isIdle) thread.after(0, () => thread.isIdle && globals.process.exit());

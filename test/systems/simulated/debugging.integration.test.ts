@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { scenarioWith } from './systems.ts';
+import { ownProgram } from '../../setup/own-program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'linlab-debugging-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -21,11 +22,12 @@ const lineOf = (text: string) =>
     .split('\n')
     .findIndex((line) => line.includes(text));
 
+const program = ownProgram('linlab');
 const linlab = (before: string[], ...args: string[]) =>
   promisify(execFile)(process.execPath, [
     ...before,
-    ...['--import', 'tsx', '-C', '@linlab/source', 'src/cli/linlab.ts', ...args, '--json'],
-    ...['--system', join(import.meta.dirname, 'fixtures/debuggee-system.ts')],
+    ...[...program.flags, program.file, ...args, '--json'],
+    ...['--system', join(import.meta.dirname, 'fixtures/debuggee-system.mjs')],
   ]);
 
 it('a breakpoint stops on its TypeScript line, and the pause changes nothing', async () => {

@@ -92,6 +92,14 @@ describe('an escape from the simulation', () => {
     },
   );
 
+  it('is also refused after the first case', async () => {
+    const host = await agents().start('sim');
+    const call = (path: string) =>
+      host.execute(scenarioWith([{ kind: 'call', path, node: 0 }], { replicas: 2 }));
+    await call('pid');
+    await expect(call('realIo')).rejects.toThrow('n0 uses real I/O (TCPWRAP)');
+  });
+
   it('never reaches a real server', async () => {
     let connections = 0;
     const server = createServer((socket) => (connections++, socket.destroy())).listen(
