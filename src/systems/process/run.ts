@@ -1,5 +1,6 @@
 // Executes one scenario on a running cluster, and then checks that the cluster has recovered.
 
+import { CRASH_KINDS } from '../../lab/faults/fault.ts';
 import { mergeActivities } from '../../lab/run/activity.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
@@ -113,8 +114,18 @@ async function checkRecovery(
   return runProbes(driver, progressWritesFor(operations), options);
 }
 
-const describeFailedRead = ({ node, note }: ProbeFailure, cluster: Cluster): string =>
-  `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}`;
+function describeFailedRead(
+  { node, note }: ProbeFailure,
+  cluster: Cluster,
+  { faults, progressWithinMs }: Scenario,
+): string {
+  const mayBeDamaged =
+    progressWithinMs === null && faults.some(({ kind }) => CRASH_KINDS.includes(kind));
+  const advice = mayBeDamaged
+    ? ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)'
+    : '';
+  return `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}${advice}`;
+}
 
 function livenessFailure(
   { node, operation, note }: ProbeFailure,
@@ -207,7 +218,7 @@ export async function runScenario(
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster));
+  const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster, scenario));
   const outcome = outcomeSoFar();
   const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
   const failures = [...outcome.failures, ...stall];
