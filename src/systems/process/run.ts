@@ -118,9 +118,12 @@ function describeFailedRead(
   { node, note }: ProbeFailure,
   cluster: Cluster,
   { faults, progressWithinMs }: Scenario,
+  { history }: ClientDriver,
 ): string {
   const mayBeDamaged =
-    progressWithinMs === null && faults.some(({ kind }) => CRASH_KINDS.includes(kind));
+    progressWithinMs === null &&
+    history.some(({ type }) => type === 'ok') &&
+    faults.some(({ kind }) => CRASH_KINDS.includes(kind));
   const advice = mayBeDamaged
     ? ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)'
     : '';
@@ -218,7 +221,8 @@ export async function runScenario(
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided = hostProblem ?? (failed && describeFailedRead(failed, cluster, scenario));
+  const undecided =
+    hostProblem ?? (failed && describeFailedRead(failed, cluster, scenario, driver));
   const outcome = outcomeSoFar();
   const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
   const failures = [...outcome.failures, ...stall];
