@@ -58,7 +58,8 @@ const fault = (kind: string, rest = {}) => ({
 
 const TABLE = 'CREATE TABLE t (x); INSERT INTO t VALUES (1);';
 const WAL = 'PRAGMA journal_mode = WAL;';
-const READ = `return values('SELECT x FROM t')`;
+/** Also needs the write lock, which a dead process must have released. */
+const READ = `return values('UPDATE t SET x = x RETURNING x')`;
 
 const PROBES = [
   exec(`; -- a comment;\n${TABLE} CREATE TABLE [a;b] ("c;d"); /* ; */
