@@ -216,6 +216,7 @@ export function describeCycle(log: TransactionLog, claims: readonly Claim[]): Tr
 }
 
 const VISIBILITY_NAMES = {
+  'monotonic-atomic-view': 'OTV',
   'read-atomic': 'fractured-read',
   'strong-session-read-atomic': 'fractured-read-process',
   causal: 'causality-violation',
@@ -229,7 +230,10 @@ export function describeVisibilityCycle(
   const example = new Example(log);
   const dependencies = verifyCycle(example, claims);
   const name = VISIBILITY_NAMES[level];
-  const title = name.replace('-process', ' within a process').replace('-', ' ');
+  const title =
+    name === 'OTV'
+      ? 'OTV (observed transaction vanishes)'
+      : name.replace('-process', ' within a process').replace('-', ' ');
   return {
     name,
     title,

@@ -144,6 +144,11 @@ export function checkTransactions(
     const claims = isCausalSkipped ? null : findVisibilityCycle(inference, level);
     if (claims !== null) found.push(describeVisibilityCycle(log, level, claims));
   }
+  // This comes last, so that a fractured read is still reported under its own name.
+  if (isViolated('read-atomic') && !isViolated('read-committed')) {
+    const claims = findVisibilityCycle(inference, 'monotonic-atomic-view');
+    if (claims !== null) found.push(describeVisibilityCycle(log, 'monotonic-atomic-view', claims));
+  }
   const counts = countEvidence(inference);
   const verdictOf = (level: IsolationLevel): IsolationVerdict => {
     if (isViolated(level)) return 'violation';

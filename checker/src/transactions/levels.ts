@@ -4,6 +4,7 @@
 export const ISOLATION_LEVELS = [
   'read-uncommitted',
   'read-committed',
+  'monotonic-atomic-view',
   'read-atomic',
   'snapshot-isolation',
   'repeatable-read',
@@ -28,7 +29,8 @@ export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 const NEXT_WEAKER: Readonly<Record<IsolationLevel, readonly IsolationLevel[]>> = {
   'read-uncommitted': [],
   'read-committed': ['read-uncommitted'],
-  'read-atomic': ['read-committed'],
+  'monotonic-atomic-view': ['read-committed'],
+  'read-atomic': ['monotonic-atomic-view'],
   'snapshot-isolation': ['read-atomic'],
   'repeatable-read': ['snapshot-isolation'],
   serializable: ['repeatable-read'],

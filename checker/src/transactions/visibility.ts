@@ -1,6 +1,7 @@
 /**
  * Checks read atomicity and causal consistency. If a reader has observed a transaction that writes a
- * key, then the version of that key which it read must not precede that write.
+ * key, then the version of that key which it read must not precede that write. Monotonic atomic
+ * view requires this only of the reads that follow the observation.
  *
  * Source: Biswas & Enea, "On the complexity of checking transactional consistency" (2019).
  */
@@ -15,7 +16,11 @@ import { NO_SOURCE } from './inference.ts';
 import { NONE, STATUS, STEP } from './log.ts';
 import type { Claim } from './verify.ts';
 
-export type VisibilityLevel = 'read-atomic' | 'strong-session-read-atomic' | 'causal';
+export type VisibilityLevel =
+  | 'monotonic-atomic-view'
+  | 'read-atomic'
+  | 'strong-session-read-atomic'
+  | 'causal';
 
 /** Takes a step of a reader, and a write to the same key by a transaction that it has observed. */
 type Visit = (step: number, write: number) => void;
@@ -27,12 +32,13 @@ const isFinalWrite = ({ log, isOverwritten, isCommitted }: Inference, step: numb
 
 /**
  * A reader has observed the transactions that it read from. Pairs their writes with its steps on the
- * same keys that satisfy `isIncluded`.
+ * same keys that satisfy `isIncluded`: the last step on each key, or all `later` than the observation.
  */
 export function visitSources(
   inference: Inference,
   isIncluded: (step: number) => boolean,
   visit: Visit,
+  scope: 'last' | 'later' = 'last',
 ): void {
   const { log, source } = inference;
   const largeWriters = new Map<number, Map<number, number>>();
@@ -55,14 +61,20 @@ export function visitSources(
   };
   for (let id = 0; id < log.count; id++) {
     const steps = stepsOf(id);
-    const writers = steps.map((step) => at(source, step)).filter((writer) => writer >= 0);
-    if (steps.length < 2 || writers.length === 0) continue;
-    const own = new Map(steps.filter(isIncluded).map((step) => [log.stepKey.get(step), step]));
-    for (const writer of own.size === 0 ? [] : new Set(writers)) {
+    const observations = steps.filter((step) => at(source, step) >= 0);
+    if (steps.length < 2 || observations.length === 0) continue;
+    const [own, writers] = [new Map<number, number[]>(), new Set<number>()];
+    for (const step of steps) if (isIncluded(step)) addTo(own, log.stepKey.get(step), step);
+    for (const observation of own.size === 0 ? [] : observations) {
+      const writer = at(source, observation);
+      if (writers.has(writer)) continue;
+      writers.add(writer);
       const writes = writesOf(writer);
       for (const key of (writes.size < own.size ? writes : own).keys()) {
-        const [step, write] = [own.get(key), writes.get(key)];
-        if (step !== undefined && write !== undefined) visit(step, write);
+        const [onKey, write] = [own.get(key), writes.get(key)];
+        if (onKey === undefined || write === undefined) continue;
+        for (const step of onKey)
+          if (scope === 'last' ? step === onKey.at(-1) : step > observation) visit(step, write);
       }
     }
   }
@@ -157,7 +169,9 @@ export function findVisibilityCycle(inference: Inference, level: VisibilityLevel
   const builder = new GraphBuilder(log.count);
   for (let step = 0; step < source.length; step++)
     if (at(source, step) >= 0) builder.add(at(source, step), log.stepOwner.get(step), EDGE.wr);
-  if (level !== 'read-atomic') inference.addProcessOrder(builder);
+  const hasSessions = level === 'strong-session-read-atomic' || level === 'causal';
+  const scope = level === 'monotonic-atomic-view' ? 'later' : 'last';
+  if (hasSessions) inference.addProcessOrder(builder);
   const observations = level === 'causal' ? builder.build() : null;
   const visitAll = (visit: (read: number, write: number, writer: number) => void): void => {
     const filtered: Visit = (read, write) => {
@@ -165,8 +179,8 @@ export function findVisibilityCycle(inference: Inference, level: VisibilityLevel
       if (writer !== source[read] && writer !== log.stepOwner.get(read)) visit(read, write, writer);
     };
     if (observations !== null) return visitCausalPast(inference, observations, filtered);
-    visitSources(inference, (step) => source[step] !== NO_SOURCE, filtered);
-    if (level !== 'read-atomic') visitSessions(inference, filtered);
+    visitSources(inference, (step) => source[step] !== NO_SOURCE, filtered, scope);
+    if (hasSessions) visitSessions(inference, filtered);
   };
   const pathOf = (writer: number, read: number): number[] =>
     observations === null

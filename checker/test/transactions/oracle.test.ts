@@ -53,6 +53,7 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
       'lost-update',
       'internal',
       'fractured-read',
+      'OTV',
     ]),
   );
 });

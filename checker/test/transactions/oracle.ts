@@ -70,6 +70,24 @@ function readsCommitted(before: readonly Txn[], txn: Txn): boolean {
   });
 }
 
+/** No read returns an older version than that of a transaction which an earlier read observed. */
+function readsMonotonically(before: readonly Txn[], { steps, isOk }: Txn): boolean {
+  const observed: number[] = [];
+  return steps.every(([action, key, value], index) => {
+    if (action !== 'r' || !isOk) return true;
+    const own = steps.slice(0, index).filter((step) => step[0] !== 'r' && step[1] === key);
+    const last = [value].flat().findLast((each) => !own.some((step) => step[2] === each));
+    const source = before.findIndex((txn) =>
+      txn.steps.some((step) => step[0] !== 'r' && step[1] === key && step[2] === last),
+    );
+    if (source < 0 && own[0]?.[0] === 'w') return true;
+    observed.push(source);
+    return !before.some(
+      (txn, nth) => nth > source && observed.includes(nth) && writesKey(txn, key),
+    );
+  });
+}
+
 function isValidOrder(
   level: IsolationLevel,
   order: readonly Txn[],
@@ -81,7 +99,8 @@ function isValidOrder(
   if (order.slice(views.length + 1).some((later) => mustPrecede(level, later, txn))) return false;
   let candidates = [before];
   if (!readsCommitted(before, txn)) return false;
-  if (level.endsWith('read-committed')) return isValidOrder(level, order, [...views, before]);
+  if (level === 'monotonic-atomic-view' && !readsMonotonically(before, txn)) return false;
+  if (/committed|view/.test(level)) return isValidOrder(level, order, [...views, before]);
   if (/atomic|causal/.test(level)) candidates = subsets(before);
   if (level.endsWith('snapshot-isolation'))
     candidates = [...before.keys(), before.length]

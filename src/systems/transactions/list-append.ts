@@ -184,7 +184,7 @@ function chooseAnomaly(
   // A fractured read is a G-single cycle, and is named so if the level forbids all of them.
   const hasCycle = anomalies.some(({ name }) => name.startsWith('G-'));
   return anomalies
-    .filter(({ name }) => !hasCycle || !/^(fractured|causality)/.test(name))
+    .filter(({ name }) => !hasCycle || !/^(fractured|causality|OTV)/.test(name))
     .toSorted((a, b) => rankOf(a) - rankOf(b))[0];
 }
 
