@@ -1,3 +1,4 @@
+import type { IsolationLevel as CurrentLevel } from 'porcupine-ts';
 import { EventType } from './history.js';
 import { Scalar } from './scalar.js';
 declare const ISOLATION_LEVELS: readonly [
@@ -16,7 +17,8 @@ declare const ISOLATION_LEVELS: readonly [
   'strong-snapshot-isolation',
   'strict-serializable',
 ];
-type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
+// The list of levels grows. `exports/` asserts that it still has every released name.
+type IsolationLevel = CurrentLevel;
 type MicroOperation = readonly [
   action: 'r' | 'w' | 'append',
   key: Scalar,
