@@ -12,6 +12,7 @@ import { ISOLATION_LEVELS, includesLevel } from './levels.ts';
 import { inferLists } from './lists.ts';
 import type { TransactionLog } from './log.ts';
 import { NONE, STATUS, STEP } from './log.ts';
+import { decideOrders } from './orders/decide.ts';
 import { isScalar, readEvents, rejectMixedValue } from './read-events.ts';
 import { inferRegisters } from './registers.ts';
 import type {
@@ -65,26 +66,31 @@ function findCycles(log: TransactionLog, graph: Graph): TransactionAnomaly[] {
 
 function countEvidence({ log, source }: Inference): IsolationResult['counts'] {
   const statuses = [0, 0, 0];
-  let [reads, observedWrites] = [0, 0];
+  let [reads, observedWrites, uncheckedReads] = [0, 0, 0];
   for (let id = 0; id < log.count; id++)
     statuses[log.status.get(id)] = item(statuses, log.status.get(id)) + 1;
   for (let step = 0; step < source.length; step++) {
     if (log.stepKind.get(step) === STEP.read || log.stepKind.get(step) === STEP.divergentRead)
       reads++;
     if (item(source, step) >= 0) observedWrites++;
+    if (log.stepKind.get(step) === STEP.unknownRead) uncheckedReads++;
   }
   const [committed, aborted, indeterminate] = [
     STATUS.committed,
     STATUS.aborted,
     STATUS.indeterminate,
   ].map((status) => item(statuses, status)) as [number, number, number];
-  return { committed, aborted, indeterminate, reads, observedWrites };
+  return { committed, aborted, indeterminate, reads, observedWrites, uncheckedReads };
 }
 
 /** Returns whether the absence of anomalies proves that a list-append history satisfies `level`. */
 function isComplete({ log, hasUnorderedWrites }: Inference, level: IsolationLevel): boolean {
   if (log.isList !== true || /atomic|causal/.test(level)) return false;
-  if (level.endsWith('snapshot-isolation') && hasUnorderedWrites) return false;
+  return !(level.endsWith('snapshot-isolation') && hasUnorderedWrites);
+}
+
+/** Returns whether the history records the processes or invocations that `level` refers to. */
+function recordsOrder(log: TransactionLog, level: IsolationLevel): boolean {
   const needed = includesLevel(level, 'strong-snapshot-isolation')
     ? log.invokeIndex
     : level.startsWith('strong')
@@ -93,6 +99,20 @@ function isComplete({ log, hasUnorderedWrites }: Inference, level: IsolationLeve
   for (let id = 0; needed !== null && id < log.count; id++)
     if (needed.get(id) === NONE) return false;
   return true;
+}
+
+function validateOptions({ isolation, initial, maxStates, maxMs }: IsolationOptions): void {
+  if (!ISOLATION_LEVELS.some((level) => level === isolation))
+    throw new TypeError(
+      `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
+    );
+  if (initial !== null && !isScalar(initial))
+    throw new TypeError(
+      `initial must be a number, string or boolean, but is ${JSON.stringify(initial)}`,
+    );
+  for (const [name, limit = 0] of Object.entries({ maxStates, maxMs }))
+    if (typeof limit !== 'number' || !(limit >= 0))
+      throw new TypeError(`${name} must be a number of at least 0, but is ${String(limit)}`);
 }
 
 /**
@@ -112,24 +132,17 @@ function isComplete({ log, hasUnorderedWrites }: Inference, level: IsolationLeve
  */
 export function checkTransactions(
   events: Iterable<TransactionEvent>,
-  { isolation = 'serializable', initial = null }: IsolationOptions = {},
+  options: IsolationOptions = {},
 ): IsolationResult {
-  if (!ISOLATION_LEVELS.includes(isolation))
-    throw new TypeError(
-      `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
-    );
-  if (initial !== null && !isScalar(initial))
-    throw new TypeError(
-      `initial must be a number, string or boolean, but is ${JSON.stringify(initial)}`,
-    );
+  const { isolation = 'serializable', initial = null } = options;
+  validateOptions({ ...options, isolation, initial });
   const log = readEvents(events, initial);
   const inference = new Inference(log);
   (log.isList ? inferLists : inferRegisters)(inference);
   const [read, , unwritten] = inference.findings.get('never-written') ?? [];
   if (read !== undefined) rejectMixedValue(log, read, unwritten);
-  inference.addProcessOrder(inference.graph);
-  inference.addRealTimeOrder();
-  const found = [...describeFindings(inference), ...findCycles(log, inference.graph.build())];
+  const graph = inference.buildGraph();
+  const found = [...describeFindings(inference), ...findCycles(log, graph)];
   const isViolated = (level: IsolationLevel): boolean =>
     found.some((anomaly) => includesLevel(level, anomaly.level));
   let isCausalSkipped = false;
@@ -149,21 +162,32 @@ export function checkTransactions(
     const claims = findVisibilityCycle(inference, 'monotonic-atomic-view');
     if (claims !== null) found.push(describeVisibilityCycle(log, 'monotonic-atomic-view', claims));
   }
-  const counts = countEvidence(inference);
+  const orders = log.isList ? null : decideOrders(inference, graph, isViolated, options);
+  found.push(...(orders?.anomalies ?? []));
+  const causeOf = (level: IsolationLevel): IsolationResult['cause'] => {
+    const outcome = orders?.outcomes.get(level);
+    return outcome === 'ordered' || isViolated(level) ? undefined : outcome;
+  };
+  const [counts, cause] = [countEvidence(inference), causeOf(isolation)];
   const verdictOf = (level: IsolationLevel): IsolationVerdict => {
     if (isViolated(level)) return 'violation';
-    if (counts.reads === 0 || (level === 'causal' && isCausalSkipped)) return 'unknown';
+    if (counts.reads === 0 || causeOf(level) !== undefined) return 'unknown';
     const isProven = ISOLATION_LEVELS.some(
       (stronger) =>
-        includesLevel(stronger, level) && !isViolated(stronger) && isComplete(inference, stronger),
+        includesLevel(stronger, level) &&
+        !isViolated(stronger) &&
+        (orders?.outcomes.get(stronger) === 'ordered' || isComplete(inference, stronger)) &&
+        recordsOrder(log, stronger),
     );
-    return isProven ? 'valid' : 'no-anomaly-found';
+    if (isProven) return 'valid';
+    return level === 'causal' && isCausalSkipped ? 'unknown' : 'no-anomaly-found';
   };
   const levels = Object.fromEntries(
     ISOLATION_LEVELS.map((level) => [level, verdictOf(level)]),
   ) as IsolationResult['levels'];
   return {
     verdict: levels[isolation],
+    ...(cause && { cause }),
     isolation,
     workload: log.isList ? 'list-append' : 'rw-register',
     levels,

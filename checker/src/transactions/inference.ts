@@ -1,6 +1,7 @@
 /** The facts that the steps of either workload reveal, and the anomalies that need no cycle. */
 
 import { at } from '../base/ints.ts';
+import type { Graph } from './graph.ts';
 import { EDGE, GraphBuilder, ORDER } from './graph.ts';
 import type { TransactionLog } from './log.ts';
 import { NONE, STATUS, STEP } from './log.ts';
@@ -96,8 +97,15 @@ export class Inference {
     }
   }
 
+  /** Completes the graph with the process order and the real-time order. */
+  buildGraph(): Graph {
+    this.addProcessOrder(this.graph);
+    this.#addRealTimeOrder();
+    return this.graph.build();
+  }
+
   /** Links the completions into a chain. Each transaction follows the last one before its invocation. */
-  addRealTimeOrder(): void {
+  #addRealTimeOrder(): void {
     const { log, graph } = this;
     const [times, nodes] = [new Int32Array(log.count), new Int32Array(log.count)];
     let count = 0;

@@ -49,7 +49,11 @@ function findStepProblem(log: TransactionLog, step: MicroOperation): string | nu
 
 function validSteps(log: TransactionLog, entry: Entry): readonly MicroOperation[] {
   const steps = entry.event.value;
-  if (!Array.isArray(steps)) throw errorAt(entry, 'the value is not a list of steps');
+  if (!Array.isArray(steps))
+    throw errorAt(
+      entry,
+      'the value is not a list of steps, such as [[r key result] [w key value]]',
+    );
   for (const step of steps as readonly MicroOperation[]) {
     const problem = findStepProblem(log, step);
     if (problem !== null) throw errorAt(entry, `${JSON.stringify(step)?.slice(0, 60)} ${problem}`);
@@ -71,8 +75,16 @@ function addTransaction(
   const { type, process, line = NONE } = entry.event;
   const requested = invocation?.event.value;
   const steps = type === 'ok' || !requested ? validSteps(log, entry) : requested;
+  const unanswered = type === 'ok' && steps.find((step) => step[2] === undefined);
+  if (unanswered)
+    throw errorAt(
+      entry,
+      `the committed read of key ${unanswered[1]} has no result; record the value, or nil (null) if the key was absent`,
+    );
+  // A read-only transaction may choose its keys as it runs.
   if (
     requested &&
+    (requested.length > 0 || steps.some(([action]) => action !== 'r')) &&
     (steps.length !== requested.length ||
       !requested.every((step, index) => isSameStep(step, steps[index])))
   )
@@ -82,7 +94,7 @@ function addTransaction(
     );
   const status = type === 'invoke' ? STATUS.indeterminate : STATUS_BY_TYPE[type];
   const header = {
-    process,
+    process: process ?? undefined,
     status,
     line,
     invokeIndex: invocation?.index ?? NONE,

@@ -6,7 +6,7 @@ import type { IsolationLevel } from './levels.ts';
 
 /**
  * One step of a transaction: `['append', key, element]`, `['w', key, value]` or `['r', key, result]`.
- * A result of null means that the key is absent. A read without a result is ignored.
+ * A result of null means that the key is absent. Each read of an `ok` event must have a result.
  */
 export type MicroOperation = readonly [
   action: 'r' | 'w' | 'append',
@@ -31,11 +31,18 @@ export interface IsolationOptions {
   readonly isolation?: IsolationLevel;
   /** The value of every register before its first write. Default: `null`, which means absent. */
   readonly initial?: Scalar | null;
+  /**
+   * The steps that the search for an order of register writes may take for one level. Default: 100
+   * million plus 2,000 for each transaction, or no limit if `maxMs` is set.
+   */
+  readonly maxStates?: number;
+  /** The time limit of that search in milliseconds, for all levels together. Default: no limit. */
+  readonly maxMs?: number;
 }
 
 /**
  * `valid` is a proof for this history. `no-anomaly-found` is not, because the history does not reveal
- * the order of all writes. `unknown` means that the level was not checked, or that nothing was read.
+ * every dependency. `unknown` means that a limit was reached, or that nothing was read.
  */
 export type IsolationVerdict = 'valid' | 'no-anomaly-found' | 'violation' | 'unknown';
 
@@ -77,7 +84,7 @@ export interface TransactionAnomaly {
   /** The weakest level that forbids the anomaly. */
   readonly level: IsolationLevel;
   readonly summary: string;
-  /** Of a transaction with more than 20 steps, only the steps on relevant keys are listed. */
+  /** Unrelated steps are omitted from a transaction with more than 20, and from the anomalies `no-*-order`. */
   readonly transactions: readonly Transaction[];
   readonly dependencies: readonly Dependency[];
 }
@@ -85,6 +92,8 @@ export interface TransactionAnomaly {
 /** The result of `checkTransactions`. */
 export interface IsolationResult {
   readonly verdict: IsolationVerdict;
+  /** Present if the verdict is `unknown` because the search reached `maxStates` or `maxMs`. */
+  readonly cause?: 'states' | 'time';
   readonly isolation: IsolationLevel;
   readonly workload: 'list-append' | 'rw-register';
   /** The verdict for every level. */
@@ -101,5 +110,7 @@ export interface IsolationResult {
     readonly reads: number;
     /** The reads that returned a write of another transaction. */
     readonly observedWrites: number;
+    /** The reads of aborted and indeterminate transactions, which are not checked. */
+    readonly uncheckedReads?: number;
   };
 }

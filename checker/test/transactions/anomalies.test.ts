@@ -96,7 +96,7 @@ describe('checkTransactions', () => {
   it('orders a register write after the writes of the transactions that its writer read from', () => {
     const { anomalies, levels } = checkTransactions(history('wx1 wy2', 'rx:1 wy3', 'ry:2 wx4'));
     expect(levels).toMatchObject({
-      'snapshot-isolation': 'no-anomaly-found',
+      'snapshot-isolation': 'valid',
       serializable: 'violation',
     });
     expect(anomalies[0]?.dependencies[0]?.sentence).toBe(
@@ -125,8 +125,8 @@ describe('checkTransactions', () => {
     );
   });
 
-  it('claims no proof for registers, for unordered appends, or without invocations', () => {
-    expect(checkTransactions(history('wx1', 'rx:1')).verdict).toBe('no-anomaly-found');
+  it('claims no proof for unordered appends, or without invocations', () => {
+    expect(strictly(history('wx1', 'rx:1')).verdict).toBe('no-anomaly-found');
     expect(
       checkTransactions(history('rx= ay1 az1', 'ry= ax1 az2')).levels['snapshot-isolation'],
     ).toBe('no-anomaly-found');

@@ -30,14 +30,16 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
     ];
     const { levels, anomalies } = checkTransactions(events, { isolation: 'strict-serializable' });
     for (const { name } of anomalies) names.add(name);
+    const hasReads = events.some(
+      ({ type, value }) => type === 'ok' && value?.some(([f]) => f === 'r'),
+    );
     // Rare anomalies need the full sample, but the oracle is slow.
     for (const level of seed < HISTORIES ? LEVELS : []) {
       const [verdict, holds] = [levels[level], satisfies(events, level)];
       if (verdict === (holds ? 'violation' : 'valid'))
         expect.fail(`${level} is ${verdict} for seed ${seed}: ${JSON.stringify(events)}`);
-      // These levels can be decided for registers too.
-      if (action === 'w' && /committed|atomic|causal/.test(level) && !holds)
-        expect(verdict, `${level}, seed ${seed}`).toBe('violation');
+      if (action === 'w' && hasReads && (!holds || !/committed|atomic|causal/.test(level)))
+        expect(verdict, `${level}, seed ${seed}`).toBe(holds ? 'valid' : 'violation');
       counts[verdict === 'violation' ? verdict : holds ? 'valid' : 'missed']++;
     }
   }
@@ -94,6 +96,6 @@ it.each(['append', 'w'] as const)(
       faultShare: 0.03,
     });
     const { verdict } = checkTransactions(events, { isolation: 'strict-serializable' });
-    expect(verdict).toBe(action === 'w' ? 'no-anomaly-found' : 'valid');
+    expect(verdict).toBe('valid');
   },
 );
