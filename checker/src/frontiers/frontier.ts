@@ -10,7 +10,7 @@
  * Source: the frontier graph of Gibbons & Korach, "Testing shared memories" (1997), section 4.
  */
 
-import { at } from '../base/ints.ts';
+import { at, item } from '../base/ints.ts';
 import { sortedIndices } from '../base/sort-ids.ts';
 import type { Timeline } from '../monitors/timeline.ts';
 
@@ -64,14 +64,15 @@ export function buildFrontierTable(
   const active: number[] = [];
   let next = 0;
   for (let first = 0; first < count; first++) {
-    const previousCount = active.length;
     for (; next < count && at(calls, at(byCall, next)) < at(returns, first); next++) {
       const bit = freeBits.pop();
       if (bit === undefined) return undefined;
       bits[at(byCall, next)] = bit;
-      active.push(at(byCall, next));
+      let index = active.length;
+      for (; index > 0 && item(active, index - 1) > at(byCall, next); index--)
+        active[index] = item(active, index - 1);
+      active[index] = at(byCall, next);
     }
-    if (active.length > Math.max(previousCount, 1)) active.sort((a, b) => a - b);
     for (const position of active) open.push(position);
     openFrom[first + 1] = open.length;
     freeBits.push(at(bits, first));
@@ -137,12 +138,13 @@ export function linearizedBetween(
 ): number[] {
   const first = at(tuple, after);
   const from = before === undefined ? 0 : at(tuple, before);
-  const positions = Array.from({ length: first - from }, (_, i) => from + i);
-  positions.push(
-    ...frontier.open.subarray(at(frontier.openFrom, first), at(frontier.openFrom, first + 1)),
-  );
-  return positions
-    .filter((position) => isLinearized(frontier, tuple, after, position))
-    .filter((position) => before === undefined || !isLinearized(frontier, tuple, before, position))
-    .map((position) => at(frontier.ids, position));
+  const ids: number[] = [];
+  const addIfNew = (position: number): void => {
+    if (before === undefined || !isLinearized(frontier, tuple, before, position))
+      ids.push(at(frontier.ids, position));
+  };
+  for (let position = from; position < first; position++) addIfNew(position);
+  for (let i = at(frontier.openFrom, first); i < at(frontier.openFrom, first + 1); i++)
+    if (isLinearized(frontier, tuple, after, at(frontier.open, i))) addIfNew(at(frontier.open, i));
+  return ids;
 }

@@ -24,13 +24,16 @@ type MapOperation = Operation<KvInput | KvCommit, unknown>;
 export function createValueCanonicalizer(
   operations: readonly MapOperation[],
 ): (value: KvState) => KvState {
-  const observed = operations.flatMap(observedValues);
-  const texts = [...new Set(observed.filter((value) => typeof value === 'string'))].sort();
+  const observed = new Set<unknown>();
+  for (const operation of operations) addObservedValues(observed, operation);
+  const texts = [...observed].filter((value) => typeof value === 'string').sort();
   // The placeholder sorts after every observed string, so it cannot be a prefix of any of them.
   const last = texts.at(-1) ?? '';
   const placeholder = last < '\uffff' ? '\uffff' : `${last}.`;
   return (value) =>
-    typeof value !== 'string' || isPrefixOfAny(value, texts) ? value : placeholder;
+    typeof value !== 'string' || observed.has(value) || isPrefixOfAny(value, texts)
+      ? value
+      : placeholder;
 }
 
 /** Like `createValueCanonicalizer`, but the returned function maps the values of all keys. */
@@ -46,21 +49,25 @@ export function createMapCanonicalizer(
         );
 }
 
-function observedValues(operation: MapOperation): readonly unknown[] {
+function addObservedValues(observed: Set<unknown>, operation: MapOperation): void {
   const { input } = operation;
   const output = operation.return === null ? null : operation.output;
   switch (input.kind) {
     case 'get':
       // A versioned result wraps the value in an object.
-      return [isRecord(output) ? output['value'] : output];
+      observed.add(isRecord(output) ? output['value'] : output);
+      return;
     case 'cas':
-      return [input.from];
+      observed.add(input.from);
+      return;
     case 'commit':
-      return [input.if, output].filter(isRecord).flatMap((values) => Object.values(values));
+      for (const values of [input.if, output].filter(isRecord))
+        for (const value of Object.values(values)) observed.add(value);
+      return;
     case 'put':
     case 'append':
     case 'delete':
-      return [];
+      return;
   }
 }
 
