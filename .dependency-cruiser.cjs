@@ -70,9 +70,9 @@ const allow = {
   'checker/src/text': [],
   'checker/src/cli': [
     CHECKER_API,
-    'checker/src/formats/index.ts',
+    'checker/src/formats/(index|check-stream).ts',
     'checker/src/page/index.ts',
-    'checker/src/text/index.ts',
+    'checker/src/text/(index|content).ts',
   ],
   'checker/src': [],
   'src/base': [],

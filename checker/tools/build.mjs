@@ -6,7 +6,7 @@ import { transform } from 'esbuild';
 import { bundle, resetToDeclarations, writeFile } from './build-steps.mjs';
 
 const root = resolve(import.meta.dirname, '..');
-const ESM_ONLY = ['cli', 'vitest'].map((directory) => join(root, 'dist', directory));
+const ESM_ONLY = join(root, 'dist', 'vitest');
 
 async function toCommonJs(source) {
   const { code } = await transform(source, {
@@ -21,11 +21,15 @@ async function toCommonJs(source) {
 }
 
 resetToDeclarations(root, 'tsconfig.json');
-const files = await bundle(root, ['cli/porcupine-ts', 'cli/check-thread'], {
-  packages: 'external',
+// Loading dominates a small check. The command therefore has its own minified copy of what it needs.
+const command = await bundle(root, [], {
+  entryPoints: ['src/cli/porcupine-ts.ts', 'src/cli/check-thread.ts'],
+  chunkNames: 'cli/[name]-[hash]',
+  minify: true,
 });
-for (const { path, text } of files) {
+for (const { path, text } of command) writeFile(path, text);
+for (const { path, text } of await bundle(root, [], { packages: 'external' })) {
   writeFile(path, text);
-  if (ESM_ONLY.some((directory) => path.startsWith(directory))) continue;
+  if (path.startsWith(ESM_ONLY)) continue;
   writeFile(path.replace(/\.js$/, '.cjs'), await toCommonJs(text));
 }

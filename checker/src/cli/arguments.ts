@@ -59,6 +59,8 @@ const ISOLATION_FLAGS: readonly Flag[] = [
   'isolation',
   'initial',
   'order',
+  'max-states',
+  'max-ms',
   'json',
   'strict',
   'html',

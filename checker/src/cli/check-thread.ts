@@ -8,6 +8,8 @@ import { toErrorOutput } from './errors.ts';
 import type { ErrorOutput } from './errors.ts';
 import { checkSources } from './check-report.ts';
 import type { CheckReport, CheckRequest, Phase } from './check-report.ts';
+import { checkIsolation } from './isolation-report.ts';
+import type { IsolationReport, IsolationTask } from './isolation-report.ts';
 import { decodeFiles } from './load.ts';
 import type { LoadedHistory } from './load.ts';
 
@@ -29,8 +31,13 @@ export type ThreadMessage =
   | { readonly kind: 'result'; readonly report: CheckReport }
   | { readonly kind: 'error'; readonly error: ErrorOutput };
 
+export type IsolationMessage =
+  | { readonly kind: 'progress'; readonly length: number }
+  | { readonly kind: 'result'; readonly report: IsolationReport }
+  | { readonly kind: 'error'; readonly error: ErrorOutput };
+
 const stopFlag = new Int32Array((workerData as ThreadData).stop);
-const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
+const post = (message: ThreadMessage | IsolationMessage): void => parentPort?.postMessage(message);
 const onPhase = (phase: Phase): void => post({ kind: 'phase', phase });
 const onVerdict = (report: CheckReport): void => post({ kind: 'verdict', report });
 const signal = {
@@ -39,8 +46,14 @@ const signal = {
   },
 };
 
-async function runTask({ request, history }: ThreadTask): Promise<void> {
+async function runTask(task: ThreadTask | IsolationTask): Promise<void> {
   try {
+    if ('file' in task)
+      return post({
+        kind: 'result',
+        report: checkIsolation(task, (length) => post({ kind: 'progress', length })),
+      });
+    const { request, history } = task;
     const observer = { signal, onPhase, onVerdict };
     post({ kind: 'result', report: await checkSources(request, decodeFiles(history), observer) });
   } catch (error) {
@@ -48,4 +61,4 @@ async function runTask({ request, history }: ThreadTask): Promise<void> {
   }
 }
 
-parentPort?.on('message', (task: ThreadTask) => void runTask(task));
+parentPort?.on('message', (task: ThreadTask | IsolationTask) => void runTask(task));

@@ -1,5 +1,6 @@
 /**
- * Runs checks in a worker thread. The first interrupt requests that the check stop and report a
+ * Runs checks that are not quick in a worker thread.
+ * The first interrupt requests that the check stop and report a
  * partial result. A second interrupt or a timeout terminates the thread. A verdict received before
  * termination is still reported.
  */
@@ -8,6 +9,8 @@ import { Worker } from 'node:worker_threads';
 import type { Io, StatusLine } from './io.ts';
 import type { CheckReport, CheckRequest, Phase } from './check-report.ts';
 import type { ThreadData, ThreadMessage, ThreadTask } from './check-thread.ts';
+import { checkSources } from './check-report.ts';
+import { decodeFiles } from './load.ts';
 import type { LoadedHistory } from './load.ts';
 import type { ErrorOutput } from './errors.ts';
 
@@ -28,7 +31,33 @@ const GRACE_MS = 2000;
 /** Checks that finish within this time show no progress line. */
 const PROGRESS_DELAY_MS = 1000;
 
-/** A worker thread that checks one history at a time. */
+/** Starting a thread costs more than a small check. The main thread checks files up to this size. */
+export const INLINE_BYTES = 2 ** 20;
+/** The main thread cannot react to signals during a check, so after this long it starts over in a thread. */
+const INLINE_MS = 500;
+
+/** Returns null if the check did not finish before the deadline. */
+async function checkInline(
+  { request, history }: ThreadTask,
+  deadline: number,
+): Promise<CheckReport | null> {
+  if (history.files.reduce((sum, { content }) => sum + content.size, 0) > INLINE_BYTES) return null;
+  let isLate = false;
+  const signal = {
+    get aborted(): boolean {
+      return (isLate ||= Date.now() > deadline);
+    },
+  };
+  const ignore = (): void => undefined;
+  const report = await checkSources(request, decodeFiles(history), {
+    signal,
+    onPhase: ignore,
+    onVerdict: ignore,
+  });
+  return isLate ? null : report;
+}
+
+/** Checks one history at a time. */
 export interface CheckWorker {
   /** Checks a history. `onVerdict` receives the verdict before the explanation is computed. */
   check(
@@ -40,9 +69,15 @@ export interface CheckWorker {
 }
 
 export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
-  let thread = startThread();
+  let thread: Thread | undefined;
+  let inlineDeadline: number | undefined;
   return {
     async check(request, history, onVerdict) {
+      inlineDeadline ??= Date.now() + INLINE_MS;
+      const quick =
+        Date.now() < inlineDeadline && (await checkInline({ request, history }, inlineDeadline));
+      if (quick) return { kind: 'result', report: quick, isInterrupted: false };
+      thread ??= startThread();
       let verdict: CheckReport | undefined;
       const recordVerdict = (report: CheckReport): void => {
         verdict = report;
@@ -55,10 +90,10 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
         if (outcome.kind !== 'lost' || verdict === undefined) return outcome;
         return { kind: 'result', report: verdict, isInterrupted: outcome.cause === 'aborted' };
       } finally {
-        if (!isAlive) thread = startThread();
+        if (!isAlive) thread = undefined;
       }
     },
-    terminate: () => thread.worker.terminate(),
+    terminate: async () => thread?.worker.terminate(),
   };
 }
 
@@ -102,7 +137,7 @@ function runTask(
     worker.on('message', onMessage).on('error', onError).on('exit', onExit);
     removeWorkerListeners = (): void =>
       void worker.off('message', onMessage).off('error', onError).off('exit', onExit);
-    worker.postMessage(task, transferableBuffers(task.history));
+    worker.postMessage(task);
   });
   return outcome.finally(() => {
     clearTimeout(graceTimer);
@@ -113,20 +148,10 @@ function runTask(
 }
 
 /**
- * Returns the buffers that can be transferred to the worker without copying. Small files are
- * excluded because they share a pooled buffer.
- */
-function transferableBuffers({ files }: LoadedHistory): ArrayBuffer[] {
-  return files.flatMap(({ bytes: { buffer, byteLength } }) =>
-    buffer instanceof ArrayBuffer && buffer.byteLength === byteLength ? [buffer] : [],
-  );
-}
-
-/**
  * Starts the worker. The published package loads compiled JavaScript. When running from source, the
  * worker must register tsx itself to load TypeScript.
  */
-function startThread(): Thread {
+export function startThread(): Thread {
   const stop = new SharedArrayBuffer(4);
   const workerData: ThreadData = { stop };
   const stopFlag = new Int32Array(stop);

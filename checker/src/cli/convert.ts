@@ -10,6 +10,7 @@ import { printData, warn } from './io.ts';
 import type { Io } from './io.ts';
 import { resolveInputs, decodeFiles } from './load.ts';
 import { Refusal } from './errors.ts';
+import { formatNote } from './reporter.ts';
 import { saveFile } from './save.ts';
 
 /**
@@ -33,6 +34,7 @@ export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode>
   const history = readSources(decodeFiles(await entry.open()), readOptions);
   const text = writeHistory(history, to);
   warn(io, history.warnings ?? []);
+  warn(io, history.notes.map(formatNote));
   if (history.nil === 'anything')
     warn(io, ['reads of nil were omitted; use --nil absent to keep them']);
   if (args.isJson) warn(io, ['--json has no effect on the output of convert, only on errors']);

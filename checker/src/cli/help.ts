@@ -44,11 +44,12 @@ Eventual consistency
                      every acknowledged add, instead of checking linearizability.
 
 Transactions
-  --isolation LEVEL  read-uncommitted, read-committed, read-atomic, causal, snapshot-isolation,
-                     repeatable-read, serializable, strong-snapshot-isolation, strict-serializable,
-                     or strong-session- followed by read-uncommitted, read-committed,
-                     read-atomic, snapshot-isolation or serializable.
-                     With this flag, --initial sets the initial value of every register.
+  --isolation LEVEL  read-uncommitted, read-committed, monotonic-atomic-view, read-atomic, causal,
+                     snapshot-isolation, repeatable-read, serializable, strong-snapshot-isolation,
+                     strict-serializable, or strong-session- followed by read-uncommitted,
+                     read-committed, read-atomic, snapshot-isolation or serializable.
+                     With this flag, --initial sets the initial value of every register, and
+                     --max-states and --max-ms limit the search for an order of register writes.
 
 Limits
   --max-states N     Maximum number of search states (a deterministic limit). Default: no limit.

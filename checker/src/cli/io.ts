@@ -3,7 +3,6 @@
  * the entry point accesses `process`.
  */
 
-import { randomUUID } from 'node:crypto';
 import { printable } from '../text/index.ts';
 
 export interface OutputStream {
@@ -16,7 +15,7 @@ export interface Io {
   readonly stdout: OutputStream;
   /** Receives progress and error messages. */
   readonly stderr: OutputStream;
-  readonly readStdin: () => Promise<Uint8Array>;
+  readonly readStdin: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Registers an interrupt listener and returns a function that removes it. */
   readonly onInterrupt: (listener: () => void) => () => void;
@@ -26,9 +25,13 @@ export interface Io {
  * Stands in for the escape character of our color codes while output is sanitized. The placeholder
  * is random so that user text cannot contain it.
  */
-const ESCAPE_PLACEHOLDER = `<${randomUUID()}>`;
+const ESCAPE_PLACEHOLDER = `<${Math.random()}${Math.random()}>`;
 
 const sanitize = (text: string): string => printable(text).replaceAll(ESCAPE_PLACEHOLDER, '\u001b');
+
+/** Groups the digits of an integer. The first call of `toLocaleString` takes longer than a small check. */
+export const formatInteger = (value: number): string =>
+  String(value).replace(/\B(?=(?:\d{3})+$)/g, ',');
 
 /** Prints a line on standard output. */
 export function print(io: Io, text: string): void {

@@ -1,36 +1,32 @@
 /** Implements `porcupine-ts check --isolation`, which checks histories of transactions. */
 
-import { statSync } from 'node:fs';
-import { readTransactions, streamTransactions } from '../formats/index.ts';
-import type {
-  IsolationLevel,
-  IsolationOptions,
-  IsolationResult,
-  IsolationVerdict,
-  TransactionEvent,
-} from '../index.ts';
-import {
-  HistoryError,
-  ISOLATION_LEVELS,
-  checkTransactions,
-  formatTransactionAnomaly,
-} from '../index.ts';
+import type { IsolationLevel, IsolationVerdict } from '../index.ts';
+import { ISOLATION_LEVELS, formatTransactionAnomaly } from '../index.ts';
 import { renderIsolationPage } from '../page/index.ts';
-import { TEXT_MAX, eventPartsOfFile } from '../text/index.ts';
 import type { Arguments } from './arguments.ts';
+import type { IsolationMessage } from './check-thread.ts';
+import { INLINE_BYTES, startThread } from './check-worker.ts';
 import { Refusal, toErrorOutput } from './errors.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { EXIT, mostSevereExitCode } from './exit-codes.ts';
 import type { Io } from './io.ts';
-import { colorize, createStatusLine, print, warn } from './io.ts';
-import type { HistoryInput } from './load.ts';
-import { decodeFiles, resolveInputs } from './load.ts';
-import { printError } from './reporter.ts';
+import { colorize, createStatusLine, formatInteger, print, warn } from './io.ts';
+import type { IsolationReport, IsolationTask } from './isolation-report.ts';
+import { checkIsolation } from './isolation-report.ts';
+import type { LoadedFile } from './load.ts';
+import { resolveInputs } from './load.ts';
+import { formatNote, printError } from './reporter.ts';
 import { saveFile } from './save.ts';
 
-/** A larger file is read in parts if possible, so that it is never in memory as a whole. */
-const STREAMING_BYTES = 16 * 2 ** 20;
-const PROGRESS_EVENTS = 100_000;
+const FORMAT = 'porcupine-ts/isolation@1';
+
+const SEARCH_HINT = 'To search without a limit, use --max-ms none.';
+const CAUSES = {
+  reads: 'no committed transaction read anything',
+  states: `the search for an order of the writes reached its step limit. ${SEARCH_HINT}`,
+  time: `the search for an order of the writes reached its time limit. ${SEARCH_HINT}`,
+  memory: 'the check ran out of memory. Raise the limit with NODE_OPTIONS=--max-old-space-size=MB.',
+};
 
 const VERDICTS: Readonly<
   Record<IsolationVerdict, readonly [label: string, color: 'red' | 'green' | 'yellow', ExitCode]>
@@ -65,12 +61,21 @@ export async function isolationCommand(
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
-      const result = await checkEntry(io, entry, args, { isolation, initial });
-      if (args.isJson)
-        print(
-          io,
-          JSON.stringify({ format: 'porcupine-ts/isolation@1', file: entry.name, ...result }),
+      const [file] = (await entry.open(true)).files as [LoadedFile];
+      const outcome = await runTask(io, {
+        file,
+        options: { ...args.readOptions, ...args.limits, isolation, initial },
+      });
+      if (outcome.kind !== 'result') {
+        codes.push(
+          outcome.kind === 'error'
+            ? printError(io, outcome.error, args.isJson)
+            : printLost(io, entry.name, args),
         );
+        continue;
+      }
+      const result = outcome.report;
+      if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
       if (args.html !== null) await saveFile(args.html, renderIsolationPage(entry.name, result));
       const lacksEvidence = result.verdict !== 'violation' && result.counts.observedWrites === 0;
@@ -86,58 +91,48 @@ export async function isolationCommand(
   return mostSevereExitCode(codes);
 }
 
-/** Yields the events of a large file. Throws if their line order may not be their real order. */
-function* streamFile(
-  name: string,
-  onProgress: (count: number) => void,
-): Generator<TransactionEvent> {
-  let [count, latest] = [0, -Infinity];
-  for (const event of streamTransactions(eventPartsOfFile(name), name)) {
-    const position = event.index ?? event.time ?? latest;
-    if (position < latest) throw new RangeError('the events are not in order');
-    latest = position;
-    if (++count % PROGRESS_EVENTS === 0) onProgress(count);
-    yield event;
+type Outcome = Exclude<IsolationMessage, { kind: 'progress' }> | { readonly kind: 'lost' };
+
+/** Checks a large file in a thread, because V8 aborts the process if the main thread runs out of memory. */
+async function runTask(io: Io, task: IsolationTask): Promise<Outcome> {
+  if (task.file.content.size <= INLINE_BYTES)
+    return { kind: 'result', report: checkIsolation(task) };
+  const [{ worker }, status] = [startThread(), createStatusLine(io)];
+  try {
+    return await new Promise<Outcome>((resolve, reject) => {
+      worker.on('message', (message: IsolationMessage) =>
+        message.kind === 'progress'
+          ? status.show(`read ${Math.round(message.length / 2 ** 20)} MB`)
+          : resolve(message),
+      );
+      worker.on('error', (error: NodeJS.ErrnoException) =>
+        error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? resolve({ kind: 'lost' }) : reject(error),
+      );
+      worker.postMessage(task);
+    });
+  } finally {
+    status.end();
+    await worker.terminate();
   }
 }
 
-async function checkEntry(
-  io: Io,
-  entry: HistoryInput,
-  { readOptions }: Arguments,
-  options: IsolationOptions,
-): Promise<IsolationResult> {
-  const { name } = entry;
-  const status = createStatusLine(io);
-  try {
-    const size = statSync(name, { throwIfNoEntry: false })?.size ?? 0;
-    if (readOptions.order === undefined && size > STREAMING_BYTES) {
-      try {
-        return checkTransactions(
-          streamFile(name, (count) => status.show(`read ${count.toLocaleString('en')} events`)),
-          options,
-        );
-      } catch (error) {
-        if (size > TEXT_MAX && error instanceof HistoryError) throw error;
-        // Reading the whole file handles every encoding and order, and locates an error exactly.
-      }
-    }
-    const [{ text = '', name: file = name } = {}] = decodeFiles(await entry.open());
-    return checkTransactions(readTransactions(text, file, readOptions), options);
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    const [, line = '1', problem = error.message] = /^line (\d+): (.*)/s.exec(error.message) ?? [];
-    const where = `${name === '-' ? '<stdin>' : name}:${line}`;
-    throw new Refusal('file', `${where}: ${problem}`, where);
-  } finally {
-    status.end();
-  }
+function printLost(io: Io, file: string, { isolation, isJson }: Arguments): ExitCode {
+  const output = {
+    format: FORMAT,
+    file,
+    verdict: 'unknown',
+    cause: 'memory',
+    isolation,
+    anomalies: [],
+  };
+  print(io, isJson ? JSON.stringify(output) : `${file}: ${isolation}: unknown: ${CAUSES.memory}`);
+  return EXIT.unknown;
 }
 
 function printResult(
   io: Io,
   prefix: string,
-  result: IsolationResult,
+  result: IsolationReport,
   shouldExplain: boolean,
 ): void {
   const { verdict, isolation, workload, levels, anomalies, allowedAnomalies, counts } = result;
@@ -145,17 +140,23 @@ function printResult(
   const names = (list: typeof anomalies): string => list.map(({ name }) => name).join(', ');
   const reason =
     verdict === 'unknown'
-      ? ': no committed transaction read anything'
+      ? `: ${CAUSES[result.cause ?? 'reads']}`
       : verdict === 'violation'
         ? ` by ${names(anomalies)}`
         : '';
   print(io, `${prefix}${colorize(io, color, `${isolation}: ${label}`)}${reason}`);
   const count = (field: keyof typeof counts): string =>
-    `${counts[field].toLocaleString('en')} ${field}`;
+    `${formatInteger(counts[field] ?? 0)} ${field}`;
   print(
     io,
     `  ${workload} transactions: ${count('committed')}, ${count('aborted')}, ${count('indeterminate')}`,
   );
+  const unchecked = {
+    count: counts.uncheckedReads ?? 0,
+    text: 'reads of aborted or indeterminate transactions, not checked',
+  };
+  for (const note of [...result.notes, unchecked])
+    if (note.count > 0) print(io, `  ${formatNote(note)}`);
   for (const [each, [heading]] of Object.entries(VERDICTS)) {
     const matching = ISOLATION_LEVELS.filter((level) => levels[level] === each);
     if (matching.length > 0)

@@ -1,12 +1,14 @@
 /**
- * Loads the raw bytes of histories from files, standard input, and the output directories of
+ * Opens histories from files, standard input, and the output directories of
  * Jepsen, Maelstrom and etcd robustness tests.
  */
 
-import { stat } from 'node:fs/promises';
+import { statSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Source } from '../formats/index.ts';
-import { bytesOfFile, TextError, decodeText } from '../text/index.ts';
+import type { Content } from '../text/content.ts';
+import { openContent, textChunks, wholeText } from '../text/content.ts';
+import { TextError } from '../text/index.ts';
 import type { Io } from './io.ts';
 import { Refusal } from './errors.ts';
 import { CLIENT_FILE, findHistoryFiles } from './find-history.ts';
@@ -18,17 +20,16 @@ export interface LoadedHistory {
   readonly files: readonly LoadedFile[];
 }
 
-interface LoadedFile {
+export interface LoadedFile {
   readonly name: string;
-  /** The file content. `decodeFiles` empties this field to release the memory. */
-  bytes: Uint8Array;
+  readonly content: Content;
 }
 
 /** A history that has not been loaded yet. */
 export interface HistoryInput {
   readonly name: string;
-  /** Loads the files. Throws `Refusal` if they cannot be read. */
-  open(): Promise<LoadedHistory>;
+  /** Throws `Refusal` if a file cannot be read. With `isStreamed`, it may be too large for `decodeFiles`. */
+  open(isStreamed?: boolean): Promise<LoadedHistory>;
 }
 
 /**
@@ -39,54 +40,60 @@ export function resolveInputs(io: Io, names: readonly string[]): HistoryInput[] 
   const clients = names.filter((name) => CLIENT_FILE.test(name));
   const others = names
     .filter((name) => !clients.includes(name))
-    .map((name): HistoryInput => ({ name, open: () => loadPath(io, name) }));
+    .map((name): HistoryInput => ({
+      name,
+      open: (isStreamed = false) => loadPath(io, name, isStreamed),
+    }));
   if (clients.length === 0) return others;
-  return [...others, { name: clients.join(' '), open: async () => loadClients(clients) }];
+  return [...others, { name: clients.join(' '), open: () => loadClients(clients) }];
 }
 
-function loadClients(clients: readonly string[]): LoadedHistory {
+async function loadClients(clients: readonly string[]): Promise<LoadedHistory> {
   if (clients.length === 1) {
     const message =
       'a single client file of an etcd report is an incomplete history; pass the report directory instead';
     throw new Refusal('file', message, clients[0] ?? '');
   }
-  return { name: clients.join(' '), files: clients.map(loadFile) };
+  return { name: clients.join(' '), files: await loadFiles(clients, false) };
 }
 
-async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
-  if (name === '-') {
-    return { name: 'standard input', files: [await readStdin(io)] };
+function isDirectory(name: string): boolean {
+  try {
+    return statSync(name).isDirectory();
+  } catch (error) {
+    throw toReadError(name, error);
   }
-  const isDirectory = await stat(name).then(
-    (stats) => stats.isDirectory(),
-    (error: NodeJS.ErrnoException) => {
-      throw toReadError(name, error);
-    },
-  );
-  if (!isDirectory) return { name, files: [loadFile(name)] };
+}
+
+async function loadPath(io: Io, name: string, isStreamed: boolean): Promise<LoadedHistory> {
+  if (name === '-')
+    return {
+      name: 'standard input',
+      files: await loadFiles(['<stdin>'], isStreamed, io.readStdin()),
+    };
+  if (!isDirectory(name)) return { name, files: await loadFiles([name], isStreamed) };
   const files = await findHistoryFiles(name);
   const [first = name] = files;
   if (files.length === 1 && relative(name, dirname(first)) !== '') {
     io.stderr.write(`porcupine-ts: ${name}: reading the test in ${dirname(first)}\n`);
   }
-  return { name, files: files.map(loadFile) };
+  return { name, files: await loadFiles(files, isStreamed) };
 }
 
-async function readStdin(io: Io): Promise<LoadedFile> {
-  const name = '<stdin>';
-  try {
-    return { name, bytes: await io.readStdin() };
-  } catch (error) {
-    throw toReadError(name, error);
-  }
-}
-
-function loadFile(name: string): LoadedFile {
-  try {
-    return { name, bytes: bytesOfFile(name) };
-  } catch (error) {
-    throw toReadError(name, error);
-  }
+function loadFiles(
+  names: readonly string[],
+  isStreamed: boolean,
+  stream?: ReturnType<Io['readStdin']>,
+): Promise<LoadedFile[]> {
+  return Promise.all(
+    names.map(async (name) => {
+      try {
+        return { name, content: await openContent(stream ?? name, isStreamed) };
+      } catch (error) {
+        throw toReadError(name, error);
+      }
+    }),
+  );
 }
 
 function toReadError(name: string, error: unknown): Refusal {
@@ -99,16 +106,20 @@ function toReadError(name: string, error: unknown): Refusal {
   return new Refusal('file', code === 'ENOENT' ? `file not found: ${name}` : message, name);
 }
 
-/**
- * Decompresses and decodes the files of a history, and releases their bytes. Throws `Refusal` if a
- * file cannot be decoded.
- */
+/** Yields the text of a file in chunks. Throws `Refusal` if it cannot be decoded. */
+export function* streamFile({ name, content }: LoadedFile): Generator<string> {
+  try {
+    yield* textChunks(content);
+  } catch (error) {
+    throw toReadError(name, error);
+  }
+}
+
+/** Returns the text of each file. Throws `Refusal` if one cannot be decoded. */
 export function decodeFiles({ files }: LoadedHistory): Source[] {
-  return files.map((file) => {
-    const { name, bytes } = file;
-    file.bytes = new Uint8Array();
+  return files.map(({ name, content }) => {
     try {
-      return { name, text: decodeText(bytes) };
+      return { name, text: wholeText(content) };
     } catch (error) {
       throw toReadError(name, error);
     }

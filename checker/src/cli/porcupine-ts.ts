@@ -4,7 +4,6 @@
  * and signals.
  */
 
-import { bytesOfStream } from '../text/index.ts';
 import { EXIT } from './exit-codes.ts';
 import type { Io } from './io.ts';
 import { main } from './main.ts';
@@ -12,7 +11,7 @@ import { main } from './main.ts';
 const io: Io = {
   stdout: process.stdout,
   stderr: process.stderr,
-  readStdin: () => bytesOfStream(process.stdin),
+  readStdin: () => process.stdin,
   env: process.env,
   onInterrupt(listener) {
     process.on('SIGINT', listener);
@@ -30,4 +29,6 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') process.exit(EXIT.internal);
 });
 
-process.exitCode = await main(process.argv.slice(2), io);
+// The code stays if the command ends without a result.
+process.exitCode = EXIT.internal;
+void main(process.argv.slice(2), io).then((code) => (process.exitCode = code));

@@ -7,7 +7,14 @@ import { describeEvidence } from '../index.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
-import { colorize, print, printInline, createStatusLine, printStderr } from './io.ts';
+import {
+  colorize,
+  formatInteger,
+  print,
+  printInline,
+  createStatusLine,
+  printStderr,
+} from './io.ts';
 import type { Io, StatusLine } from './io.ts';
 import type { CheckOutput, CheckReport } from './check-report.ts';
 import { exitCodeOf } from './errors.ts';
@@ -184,19 +191,19 @@ function noVerdictOutput(file: string, cause: string): Partial<CheckOutput> {
 }
 
 function formatStatistics({ model, operations, partitions, ms, states }: CheckOutput): string {
-  const partitionText = partitions > 1 ? ` in ${partitions.toLocaleString('en')} partitions` : '';
-  const time = ms < 10 ? ms.toFixed(1) : Math.round(ms).toLocaleString('en');
+  const partitionText = partitions > 1 ? ` in ${formatInteger(partitions)} partitions` : '';
+  const time = ms < 10 ? ms.toFixed(1) : formatInteger(Math.round(ms));
   return `${model}, ${formatCount(operations, 'operations')}${partitionText}, ${formatCount(states, 'states')}, ${time} ms`;
 }
 
 function formatCount(count: number, text: string): string {
-  return `${count.toLocaleString('en')} ${count === 1 ? text.replace(/(\w{3})s(?=[ ,]|$)/, '$1') : text}`;
+  return `${formatInteger(count)} ${count === 1 ? text.replace(/(\w{3})s(?=[ ,]|$)/, '$1') : text}`;
 }
 
 /**
  * Formats a parser note with its number of occurrences. A note that starts with `hint:` or
  * `assumption:` is printed without a number.
  */
-function formatNote({ count, text }: CheckOutput['notes'][number]): string {
+export function formatNote({ count, text }: CheckOutput['notes'][number]): string {
   return /^(hint|assumption):/.test(text) ? text : formatCount(count, text);
 }

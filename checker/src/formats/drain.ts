@@ -30,6 +30,7 @@ export function expandDrains(
     if (operation.invocation.f !== 'drain' || operation.completion?.type !== 'ok')
       return [operation];
     tally.count('drains, treated as one dequeue per element');
+    tally.count('assumption: a drain may leave elements behind, so it does not reveal a lost one');
     return splitIntoDequeues(
       operation,
       operation.completion,

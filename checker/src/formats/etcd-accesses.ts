@@ -218,7 +218,7 @@ function parseTxn(
     return then.flatMap((operation, index) => {
       const plan = { key: keyOf(operation), then: operation, expected: null, otherwise: undefined };
       return hasLease(operation)
-        ? toOpaqueAccesses(times, [operation])
+        ? toOpaqueAccesses(times, [operation], tally)
         : parseSimpleTxn(times, plan, results[index] ?? {}, output, isIndeterminate, tally);
     });
   }
@@ -234,13 +234,14 @@ function parseTxn(
     otherwise.length <= 1 &&
     otherwise.every((operation) => isRead(operation) && keyOf(operation) === key);
   if (!isSimple || hasLease(firstOperation))
-    return toOpaqueAccesses(times, [...then, ...otherwise]);
+    return toOpaqueAccesses(times, [...then, ...otherwise], tally);
   const expected = asInt64(conditions[0]?.['expectedrevision']);
   const plan = { key, then: firstOperation, expected, otherwise: otherwise[0] };
   return parseSimpleTxn(times, plan, results[0] ?? {}, output, isIndeterminate, tally);
 }
 
-function toOpaqueAccesses(times: Times, operations: readonly Fields[]): KeyAccess[] {
+function toOpaqueAccesses(times: Times, operations: readonly Fields[], tally: Tally): KeyAccess[] {
+  if (operations.some(isRead)) tally.count('unsupported transactions whose reads were not checked');
   return operations
     .filter((operation) => !isRead(operation))
     .map((operation) => ({ ...times, kind: 'opaque', key: keyOf(operation) }));

@@ -100,3 +100,7 @@ function buildFaults(
   });
   return faults;
 }
+
+/** Whether a process with a name completes an operation as a client does, so that it must not be skipped. */
+export const isNamedClient = (process: string, type: string | undefined): boolean =>
+  type === 'ok' && !/nemesis/i.test(process);

@@ -13,6 +13,8 @@ export interface TextPosition {
 export interface Source {
   readonly name: string;
   readonly text: string;
+  /** The position of `text` in its file, if it is only a part. Default: line 1, column 1. */
+  readonly start?: TextPosition;
 }
 
 /**
@@ -49,14 +51,21 @@ export function positionAt(text: string, offset: number): TextPosition {
   return { line, column: end - start + 1 };
 }
 
+/** Converts an offset in the text of `source` to a position in its file. */
+export function positionIn({ text, start }: Source, offset: number): TextPosition {
+  const { line, column } = positionAt(text, offset);
+  if (start === undefined) return { line, column };
+  return { line: start.line + line - 1, column: line === 1 ? start.column + column - 1 : column };
+}
+
 /** Creates a `FormatError` for the input at `offset`. */
 export function errorAt(
-  { name, text }: Source,
+  source: Source,
   offset: number,
   found: string,
   expected: string,
 ): FormatError {
-  return new FormatError(name, positionAt(text, offset), found, expected);
+  return new FormatError(source.name, positionIn(source, offset), found, expected);
 }
 
 /** Returns a short description of a value for an error message. */

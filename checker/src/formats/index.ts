@@ -58,4 +58,5 @@ export type {
   /** @deprecated Use `OutputFormat`. */
   OutputFormat as WrittenFormat,
 } from './write.ts';
-export * from './transaction-history.ts';
+export { readTransactions, streamTransactions } from './transaction-history.ts';
+export type { RecordedTransactionEvent } from './transaction-history.ts';

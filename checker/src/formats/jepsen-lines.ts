@@ -7,7 +7,7 @@
 
 import { readFirstForm, readForms } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
-import { withFaults } from './faults.ts';
+import { isNamedClient, withFaults } from './faults.ts';
 import type { NemesisEvent } from './faults.ts';
 import { errorAt, FormatError, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
@@ -25,6 +25,7 @@ import type { EventKind, RawEvent } from './pairing.ts';
 const OPERATION =
   /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/;
 const ANY_OPERATION = new RegExp(OPERATION, 'm');
+const EVENT_START = /^\s*\d+\s+:\w/;
 const LOG_LINE = /^(?:\d{4}-\d\d-\d\d[ T][\d:,.]+\S*\s+)?(?:INFO|WARN|ERROR|DEBUG)\s+\[/;
 
 /** Whether the start of a file looks like `history.txt` or `jepsen.log`. */
@@ -44,12 +45,15 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
     if (match === null) {
       // Other lines are allowed anywhere in a log, and after an error because errors can span
       // several lines.
-      if (!isLog && !hasError) throw invalidLineError(source, from, line);
+      if (!isLog && (!hasError || EVENT_START.test(line)))
+        throw invalidLineError(source, from, line);
       tally.count('lines without an operation');
       continue;
     }
     const [prefix, , process = '', type, f = ''] = match;
     if (process.startsWith(':')) {
+      if (isNamedClient(process, type))
+        throw errorAt(source, from, process, 'an integer client ID');
       tally.count(`events of the non-client process ${process}`);
       nemesisEvents.push({ f, eventsBefore: events.length });
       hasError = true;

@@ -136,7 +136,10 @@ function convertOperation(context: ParseContext, operation: RawOperation): Parse
   const outcome = outcomeOf(context, operation);
   try {
     const payload = buildPayload(context, operation, outcome);
-    if (payload === null) return null;
+    if (payload === null) {
+      context.tally.count('transactions without a step to check');
+      return null;
+    }
     // Only successful reads of nil may be ignored. A read that failed with "key does not exist"
     // shows that the key was absent, regardless of the `nil` option.
     if (outcome === 'ok' && isNilRead(context, payload) && ignoreNilRead(context)) return null;
@@ -307,7 +310,12 @@ function extractResult(context: ParseContext, f: string, request: Edn, response:
     return isList(response) ? ednToScalar(response[1] ?? null) : ednToScalar(response);
   if (model === 'set' || (model === 'counter' && !READ_OPERATIONS.includes(f))) {
     if (isList(response)) return ednToScalar(response[1] ?? null);
-    return model === 'set' ? ednToScalar(response) : null;
+    if (model === 'set') return ednToScalar(response);
+    if (typeof response === 'number' && response !== request)
+      context.tally.count(
+        'updates whose response is another number, which was not checked (record [amount total] to check it)',
+      );
+    return null;
   }
   return convertValue(context, f, response);
 }

@@ -8,15 +8,15 @@
 
 import { keyword, streamForms } from './edn-reader.ts';
 import { formatEdn, isList } from './edn.ts';
-import type { Edn, EdnMap } from './edn.ts';
-import { toNemesisEvent, withFaults } from './faults.ts';
+import type { Edn, EdnMap, Keyword } from './edn.ts';
+import { isNamedClient, toNemesisEvent, withFaults } from './faults.ts';
 import type { NemesisEvent } from './faults.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
-import { orderEvents } from './order.ts';
+import { orderEvents, parseTimestamp } from './order.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent, RawOperation } from './pairing.ts';
 
@@ -120,8 +120,8 @@ export function parseJepsenEvent(
     key: fields.key,
     value: fields.value ?? null,
     error: fields.error ?? null,
-    time: parseTimestamp(fields.time),
-    index: parseTimestamp(fields.index),
+    time: parseTimestamp(fields.time, 'time', tally),
+    index: parseTimestamp(fields.index, 'index', tally),
     isFinal: fields['final?'] === true,
     at: offset,
   };
@@ -150,28 +150,18 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields 
 }
 
 /**
- * Converts `:time` or `:index` to a number for ordering. Nanoseconds since 1970 are rounded to a
- * precision of a few hundred nanoseconds.
- */
-function parseTimestamp(timestamp: Edn | undefined): number | undefined {
-  if (typeof timestamp === 'number') return timestamp;
-  const text = timestamp === undefined ? '' : formatEdn(timestamp);
-  return text.startsWith('#N ') ? Number(text.slice(3)) : undefined;
-}
-
-/**
  * Returns the client's process number, or null for a process named by a keyword, such as
  * `:nemesis`.
  */
 function parseProcess(
   source: Source,
   offset: number,
-  { process }: Fields,
+  { process, type }: Fields,
   tally: Tally,
 ): number | null {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   if (process !== null && typeof process === 'object' && !isList(process)) {
-    if (process.kind === 'keyword') {
+    if (process.kind === 'keyword' && !isNamedClient(process.name, KINDS.get(type as Keyword))) {
       tally.count(`events of the non-client process :${process.name}`);
       return null;
     }

@@ -14,7 +14,7 @@ import type { PlainValue } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
+import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { parseJson } from './json-offsets.ts';
 import { renameOperation } from './rename.ts';
 
@@ -38,7 +38,14 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   return buildHistory(
     model,
     parseRows(
-      { source, isKeyed: metadata.isKeyed, clock: newClock(tally), rename: options.rename },
+      {
+        source,
+        isKeyed: metadata.isKeyed,
+        ignoresKeys: !metadata.isKeyed && model !== 'kv' && model !== 'set',
+        clock: newClock(tally),
+        tally,
+        rename: options.rename,
+      },
       end + 1,
     ),
     metadata,
@@ -85,7 +92,9 @@ function lineEnd(text: string, from: number): number {
 interface RowContext {
   readonly source: Source;
   readonly isKeyed: boolean;
+  readonly ignoresKeys: boolean;
   readonly clock: Clock;
+  readonly tally: Tally;
   readonly rename: ReadOptions['rename'];
 }
 
@@ -102,7 +111,7 @@ function* parseRows(context: RowContext, from: number): Generator<ParsedOperatio
 }
 
 function parseRow(
-  { source, isKeyed, clock, rename }: RowContext,
+  { source, isKeyed, ignoresKeys, clock, tally, rename }: RowContext,
   offset: number,
   row: unknown,
 ): ParsedOperation {
@@ -116,6 +125,10 @@ function parseRow(
   const call = clock.toNumber(from);
   if (call === undefined) throw timestampError(source, offset, 'call', from);
   const hasResult = to !== null;
+  if (!hasResult && result !== null && result !== '')
+    tally.count('results of operations without a return time, not checked');
+  if (ignoresKeys && key !== '' && key !== null)
+    tally.count('keys that the model ignores (use --independent to check each key separately)');
   const end = hasResult ? clock.toNumber(to) : Infinity;
   if (end === undefined) throw timestampError(source, offset, 'return', to);
   if (end < call)

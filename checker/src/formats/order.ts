@@ -11,10 +11,47 @@
  * Source: Jepsen's generator/interpreter.clj, and its history library for `:index`.
  */
 
-import { errorAt } from './format-error.ts';
+import type { Edn } from './edn.ts';
+import { formatEdn } from './edn.ts';
+import { errorAt, FormatError } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { OrderBy, Tally } from './history-file.ts';
-import type { RawEvent } from './pairing.ts';
+
+/** An event is located by its `line`, or else by its offset in the source text. */
+interface Event {
+  readonly process?: unknown;
+  readonly type: string;
+  readonly time?: number | undefined;
+  readonly index?: number | undefined;
+  readonly line?: number | undefined;
+  readonly at: number;
+}
+
+const errorAtEvent = (
+  source: Source,
+  { line, at }: Event,
+  found: string,
+  expected: string,
+): Error =>
+  line === undefined
+    ? errorAt(source, at, found, expected)
+    : new FormatError(source.name, { line, column: 1 }, found, expected);
+
+/**
+ * Converts `:time` or `:index` to a number for ordering. Nanoseconds since 1970 are rounded to a
+ * precision of a few hundred nanoseconds.
+ */
+export function parseTimestamp(
+  value: Edn | undefined,
+  field: 'time' | 'index',
+  tally: Tally,
+): number | undefined {
+  if (typeof value === 'number' || value === undefined || value === null) return value ?? undefined;
+  const [, digits] = /^(?:#[NM] |")(-?\d+(?:\.\d+)?)"?$/.exec(formatEdn(value)) ?? [];
+  if (digits !== undefined) return Number(digits);
+  tally.count(`events whose :${field} is not a number and was ignored`);
+  return undefined;
+}
 
 interface OrderOptions {
   readonly order?: OrderBy;
@@ -23,12 +60,12 @@ interface OrderOptions {
 /**
  * Returns the events in real-time order. Throws `FormatError` if the order cannot be determined.
  */
-export function orderEvents(
+export function orderEvents<E extends Event>(
   source: Source,
-  events: readonly RawEvent[],
+  events: readonly E[],
   { order }: OrderOptions,
   tally: Tally,
-): readonly RawEvent[] {
+): readonly E[] {
   if (order === 'lines') return events;
   if (order !== undefined) return sortEvents(source, events, order, tally);
   const indexConflict = findOutOfOrder(events, 'index');
@@ -46,33 +83,30 @@ export function orderEvents(
  * Sorts events by `:time` or `:index`. On a tie between processes, invocations come first, so
  * operations that may have overlapped are treated as concurrent.
  */
-function sortEvents(
+function sortEvents<E extends Event>(
   source: Source,
-  events: readonly RawEvent[],
+  events: readonly E[],
   field: 'time' | 'index',
   tally: Tally,
-): readonly RawEvent[] {
+): readonly E[] {
   const incompleteEvent = events.find((event) => event[field] === undefined);
   if (incompleteEvent !== undefined)
-    throw errorAt(source, incompleteEvent.at, `an event without :${field}`, `:${field}`);
+    throw errorAtEvent(source, incompleteEvent, `an event without :${field}`, `:${field}`);
   tally.count(`history ordered by :${field} instead of line order`);
-  const tieRank = ({ type }: RawEvent): number => (type === 'invoke' ? 0 : 1);
+  const tieRank = ({ type }: Event): number => (type === 'invoke' ? 0 : 1);
   return events.toSorted(
     (a, b) =>
       (a[field] ?? 0) - (b[field] ?? 0) || (a.process === b.process ? 0 : tieRank(a) - tieRank(b)),
   );
 }
 
-function orderConflictError(source: Source, { at }: RawEvent, field: 'time' | 'index'): Error {
+function orderConflictError(source: Source, event: Event, field: 'time' | 'index'): Error {
   const found = `an event whose :${field} contradicts the line order`;
   const expected = `a consistent order (choose one with --order ${field} or --order lines)`;
-  return errorAt(source, at, found, expected);
+  return errorAtEvent(source, event, found, expected);
 }
 
-function findOutOfOrder(
-  events: readonly RawEvent[],
-  field: 'time' | 'index',
-): RawEvent | undefined {
+function findOutOfOrder(events: readonly Event[], field: 'time' | 'index'): Event | undefined {
   let last = -Infinity;
   return events.find((event) => {
     const position = event[field] ?? last;
@@ -83,7 +117,7 @@ function findOutOfOrder(
 }
 
 /** Whether every event has a unique `:index`. */
-function hasUniqueIndexes(events: readonly RawEvent[]): boolean {
+function hasUniqueIndexes(events: readonly Event[]): boolean {
   const indexes = new Set(events.map(({ index }) => index));
   return indexes.size === events.length && !indexes.has(undefined);
 }
@@ -93,9 +127,9 @@ function hasUniqueIndexes(events: readonly RawEvent[]): boolean {
  * after another by line, but entirely before it by time. If the file is grouped by client, an
  * invocation also conflicts if its time precedes a completion on an earlier line.
  */
-function findTimeConflict(events: readonly RawEvent[]): RawEvent | undefined {
+function findTimeConflict(events: readonly Event[]): Event | undefined {
   const isGrouped = isGroupedByClient(events);
-  const pendingCalls = new Map<number, { readonly time: number; readonly latest: number }>();
+  const pendingCalls = new Map<unknown, { readonly time: number; readonly latest: number }>();
   let latestCall = -Infinity;
   let latestReturn = -Infinity;
   for (const event of events) {
@@ -116,9 +150,9 @@ function findTimeConflict(events: readonly RawEvent[]): RawEvent | undefined {
 }
 
 /** Whether there are several clients and each client's events are contiguous. */
-function isGroupedByClient(events: readonly RawEvent[]): boolean {
-  const seen = new Set<number>();
-  let last: number | undefined;
+function isGroupedByClient(events: readonly Event[]): boolean {
+  const seen = new Set<unknown>();
+  let last: unknown;
   for (const { process } of events) {
     if (process === last) continue;
     if (seen.has(process)) return false;

@@ -8,6 +8,7 @@ import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
 import { streamEvents } from './jepsen-json.ts';
+import { nonBlankLines } from './lines.ts';
 
 /** The names of each field, in lowercase and without punctuation. */
 const NAMES = {
@@ -78,37 +79,96 @@ export function looksLikeJsonRows(head: string): boolean {
   return fields.includes('start') || fields.includes('end');
 }
 
-/** Returns the delimiter that splits the first line into the most cells, and those cells. */
-function splitFirstLine(text: string): { delimiter: string; cells: string[] } {
-  const line =
-    /\S[^\r\n]*/.exec(text)?.[0].replace(/"([^"]*)"/g, (cell) => cell.replace(/[,;\t"]/g, '')) ??
-    '';
-  return [',', ';', '\t']
-    .map((delimiter) => ({ delimiter, cells: line.split(delimiter) }))
-    .reduce((best, next) => (next.cells.length > best.cells.length ? next : best));
-}
-
 const isHeader = (cells: readonly string[]): boolean =>
-  !cells.some((cell) => /^\s*-?\d/.test(cell)) && cells.filter(fieldOf).length >= 2;
+  !cells.some(isNumeric) && cells.filter(fieldOf).length >= 2;
 
-/** Whether the first line of a file is a CSV header, or a row that ends with timestamps. */
-export function looksLikeCsv(head: string): boolean {
-  if (/^\s*[[{(]/.test(head)) return false;
-  const { cells } = splitFirstLine(head);
-  return (
-    isHeader(cells) || (cells.length >= 4 && cells.slice(-2).some((cell) => /^\s*\d/.test(cell)))
-  );
+const isNumeric = (cell: string): boolean => /^\s*-?\d/.test(cell);
+
+/** Whether a row may be an operation, and so must not be skipped as a title or a comment. */
+const mayBeOperation = (cells: readonly string[]): boolean =>
+  cells.filter((cell) => cell.trim() !== '').length >= 3 &&
+  cells.some((cell) => /^\s*-?\d[\d\s.,:TZ+-]*$/.test(cell));
+
+const COMMENT = /^[\s"]*(?:#(?!\d)|\/\/)/;
+const SKIPPED_ROWS = 'rows with a title or a comment, skipped';
+const TITLE_ROWS_MAX = 100;
+
+interface Line {
+  readonly at: number;
+  readonly delimiter: string;
+  readonly cells: readonly string[];
 }
 
-function* splitCsv(source: Source): Generator<readonly [at: number, cells: string[]]> {
+/** Splits the first lines, each at the delimiter that a `sep=` line names or that gives the most cells. */
+function splitFirstLines(text: string): Line[] {
+  const lines: Line[] = [];
+  let delimiters = [';', '\t', ',', '|'];
+  for (const [at, line] of nonBlankLines(text)) {
+    const [, declared] = /^\ufeff?"?sep=([,;:|\t])/i.exec(text.slice(at, at + 8)) ?? [];
+    if (declared !== undefined) {
+      delimiters = [declared];
+      continue;
+    }
+    const bare = line.replace(/"[^"]*"/g, (cell) => cell.replace(/[,;|\t"]/g, ''));
+    const splits = delimiters.map((delimiter) => ({ at, delimiter, cells: bare.split(delimiter) }));
+    if (
+      lines.push(
+        splits.reduce((best, next) => (next.cells.length > best.cells.length ? next : best)),
+      ) > TITLE_ROWS_MAX
+    )
+      break;
+  }
+  return lines;
+}
+
+/** Returns the header, or else the first row if it ends with timestamps, and the lines above it. */
+function findTable(text: string): { first: Line; titles: readonly Line[] } | undefined {
+  const lines = splitFirstLines(text);
+  const score = ({ cells }: Line): number =>
+    new Set(cells.map(fieldOf).filter(Boolean)).size - (COMMENT.test(cells[0] ?? '') ? 0.5 : 0);
+  const [header] = lines.filter(({ cells }) => isHeader(cells)).sort((a, b) => score(b) - score(a));
+  const first = header ?? lines.find(({ cells }) => !COMMENT.test(cells[0] ?? ''));
+  if (
+    first === undefined ||
+    (!header && (first.cells.length < 4 || !first.cells.slice(-2).some(isNumeric)))
+  )
+    return undefined;
+  return { first, titles: lines.slice(0, lines.indexOf(first)) };
+}
+
+/** Whether the start of a file has a CSV header, or a row that ends with timestamps. */
+export const looksLikeCsv = (head: string): boolean =>
+  !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
+
+function* splitCsv(
+  source: Source,
+  tally: Tally,
+): Generator<readonly [at: number, cells: string[]]> {
   const { text } = source;
-  const { delimiter } = splitFirstLine(text);
+  const table = findTable(text);
+  if (table === undefined)
+    throw errorAt(source, 0, 'no table', 'a header row such as process,op,key,value,start,end');
+  const {
+    delimiter,
+    at: start,
+    cells: { length: width },
+  } = table.first;
+  for (const { at, cells } of table.titles) {
+    if (cells.length === width && mayBeOperation(cells))
+      throw errorAt(
+        source,
+        at,
+        'a row above the header that may be an operation',
+        'the header first. Move or remove the row.',
+      );
+    tally.count(SKIPPED_ROWS);
+  }
   const unquoted = `(?! *")[^${delimiter}\\r\\n]*`;
   const cell = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(${unquoted}))(${delimiter}|\\r\\n?|\\n|$)`,
+    `(?: *"([^"]*(?:""[^"]*)*)" *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`,
     'y',
   );
-  cell.lastIndex = text.startsWith('\ufeff') ? 1 : 0;
+  cell.lastIndex = start + Number(text.startsWith('\ufeff', start));
   while (cell.lastIndex < text.length) {
     const at = cell.lastIndex;
     const cells: string[] = [];
@@ -125,7 +185,9 @@ function* splitCsv(source: Source): Generator<readonly [at: number, cells: strin
       cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
       end = match[3] ?? '';
     }
-    if (cells.some((value) => value !== '')) yield [at, cells];
+    if (at > start + 1 && COMMENT.test(cells[0] ?? '') && !mayBeOperation(cells))
+      tally.count(SKIPPED_ROWS);
+    else if (cells.some((value) => value !== '')) yield [at, cells];
   }
 }
 
@@ -138,9 +200,9 @@ const DEFAULT_COLUMNS: Readonly<Record<number, readonly string[]>> = {
 
 type Cells = readonly (readonly [column: string, value: unknown])[];
 
-function* csvCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
+function* csvCells(source: Source, tally: Tally): Generator<readonly [at: number, cells: Cells]> {
   let columns: readonly string[] | undefined;
-  for (const [at, cells] of splitCsv(source)) {
+  for (const [at, cells] of splitCsv(source, tally)) {
     if (columns === undefined && isHeader(cells)) {
       columns = cells;
       continue;
@@ -192,7 +254,7 @@ function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cell
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
   const fields = new Map<string, Field | undefined>();
-  const rows = Array.from(isJson ? jsonCells(source) : csvCells(source), ([at, cells]) => {
+  const rows = Array.from(isJson ? jsonCells(source) : csvCells(source, tally), ([at, cells]) => {
     const row: Row = { at };
     for (const [column, value] of cells) {
       if (!fields.has(column)) fields.set(column, fieldOf(column));

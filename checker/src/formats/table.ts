@@ -4,6 +4,7 @@ import { digitsOf, parseExactly } from '../text/json-token.ts';
 import { buildHistory, withLocation } from './build.ts';
 import type { ParsedOperation } from './build.ts';
 import { newClock } from './clock.ts';
+import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from './decoders.ts';
 import type { PlainValue } from './edn.ts';
 import { errorAt, positionAt, previewValue } from './format-error.ts';
@@ -32,6 +33,13 @@ const OUTCOMES: readonly (readonly [RegExp, Outcome])[] = [
 ];
 const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
 
+/** Other models only compare values, and `1,1` may differ from `1,10`. */
+const NUMERIC_MODELS: readonly ModelName[] = ['counter', 'pqueue', 'bank'];
+const ARITHMETIC = ['add', 'inc', 'increment', 'dec', 'decrement', 'insert', 'transfer'];
+
+const isNumeric = (model: ModelName | undefined, names: readonly string[]): boolean =>
+  model === undefined ? names.some((f) => ARITHMETIC.includes(f)) : NUMERIC_MODELS.includes(model);
+
 const textOf = (cell: unknown): string =>
   digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
 const isNull = (cell: unknown): boolean => NULL.test(textOf(cell ?? ''));
@@ -57,6 +65,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     rows.some(({ key }) => !isNull(key)) &&
     names.every((f) => decoders.kv.operationNames.includes(f));
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
+  if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, names), tally);
   const toValue = newCellParser(rows, names, isJson, chosen === 'kv');
   const calls = mapRows((row, index) => toCall(row, names[index] ?? '', toValue));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
@@ -78,6 +87,8 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
         'a later time, or an empty one for an unknown outcome',
       );
     if (call.outcome === 'fail') tally.count('failed operations, which had no effect');
+    if (call.outcome === 'pending' && call.result !== null && QUERIES.includes(call.f))
+      tally.count('results of reads with an unknown outcome, not checked');
     return {
       process: toProcess(textOf(row.process ?? index)),
       payload: toPayload(model, call, initial),

@@ -4,13 +4,13 @@ import type { TransactionEvent } from '../index.ts';
 import { streamForms } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
 import { ednToScalar, formatEdn, isList } from './edn.ts';
+import { splitEvents } from './event-parts.ts';
 import type { Source } from './format-error.ts';
 import { errorAt, previewValue } from './format-error.ts';
-import type { OrderBy } from './history-file.ts';
+import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
 import { jsonToEdn, streamEvents } from './jepsen-json.ts';
-import { orderEvents } from './order.ts';
-import type { RawEvent } from './pairing.ts';
+import { orderEvents, parseTimestamp } from './order.ts';
 
 /** An event with the fields that determine its order. */
 export interface RecordedTransactionEvent extends TransactionEvent {
@@ -20,7 +20,13 @@ export interface RecordedTransactionEvent extends TransactionEvent {
   readonly at: number;
 }
 
-type Fields = Partial<Record<'process' | 'type' | 'f' | 'value' | 'time' | 'index', Edn>>;
+const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
+type Fields = Partial<Record<(typeof FIELDS)[number], Edn | undefined>>;
+
+/** An operation with such a name accesses the data, so that skipping it could change the verdict. */
+const READ_NAME =
+  /^(?:final[-_]?|strong[-_]?)?(?:r|reads?|get|scan|select)(?:[-_]?(?:all|final))?$/i;
+const UPDATE_NAME = /^(?:txn|w|write|append|put|cas|delete)$/i;
 
 const ACTIONS = new Map(
   Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }),
@@ -36,19 +42,32 @@ function nameOf(value: Edn | undefined): string | undefined {
 
 const isNumber = (value: Edn | undefined): value is number => typeof value === 'number';
 
-/** Converts what is recognizable. `checkTransactions` reports anything else with its line. */
-function toStep(step: Edn): unknown {
-  if (!isList(step)) return ednToScalar(step);
-  const [action, key = null, value] = step;
-  const name = ACTIONS.get(nameOf(action) ?? '') ?? ednToScalar(action ?? null);
-  if (value === undefined) return [name, ednToScalar(key)];
-  if (step.length > 3) return step.map(ednToScalar);
-  if (name !== 'r' || !isList(value)) return [name, ednToScalar(key), ednToScalar(value)];
-  return [name, ednToScalar(key), value.every(isNumber) ? value : value.map(ednToScalar)];
+/** Copies a string, because V8 keeps the whole text in memory for as long as a slice of it lives. */
+function toScalar(value: Edn): unknown {
+  const scalar = ednToScalar(value);
+  return typeof scalar === 'string' ? ` ${scalar}`.slice(1) : scalar;
 }
 
-function* readFields(source: Source): Generator<readonly [offset: number, fields: Fields]> {
-  if (/^[\s[]*\{\s*"/.test(source.text.slice(0, 1000))) {
+const hasSteps = (value: Edn): boolean =>
+  isList(value) &&
+  value.some((step) => isList(step) && (ACTIONS.has(nameOf(step[0]) ?? '') || hasSteps(step)));
+
+/** Converts what is recognizable. `checkTransactions` reports anything else with its line. */
+function toStep(step: Edn): unknown {
+  if (!isList(step)) return toScalar(step);
+  const [action, key = null, value] = step;
+  const name = ACTIONS.get(nameOf(action) ?? '') ?? toScalar(action ?? null);
+  if (value === undefined) return [name, toScalar(key)];
+  if (step.length > 3) return step.map(toScalar);
+  if (name !== 'r' || !isList(value)) return [name, toScalar(key), toScalar(value)];
+  return [name, toScalar(key), value.every(isNumber) ? value : value.map(toScalar)];
+}
+
+function* readFields(
+  source: Source,
+  isJson: boolean,
+): Generator<readonly [offset: number, fields: Fields]> {
+  if (isJson) {
     for (const [offset, event] of streamEvents(source)) {
       if (typeof event !== 'object' || event === null)
         throw errorAt(source, offset, previewValue(event), 'an event with type and value');
@@ -68,80 +87,91 @@ function* readFields(source: Source): Generator<readonly [offset: number, fields
         `${formatEdn(form).slice(0, 40)} after this position`,
         'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.',
       );
-    const fields: Fields = {};
-    for (let index = 0; index < form.entries.length; index += 2) {
-      const [name, value] = [nameOf(form.entries[index]), form.entries[index + 1] ?? null];
-      if (name === 'value') fields.value = value;
-      else if (name === 'type') fields.type = value;
-      else if (name === 'process') fields.process = value;
-      else if (name === 'f') fields.f = value;
-      else if (name === 'index') fields.index = value;
-      else if (name === 'time') fields.time = value;
+    const values: (Edn | undefined)[] = FIELDS.map(() => undefined);
+    for (let entry = 0; entry < form.entries.length; entry += 2) {
+      const field = (FIELDS as readonly unknown[]).indexOf(nameOf(form.entries[entry]));
+      if (field < 0) continue;
+      if (values[field] !== undefined)
+        throw errorAt(source, form.at, `duplicate :${FIELDS[field]}`, 'each field at most once');
+      values[field] = form.entries[entry + 1];
     }
-    yield [(offset = form.at), fields];
+    const [process, type, f, value, time, index] = values;
+    yield [(offset = form.at), { process, type, f, value, time, index }];
   }
 }
 
-const toNumber = (value: Edn | undefined): number | undefined =>
-  value === undefined || isNumber(value)
-    ? value
-    : Number(formatEdn(value).replace('#N ', '')) || undefined;
-
-/**
- * Yields the transaction events of consecutive parts of a file, in line order. Each part must end
- * between two events. Faults, and operations that are not transactions, are skipped.
- */
-export function* streamTransactions(
-  parts: Iterable<string>,
+/** Yields the transaction events in line order, and counts everything else in `tally`. */
+export function* parseTransactions(
+  chunks: Iterable<string>,
   name: string,
+  tally: Tally,
 ): Generator<RecordedTransactionEvent> {
-  const skipped = new Set<unknown>();
-  let line = 1;
-  for (const text of parts) {
-    let lineEnd = text.indexOf('\n');
-    const advanceTo = (offset: number): void => {
-      for (; lineEnd >= 0 && lineEnd < offset; line++) lineEnd = text.indexOf('\n', lineEnd + 1);
-    };
-    for (const [
-      at,
-      { process: client = null, type: kind, f, value = null, time, index },
-    ] of readFields({ name, text })) {
-      const [process, type] = [
-        isNumber(client)
-          ? client
-          : (nameOf(client) ?? (client === null ? undefined : formatEdn(client))),
-        nameOf(kind),
-      ];
-      const isOther =
-        f !== undefined &&
-        nameOf(f) !== 'txn' &&
-        !(
-          isList(value) && value.some((step) => isList(step) && ACTIONS.has(nameOf(step[0]) ?? ''))
-        );
-      if (process === 'nemesis' || (type !== 'invoke' && skipped.delete(process))) continue;
-      if (type === 'invoke' && isOther) {
-        skipped.add(process);
+  /** For each process, the name of its pending operation that is no transaction. */
+  const skipped = new Map<unknown, string>();
+  let isJson: boolean | undefined;
+  let partOffset = 0;
+  for (const part of splitEvents(chunks, name)) {
+    const { text } = part;
+    let [line, lineEnd] = [part.start?.line ?? 1, text.indexOf('\n')];
+    for (const [at, fields] of readFields(part, (isJson ??= /^[\s[]*\{\s*"/.test(text)))) {
+      const { process: client = null, value = null } = fields;
+      const process = isNumber(client)
+        ? client
+        : (nameOf(client) ?? (client === null ? undefined : formatEdn(client)));
+      const [type, f] = [nameOf(fields.type), nameOf(fields.f) ?? 'txn'];
+      if (process === 'nemesis' && !(f === 'txn' && hasSteps(value))) {
+        tally.count('events of the non-client process :nemesis');
         continue;
       }
-      advanceTo(at);
-      const steps = isList(value) ? value.map(toStep) : null;
+      const isRead = f !== 'txn' && READ_NAME.test(f);
+      const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
+      const other = type === 'invoke' ? (isOther ? f : undefined) : skipped.get(process);
+      skipped.delete(process);
+      if (other !== undefined) {
+        if (hasSteps(value))
+          throw errorAt(
+            part,
+            at,
+            `steps in the result of ${previewValue(other)}, whose invocation has none`,
+            'the steps in the invocation too, or :f :read for a read-only transaction',
+          );
+        if (type === 'invoke') skipped.set(process, other);
+        tally.count(
+          `events of the operation :${other.slice(0, 40)}, which has no steps and was not checked`,
+        );
+        continue;
+      }
+      for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = text.indexOf('\n', lineEnd + 1);
+      // A read of all keys does not know its steps in advance.
+      const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);
       yield {
         process,
         type,
-        value: steps,
+        value: isOpenRead ? [] : isList(value) ? value.map(toStep) : null,
         line,
-        time: toNumber(time),
-        index: toNumber(index),
-        at,
+        time: parseTimestamp(fields.time, 'time', tally),
+        index: parseTimestamp(fields.index, 'index', tally),
+        at: partOffset + at,
       } as RecordedTransactionEvent;
     }
-    advanceTo(text.length);
+    partOffset += text.length;
   }
+}
+
+/**
+ * Yields the transaction events of consecutive parts of a file, in line order. A part may end anywhere.
+ * Faults, and operations that neither read nor write, are skipped.
+ */
+export function streamTransactions(
+  parts: Iterable<string>,
+  name: string,
+): Generator<RecordedTransactionEvent> {
+  return parseTransactions(parts, name, newTally());
 }
 
 /**
  * Reads the events of a list-append or rw-register history in real-time order. Throws `FormatError`
- * for invalid syntax, or if the order is ambiguous.
+ * for invalid syntax, or if the order is ambiguous. `onNote` receives a count of each kind of skipped event.
  *
  * @example
  * ```ts
@@ -152,8 +182,15 @@ export function* streamTransactions(
 export function readTransactions(
   text: string,
   name: string,
-  options: { readonly order?: OrderBy } = {},
+  options: { readonly order?: OrderBy; readonly onNote?: (note: Note) => void } = {},
 ): readonly TransactionEvent[] {
-  const events = [...streamTransactions([text], name)] as unknown as RawEvent[];
-  return orderEvents({ name, text }, events, options, newTally()) as unknown as TransactionEvent[];
+  const tally = newTally();
+  const events = orderEvents(
+    { name, text },
+    [...parseTransactions([text], name, tally)],
+    options,
+    tally,
+  );
+  for (const note of tally.notes()) options.onNote?.(note);
+  return events;
 }

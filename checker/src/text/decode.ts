@@ -29,12 +29,41 @@ export function decodeText(bytes: Uint8Array): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(content);
   } catch {
-    if (encoding === 'utf-8') throw invalidUtf8Error(content);
-    throw wholeFileError(
-      `the input looks like ${encoding.toUpperCase()} but contains invalid bytes; save it as UTF-8`,
-    );
+    throw encoding === 'utf-8' ? invalidUtf8Error(content) : invalidUtf16Error(encoding);
   }
 }
+
+/** Decodes consecutive chunks, which may end inside a character. Throws a TextError for invalid bytes. */
+export function* decodeChunks(chunks: Iterable<Uint8Array>): Generator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let line = 1;
+  const decode = (chunk: Uint8Array, stream: boolean): string => {
+    const isFirst = decoder === undefined;
+    decoder ??= new TextDecoder(detectEncoding(chunk), { fatal: true });
+    try {
+      return decoder.decode(chunk, { stream });
+    } catch {
+      if (decoder.encoding !== 'utf-8') throw invalidUtf16Error(decoder.encoding);
+      const rest = chunk.subarray(isFirst ? 0 : chunk.findIndex((byte) => byte >> 6 !== 2));
+      if (!isUtf8(rest)) throw invalidUtf8Error(rest, line);
+      throw new TextError('a UTF-8 character is incomplete; the line may be cut off', {
+        line,
+        column: 1,
+      });
+    }
+  };
+  for (const chunk of chunks) {
+    const text = decode(chunk, true);
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) line++;
+    yield text;
+  }
+  yield decode(new Uint8Array(), false);
+}
+
+const invalidUtf16Error = (encoding: string): TextError =>
+  wholeFileError(
+    `the input looks like ${encoding.toUpperCase()} but contains invalid bytes; save it as UTF-8`,
+  );
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
@@ -54,12 +83,12 @@ function detectEncoding(bytes: Uint8Array): Encoding {
  * high byte, and few characters have a zero low byte. UTF-8 text has no zero bytes.
  */
 function detectEncodingFromZeros(head: Uint8Array): Encoding {
+  if (!head.includes(0)) return 'utf-8';
   const zeros = [0, 0];
   head.forEach((byte, index) => {
     if (byte === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
   });
   const [even = 0, odd = 0] = zeros;
-  if (even + odd === 0) return 'utf-8';
   const [fewer, more] = [Math.min(even, odd), Math.max(even, odd)];
   if (fewer * 8 > more || more * 8 < head.length) {
     throw wholeFileError('expected text, but the input contains NUL bytes');
@@ -71,8 +100,8 @@ function detectEncodingFromZeros(head: Uint8Array): Encoding {
  * Creates an error that points to the first invalid UTF-8 byte. The search goes line by line,
  * because TextDecoder does not report a position.
  */
-function invalidUtf8Error(bytes: Uint8Array): TextError {
-  let line = 1;
+function invalidUtf8Error(bytes: Uint8Array, firstLine = 1): TextError {
+  let line = firstLine;
   let from = 0;
   for (let end = lineEnd(bytes, from); end < bytes.length; end = lineEnd(bytes, from)) {
     if (!isUtf8(bytes.subarray(from, end))) break;

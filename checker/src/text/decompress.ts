@@ -26,7 +26,7 @@ function hasMagicAt(bytes: Uint8Array, offset: number, magic: string): boolean {
   return [...magic].every((character, index) => bytes[offset + index] === character.charCodeAt(0));
 }
 
-function isGzip(bytes: Uint8Array): boolean {
+export function isGzip(bytes: Uint8Array): boolean {
   return hasMagicAt(bytes, 0, '\u001f\u008b');
 }
 
@@ -36,20 +36,28 @@ function isGzip(bytes: Uint8Array): boolean {
  */
 export function decompressIfGzip(bytes: Uint8Array): Uint8Array {
   const content = isGzip(bytes) ? gunzip(bytes) : bytes;
+  rejectBinary(content);
+  return content;
+}
+
+/** Throws a TextError if the start of decompressed content shows a binary format. */
+export function rejectBinary(content: Uint8Array): void {
   const [, , description] =
     UNSUPPORTED_FORMATS.find(([offset, magic]) => hasMagicAt(content, offset, magic)) ?? [];
   if (description !== undefined) throw wholeFileError(`expected text, but found ${description}`);
-  if (content !== bytes && isGzip(content))
+  if (isGzip(content))
     throw wholeFileError('the input is gzip-compressed twice; decompress it with gunzip');
-  return content;
 }
+
+export const corruptGzipError = (error: unknown): Error =>
+  wholeFileError(`the gzip data is truncated or corrupt: ${(error as Error).message}`);
 
 function gunzip(bytes: Uint8Array): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: TEXT_MAX });
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
+    const { code } = error as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError('after decompression, ');
-    throw wholeFileError(`the gzip data is truncated or corrupt: ${message}`);
+    throw corruptGzipError(error);
   }
 }

@@ -26,7 +26,7 @@ function createIo(texts: { out: string; err: string }, input = ''): Io {
   return {
     stdout: { write: (text) => (texts.out += text) },
     stderr: { write: (text) => (texts.err += text) },
-    readStdin: () => Promise.resolve(new TextEncoder().encode(input)),
+    readStdin: () => [new TextEncoder().encode(input)],
     env: {},
     onInterrupt: () => () => undefined,
   };

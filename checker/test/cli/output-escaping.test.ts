@@ -26,7 +26,7 @@ async function captureOutput(isTTY: boolean, ...argv: string[]): Promise<string>
     stdout: stream,
     stderr: { ...stream, isTTY: false },
     env: { NO_COLOR: '1' },
-    readStdin: () => Promise.resolve(new TextEncoder().encode(HOSTILE_TEXT)),
+    readStdin: () => [new TextEncoder().encode(HOSTILE_TEXT)],
     onInterrupt: () => () => undefined,
   };
   await main(argv, io);

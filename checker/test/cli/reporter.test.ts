@@ -36,7 +36,7 @@ const outcome = { kind: 'result', report: finalReport, isInterrupted: false } as
 function captureIo(): { readonly io: Io; printedText(): string } {
   let text = '';
   const stdout = { write: (chunk: string) => (text += chunk) };
-  const readStdin = (): Promise<Uint8Array> => Promise.resolve(new Uint8Array());
+  const readStdin = (): Uint8Array[] => [];
   const io: Io = { stdout, stderr: stdout, readStdin, env: {}, onInterrupt: () => () => undefined };
   return { io, printedText: () => text };
 }

@@ -26,6 +26,7 @@ interface RunOptions {
   /** Closes the read end of standard output immediately. */
   readonly closesStdout?: boolean;
   readonly fromSources?: boolean;
+  readonly heapMegabytes?: number;
 }
 
 const SOURCES = fileURLToPath(new URL('../../src/cli', import.meta.url));
@@ -59,6 +60,7 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
     ? ['--import', 'tsx', join(SOURCES, 'porcupine-ts.ts')]
     : [join(await (bundle ??= buildBundle()), 'porcupine-ts.js')];
   const preload = interruptAt === undefined ? [] : ['--import', TERMINAL];
+  if (options.heapMegabytes) preload.push(`--max-old-space-size=${options.heapMegabytes}`);
   const child = spawn(process.execPath, [...preload, ...program, ...args]);
   if (closesStdout) child.stdout.destroy();
   child.stdin.on('error', () => undefined);
@@ -87,7 +89,7 @@ export async function runInProcess(args: readonly string[]): Promise<CliResult> 
   const code = await main(args, {
     stdout: { write: (text) => (output.stdout += text) },
     stderr: { write: (text) => (output.stderr += text) },
-    readStdin: () => Promise.resolve(new Uint8Array()),
+    readStdin: () => [new Uint8Array()],
     env: {},
     onInterrupt: () => () => undefined,
   });

@@ -3,9 +3,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
 import { run } from '../cli/run.ts';
-import { simulate, toEdn } from './simulate.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'isolation-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -58,21 +58,34 @@ it('suggests --initial for a value that nobody wrote, and accepts one value', as
   });
 });
 
-it('reads a large file in parts, with the same line numbers', async () => {
-  const file = join(directory, 'large.edn');
-  const events = [
-    ...simulate({
-      seed: 1,
-      action: 'append',
-      count: 80_000,
-      clients: 5,
-      keys: 10,
-      writesPerKey: 32,
-    }),
-  ];
-  const text = `${events.map(toEdn).join('')}{:type :ok :process 0 :value [[:r 0 [0]]]}\n`;
-  expect(text.length).toBeGreaterThan(16 * 2 ** 20);
-  writeFileSync(file, text);
-  const { code, stdout } = await run(['check', file, '--isolation', 'read-uncommitted']);
-  expect([code, stdout]).toEqual([1, expect.stringContaining('T1 (process 0, line 160001)')]);
+it('prints what it ignored, and exits with 2 if the search reaches its limit', async () => {
+  const input = `{:process :nemesis :type :info :f :kill} {:type :ok :value [[:w 1 1]]}
+    {:type :ok :value [[:w 1 2]]} {:type :ok :value [[:r 1 1]]}`;
+  const { code, stdout, stderr } = await check(input, 'serializable', '--max-states', '1');
+  expect([code, stderr]).toEqual([2, '']);
+  expect(stdout).toMatch(/unknown: .*step limit[^]*1 event of the non-client process :nemesis/);
+});
+
+it('reads a file larger than the heap, whether it is plain, compressed, piped or cut off', async () => {
+  const file = join(directory, 'large');
+  const lines = Array.from(
+    { length: 4000 },
+    (_, id) =>
+      `{:type :ok :value [[:append "a long name of key ${id}" 1]] :log "${'x'.repeat(12_000)}"}\n`,
+  );
+  const text = `${lines.join('')}{:type :ok :value [[:r 0 [0]]]}`;
+  for (const [name, input, exitCode, output] of [
+    [file, text, 1, 'T1 (line 4001)'],
+    [file, gzipSync(text), 1, 'T1 (line 4001)'],
+    ['-', text, 1, 'T1 (line 4001)'],
+    [file, text.slice(0, -1), 254, 'large:4001:1: unclosed'],
+    ['-', gzipSync(WRITE_SKEW).subarray(0, -9), 254, 'truncated'],
+  ] as const) {
+    if (name === file) writeFileSync(file, input);
+    const { code, stdout, stderr } = await run(['check', name, '--isolation', 'serializable'], {
+      input,
+      heapMegabytes: 32,
+    });
+    expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(output)]);
+  }
 });

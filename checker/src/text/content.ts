@@ -1,0 +1,99 @@
+/**
+ * Gives files, pipes and gzip data one form, which can be read in chunks any number of times and sent to
+ * another thread. None of it is on the JavaScript heap.
+ */
+
+import { closeSync, createReadStream, openSync, readSync, statSync } from 'node:fs';
+import { Readable, pipeline } from 'node:stream';
+import { createGunzip, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { decodeChunks, decodeText } from './decode.ts';
+import { corruptGzipError, isGzip, rejectBinary } from './decompress.ts';
+import { TEXT_MAX, tooLargeError } from './limit.ts';
+import { bytesOfFile } from './read-bytes.ts';
+
+/** The path of an uncompressed file, or chunks in memory. `size` counts uncompressed bytes. */
+export interface Content {
+  readonly size: number;
+  readonly data: string | Uint8Array[];
+}
+
+const CHUNK_BYTES = 1 << 18;
+/** Later chunks are compressed one by one, because zlib cannot read a stream synchronously. */
+const PLAIN_CHUNKS = 64;
+
+function* readChunks(data: Content['data']): Generator<Uint8Array> {
+  if (typeof data !== 'string') {
+    for (const [index, chunk] of data.entries())
+      yield index < PLAIN_CHUNKS ? chunk : inflateRawSync(chunk);
+    return;
+  }
+  const [file, buffer] = [openSync(data, 'r'), Buffer.allocUnsafe(CHUNK_BYTES)];
+  try {
+    for (let length; (length = readSync(file, buffer)) > 0;) yield buffer.subarray(0, length);
+  } finally {
+    closeSync(file);
+  }
+}
+
+async function collect(
+  stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  sizeMax: number,
+  prefix = '',
+): Promise<Content> {
+  const [data, pending] = [[] as Uint8Array[], [] as Uint8Array[]];
+  let [size, stored] = [0, 0];
+  const store = (): void => {
+    const chunk = Buffer.concat(pending.splice(0));
+    data.push(data.length < PLAIN_CHUNKS ? chunk : deflateRawSync(chunk, { level: 1 }));
+    stored = size;
+  };
+  for await (const bytes of stream) {
+    if ((size += bytes.length) > sizeMax) throw tooLargeError(prefix);
+    pending.push(bytes);
+    if (size - stored >= CHUNK_BYTES) store();
+  }
+  store();
+  return { size, data };
+}
+
+async function gunzip({ data }: Content, sizeMax: number): Promise<Content> {
+  const input = typeof data === 'string' ? createReadStream(data) : Readable.from(readChunks(data));
+  try {
+    // The iteration receives every error of the pipeline.
+    return await collect(
+      pipeline(input, createGunzip(), () => undefined),
+      sizeMax,
+      'after decompression, ',
+    );
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? corruptGzipError(error) : error;
+  }
+}
+
+function headOf({ data }: Content): Uint8Array {
+  const [head = new Uint8Array()] = readChunks(data);
+  return head;
+}
+
+/** Opens a path or consumes a stream. With `isStreamed`, the content may be too large for `wholeText`. */
+export async function openContent(
+  input: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  isStreamed: boolean,
+): Promise<Content> {
+  const sizeMax = isStreamed ? Infinity : TEXT_MAX;
+  let content: Content;
+  if (typeof input === 'string') {
+    const stats = statSync(input);
+    content = stats.isFile()
+      ? { size: stats.size, data: input }
+      : await collect(createReadStream(input), sizeMax);
+  } else content = await collect(input, sizeMax);
+  if (isGzip(headOf(content))) content = await gunzip(content, sizeMax);
+  rejectBinary(headOf(content));
+  return content;
+}
+
+export const textChunks = ({ data }: Content): Iterable<string> => decodeChunks(readChunks(data));
+
+export const wholeText = ({ data }: Content): string =>
+  decodeText(typeof data === 'string' ? bytesOfFile(data) : Buffer.concat([...readChunks(data)]));

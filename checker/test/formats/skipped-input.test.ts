@@ -1,0 +1,85 @@
+/** Tests that every reader uses, refuses or counts each piece of its input. */
+
+import { describe, expect, it } from 'vitest';
+import type { Note } from '../../src/formats/index.ts';
+import { readHistory, readTransactions } from '../../src/formats/index.ts';
+import { checkTransactions } from '../../src/index.ts';
+
+const call = (f: string, request: string, response = request, type = 'ok', process = '0'): string =>
+  `{:process ${process} :type :invoke :f :${f} :value ${request}}\n{:process ${process} :type :${type} :f :${f} :value ${response}}\n`;
+
+describe('a history of transactions', () => {
+  function check(text: string) {
+    const notes: Note[] = [];
+    const events = readTransactions(call('txn', '[[:append 1 5]]') + text, 'h', {
+      onNote: (note) => notes.push(note),
+    });
+    return { ...checkTransactions(events, { isolation: 'strict-serializable' }), notes };
+  }
+
+  it.each([
+    ['a final read', call('final-read', 'nil', '[[:r 1 []]]', 'ok', '1')],
+    ['a read of listed keys', call('read', '[1]', '[[:r 1 []]]')],
+    [
+      'a read after an unanswered setup',
+      `{:process 0 :type :invoke :f :init}${call('txn', '[[:r 1 nil]]')}`,
+    ],
+  ])('uses %s', (_, text) => {
+    expect(check(text).verdict).toBe('violation');
+  });
+
+  it.each([
+    [call('txn', '[[:r 1]]'), 'line 4: the committed read of key 1 has no result'],
+    [call('final-read', 'nil', '{1 []}'), 'line 4: the value is not a list of steps'],
+    [call('read', 'nil', '[[:append 1 6]]'), 'line 4: the steps differ'],
+    [call('audit', 'nil', '[[:r 1 []]]'), 'h:4:1: steps in the result of "audit"'],
+    [call('append', '[1 6]'), 'line 3: 1 is not a step'],
+    ['{:type :ok :value [[:r 1 []]] :value []}', 'h:3:1: duplicate :value'],
+  ])('refuses %j', (text, message) => {
+    expect(() => check(text)).toThrow(message);
+  });
+
+  it('refuses an undefined result', () => {
+    expect(() =>
+      checkTransactions([{ type: 'ok', value: [['r', 'x', undefined as never]] }]),
+    ).toThrow('event 0: the committed read of key x has no result');
+  });
+
+  it('counts what it does not check', () => {
+    const { notes, counts } = check(
+      `${call('init', 'nil')}${call('txn', '[[:r 1 nil]]', 'nil', 'fail')}{:process :nemesis :type :info :f :kill} {:type :ok :value [] :time "noon"}`,
+    );
+    expect(counts.uncheckedReads).toBe(1);
+    expect(notes.map(({ count, text }) => `${count} ${text}`)).toEqual([
+      '2 events of the operation :init, which has no steps and was not checked',
+      '1 events of the non-client process :nemesis',
+      '1 events whose :time is not a number and was ignored',
+    ]);
+  });
+});
+
+describe('a history of operations', () => {
+  const HEADER = '{"format":"lin-hist/1","model":"register"}\n';
+
+  it.each([
+    [call('write', '1') + call('read', 'nil', '2', 'ok', ':final'), /h:4:.*integer client ID/],
+    ['0 :invoke :read nil\n:final :ok :read 2', /h:2:.*integer client ID/],
+    ['0 :invoke :read nil\n:nemesis :info :kill nil\n0 :okay :read 2', /h:3:/],
+  ])('refuses %j', (text, message) => {
+    expect(() => readHistory(text, 'h')).toThrow(message);
+  });
+
+  it.each([
+    [`${HEADER}[0,"read","",null,7,0,null]`, 'without a return time'],
+    [`${HEADER}[0,"write","x",1,null,0,1]`, 'keys that the model ignores'],
+    ['op,value,start,end\nwrite,1,0,1\nread,7,2,', 'reads with an unknown outcome'],
+    [call('inc', '1', '7'), 'response is another number'],
+    [call('txn', '[[:w 1 1]]') + call('txn', '[]'), 'without a step'],
+    [call('enqueue', '1') + call('drain', 'nil', '[]'), 'does not reveal a lost one'],
+  ])('has a note for %j', (text, note) => {
+    expect(readHistory(text, 'h').notes).toContainEqual({
+      count: 1,
+      text: expect.stringContaining(note),
+    });
+  });
+});
