@@ -15,6 +15,8 @@ const COMMANDS = {
     bounded: bench('bounded'),
     'catch-up': bench('catching-up'),
     checker: checkerBench('bench'),
+    cold: checkerBench('cold'),
+    registers: checkerBench('registers'),
     equal: bench('equality'),
     failover: bench('failover'),
     forms: simulatorBench('forms'),
