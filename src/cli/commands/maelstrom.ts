@@ -29,9 +29,6 @@ const DEFAULT_NODE_COUNT = 3;
 /** Keeps random seeds short enough to type. */
 const SEED_LIMIT = 2 ** 32;
 
-/** A full test in real time also needs this long to start, recover and read the final state. */
-const TEST_OVERHEAD_SECONDS = 15;
-
 /** The workloads to which a flag applies, for the flags that do not apply to all. */
 const WORKLOADS_BY_FLAG: Readonly<Partial<Record<keyof SettingFlags, RegExp>>> = {
   'consistency-models': /^txn-/,
@@ -86,9 +83,7 @@ export async function maelstromCommand(
   // worker.
   const { seed = randomInt(SEED_LIMIT), findings = 1, workers = 1 } = flags;
   const { out = `reports/${workload}-${String(seed)}` } = flags;
-  const { 'time-limit': timeLimit, 'test-count': testCount = '1' } = settings;
-  const moreTests = Math.max(0, Number(testCount) - 1);
-  const seconds = Number(timeLimit ?? 60);
+  const { 'time-limit': timeLimit } = settings;
   const isTimed = timeLimit !== undefined || cases === undefined;
   await runCommand(context, {
     system: formatMaelstromCommand(
@@ -97,7 +92,7 @@ export async function maelstromCommand(
     replicas: typeof nodes === 'number' ? nodes : nodes.length,
     strategy: PORTFOLIO,
     ...{ workers, findings, seed, out, allowInconclusive, logStderr },
-    ...(isTimed ? { time: seconds + moreTests * (seconds + TEST_OVERHEAD_SECONDS) } : {}),
+    ...(isTimed ? { time: Number(timeLimit ?? 60) } : {}),
     ...(cases === undefined ? {} : { cases }),
     ...(json === undefined ? {} : { json }),
   });

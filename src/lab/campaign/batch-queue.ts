@@ -32,7 +32,7 @@ export function shouldStopCampaign(
   tally: Tally,
 ): boolean {
   const seconds = (performance.now() - tally.startedAt) / 1000;
-  return signal.aborted || (secondsMax !== null && seconds >= secondsMax);
+  return signal.aborted || (secondsMax !== null && seconds >= secondsMax + tally.extraSeconds);
 }
 
 /**

@@ -266,6 +266,16 @@ function recordBatch(
   tally.explorer?.advanceEpoch(tally.sum);
 }
 
+function reserveTime(
+  { system, host, secondsMax }: CampaignRequest,
+  tally: Tally,
+  { cases }: PendingBatch,
+): void {
+  const { openingCases = 0 } = capabilitiesOf(system, host);
+  if (secondsMax === null || cases.every((index) => index >= openingCases)) return;
+  tally.extraSeconds = Math.max(0, (tally.lastCaseAt - tally.startedAt) / 1000 - secondsMax / 2);
+}
+
 interface CampaignContext {
   readonly backend: Backend;
   readonly queue: BatchQueue;
@@ -287,6 +297,7 @@ async function runCases(
     if (next === null || result === null) return;
     recordBatch(tally, generator, request, next, result);
     tally.lastCaseAt = performance.now();
+    reserveTime(request, tally, next);
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
     await handleCases(request, generator, tally, next, result, handlers);
     queue.dequeue();
@@ -312,6 +323,7 @@ function withdrawAtEnd(request: CampaignRequest, backend: Backend, tally: Tally)
   const { signal, secondsMax } = request;
   const onEnd = (): void => {
     if (shouldStopCampaign(request, tally)) backend.withdraw();
+    else timer?.refresh();
   };
   signal.addEventListener('abort', onEnd);
   // Add a margin, because timers can fire slightly early.

@@ -56,7 +56,7 @@ export function progressOf(
     cases,
     casesMax,
     seconds: (performance.now() - tally.startedAt) / 1000,
-    secondsMax,
+    secondsMax: secondsMax === null ? null : secondsMax + tally.extraSeconds,
     casesPerSecond: ratePerSecond(tally),
     virtualSeconds: virtualMs / 1000,
     verdicts,

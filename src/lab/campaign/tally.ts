@@ -42,6 +42,8 @@ export interface Tally {
    * rate.
    */
   examiningMs: number;
+  /** The time added to the limit because the opening cases took long. */
+  extraSeconds: number;
   lastCaseAt: number;
   /** The cached discovery statistics and the time at which they were computed. */
   discoveryCache: { readonly atMs: number; readonly seen: DiscoveryStats } | null;
@@ -58,6 +60,7 @@ export function newTally(before: CampaignState | null, explorer: Explorer | null
     startedAt: now,
     earlierMs: before?.runningMs ?? 0,
     examiningMs: 0,
+    extraSeconds: 0,
     lastCaseAt: now,
     discoveryCache: null,
   };

@@ -43,6 +43,8 @@ interface HostCapabilities {
   readonly allowsWorkers?: boolean;
   /** Messages may be delayed for longer than generated cases delay them. */
   readonly allowsAnyDelay?: boolean;
+  /** The number of long cases that open a campaign. After each, at least half of the time limit remains. */
+  readonly openingCases?: number;
   /** The host that confirms a failure found on this one. */
   readonly confirmsOn?: Exclude<HostName, 'sim'>;
 }

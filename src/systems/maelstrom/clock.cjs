@@ -3,10 +3,14 @@
 // the node at the deadline. This is plain JavaScript because nodes load it without a build step.
 'use strict';
 
-const path = process.env.LINLAB_CLOCK;
-// Child processes of the node must not use the virtual clock.
-delete process.env.LINLAB_CLOCK;
-if (path !== undefined) install(path);
+// Deno also obeys NODE_OPTIONS, but may forbid access to the environment and to files. It keeps its
+// own clock, like a program in any other language.
+if (!('Deno' in globalThis)) {
+  const path = process.env.LINLAB_CLOCK;
+  // Child processes of the node must not use the virtual clock.
+  delete process.env.LINLAB_CLOCK;
+  if (path !== undefined) install(path);
+}
 
 function install(path) {
   const fs = require('node:fs');

@@ -127,7 +127,9 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     description: 'nodes that implement the Maelstrom protocol',
     expected: 'linearizable',
     hosts: ['sim'],
-    capabilities: { sim: { isExpensive: true, allowsWorkers: true } },
+    capabilities: {
+      sim: { isExpensive: true, allowsWorkers: true, openingCases: settings.fullTests },
+    },
     model,
     ...propertyOf(workload),
     operations,
