@@ -132,7 +132,7 @@ const allow = {
   'src/systems/transactions': [
     CHECKER_API,
     'checker/src/race/index.ts',
-    'src/(lab|systems/(shared|definition))',
+    'src/(base|lab|systems/(shared|definition))',
   ],
   'src/systems/object': [
     CHECKER_API,

@@ -5,6 +5,7 @@
 // LEVEL='repeatable read'  Snapshot isolation, which allows write skew (G2-item).
 // LEVEL=serializable       Passes.
 // ISOLATION=NAME           Checks another level, such as snapshot-isolation.
+// STEPS=all                Adds predicate reads, inserts, deletes and rollbacks.
 
 import type { TargetNode } from 'linlab';
 import { defineSystem, listAppend, runSqlTransaction } from 'linlab';
@@ -13,6 +14,13 @@ import { Client } from 'pg';
 
 const level = process.env['LEVEL'] ?? 'read committed';
 const isolation = (process.env['ISOLATION'] ?? 'serializable') as IsolationLevel;
+const hasAllSteps = process.env['STEPS'] === 'all';
+
+// Each group starts with the row 0. `ready` also runs after a restart, so SETUP keeps existing data.
+const ROWS = 'select 0 as id, 0 as grp union select 0, 1 union select 0, 2';
+const SETUP = `create table if not exists lists (id int primary key, items text);
+  create table if not exists members as ${ROWS}`;
+const RESET = `delete from lists; delete from members; insert into members ${ROWS}`;
 
 /** The SQLSTATE codes serialization_failure, deadlock_detected and unique_violation. */
 const ABORT_CODES = ['40001', '40P01', '23505'];
@@ -35,7 +43,7 @@ const asNonRoot = process.getuid?.() === 0 ? 'unshare --map-user=1000 --' : '';
 
 export const system = defineSystem({
   name: `postgres-${level.replace(' ', '-')}`,
-  ...listAppend({ isolation }),
+  ...listAppend({ isolation, predicates: hasAllSteps, rollbacks: hasAllSteps }),
   command: `
     PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)"  # Debian's location
     test -f {dir}/data/PG_VERSION || ${asNonRoot} initdb -U lab -A trust --no-sync {dir}/data || exit
@@ -44,9 +52,8 @@ export const system = defineSystem({
   faults: [],
   timeoutMs: 10_000,
   readyWithinMs: 120_000,
-  ready: (node) =>
-    execute(node, 'create table if not exists lists (id int primary key, items text)'),
-  reset: (nodes) => Promise.all(nodes.map((node) => execute(node, 'delete from lists'))),
+  ready: (node) => execute(node, SETUP),
+  reset: (nodes) => Promise.all(nodes.map((node) => execute(node, RESET))),
   connect,
   close: (client) => client.end(),
   perform: ({ client }, transaction) =>
@@ -55,6 +62,11 @@ export const system = defineSystem({
       read: (key) => `select items from lists where id = ${key}`,
       append: (key, element) =>
         `insert into lists values (${key}, ' ${element}') on conflict (id) do update set items = lists.items || ' ${element}'`,
+      rows: {
+        select: (group) => `select id from members where grp = ${group} order by id`,
+        insert: (group, id) => `insert into members values (${id}, ${group})`,
+        delete: (group) => `delete from members where grp = ${group} and id = 0 returning id`,
+      },
       query: async (sql) => (await client.query(sql)).rows,
       isAbort: (error) => ABORT_CODES.includes(String((error as { code?: string }).code)),
     }),

@@ -83,12 +83,8 @@ export { httpSystem } from './systems/http.ts';
 export type { HttpDefinition, HttpOperation, HttpServerDefinition } from './systems/http.ts';
 export { Aborted } from './systems/definition.ts';
 export { listAppend } from './systems/transactions/list-append.ts';
-export type {
-  ListAppendOptions,
-  ListAppendWorkload,
-  ListStep,
-  ListTransaction,
-} from './systems/transactions/list-append.ts';
+export type { ListAppendOptions, ListAppendWorkload } from './systems/transactions/list-append.ts';
+export type { ListStep, ListTransaction, TransactionStep } from './systems/transactions/steps.ts';
 export { runSqlTransaction } from './systems/transactions/sql.ts';
 export type { SqlDialect, SqlResult } from './systems/transactions/sql.ts';
 export { Refused } from './systems/process/definition.ts';

@@ -14,7 +14,9 @@ import { serverSystem } from './node-system.ts';
 import { warnUnknownOptions } from '../lab/run/warnings.ts';
 import { misspellingHints, OBJECT_OPTIONS, PROCESS_OPTIONS } from './options.ts';
 import { declareChecks } from './shared/checks.ts';
-import { isolationOf, withIsolationCheck, withUniqueElements } from './transactions/list-append.ts';
+import { withIsolationCheck } from './transactions/system.ts';
+import { withTurns } from './transactions/turns.ts';
+import { isolationOf, withUniqueElements } from './transactions/list-append.ts';
 
 const NAME_PATTERN = /^[\w:-]+$/;
 
@@ -208,8 +210,9 @@ export function defineSystem(
   const operations = createOperations(definition.operations, model);
   const isolation = isolationOf(model);
   if (isolation === undefined) return createSystem(definition, model, operations);
+  const unique = withUniqueElements(operations);
   return withIsolationCheck(
-    createSystem(definition, model, withUniqueElements(operations)),
+    createSystem(definition, model, isProgram(definition) ? withTurns(unique) : unique),
     isolation,
   );
 }

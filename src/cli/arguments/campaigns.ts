@@ -35,6 +35,7 @@ import {
 } from './flags.ts';
 import { examples } from './help.ts';
 import { untilFlag } from './until.ts';
+import { addIsolation } from './isolation.ts';
 import { addMaelstrom } from './maelstrom.ts';
 
 function addDemo(program: Command, context: Context): void {
@@ -213,6 +214,7 @@ export function addCampaignCommands(program: Command, context: Context): void {
   addDemo(program, context);
   addRun(program, context);
   addMaelstrom(program, context);
+  addIsolation(program, context);
   addWorker(program, context);
   addMerge(program, context);
   addWatch(program, context);

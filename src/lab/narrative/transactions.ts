@@ -9,12 +9,28 @@ import type { Wording } from './narrator.ts';
 /** Starts the name of an anomaly that the isolation checker found. */
 export const ISOLATION_PREFIX = 'isolation:';
 
+type Step = readonly [action: string, key?: unknown, value?: unknown];
+
+const ACTIONS = ['r', 'w', 'append', 'select', 'insert', 'delete', 'rollback'];
+
+/** Formats a step, with its result if it has one. */
+export function formatStep(step: Step): string {
+  const [action, group, value] = step;
+  if (action === 'rollback') return 'roll back';
+  if (action === 'insert') return `insert row ${Number(value)} into group ${Number(group)}`;
+  if (action === 'select')
+    return `select group ${Number(group)}${Array.isArray(value) ? ` = [${value.join(' ')}]` : ''}`;
+  if (action === 'delete')
+    return `delete row 0 of group ${Number(group)}${value === 0 ? ' (not found)' : ''}`;
+  return formatMicroOperation(step as MicroOperation);
+}
+
 /** Returns the steps of an operation or a result, or null if it is not a transaction. */
 function stepsIn(value: unknown): readonly MicroOperation[] | null {
   const { steps, txn } = Object(value) as Record<string, unknown>;
   const list = steps ?? txn ?? value;
   const isStep = (step: unknown): boolean =>
-    Array.isArray(step) && ['r', 'w', 'append'].includes(step[0] as string);
+    Array.isArray(step) && ACTIONS.includes(step[0] as string);
   return Array.isArray(list) && list.length > 0 && list.every(isStep)
     ? (list as MicroOperation[])
     : null;
@@ -23,15 +39,17 @@ function stepsIn(value: unknown): readonly MicroOperation[] | null {
 export const TRANSACTION_WORDING: Pick<Wording, 'describeOperation' | 'describeResult'> = {
   describeOperation(operation) {
     const steps = stepsIn(operation)?.map((step) =>
-      step[0] === 'r' ? `read key ${step[1]}` : formatMicroOperation(step),
+      step[0] === 'r' ? `read key ${step[1]}` : formatStep(step),
     );
     return steps === undefined ? null : escapeInvisible(steps.join(', '));
   },
   describeResult(operation, output) {
-    const reads = (stepsIn(operation) && stepsIn(output))?.filter(([action]) => action === 'r');
+    const reads = (stepsIn(operation) && stepsIn(output))?.filter(([action]) =>
+      ['r', 'select', 'delete'].includes(action),
+    );
     if (reads === undefined) return null;
     return escapeInvisible(
-      reads.map((step) => formatMicroOperation(step).slice('read '.length)).join(', ') ||
+      reads.map((step) => formatStep(step).replace(/^(read|select) /, '')).join(', ') ||
         'committed',
     );
   },

@@ -1,26 +1,30 @@
 // Checks the transactions of a run with the isolation checker.
 
 import type {
-  IsolationLevel,
   MicroOperation,
+  IsolationLevel,
+  Transaction,
   TransactionAnomaly,
-  TransactionEvent,
 } from 'linlab/porcupine';
 import {
   HistoryError,
   checkTransactions,
-  formatTransactionAnomaly,
+  formatTransactionName,
   operationsOf,
 } from 'linlab/porcupine';
-import { ISOLATION_PREFIX } from '../../lab/narrative/transactions.ts';
+import { ISOLATION_PREFIX, formatStep } from '../../lab/narrative/transactions.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { ClientEvent } from '../shared/clients.ts';
+import type { StepEvent } from './predicates.ts';
+import { describeRows, lacksInitialRows, toListEvents } from './predicates.ts';
+import type { RecordedStep } from './steps.ts';
+import { isRowStep } from './steps.ts';
 
 export interface TransactionFormat {
   readonly isolation: IsolationLevel;
-  requestedSteps(operation: Operation): readonly MicroOperation[];
-  completedSteps(output: unknown): readonly MicroOperation[];
+  requestedSteps(operation: Operation): readonly RecordedStep[];
+  completedSteps(output: unknown): readonly RecordedStep[];
 }
 
 /** Returns the anomalies that the level forbids, or a sentence if the history is malformed. */
@@ -28,12 +32,24 @@ export function findAnomalies(
   history: readonly ClientEvent[],
   format: TransactionFormat,
 ): readonly TransactionAnomaly[] | string {
-  const events = history.map(({ process, type, input, output }): TransactionEvent => {
-    if (input !== undefined) return { process, type, value: format.requestedSteps(input) };
-    return { process, type, value: type === 'ok' ? format.completedSteps(output) : null };
+  const events = history.map(({ process, type, input, output }): StepEvent => {
+    if (input !== undefined) return { process, type, steps: format.requestedSteps(input) };
+    return { process, type, steps: type === 'ok' ? format.completedSteps(output) : [] };
   });
+  if (lacksInitialRows(events))
+    return 'no statement found the row 0 of any group. Create those rows at the start and in `reset`';
+  const restoreSteps = (transaction: Transaction): Transaction => {
+    const { status, completeIndex, invokeIndex } = transaction;
+    const steps = events[(status === 'committed' ? completeIndex : invokeIndex) ?? -1]?.steps;
+    return steps?.some(isRowStep)
+      ? { ...transaction, steps: steps as MicroOperation[] }
+      : transaction;
+  };
   try {
-    return checkTransactions(events, format).anomalies;
+    const { anomalies } = checkTransactions(toListEvents(events, format.isolation), format);
+    return anomalies.map((each) =>
+      describeRows({ ...each, transactions: each.transactions.map(restoreSteps) }),
+    );
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     return `the transactions cannot be checked: ${error.message}`;
@@ -52,10 +68,13 @@ export function toViolation(
   const { name, title, transactions, dependencies, summary } = anomaly;
   const meaning = /\((.*)\)/.exec(title)?.[1];
   const sentences = [...dependencies.map(({ sentence }) => sentence), summary];
-  const steps = formatTransactionAnomaly(anomaly).slice(1, 1 + transactions.length);
+  const steps = transactions.map(
+    (each, index) =>
+      `${formatTransactionName(each, index)}: ${each.steps.map(formatStep).join(', ')}`,
+  );
   const lines = [
     [...(meaning === undefined ? [] : [`${meaning}.`]), ...sentences].join(' '),
-    ...steps.map((line) => line.trim().replace('(process ', '(c')),
+    ...steps.map((line) => line.replace('(process ', '(c')),
   ];
   // The prefix keeps different anomalies in different findings.
   return { anomaly: ISOLATION_PREFIX + name, sentence: lines.join('\n'), core };

@@ -1,10 +1,10 @@
-// Executes a list-append transaction as SQL, and turns the recorded statements into a script that
-// reproduces an anomaly.
+// Executes a transaction of the list-append workload as SQL.
 
-import type { MicroOperation, TransactionAnomaly } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Aborted } from '../definition.ts';
-import type { ClientEvent } from '../shared/clients.ts';
+import { resolvesWithin, sessionOf } from './schedule.ts';
+import type { ListTransaction, RecordedStep, TransactionStep } from './steps.ts';
 
 /** The SQL statements with which one kind of database runs list-append transactions. */
 export interface SqlDialect {
@@ -14,13 +14,22 @@ export interface SqlDialect {
   read(key: number): string;
   /** Returns a statement that appends a space and the element to that text. */
   append(key: number, element: number): string;
+  /** The statements for the `predicates` of `listAppend`. Default: none. */
+  readonly rows?: {
+    /** Returns a statement that selects the ID of each row in the group. */
+    select(group: number): string;
+    /** Returns a statement that adds a row to the group. */
+    insert(group: number, id: number): string;
+    /** Returns a statement that deletes the group's row 0. `query` must give the deleted rows, or `affectedRows`. */
+    delete(group: number): string;
+  };
   /** Executes a statement on the client's connection, and resolves to its rows. */
   query(sql: string): Promise<unknown>;
   /** Returns whether an error means that the transaction cannot commit, as a deadlock does. */
   isAbort(error: unknown): boolean;
   /**
-   * Sends one statement at a time, unless it is blocked, so that the script of a finding has the true
-   * order. Use `false` to look for races within the server. Default: `true`.
+   * Sends one statement at a time, in the order of the scenario, unless a statement is blocked.
+   * Use `false` to look for races within the server. Default: `true`.
    */
   readonly isOrdered?: boolean;
 }
@@ -34,8 +43,8 @@ interface Statement {
 }
 
 /** The steps of a committed transaction with their results, and the statements that it executed. */
-export interface SqlResult {
-  readonly steps: readonly MicroOperation[];
+export interface SqlResult<Step = MicroOperation> {
+  readonly steps: readonly Step[];
   readonly statements: readonly Statement[];
 }
 
@@ -45,89 +54,89 @@ interface Plan {
 }
 
 /** A statement that takes longer is assumed to wait for a lock. */
-const BLOCKED_MS = 25;
-
-/** With more transactions than this, a script contains only those of the anomaly. */
-const SCRIPT_TRANSACTIONS_MAX = 6;
+export const BLOCKED_MS = 25;
 
 let eventCount = 0;
 let previousStatement: Promise<unknown> = Promise.resolve();
 
-function parseList(rows: unknown): number[] {
-  const [row = {}] = Array.isArray(rows) ? (rows as object[]) : [];
-  return (String(Object.values(row)[0] ?? '').match(/\S+/g) ?? []).map(Number);
+/** Keeps statements apart in a run that follows the clock, as a run with faults does. */
+function sendAlone<T>(send: () => Promise<T>): Promise<T> {
+  const response = previousStatement.then(send);
+  previousStatement = previousStatement.then(() =>
+    resolvesWithin(Promise.allSettled([response]), BLOCKED_MS),
+  );
+  return response;
+}
+
+function parseResult(action: string | undefined, rows: unknown): number[] | number | undefined {
+  if (action === 'delete')
+    return Array.isArray(rows) ? rows.length : (rows as { affectedRows?: number }).affectedRows;
+  if (action !== 'r' && action !== 'select') return undefined;
+  const values = (Array.isArray(rows) ? (rows as object[]) : []).map((row) =>
+    String(Object.values(row)[0] ?? ''),
+  );
+  if (action === 'select') return values.map(Number).toSorted((a, b) => a - b);
+  return (values[0]?.match(/\S+/g) ?? []).map(Number);
+}
+
+function toSql([action, key, value]: RecordedStep, dialect: SqlDialect): string {
+  if (action === 'rollback') return 'rollback';
+  if (action === 'r') return dialect.read(Number(key));
+  if (action === 'append') return dialect.append(Number(key), Number(value));
+  if (dialect.rows === undefined)
+    throw new TypeError(
+      `runSqlTransaction: add \`rows\` to the dialect, for the step \`${action}\``,
+    );
+  return dialect.rows[action as keyof typeof dialect.rows](Number(key), Number(value));
 }
 
 /** Executes an operation of `listAppend` through an SQL connection. Return its result from `perform`. */
-export async function runSqlTransaction(
-  { steps, pausesMs }: Plan,
+export function runSqlTransaction(transaction: Plan, dialect: SqlDialect): Promise<SqlResult>;
+/** Executes an operation that may have predicates or a rollback. */
+export function runSqlTransaction(
+  transaction: ListTransaction<TransactionStep>,
   dialect: SqlDialect,
-): Promise<SqlResult> {
+): Promise<SqlResult<RecordedStep>>;
+export async function runSqlTransaction(
+  { steps, pausesMs }: ListTransaction<RecordedStep>,
+  dialect: SqlDialect,
+): Promise<SqlResult<RecordedStep>> {
   const statements: Statement[] = [];
-  const send = async (sql: string, isRead: boolean): Promise<number[]> => {
-    const sent = eventCount++;
-    const result = parseList(await dialect.query(sql));
-    statements.push({ sql, sent, done: eventCount++, ...(isRead && { result }) });
-    return result;
-  };
-  const execute = (sql: string, isRead = false): Promise<number[]> => {
-    if (dialect.isOrdered === false) return send(sql, isRead);
-    const response = previousStatement.then(() => send(sql, isRead));
-    previousStatement = previousStatement.then(() =>
-      Promise.race([response.catch(() => undefined), sleep(BLOCKED_MS)]),
-    );
-    return response;
-  };
-  try {
-    for (const sql of dialect.begin) await execute(sql);
-    const results: MicroOperation[] = [];
-    for (const [index, [action, key, element]] of steps.entries()) {
-      const list = await execute(
-        action === 'r' ? dialect.read(key) : dialect.append(key, Number(element)),
-        action === 'r',
-      );
-      results.push([action, key, action === 'r' ? list : element]);
-      if ((pausesMs[index] ?? 0) > 0) await sleep(pausesMs[index]);
+  const [session, isOrdered] = [sessionOf(steps), dialect.isOrdered !== false];
+  if (session !== undefined) session.schedule.isWanted ||= isOrdered;
+  const send = async (texts: readonly string[], action?: string): Promise<unknown> => {
+    try {
+      let result;
+      for (const sql of texts) {
+        const sent = eventCount++;
+        result = parseResult(action, await dialect.query(sql));
+        statements.push({
+          sql,
+          sent,
+          done: eventCount++,
+          ...(Array.isArray(result) && { result }),
+        });
+      }
+      return result;
+    } catch (error) {
+      if (!dialect.isAbort(error)) throw error;
+      await dialect.query('rollback');
+      throw new Aborted(String(error));
     }
-    await execute('commit');
-    return { steps: results, statements };
-  } catch (error) {
-    if (!dialect.isAbort(error)) throw error;
-    await dialect.query('rollback');
-    throw new Aborted(String(error));
+  };
+  const takeTurn = (texts: readonly string[], action?: string): Promise<unknown> => {
+    const take = (): Promise<unknown> =>
+      session?.schedule.take(session, texts, () => send(texts, action)) ?? send(texts, action);
+    return isOrdered && !session?.schedule.isEnforced ? sendAlone(take) : take();
+  };
+  await takeTurn(dialect.begin);
+  const results: RecordedStep[] = [];
+  for (const [index, step] of steps.entries()) {
+    const [action, key, value] = step;
+    results.push([action, key, (await takeTurn([toSql(step, dialect)], action)) ?? value]);
+    if (action === 'rollback') throw new Aborted('rolled back as planned');
+    if ((pausesMs[index] ?? 0) > 0 && !session?.schedule.isEnforced) await sleep(pausesMs[index]);
   }
-}
-
-/** Returns the statements of a run in the order in which they were sent, or '' if none were recorded. */
-export function formatScript(
-  history: readonly ClientEvent[],
-  { transactions }: TransactionAnomaly,
-): string {
-  const involved = transactions.map(({ completeIndex }) => completeIndex ?? -1);
-  const others = [...history.keys()].filter(
-    (index) => history[index]?.type === 'ok' && !involved.includes(index),
-  );
-  const statementsOf = (index: number): readonly Statement[] =>
-    (history[index]?.output as Partial<SqlResult> | undefined)?.statements ?? [];
-  const writers = others.filter((index) =>
-    (history[index]?.output as Partial<SqlResult>).steps?.some(([action]) => action !== 'r'),
-  );
-  const isComplete = involved.length + writers.length <= SCRIPT_TRANSACTIONS_MAX;
-  const statements = [...involved, ...(isComplete ? writers : [])]
-    .flatMap((index, nth) =>
-      statementsOf(index).map((statement) => ({ ...statement, connection: `T${nth + 1}` })),
-    )
-    .toSorted((a, b) => a.sent - b.sent);
-  const lines = statements.map(({ connection, sql, done, result }, index) => {
-    const notes = [
-      (statements[index + 1]?.sent ?? Infinity) < done && 'may wait for a lock',
-      result && `returns [${result.join(' ')}]`,
-    ].filter(Boolean);
-    return `  /* ${connection} */ ${sql};${notes.length === 0 ? '' : ` -- ${notes.join(', then ')}`}`;
-  });
-  if (lines.length === 0) return '';
-  const heading = isComplete
-    ? 'To reproduce it, reset the data and run these statements in order'
-    : 'These transactions ran the following statements among others';
-  return `\n${heading}, with one connection for each transaction:\n${lines.join('\n')}`;
+  await takeTurn(['commit']);
+  return { steps: results, statements };
 }

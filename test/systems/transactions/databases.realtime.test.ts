@@ -1,10 +1,11 @@
 // Runs the isolation examples against real PostgreSQL and MariaDB servers.
 
-import pg from 'pg';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { startPostgres } from '../../../checker/test/race/services/servers.ts';
-import { runCampaign } from '../../../src/index.ts';
+import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
+import type { Scenario } from '../../../src/index.ts';
+import { checkRun, runCampaign } from '../../../src/index.ts';
 import { missing } from '../../setup/prerequisites.ts';
+import { expectScriptResults } from './paste-script.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -12,6 +13,8 @@ const EXAMPLES = {
   postgres: () => import('../../../examples/postgres-isolation.ts'),
   mariadb: () => import('../../../examples/mysql-isolation.ts'),
 };
+
+const CREATE = '/* T1 */ create table lists (id int primary key, items text);\n';
 
 async function campaign(
   name: keyof typeof EXAMPLES,
@@ -31,6 +34,7 @@ const anomaliesOf = async (...args: Parameters<typeof campaign>) =>
 
 for (const name of ['postgres', 'mariadb'] as const) {
   it.skipIf(missing(name))(`${name} passes at serializable`, async () => {
+    vi.stubEnv('STEPS', 'all');
     expect((await campaign(name, 'serializable', 6)).verdicts).toMatchObject({
       linearizable: 6,
       unknown: 0,
@@ -50,42 +54,45 @@ describe.skipIf(missing('postgres'))('PostgreSQL', () => {
   });
 
   it('has write skew at repeatable read, and the printed statements reproduce it', async () => {
-    let finding;
-    // Shrinking in real time sometimes leaves too many transactions for a complete script.
-    for (let attempt = 0; attempt < 4; attempt++) {
-      [finding] = (await campaign('postgres', 'repeatable read', 60, true)).findings;
-      if (!finding?.record.judgement.explanation.includes('among others')) break;
-    }
+    const [finding] = (await campaign('postgres', 'repeatable read', 60, true)).findings;
     expect(finding?.anomaly).toBe('isolation:G2-item');
-    const script = [
-      ...String(finding?.record.judgement.explanation).matchAll(/\/\* (T\d+) \*\/ (.*);(.*)/g),
-    ];
     const server = await startPostgres();
-    const clients = new Map<unknown, pg.Client>();
-    onTestFinished(() =>
-      Promise.all([...clients.values()].map((client) => client.end())).then(() => server.stop()),
-    );
-    for (const name of new Set(script.map(([, each]) => each))) {
-      clients.set(name, new pg.Client(server.url));
-      await clients.get(name)?.connect();
-    }
-    await clients.get('T1')?.query('create table lists (id int primary key, items text)');
-    expect(
-      script.filter(([, , , note]) => note?.includes('returns')).length,
-    ).toBeGreaterThanOrEqual(2);
-    const pending = new Map<unknown, unknown>();
-    for (const [, name, sql = '', note = ''] of script) {
-      await pending.get(name);
-      const list = /returns \[(.*)\]/.exec(note)?.[1];
-      const response = clients
-        .get(name)
-        ?.query(sql)
-        .then(({ rows }) => {
-          if (list !== undefined) expect(String(rows[0]?.items ?? '').trim(), sql).toBe(list);
-        });
-      pending.set(name, response);
-      await Promise.race([response, new Promise((resolve) => setTimeout(resolve, 1_000))]);
-    }
-    await Promise.all(pending.values());
+    onTestFinished(() => server.stop());
+    await expectScriptResults(server.url, CREATE + String(finding?.record.judgement.explanation));
   });
 });
+
+it.skipIf(missing('mariadb'))(
+  'follows the turns, and scripts an aborted read with its rollback',
+  async () => {
+    vi.stubEnv('LEVEL', 'read uncommitted').stubEnv('ISOLATION', 'read-committed').resetModules();
+    const running = await (await EXAMPLES.mariadb()).system.start('live');
+    onTestFinished(() => running.stop());
+    const run = async (readerTurns: number[]) => {
+      const clients = [
+        { steps: [['append', 0, 1], ['rollback']], turns: [10, 11, 50, 51] },
+        { steps: [['r', 0, null]], turns: readerTurns },
+        { steps: [['append', 1, 2]], turns: [5, 6, 7] },
+      ].map((each) => ({
+        operations: [{ afterMs: 0, operation: { kind: 'txn', pausesMs: [], ...each } }],
+      }));
+      const scenario = {
+        replicas: 1,
+        clients,
+        faults: [],
+        overrides: [],
+        seed: 1,
+        progressWithinMs: null,
+      };
+      return checkRun(await running.execute(scenario as unknown as Scenario));
+    };
+    expect((await run([1, 2, 3])).verdict).toBe('linearizable');
+    const { anomaly, explanation } = await run([20, 21, 22]);
+    expect(anomaly).toBe('isolation:G1a');
+    expect(explanation).toMatch(/returns \[1\][^]*T2 \*\/ rollback;$/);
+    expect(explanation).not.toContain('T3');
+    const server = await startMariadb();
+    onTestFinished(() => server.stop());
+    await expectScriptResults(server.url, CREATE + explanation);
+  },
+);
