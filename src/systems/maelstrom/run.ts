@@ -191,7 +191,9 @@ export class Run {
       return `no operation succeeded: ${driver.history.find(({ note }) => note !== undefined)?.note ?? ''}`;
     const isMissing = workload.isEventual === true || finalReadFailures.length === names.length;
     if (isMissing && finalReadFailures.length > 0) return finalReadFailures[0];
-    return this.isComplete ? undefined : 'the run stopped before its last operation';
+    return this.isComplete
+      ? workload.undecidedReason?.(this.#history)
+      : 'the run stopped before its last operation';
   }
 
   #outcome(violation: CustomViolation | null): RunOutcome {

@@ -51,6 +51,34 @@ function parseReply(operation: Operation, txn: unknown): readonly Step[] | undef
   );
 }
 
+function isolationChecks(
+  levels: Settings['isolation'],
+): Pick<Workload, 'findViolation' | 'undecidedReason'> {
+  const undecidedReasons = new WeakMap<object, string>();
+  return {
+    undecidedReason: ({ history }) => undecidedReasons.get(history),
+    findViolation({ history }) {
+      undecidedReasons.delete(history);
+      for (const isolation of levels) {
+        const anomalies = findAnomalies(history, {
+          isolation,
+          onUndecided: () =>
+            undecidedReasons.set(
+              history,
+              `the check of ${isolation} reached its search limit. Lower --rate or --concurrency`,
+            ),
+          requestedSteps: (operation) => stepsOf(operation) as readonly MicroOperation[],
+          completedSteps: (output) => output as readonly MicroOperation[],
+        });
+        if (typeof anomalies === 'string')
+          return { anomaly: 'malformed-read', sentence: `${anomalies}.`, core: [] };
+        if (anomalies[0] !== undefined) return toViolation(history, anomalies[0]);
+      }
+      return null;
+    },
+  };
+}
+
 export function transactionWorkload(writeAction: string, settings: Settings): Workload {
   const { isolation: levels, transactionStepsMax: stepsMax, writesPerKeyMax } = settings;
   const keyCount = settings.keyCount ?? 3;
@@ -102,19 +130,7 @@ export function transactionWorkload(writeAction: string, settings: Settings): Wo
         invoked.flatMap((operation) => stepsOf(operation).map(([, key]) => key)),
         stepsMax,
       ).map((keys) => ({ kind: 'read', txn: keys.map((key) => ['r', key, null]) })),
-    findViolation({ history }) {
-      for (const isolation of levels) {
-        const anomalies = findAnomalies(history, {
-          isolation,
-          requestedSteps: (operation) => stepsOf(operation) as readonly MicroOperation[],
-          completedSteps: (output) => output as readonly MicroOperation[],
-        });
-        if (typeof anomalies === 'string')
-          return { anomaly: 'malformed-read', sentence: `${anomalies}.`, core: [] };
-        if (anomalies[0] !== undefined) return toViolation(history, anomalies[0]);
-      }
-      return null;
-    },
+    ...isolationChecks(levels),
     toJepsen: (operation, output = stepsOf(operation)) => [
       'txn',
       (output as readonly Step[]).map((step) => step.with(0, `:${step[0]}`)),

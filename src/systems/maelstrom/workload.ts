@@ -52,6 +52,8 @@ export interface Workload {
    * null.
    */
   readonly findViolation?: (run: RunHistory) => CustomViolation | null;
+  /** Returns why the latest `findViolation` for this run reached no verdict, if it did not. */
+  readonly undecidedReason?: (run: RunHistory) => string | undefined;
   /** Whether the nodes get time to converge before the final reads. Default: `false`. */
   readonly isEventual?: boolean;
   /** The timeout of a request. Default: 5 seconds. */

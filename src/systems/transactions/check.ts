@@ -25,6 +25,8 @@ export interface TransactionFormat {
   readonly isolation: IsolationLevel;
   requestedSteps(operation: Operation): readonly RecordedStep[];
   completedSteps(output: unknown): readonly RecordedStep[];
+  /** Called if the search for an order of register writes reaches its limit. */
+  onUndecided?(): void;
 }
 
 /** Returns the anomalies that the level forbids, or a sentence if the history is malformed. */
@@ -46,7 +48,8 @@ export function findAnomalies(
       : transaction;
   };
   try {
-    const { anomalies } = checkTransactions(toListEvents(events, format.isolation), format);
+    const { anomalies, cause } = checkTransactions(toListEvents(events, format.isolation), format);
+    if (cause !== undefined) format.onUndecided?.();
     return anomalies.map((each) =>
       describeRows({ ...each, transactions: each.transactions.map(restoreSteps) }),
     );

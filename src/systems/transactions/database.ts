@@ -107,7 +107,9 @@ function mysql(url: URL, { createConnection }: typeof Mysql): Database {
 }
 
 /** Loads the driver from `directory`, without connecting. No error repeats the URL, which may hold a password. */
-export function databaseAt(text: string, directory: string): Database {
+export function databaseAt(given: string, directory: string): Database {
+  // PostgreSQL allows a user without a host, as in me@/test?host=/tmp, but `URL` does not.
+  const text = given.replace(/@(?=\/[^@]*[?&]host=)/, '@localhost');
   if (!/^(postgres|postgresql|mysql|mariadb):\/\//.test(text) || !URL.canParse(text))
     throw new TypeError(
       'the URL must have the form postgres://USER:PASSWORD@HOST:PORT/DATABASE, or the same with mysql://. Percent-encode special characters in the password',

@@ -60,7 +60,11 @@ for (const [name, start] of [
     it('needs --allow-remote for a non-loopback address, and cleans up after an interrupt', async () => {
       // This address is not a loopback address, but still leads to the test's own server.
       const url = server.url.replace('127.0.0.1', '0.0.0.0');
-      for (const each of [url, `${server.url}?host=0.0.0.0`]) {
+      for (const each of [
+        url,
+        `${server.url}?host=0.0.0.0`,
+        server.url.replace(/@[\d.]+:(\d+)(.*)/, '@$2?host=0.0.0.0&port=$1'),
+      ]) {
         const { code, stderr } = await cli.run('isolation', each);
         expect([code, stderr]).toEqual([254, expect.stringContaining('--allow-remote')]);
         expect(stderr).not.toContain('sesame');
