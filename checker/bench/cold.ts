@@ -1,6 +1,6 @@
 /**
- * Compares the built command with Porcupine. A cold run is a new process that reads and checks a file,
- * in CPU time. A warm run is only the check, after warm-up. Run `npm run build` first.
+ * Compares the built command with Porcupine. A cold run is a new process that reads and checks a file.
+ * A warm run is only the check, after warm-up. Both are in CPU time. Run `npm run build` first.
  *
  * Usage: PORCUPINE=/path/to/driver npm run bench -- cold
  */
@@ -19,7 +19,7 @@ import { startPorcupine } from './peers.ts';
 const NODE = JSON.stringify(process.execPath);
 const PACKAGE = JSON.stringify(join(import.meta.dirname, '..'));
 const CHECK = `${NODE} ${PACKAGE}/dist/cli/porcupine-ts.js check`;
-const [ROUNDS, STARTUP_ROUNDS, WARM_UP_MS, LIMIT_MS] = [7, 31, 1500, 2000];
+const [ROUNDS, STARTUP_ROUNDS, WARM_UP_MS, LIMIT_MS] = [3, 31, 1000, 2000];
 
 const CASES: readonly (readonly [
   ClassName | 'repeated-appends',
@@ -35,7 +35,7 @@ const CASES: readonly (readonly [
   ['repeated-appends', 20_000, 10],
   ['queue', 1000, 10],
   ['queue-few', 1000, 2],
-  ['queue-few', 10_000, 2],
+  ['queue-few', 1000, 1],
 ];
 
 const median = (values: readonly number[]): number =>
@@ -96,26 +96,29 @@ if (driver !== undefined) {
     writeFileSync(file, text);
     const { model, operations } = checkable(readHistory(text, file));
     const check = (): number => {
-      const start = performance.now();
+      const start = process.cpuUsage();
       if (checkOperations(model, operations).verdict !== 'linearizable')
         throw new Error(`${each[0]} did not pass`);
-      return performance.now() - start;
+      const { user, system } = process.cpuUsage(start);
+      return (user + system) / 1000;
     };
     for (let spent = 0; spent < WARM_UP_MS;) spent += check();
     await peer.load(file);
     const isStopped = (await peer.check(LIMIT_MS)).verdict !== 'ok';
-    const [ours, theirs] = [[] as number[], [] as number[]];
-    for (let round = 0; round < ROUNDS; round++) {
-      ours.push(check());
-      if (!isStopped) theirs.push((await peer.check(10 * LIMIT_MS)).ms);
-    }
-    const requests = `{"load":${JSON.stringify(file)}}\n{"check":${10 * LIMIT_MS}}`;
-    const cold = measureCold(
-      [`${CHECK} '${file}'`, ...(isStopped ? [] : [`${driver} <<< '${requests}'`])],
+    const repeats = Math.min(10, Math.ceil(100_000 / operations.length));
+    const warm =
+      Array.from({ length: ROUNDS * repeats }, check).reduce((a, b) => a + b) / ROUNDS / repeats;
+    // The further checks of one process give the warm time of the driver.
+    const drivers = (isStopped ? [] : [1, 1 + repeats]).map(
+      (checks) =>
+        `${driver} <<< '{"load":${JSON.stringify(file)}}${'\n{"check":0}'.repeat(checks)}'`,
+    );
+    const [cold = NaN, once = NaN, repeated = NaN] = measureCold(
+      [`${CHECK} '${file}'`, ...drivers],
       ROUNDS,
     );
     console.log(
-      `| ${each.join(' | ')} | ${compare(cold, isStopped)} | ${compare([ours, theirs].map(median), isStopped)} |`,
+      `| ${each.join(' | ')} | ${compare([cold, once], isStopped)} | ${compare([warm, (repeated - once) / repeats], isStopped)} |`,
     );
   }
   peer.end();

@@ -33,8 +33,10 @@ const PROGRESS_DELAY_MS = 1000;
 
 /** Starting a thread costs more than a small check. The main thread checks files up to this size. */
 export const INLINE_BYTES = 2 ** 20;
-/** The main thread cannot react to signals during a check, so after this long it starts over in a thread. */
-const INLINE_MS = 500;
+/** The main thread cannot react to signals during a check, so after this much CPU time it starts over in a thread. */
+const INLINE_MS = 1000;
+
+const cpuMs = (): number => process.cpuUsage().user / 1000;
 
 /** Returns null if the check did not finish before the deadline. */
 async function checkInline(
@@ -45,7 +47,7 @@ async function checkInline(
   let isLate = false;
   const signal = {
     get aborted(): boolean {
-      return (isLate ||= Date.now() > deadline);
+      return (isLate ||= cpuMs() > deadline);
     },
   };
   const ignore = (): void => undefined;
@@ -73,9 +75,9 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
   let inlineDeadline: number | undefined;
   return {
     async check(request, history, onVerdict) {
-      inlineDeadline ??= Date.now() + INLINE_MS;
+      inlineDeadline ??= cpuMs() + INLINE_MS;
       const quick =
-        Date.now() < inlineDeadline && (await checkInline({ request, history }, inlineDeadline));
+        cpuMs() < inlineDeadline && (await checkInline({ request, history }, inlineDeadline));
       if (quick) return { kind: 'result', report: quick, isInterrupted: false };
       thread ??= startThread();
       let verdict: CheckReport | undefined;

@@ -45,3 +45,32 @@ export function newClock(tally: Tally): Clock {
     },
   };
 }
+
+const ISO_TIME =
+  /^(\d{4})-(0[1-9]|1[0-2])-([0-3]\d)[T ]([0-2]\d):([0-5]\d):([0-6]\d)(?:[.,](\d{1,9}))? ?(Z|UTC|([+-])(\d\d):?(\d\d)?)?$/i;
+
+/** Numbers the days of the Gregorian calendar. Years start in March, so a leap day comes last. */
+function dayNumber(year: number, month: number, day: number): number {
+  const years = month < 3 ? year - 1 : year;
+  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
+  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
+}
+
+/** Converts an ISO timestamp or a number to billionths of its unit, without rounding. */
+export function parseTime(text: string): { kind: string; nanos: bigint } | undefined {
+  const [, whole, decimals = ''] = /^(-?\d+)(?:\.(\d{1,9})0*)?$/.exec(text) ?? [];
+  if (whole !== undefined)
+    return { kind: 'a number', nanos: BigInt(whole + decimals.padEnd(9, '0')) };
+  const match = ISO_TIME.exec(text);
+  if (match === null) return undefined;
+  const part = (index: number): number => Number(match[index] ?? 0);
+  const [fraction = '', zone, sign] = match.slice(7);
+  const offset = (sign === '-' ? -1 : 1) * (60 * part(10) + part(11));
+  const minutes =
+    1440 * (dayNumber(part(1), part(2), part(3)) - dayNumber(1970, 1, 1)) +
+    60 * part(4) +
+    part(5) -
+    offset;
+  const kind = `an ISO timestamp ${zone === undefined ? 'without' : 'with'} a time zone`;
+  return { kind, nanos: BigInt(`${60 * minutes + part(6)}${fraction.padEnd(9, '0')}`) };
+}

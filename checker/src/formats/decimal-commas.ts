@@ -36,10 +36,16 @@ export function normalizeNumbers(
         cells.push({ row, field, text });
     }
   }
-  const formatted = cells.find(({ text }) => Number.isNaN(Number(text)));
+
   const [notation, other] = NOTATIONS.filter(({ pattern }) =>
     cells.every(({ text }) => pattern.test(text)),
   );
+  // Spreadsheets that separate cells with semicolons write 999 and then 1.000.
+  const mayGroupWithPoints =
+    other !== undefined &&
+    /^[^\r\n]*;/.test(source.text.slice(rows[0]?.at)) &&
+    rows.some((row) => fields.some((field) => /^[1-9]\d{0,2}$/.test(String(row[field]))));
+  const formatted = cells.find(({ text }) => mayGroupWithPoints || Number.isNaN(Number(text)));
   if (formatted === undefined) {
     if (cells[0] && other)
       tally.count(`assumption: the point in ${cells[0].text} is a decimal point`);
@@ -50,8 +56,8 @@ export function normalizeNumbers(
     throw errorAt(
       source,
       formatted.row.at,
-      `the number ${previewValue(formatted.text)}, ${isAmbiguous ? 'which may have a decimal comma or a thousands separator' : 'in a table with both decimal commas and decimal points'}`,
-      'numbers with a decimal point and without thousands separators',
+      `the number ${previewValue(formatted.text)}, ${isAmbiguous ? 'which may have a decimal mark or a thousands separator' : 'in a table with both decimal commas and decimal points'}`,
+      'one decimal mark and no thousands separators. If the numbers are fractions, show four decimal places.',
     );
   for (const { row, field, text } of cells)
     row[field] = text.replace(notation.separators, '').replace(',', '.');

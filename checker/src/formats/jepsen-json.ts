@@ -14,7 +14,7 @@ import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
 import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
-import { endOfValue, offsetOf, offsetsOfItems, parseJson } from './json-offsets.ts';
+import { countFields, endOfValue, offsetOf, offsetsOfItems, parseJson } from './json-offsets.ts';
 import { orderEvents } from './order.ts';
 import { pairRawEvents } from './pairing.ts';
 import type { RawEvent } from './pairing.ts';
@@ -60,6 +60,17 @@ function isMap(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+const isEvent = (value: unknown): boolean =>
+  isMap(value) &&
+  typeof value['type'] === 'string' &&
+  /^:?(?:invoke|ok|fail|info)$/.test(value['type']);
+
+/** `JSON.parse` would silently keep only the last value of the field. */
+function rejectRepeatedField(source: Source, offset: number, value: unknown): void {
+  if (isMap(value) && countFields(source.text, offset) > Object.keys(value).length)
+    throw errorAt(source, offset, 'a duplicate field', 'each field at most once');
+}
+
 /** Yields each event with its offset in the source text. */
 export function* streamEvents(source: Source): Generator<readonly [at: number, value: unknown]> {
   const { text } = source;
@@ -70,12 +81,16 @@ export function* streamEvents(source: Source): Generator<readonly [at: number, v
   ) {
     const end = endOfValue(text, offset);
     const value = parseJson(source, offset, end < 0 ? text.length : end);
+    rejectRepeatedField(source, offset, value);
     const [name, list] = findEventList(value);
     if (list === undefined) yield [offset, value];
     else {
       const from = name === undefined ? offset : offsetOf(text, [name], offset);
       const offsets = offsetsOfItems(text, from, list.length);
-      for (const [index, item] of list.entries()) yield [offsets[index] ?? offset, item];
+      for (const [index, item] of list.entries()) {
+        rejectRepeatedField(source, offsets[index] ?? offset, item);
+        yield [offsets[index] ?? offset, item];
+      }
     }
     if (end < 0) return;
   }
@@ -89,7 +104,8 @@ function findEventList(
   value: unknown,
 ): readonly [name?: string | undefined, list?: readonly unknown[]] {
   if (Array.isArray(value)) return [undefined, value];
-  if (!isMap(value) || 'process' in value) return [];
+  if (!isMap(value) || 'process' in value || [value, ...Object.values(value)].some(isEvent))
+    return [];
   const lists = Object.entries(value).filter(
     ([, fieldValue]) => Array.isArray(fieldValue) && fieldValue.some(isMap),
   );

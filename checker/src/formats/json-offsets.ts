@@ -76,6 +76,20 @@ export function endOfValue(text: string, from: number): number {
   return -1;
 }
 
+/** Counts the fields of the valid object that starts at `from`, including those with a repeated name. */
+export function countFields(text: string, from: number): number {
+  let count = 0;
+  for (
+    let offset = from + 1, code;
+    offset < text.length && (code = text.charCodeAt(offset)) !== 125;
+  ) {
+    if (code === 58) count++;
+    if (code === 34) offset = endOfString(text, offset);
+    else offset = code === 123 || code === 91 ? endOfValue(text, offset) : offset + 1;
+  }
+  return count;
+}
+
 interface Cursor {
   readonly text: string;
   offset: number;

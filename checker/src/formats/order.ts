@@ -11,6 +11,7 @@
  * Source: Jepsen's generator/interpreter.clj, and its history library for `:index`.
  */
 
+import { parseTime } from './clock.ts';
 import type { Edn } from './edn.ts';
 import { formatEdn } from './edn.ts';
 import { errorAt, FormatError } from './format-error.ts';
@@ -47,8 +48,10 @@ export function parseTimestamp(
   tally: Tally,
 ): number | undefined {
   if (typeof value === 'number' || value === undefined || value === null) return value ?? undefined;
-  const [, digits] = /^(?:#[NM] |")(-?\d+(?:\.\d+)?)"?$/.exec(formatEdn(value)) ?? [];
-  if (digits !== undefined) return Number(digits);
+  const text = typeof value === 'string' ? value : formatEdn(value).replace(/^#[NM] /, '');
+  if (/^-?\d+(?:\.\d+)?$/.test(text)) return Number(text);
+  const time = parseTime(text);
+  if (time !== undefined) return Number(time.nanos);
   tally.count(`events whose :${field} is not a number and was ignored`);
   return undefined;
 }

@@ -154,7 +154,8 @@ function* splitCsv(
     cells: { length: width },
   } = table.first;
   for (const { at, cells } of table.titles) {
-    if (cells.length === width && mayBeOperation(cells))
+    const hasTimes = cells.filter(isNumeric).length >= 2 && !COMMENT.test(cells[0] ?? '');
+    if ((cells.length === width || hasTimes) && mayBeOperation(cells))
       throw errorAt(
         source,
         at,
@@ -185,7 +186,12 @@ function* splitCsv(
       cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
       end = match[3] ?? '';
     }
-    if (at > start + 1 && COMMENT.test(cells[0] ?? '') && !mayBeOperation(cells))
+    if (
+      at > start + 1 &&
+      COMMENT.test(cells[0] ?? '') &&
+      !mayBeOperation(cells) &&
+      !/[\r\n]/.test(cells.join())
+    )
       tally.count(SKIPPED_ROWS);
     else if (cells.some((value) => value !== '')) yield [at, cells];
   }

@@ -3,7 +3,7 @@
 import { digitsOf, parseExactly } from '../text/json-token.ts';
 import { buildHistory, withLocation } from './build.ts';
 import type { ParsedOperation } from './build.ts';
-import { newClock } from './clock.ts';
+import { newClock, parseTime } from './clock.ts';
 import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from './decoders.ts';
 import type { PlainValue } from './edn.ts';
@@ -37,8 +37,17 @@ const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
 const NUMERIC_MODELS: readonly ModelName[] = ['counter', 'pqueue', 'bank'];
 const ARITHMETIC = ['add', 'inc', 'increment', 'dec', 'decrement', 'insert', 'transfer'];
 
-const isNumeric = (model: ModelName | undefined, names: readonly string[]): boolean =>
-  model === undefined ? names.some((f) => ARITHMETIC.includes(f)) : NUMERIC_MODELS.includes(model);
+function isNumeric(
+  model: ModelName | undefined,
+  rows: readonly Row[],
+  names: readonly string[],
+): boolean {
+  if (model !== undefined) return NUMERIC_MODELS.includes(model);
+  const isSet =
+    names.some((f) => f === 'contains' || f === 'remove') ||
+    rows.some(({ output, value }) => String(output || value).startsWith('['));
+  return !isSet && names.some((f) => ARITHMETIC.includes(f));
+}
 
 const textOf = (cell: unknown): string =>
   digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
@@ -65,7 +74,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     rows.some(({ key }) => !isNull(key)) &&
     names.every((f) => decoders.kv.operationNames.includes(f));
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
-  if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, names), tally);
+  if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
   const toValue = newCellParser(rows, names, isJson, chosen === 'kv');
   const calls = mapRows((row, index) => toCall(row, names[index] ?? '', toValue));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
@@ -86,9 +95,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
         'an end time before the start time',
         'a later time, or an empty one for an unknown outcome',
       );
-    if (call.outcome === 'fail') tally.count('failed operations, which had no effect');
-    if (call.outcome === 'pending' && call.result !== null && QUERIES.includes(call.f))
-      tally.count('results of reads with an unknown outcome, not checked');
+    countUnchecked(row, call, tally);
     return {
       process: toProcess(textOf(row.process ?? index)),
       payload: toPayload(model, call, initial),
@@ -110,6 +117,15 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   });
   const overlap = describeOverlap(source, operations);
   return overlap === undefined ? history : { ...history, warnings: [overlap] };
+}
+
+function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, tally: Tally): void {
+  if (outcome === 'fail') tally.count('failed operations, which had no effect');
+  if (!QUERIES.includes(f)) return;
+  if (outcome === 'pending' && result !== null)
+    tally.count('results of reads with an unknown outcome, not checked');
+  if (!isNull(value) && !isNull(output) && textOf(value) !== textOf(output))
+    tally.count('reads whose value and output differ: only the output was checked');
 }
 
 /** Warns about a client that overlaps itself. End times that are too late would hide violations. */
@@ -295,31 +311,6 @@ function newProcessNumbering(rows: readonly Row[], tally: Tally): (id: string) =
   tally.count(`assumption: process ${legend.join(', ')}${rest}`);
   const numbers = new Map(ids.map((id, number) => [id, number]));
   return (id) => numbers.get(id) ?? 0;
-}
-
-const ISO_TIME =
-  /^(\d{4})-(0[1-9]|1[0-2])-([0-3]\d)[T ]([0-2]\d):([0-5]\d):([0-6]\d)(?:[.,](\d{1,9}))? ?(Z|UTC|([+-])(\d\d):?(\d\d)?)?$/i;
-
-/** Numbers the days of the Gregorian calendar. Years start in March, so a leap day comes last. */
-function dayNumber(year: number, month: number, day: number): number {
-  const years = month < 3 ? year - 1 : year;
-  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
-  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
-}
-
-/** Converts an ISO timestamp or a number to billionths of its unit, without rounding. */
-function parseTime(text: string): { kind: string; nanos: bigint } | undefined {
-  const [, whole, decimals = ''] = /^(-?\d+)(?:\.(\d{1,9})0*)?$/.exec(text) ?? [];
-  if (whole !== undefined)
-    return { kind: 'a number', nanos: BigInt(whole + decimals.padEnd(9, '0')) };
-  const match = ISO_TIME.exec(text);
-  if (match === null) return undefined;
-  const part = (index: number): number => Number(match[index] ?? 0);
-  const [fraction = '', zone, sign] = match.slice(7);
-  const offset = (sign === '-' ? -1 : 1) * (60 * part(10) + part(11));
-  const minutes = 1440 * dayNumber(part(1), part(2), part(3)) + 60 * part(4) + part(5) - offset;
-  const kind = `an ISO timestamp ${zone === undefined ? 'without' : 'with'} a time zone`;
-  return { kind, nanos: BigInt(`${60 * minutes + part(6)}${fraction.padEnd(9, '0')}`) };
 }
 
 /** Returns a parser that keeps the timestamps if all fit a double, and otherwise shifts them. */

@@ -24,8 +24,7 @@ const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
 type Fields = Partial<Record<(typeof FIELDS)[number], Edn | undefined>>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
-const READ_NAME =
-  /^(?:final[-_]?|strong[-_]?)?(?:r|reads?|get|scan|select)(?:[-_]?(?:all|final))?$/i;
+const READ_NAME = /^(?:r|get|scan|select)$|(?:^|[-_])reads?(?:$|[-_](?:all|final|keys?)$)/i;
 const UPDATE_NAME = /^(?:txn|w|write|append|put|cas|delete)$/i;
 
 const ACTIONS = new Map(
@@ -48,9 +47,20 @@ function toScalar(value: Edn): unknown {
   return typeof scalar === 'string' ? ` ${scalar}`.slice(1) : scalar;
 }
 
+function itemsOf(value: Edn): readonly Edn[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (isList(value)) return value;
+  return value.kind === 'map' ? value.entries : value.kind === 'set' ? value.items : [];
+}
+
 const hasSteps = (value: Edn): boolean =>
-  isList(value) &&
-  value.some((step) => isList(step) && (ACTIONS.has(nameOf(step[0]) ?? '') || hasSteps(step)));
+  (isList(value) && ACTIONS.has(nameOf(value[0]) ?? '')) || itemsOf(value).some(hasSteps);
+
+function toProcess(client: Edn = null): TransactionEvent['process'] {
+  if (client === null || isNumber(client)) return client ?? undefined;
+  const name = nameOf(client) ?? formatEdn(client);
+  return /^(?:0|[1-9]\d{0,14})$/.test(name) ? Number(name) : name;
+}
 
 /** Converts what is recognizable. `checkTransactions` reports anything else with its line. */
 function toStep(step: Edn): unknown {
@@ -106,38 +116,39 @@ export function* parseTransactions(
   name: string,
   tally: Tally,
 ): Generator<RecordedTransactionEvent> {
-  /** For each process, the name of its pending operation that is no transaction. */
-  const skipped = new Map<unknown, string>();
+  /** For each process, the argument of its pending operation that is no transaction. */
+  const skipped = new Map<unknown, Edn>();
   let isJson: boolean | undefined;
   let partOffset = 0;
   for (const part of splitEvents(chunks, name)) {
     const { text } = part;
     let [line, lineEnd] = [part.start?.line ?? 1, text.indexOf('\n')];
     for (const [at, fields] of readFields(part, (isJson ??= /^[\s[]*\{\s*"/.test(text)))) {
-      const { process: client = null, value = null } = fields;
-      const process = isNumber(client)
-        ? client
-        : (nameOf(client) ?? (client === null ? undefined : formatEdn(client)));
+      const [process, value] = [toProcess(fields.process), fields.value ?? null];
       const [type, f] = [nameOf(fields.type), nameOf(fields.f) ?? 'txn'];
-      if (process === 'nemesis' && !(f === 'txn' && hasSteps(value))) {
+      const isRead = f !== 'txn' && READ_NAME.test(f);
+      if (process === 'nemesis' && !(type !== 'info' && (isRead || hasSteps(value)))) {
         tally.count('events of the non-client process :nemesis');
         continue;
       }
-      const isRead = f !== 'txn' && READ_NAME.test(f);
+      if (isRead && type === 'ok' && isList(value) && value.length === 0)
+        throw errorAt(part, at, 'a read of no keys', '[:r key nil] for each absent key');
       const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
-      const other = type === 'invoke' ? (isOther ? f : undefined) : skipped.get(process);
+      const other = type === 'invoke' ? (isOther ? value : undefined) : skipped.get(process);
       skipped.delete(process);
       if (other !== undefined) {
-        if (hasSteps(value))
+        const isData =
+          type === 'ok' && itemsOf(value).length > 0 && formatEdn(value) !== formatEdn(other);
+        if (isData || hasSteps(value))
           throw errorAt(
             part,
             at,
-            `steps in the result of ${previewValue(other)}, whose invocation has none`,
-            'the steps in the invocation too, or :f :read for a read-only transaction',
+            `data in the result of ${previewValue(f)}, whose invocation has no steps`,
+            ':f :read with the result as steps. Remove the operation if it reads no keys.',
           );
         if (type === 'invoke') skipped.set(process, other);
         tally.count(
-          `events of the operation :${other.slice(0, 40)}, which has no steps and was not checked`,
+          `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
         );
         continue;
       }

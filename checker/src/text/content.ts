@@ -56,15 +56,24 @@ async function collect(
   return { size, data };
 }
 
+/** zlib stops silently at a zero byte after a gzip member, so only padding may follow. */
+function rejectUnreadData(data: Content['data'], consumed: number): void {
+  let offset = 0;
+  for (const chunk of readChunks(data)) {
+    if (chunk.subarray(Math.max(0, consumed - offset)).some((byte) => byte !== 0))
+      throw corruptGzipError(new Error(`more data follows its end at byte ${consumed}`));
+    offset += chunk.length;
+  }
+}
+
 async function gunzip({ data }: Content, sizeMax: number): Promise<Content> {
   const input = typeof data === 'string' ? createReadStream(data) : Readable.from(readChunks(data));
   try {
     // The iteration receives every error of the pipeline.
-    return await collect(
-      pipeline(input, createGunzip(), () => undefined),
-      sizeMax,
-      'after decompression, ',
-    );
+    const output = pipeline(input, createGunzip(), () => undefined);
+    const content = await collect(output, sizeMax, 'after decompression, ');
+    rejectUnreadData(data, output.bytesWritten);
+    return content;
   } catch (error) {
     throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? corruptGzipError(error) : error;
   }

@@ -19,6 +19,7 @@ describe('a history of transactions', () => {
 
   it.each([
     ['a final read', call('final-read', 'nil', '[[:r 1 []]]', 'ok', '1')],
+    ['a read by the nemesis', call('read', 'nil', '[[:r 1 []]]', 'ok', ':nemesis')],
     ['a read of listed keys', call('read', '[1]', '[[:r 1 []]]')],
     [
       'a read after an unanswered setup',
@@ -32,11 +33,31 @@ describe('a history of transactions', () => {
     [call('txn', '[[:r 1]]'), 'line 4: the committed read of key 1 has no result'],
     [call('final-read', 'nil', '{1 []}'), 'line 4: the value is not a list of steps'],
     [call('read', 'nil', '[[:append 1 6]]'), 'line 4: the steps differ'],
-    [call('audit', 'nil', '[[:r 1 []]]'), 'h:4:1: steps in the result of "audit"'],
+    [call('audit', 'nil', '[[:r 1 []]]'), 'h:4:1: data in the result of "audit"'],
+    [call('audit', 'nil', '{1 []}'), 'h:4:1: data in the result'],
+    [call('op', '{:steps [[:r 1 nil]]}'), 'line 3: the value is not a list of steps'],
+    [call('read', '[1]', '[]'), 'h:4:1: a read of no keys'],
     [call('append', '[1 6]'), 'line 3: 1 is not a step'],
     ['{:type :ok :value [[:r 1 []]] :value []}', 'h:3:1: duplicate :value'],
   ])('refuses %j', (text, message) => {
     expect(() => check(text)).toThrow(message);
+  });
+
+  it('loses no event and no field in JSON', () => {
+    const read = (text: string) => readTransactions(text, 'h');
+    const event = '{"type":"ok","value":[]}';
+    expect(() => read('{"type":"ok","value":[["r",1,2]],"value":[]}')).toThrow('a duplicate field');
+    expect(
+      read(`{"type":"fail","process":"1","value":[]} {"type":"info","retries":[${event}]}`),
+    ).toMatchObject([{ process: 1 }, { type: 'info' }]);
+    expect(() => checkTransactions(read(`{"history":[${event}],"last":${event}}`))).toThrow(
+      'line 1',
+    );
+  });
+
+  it('refuses ISO times that contradict the lines', () => {
+    const at = (second: number) => call('txn', `[] :time "2024-05-01T12:00:0${second}Z"`);
+    expect(() => check(at(9) + at(1))).toThrow('h:6:1: an event whose :time contradicts');
   });
 
   it('refuses an undefined result', () => {
@@ -73,6 +94,7 @@ describe('a history of operations', () => {
     [`${HEADER}[0,"read","",null,7,0,null]`, 'without a return time'],
     [`${HEADER}[0,"write","x",1,null,0,1]`, 'keys that the model ignores'],
     ['op,value,start,end\nwrite,1,0,1\nread,7,2,', 'reads with an unknown outcome'],
+    ['op,value,output,start,end\nwrite,1,,0,1\nread,7,1,2,3', 'value and output differ'],
     [call('inc', '1', '7'), 'response is another number'],
     [call('txn', '[[:w 1 1]]') + call('txn', '[]'), 'without a step'],
     [call('enqueue', '1') + call('drain', 'nil', '[]'), 'does not reveal a lost one'],

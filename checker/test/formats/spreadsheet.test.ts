@@ -25,7 +25,11 @@ it('counts the skipped rows, and keeps a client whose name looks like a comment'
   expect(operations).toHaveLength(3);
 });
 
-it('keeps the commas in the values of a register', () => {
+it('keeps the commas in the values of a register or a set', () => {
+  expect(
+    read('op;value;output;start;end\nadd;1,10;true;0;1\ncontains;1,1;true;2;3').operations[0]
+      ?.input,
+  ).toMatchObject({ element: '1,10' });
   expect(read('op;value;start;end\nwrite;1,10;0,5;1').operations).toMatchObject([
     { input: { value: '1,10' }, call: 0.5 },
   ]);
@@ -34,6 +38,9 @@ it('keeps the commas in the values of a register', () => {
 it.each([
   [`3;read;9;0;1\n${TABLE}`, 'h.csv:1:1: a row above the header'],
   ['Run 7\nop;value;start;end\nwrite;1;1;1,200', 'h.csv:3:1: the number "1,200", which may have'],
+  [`read;9;0;1\n${TABLE}`, 'h.csv:1:1: a row above the header'],
+  [`${TABLE}# a;"b\n3;read;9;0;1\n# c"`, 'h.csv:4:1: a row with 2 fields'],
+  ['op;value;start;end\nwrite;1;1;1.200', 'the number "1.200", which may have'],
   [TABLE.replace('0.5', '0,5'), 'both decimal commas and decimal points'],
 ])('refuses %j', (text, message) => {
   expect(() => read(text)).toThrow(message);

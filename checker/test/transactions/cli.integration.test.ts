@@ -80,6 +80,12 @@ it('reads a file larger than the heap, whether it is plain, compressed, piped or
     ['-', text, 1, 'T1 (line 4001)'],
     [file, text.slice(0, -1), 254, 'large:4001:1: unclosed'],
     ['-', gzipSync(WRITE_SKEW).subarray(0, -9), 254, 'truncated'],
+    [
+      '-',
+      Buffer.concat([gzipSync(WRITE_SKEW), Buffer.of(0), gzipSync('{}')]),
+      254,
+      'more data follows',
+    ],
   ] as const) {
     if (name === file) writeFileSync(file, input);
     const { code, stdout, stderr } = await run(['check', name, '--isolation', 'serializable'], {
