@@ -38,26 +38,30 @@ const INLINE_MS = 1000;
 
 const cpuMs = (): number => process.cpuUsage().user / 1000;
 
-/** Returns null if the check did not finish before the deadline. */
+/** Returns null for a large history. With `isLate`, the deadline cut the report short. */
 async function checkInline(
   { request, history }: ThreadTask,
   deadline: number,
-): Promise<CheckReport | null> {
-  if (history.files.reduce((sum, { content }) => sum + content.size, 0) > INLINE_BYTES) return null;
+  onVerdict: (report: CheckReport) => void,
+): Promise<{ report: CheckReport; isLate: boolean } | null> {
+  const size = history.files.reduce((sum, { content }) => sum + content.size, 0);
+  if (size > INLINE_BYTES || cpuMs() > deadline) return null;
   let isLate = false;
-  const signal = {
-    get aborted(): boolean {
-      return (isLate ||= cpuMs() > deadline);
-    },
-  };
-  const ignore = (): void => undefined;
   const report = await checkSources(request, decodeFiles(history), {
-    signal,
-    onPhase: ignore,
-    onVerdict: ignore,
+    signal: {
+      get aborted(): boolean {
+        return (isLate ||= cpuMs() > deadline);
+      },
+    },
+    onPhase: () => undefined,
+    onVerdict: (early) => void (isDecided(early) && onVerdict(early)),
   });
-  return isLate ? null : report;
+  // A whole turn of the event loop delivers the signals that arrived during the check.
+  await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+  return { report, isLate };
 }
+
+const isDecided = ({ output }: CheckReport): boolean => output.verdict !== 'unknown';
 
 /** Checks one history at a time. */
 export interface CheckWorker {
@@ -75,23 +79,33 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
   let inlineDeadline: number | undefined;
   return {
     async check(request, history, onVerdict) {
-      inlineDeadline ??= cpuMs() + INLINE_MS;
-      const quick =
-        cpuMs() < inlineDeadline && (await checkInline({ request, history }, inlineDeadline));
-      if (quick) return { kind: 'result', report: quick, isInterrupted: false };
-      thread ??= startThread();
       let verdict: CheckReport | undefined;
       const recordVerdict = (report: CheckReport): void => {
-        verdict = report;
+        if (verdict === undefined || isDecided(report)) verdict = report;
         onVerdict(report);
       };
-      let isAlive = false;
+      let [isAlive, isInterrupted] = [true, false];
+      const removeInterruptListener = io.onInterrupt(() => (isInterrupted = true));
       try {
+        inlineDeadline ??= cpuMs() + INLINE_MS;
+        const inline = await checkInline({ request, history }, inlineDeadline, recordVerdict);
+        if (inline && (!inline.isLate || isInterrupted))
+          return { kind: 'result', report: inline.report, isInterrupted };
+        thread ??= startThread();
+        isAlive = false;
         const outcome = await runTask(io, status, thread, { request, history }, recordVerdict);
         isAlive = outcome.kind !== 'lost';
+        if (
+          outcome.kind === 'result' &&
+          !isDecided(outcome.report) &&
+          inline &&
+          isDecided(inline.report)
+        )
+          return { ...outcome, report: inline.report };
         if (outcome.kind !== 'lost' || verdict === undefined) return outcome;
         return { kind: 'result', report: verdict, isInterrupted: outcome.cause === 'aborted' };
       } finally {
+        removeInterruptListener();
         if (!isAlive) thread = undefined;
       }
     },

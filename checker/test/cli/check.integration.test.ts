@@ -193,7 +193,11 @@ describe('porcupine-ts check', () => {
       2 * index + 1,
     ]);
     const rows = [...adds, [1, 'read', '', null, 1, 200, 201]].map((row) => JSON.stringify(row));
-    const name = writeFixture('sum.jsonl', header('counter') + rows.join('\n'));
+    // A large file is checked in a thread, which reacts to the signal at once.
+    const name = writeFixture(
+      'sum.jsonl',
+      header('counter') + `${' '.repeat(2 ** 20)}\n` + rows.join('\n'),
+    );
     const { code, stdout } = await run(['check', name], { interruptAt: 'not linearizable' });
     expect(code).toBe(1);
     expect(stdout).toMatch(/^not linearizable: impossible-count\n/);
