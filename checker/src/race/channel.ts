@@ -8,6 +8,7 @@ import type { EventSpec, World } from './world.ts';
 export interface Request {
   readonly path: string;
   readonly faults: readonly RequestFault[];
+  readonly access?: EventSpec['access'];
   describe(): string;
   execute(): unknown;
   /** Converts the result for the client. */
@@ -29,7 +30,7 @@ export class Channel {
   }
 
   /** Schedules a request and, once it has executed, its response. */
-  request({ path, faults, describe, execute, receive }: Request): Promise<unknown> {
+  request({ path, faults, access, describe, execute, receive }: Request): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const respond = (result: () => string, fire: () => void): void =>
         this.send({
@@ -63,6 +64,7 @@ export class Channel {
         of: this.name,
         label: `${path}?`,
         mishaps: faults,
+        access,
         tell: describe,
         fire: (fault) => void serve(fault),
       });

@@ -6,6 +6,7 @@ import { Callbacks, isCallback, isSubscription } from './callbacks.ts';
 import type { Channel, Request } from './channel.ts';
 import { formatValue } from './format-value.ts';
 import type { Discoveries } from './discoveries.ts';
+import { methodAccess } from './method-access.ts';
 import type { RealCall } from './real-calls.ts';
 import type { Handles } from './transfer.ts';
 import { Transfer, handleName } from './transfer.ts';
@@ -150,7 +151,14 @@ export class Dependency implements Handles {
     // A non-lazy thenable has already started, so the only possible fault is a lost response.
     const isLazy = thenableKind(thenable) === 'lazy';
     const faults = this.#settings.faults.filter((fault) => isLazy || fault === 'lost');
-    return this.#channel.request({ path, faults, describe, execute, receive });
+    return this.#channel.request({
+      path,
+      faults,
+      access: () => methodAccess('then', []),
+      describe,
+      execute,
+      receive,
+    });
   }
 
   #call(method: Method, self: unknown, path: string, args: readonly unknown[]): unknown {
@@ -214,6 +222,7 @@ export class Dependency implements Handles {
     let writeBack: (() => void) | undefined;
     return {
       path,
+      access: () => methodAccess(path, sentArgs),
       // Advancing an iterator twice would drop an item instead of duplicating a request.
       faults:
         path.endsWith('.next') && isDeferred(self)

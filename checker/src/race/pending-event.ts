@@ -18,6 +18,19 @@ export const REQUEST_FAULTS = ['refused', 'lost', 'twice'] as const;
  */
 export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
+/** The tables, keys or files that a request uses. The name `*` stands for all of them. */
+export interface Access {
+  readonly reads: readonly string[];
+  /** The names that the request may change or lock. */
+  readonly writes: readonly string[];
+  /** Those of `writes` to which the request only adds a record. Default: none. */
+  readonly inserts?: readonly string[];
+  /** Whether the request ends a transaction. Default: `false`. */
+  readonly ends?: boolean;
+  /** Requests to different stores never conflict. Default: the name of the dependency. */
+  readonly store?: string;
+}
+
 /** A pending event that the scheduler can run next. */
 export interface PendingEvent {
   /**
@@ -43,6 +56,8 @@ export interface PendingEvent {
   readonly dueMs: number | null;
   /** The faults that may be injected into this event. */
   readonly mishaps: readonly RequestFault[];
+  /** The data that a request reads and writes, if that is known. */
+  readonly access?: Access | undefined;
   /** Returns a human-readable description. linlab includes this text in trace hashes. */
   tell(): string;
   fire(fault: RequestFault | null): void;

@@ -17,6 +17,7 @@ import type { RealCall } from './real-calls.ts';
 import { RealCalls } from './real-calls.ts';
 import type { CallRequests, RealServices } from './real-services.ts';
 import type {
+  Access,
   Choice,
   InterleavedEvent,
   RequestFault,
@@ -26,6 +27,7 @@ import type {
   TurnKind,
 } from './pending-event.ts';
 import { chooseEarliest, defaultSchedule, first } from './pending-event.ts';
+import { randomAt } from './rng.ts';
 import { isThenable, thenableKind } from './values.ts';
 
 /** The maximum number of consecutive waits for real I/O before a pending event gets to run. */
@@ -62,6 +64,7 @@ export interface EventSpec {
   readonly of?: string;
   readonly dueMs?: number;
   readonly mishaps?: PendingEvent['mishaps'];
+  readonly access?: (() => Access) | undefined;
   tell(): string;
   fire: PendingEvent['fire'];
 }
@@ -105,6 +108,7 @@ class QueuedEvent implements PendingEvent {
   readonly mishaps: PendingEvent['mishaps'];
   readonly #scope: Scope;
   readonly #spec: EventSpec;
+  #access: Access | undefined;
   /** Carries the application's AsyncLocalStorage values to the event. */
   readonly #context = new AsyncResource('AsyncContext');
 
@@ -125,6 +129,10 @@ class QueuedEvent implements PendingEvent {
   /** The event's name without the occurrence suffix. */
   get baseName(): string {
     return this.owner === '' || this.kind === 'call' ? this.label : `${this.owner}:${this.label}`;
+  }
+
+  get access(): Access | undefined {
+    return (this.#access ??= this.#spec.access?.());
   }
 
   get nth(): number {
@@ -483,14 +491,3 @@ export class World {
 export const untilIdle = (): boolean => false;
 
 const last = <T>(items: readonly T[]): T => items.at(-1) ?? first(items);
-
-/**
- * Returns the pseudorandom number in [0, 1) at `index` in the sequence for `seed`. The constants
- * come from SplitMix's mixing function.
- */
-export function randomAt(seed: number, index: number): number {
-  let mixed = (Math.imul(seed | 0, 0x9e3779b1) ^ Math.imul(index + 1, 0x85ebca6b)) | 0;
-  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
-  mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
-  return ((mixed ^ (mixed >>> 15)) >>> 0) / 2 ** 32;
-}

@@ -52,7 +52,7 @@ const usesSqlClock = (sql: string): boolean =>
 /** Removes the quotes and the schema from the name of a table. */
 export const bareName = (table: string): string => table.replaceAll(/.*\.|["`]/g, '');
 
-function sqlEffects(sql: string): Effects {
+export function sqlEffects(sql: string): Effects {
   const code = sql.replaceAll(/'[^']*'|\/\*[^]*?\*\/|--.*/g, ' ');
   const find = (pattern: RegExp): string[] =>
     [...code.matchAll(pattern)].map(([, table = '']) => table);

@@ -1,12 +1,14 @@
 /** Records each message whose turn has come, and holds a request until the clock and the data are ready. */
 
 import { DataUse } from '../data-use.ts';
+import type { Access } from '../pending-event.ts';
 import type { World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { EffectReader } from './effects.ts';
 import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
 import type { ServiceSettings } from './options.ts';
+import { requestAccess } from './request-access.ts';
 import { RowIds } from './row-ids.ts';
 import type { Server } from './server.ts';
 import type { SharedClock } from './shared-clock.ts';
@@ -50,6 +52,10 @@ export class Gate {
   finishRun(): void {
     this.#clock.finishRun();
     this.#hasBegunCalls = false;
+  }
+
+  accessOf(message: Message): Access {
+    return requestAccess(message, this.#effects.of(message));
   }
 
   pass(world: World | null, message: Message, deliver: () => unknown): void {

@@ -384,7 +384,7 @@ export class Services implements Host, RealServices<World> {
       `${origin.owner} ${service.name} ${label}`;
     const offers = [...this.#offers].filter(({ event }) => event === undefined || world === null);
     for (const offer of offers.sort((a, b) => keyOf(a).localeCompare(keyOf(b), 'en'))) {
-      const { kind, label, origin, service } = offer.message;
+      const { kind, label, origin, service, mayFail } = offer.message;
       const fire = (fault: RequestFault | null): void => {
         if (!this.#offers.delete(offer)) return;
         if (fault !== null) {
@@ -400,14 +400,14 @@ export class Services implements Host, RealServices<World> {
         continue;
       }
       if (origin.owner !== SETUP_OWNER) this.unused.delete(service.name);
-      const mishaps =
-        offer.message.mayFail === false ? [] : (this.#faults.get(`${service.name} ${kind}`) ?? []);
+      const mishaps = mayFail === false ? [] : (this.#faults.get(`${service.name} ${kind}`) ?? []);
       offer.event = origin.run(() =>
         world.add({
           kind,
           label: `${service.name}.${label}`,
           of: service.name,
           mishaps,
+          access: kind === 'question' ? () => this.gate.accessOf(offer.message) : undefined,
           tell: () => describeMessage(offer.message, this.redact),
           fire,
         }),
