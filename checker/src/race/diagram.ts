@@ -4,8 +4,8 @@ import type { SequenceDiagram, SequenceDiagramRow } from '../page/race-file.ts';
 import { formatValue } from './format-value.ts';
 import { FINAL_CLIENT, clientsOf } from './plan.ts';
 import type { Run, RunEvent, Thrown } from './run.ts';
-import type { ExecutedStep } from './world.ts';
-import { SETUP_OWNER } from './world.ts';
+import type { ExecutedStep } from './pending-event.ts';
+import { SETUP_OWNER, instanceOf } from './world.ts';
 
 const SECOND_MS = 1000;
 
@@ -28,7 +28,8 @@ export function buildDiagram(run: Run): SequenceDiagram {
   addReturnRows(0);
   run.trace.slice(0, countVisibleSteps(run)).forEach((step, stepIndex) => {
     rowOf[stepIndex] = rows.length;
-    rows.push(rowFor(step, rowOf[step.turn.since - 1]));
+    if (stepIndex < (instanceOf(step.turn)?.crashStep ?? Infinity))
+      rows.push(rowFor(step, rowOf[step.turn.since - 1]));
     if (step.turn.kind === 'call') busy.add(columnOf(step.turn.owner));
     addReturnRows(stepIndex + 1);
   });
@@ -108,6 +109,7 @@ const FAULT_LABELS = {
   refused: 'refused',
   lost: 'response lost',
   twice: 'executed twice',
+  crash: 'not sent: the instance crashes',
 } as const;
 
 const formatDuration = (ms: number): string =>

@@ -4,6 +4,7 @@
  */
 
 import { suspendFakeTimers } from './fake-timers.ts';
+import { currentInstance } from './instance.ts';
 import { replaceRandomness } from './seeded-random.ts';
 import { Replacements } from './replacements.ts';
 import type { SimulatedTimeSource } from './external.ts';
@@ -78,6 +79,7 @@ const REJECTION = 'unhandledRejection';
 function captureRejections(): () => void {
   const originalListeners = process.listeners(REJECTION);
   const onRejection: NodeJS.UnhandledRejectionListener = (reason, promise) => {
+    if (currentInstance()?.hasCrashed === true) return;
     const world = currentWorld();
     if (world !== undefined) world.loose.push(reason);
     else for (const listener of originalListeners) listener(reason, promise);

@@ -33,7 +33,12 @@ export async function checkInvariant(
   history: readonly RunEvent[],
 ): Promise<string | null> {
   const calls = completedCalls(history);
-  const outcome = await runOption(world, 'invariant', () => invariant(object as never, calls));
+  const check = (current: object): unknown => invariant(current as never, calls);
+  const outcome = await runOption(
+    world,
+    'invariant',
+    () => world.services?.deployment?.objectOf(0).then(check) ?? check(object),
+  );
   if (outcome.status === 'rejected') return String(outcome.reason);
   const { value } = outcome;
   if (value === false) return 'it returned false';

@@ -10,6 +10,8 @@ const LOW_STEPS = {
   calls: 350,
   /** The steps that background work may take under the run's schedule. */
   background: 100,
+  /** The steps for which the workers of an instance may poll without finding anything new. */
+  idle: 10,
 } as const;
 
 const RAISE_FACTOR = 20;
@@ -23,6 +25,7 @@ const DESCRIPTIONS = {
   schedule: 'the late steps of long runs were not reordered',
   calls: 'a call was still running at the step limit',
   background: 'background work was still running at the step limit',
+  idle: 'idle workers were stopped before their later timers',
   orders: 'some runs had too many overlapping calls to check',
   divergence: 'the same schedule led to different events, so interleavings were left out',
   'real work': 'the scheduler stopped waiting for real work that never paused',

@@ -93,6 +93,33 @@ export interface Step {
   readonly mishap: RequestFault | null;
 }
 
+/** An executed event. Its name is computed lazily, because most passing runs never need it. */
+export class ExecutedStep implements Step {
+  readonly turn: PendingEvent;
+  readonly ticks: number | null;
+  readonly lateMs: number;
+  readonly mishap: RequestFault | null;
+  readonly atMs: number;
+
+  constructor(
+    turn: PendingEvent,
+    ticks: number | null,
+    lateMs: number,
+    mishap: RequestFault | null,
+    atMs: number,
+  ) {
+    this.turn = turn;
+    this.ticks = ticks;
+    this.lateMs = lateMs;
+    this.mishap = mishap;
+    this.atMs = atMs;
+  }
+
+  get name(): string {
+    return this.turn.name;
+  }
+}
+
 /** A scheduling policy, which decides the order of events. */
 export interface Schedule {
   /**

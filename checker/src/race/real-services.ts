@@ -2,8 +2,18 @@
 
 import type { Change } from './changes.ts';
 
+/** The instances of the application. Clients are numbered from 0, and take the instances in turn. */
+export interface Instances {
+  readonly workers: { areIdle(): boolean } | null;
+  /** Resolves once the client's instance has started. */
+  objectOf(client: number): Promise<object>;
+  call<T>(client: number, work: (object: object) => Promise<T>): Promise<T>;
+}
+
 /** The real services, such as databases, whose messages are events of a run. */
 export interface RealServices<World> {
+  /** Null unless the test sets `instances`, `crashes` or `close`. */
+  readonly deployment: Instances | null;
   /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */
   settle(world: World, isWaiting: () => boolean): Promise<void>;
   /** Injects no further faults in this run, and delivers the responses that were held back. */

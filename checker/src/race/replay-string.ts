@@ -19,7 +19,7 @@ import { FINAL_CLIENT, clientsOf, numberCalls, planCalls } from './plan.ts';
 import type { RequestFault, Step } from './pending-event.ts';
 
 const STEP =
-  /^(?<name>\S+?)(?:\/(?<mishap>refused|lost|twice))?(?:\+(?<late>\d+))?(?:~(?<ticks>\d+))?$/;
+  /^(?<name>\S+?)(?:\/(?<mishap>refused|lost|twice|crash))?(?:\+(?<late>\d+))?(?:~(?<ticks>\d+))?$/;
 
 /**
  * The prefix for calls that JSON cannot represent, which are stored in V8's serialization format.

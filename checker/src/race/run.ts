@@ -9,6 +9,7 @@ import type { GeneratedValues } from './generated-values.ts';
 import type { Change } from './changes.ts';
 import type { IdOrigins } from './id-origins.ts';
 import type { Ignored } from './ignored.ts';
+import { CrashError } from './instance.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
 import type { Limit, Limits } from './limits.ts';
@@ -20,9 +21,9 @@ import { drain, finishBackground, runCalls, runOption } from './settle.ts';
 import type { KnownFacts, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
 import type { Schedule, Step, PendingEvent } from './pending-event.ts';
-import { defaultSchedule } from './pending-event.ts';
+import { ExecutedStep, defaultSchedule } from './pending-event.ts';
 import { isReference, isThenable, unwrap } from './values.ts';
-import { ExecutedStep, World, currentWorld } from './world.ts';
+import { World, currentWorld } from './world.ts';
 
 /** The output recorded for a call that throws. `throws` is the error converted to a string. */
 export interface Thrown {
@@ -236,8 +237,12 @@ export async function createObject(
   if (limits !== undefined) world.stepLimits = limits.steps;
   const slow = createSlow(world, knownFacts);
   if (prepare !== undefined) await prepare(world, slow);
-  const outcome = await runOption(world, 'object', () => make(Object.assign(slow, { slow })));
+  const outcome = await runOption(world, 'object', () =>
+    make(Object.assign(slow, { slow, instance: 0 })),
+  );
   if (outcome.status === 'rejected') throw outcome.reason;
+  // Workers connect in the background.
+  if (world.services?.deployment) await drain(world);
   world.setupSteps = world.trace.length;
   if (world.services !== null) await world.services.beginCalls();
   const object = outcome.value;
@@ -280,6 +285,7 @@ class Clients {
   isSynchronous = true;
   hasEnded = false;
   #nextProcessId = 0;
+  #clients: readonly string[] = [];
   readonly #subject: Subject;
   readonly #world: World;
   readonly #object: object;
@@ -291,7 +297,8 @@ class Clients {
   }
 
   begin(calls: readonly PlannedCall[]): void {
-    for (const client of clientsOf(calls)) {
+    this.#clients = clientsOf(calls);
+    for (const client of this.#clients) {
       this.activeCount++;
       this.#scheduleNext(
         calls.filter((call) => call.client === client),
@@ -330,13 +337,18 @@ class Clients {
     this.#record({ process, type: 'invoke', time: atMs, input: { plannedCall, atMs, ids } });
     // Final calls run without contention, so `mayRefuse` does not apply to them.
     const isRefusal = (outcome: unknown): boolean =>
-      plannedCall.client !== FINAL_CLIENT && this.#subject.mayRefuse(outcome);
+      plannedCall.client !== FINAL_CLIENT &&
+      !(outcome instanceof CrashError) &&
+      this.#subject.mayRefuse(outcome);
     const { services, trace } = this.#world;
     let outcome: unknown;
     let output: unknown;
     let note: string | undefined;
     try {
-      const result = await invokeMethod(this.#object, plannedCall, this.#noteSuspension);
+      const invoke = (object: object): Promise<unknown> =>
+        invokeMethod(object, plannedCall, this.#noteSuspension);
+      const client = this.#clients.indexOf(plannedCall.client);
+      const result = await (services?.deployment?.call(client, invoke) ?? invoke(this.#object));
       outcome = unwrap(result);
       output = this.#subject.capture(result, this.#object);
       if (services !== null) note = describeServerError(output);

@@ -95,6 +95,7 @@ export class Runner {
             parseServices(test.services),
             hasSpecification,
             test.lateMs ?? SERVICE_MAX_DELAY_MS,
+            test,
           );
     const listedMethods =
       typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
@@ -115,12 +116,13 @@ export class Runner {
     this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
     const ignored = new Ignored(test.ignore);
     this.observations = new Observations(this.generatedValues, ignored);
+    const makeOne = requireMethods('object', test.object, this.methods);
     const factory: ObjectFactory = {
       prepare:
         services === null
           ? reset && (async () => reset())
           : (world, slow) => services.beginRun(world, slow, () => reset?.()),
-      make: requireMethods('object', test.object, this.methods),
+      make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
       ignored,

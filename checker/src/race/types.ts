@@ -57,7 +57,7 @@ export interface CallTiming {
 export interface ServiceOptions {
   /** The URL of a server, the path of a directory, or an embedded database such as PGlite. */
   readonly url: string | object | undefined;
-  /** The service's name in failure reports. Default: `pg`, `mysql`, `redis`, `http`, `fs` or `db`. */
+  /** The service's name in failure reports. Default: `pg`, `mysql`, `mongo`, `redis`, `http`, `fs` or `db`. */
   readonly name?: string;
   /**
    * The faults to inject, at most one in each run. The connection is lost before a `refused` request
@@ -99,12 +99,27 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   /** The methods to call, each with one fast-check arbitrary per argument. */
   readonly calls: Calls<NoInfer<C>>;
   /**
-   * The real services whose requests the scheduler orders, without `slow`: PostgreSQL, MySQL, Redis
-   * and HTTP URLs, directories, and embedded databases. Requires `reset`. Default: none.
+   * The real services whose requests the scheduler orders, without `slow`: PostgreSQL, MySQL, MongoDB,
+   * Redis and HTTP URLs, directories, and embedded databases. Requires `reset`. Default: none.
    */
   readonly services?: readonly (ServiceOptions | ServiceOptions['url'])[];
   /** Restores the data that outlives an object. It is called before `object`. Default: none. */
   readonly reset?: () => unknown;
+  /**
+   * The number of instances of the application that share the `services`. `object` creates each one,
+   * and receives its index as `{ instance }`. The clients take the instances in turn. Default: `1`.
+   */
+  readonly instances?: number;
+  /**
+   * Whether an instance may crash before any request to one of the `services`. `object` then creates
+   * its successor, so it must not reset data. Default: `false`.
+   */
+  readonly crashes?: boolean;
+  /**
+   * Stops the workers and closes the connections that `object` started. It is called for each instance
+   * after each run. Requires `services`. Default: none.
+   */
+  readonly close?: (object: NoInfer<C>) => unknown;
   /**
    * Checks the data after each run. It fails by throwing or by returning false. Results are then
    * compared only if `reference` or `model` is set. Default: none.

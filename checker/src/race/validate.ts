@@ -21,6 +21,9 @@ interface UncheckedOptions {
   readonly keep?: unknown;
   readonly services?: unknown;
   readonly reset?: unknown;
+  readonly instances?: number;
+  readonly crashes?: unknown;
+  readonly close?: unknown;
   readonly ignore?: unknown;
 }
 
@@ -72,6 +75,15 @@ export function validateRaceOptions({
     throw optionError(
       "`services` needs `reset`, a function that restores the data before each run, such as () => pool.query('truncate bookings')",
     );
+  const { instances = 1, crashes, close } = otherOptions;
+  if (!Number.isInteger(instances) || instances < 1 || instances > CLIENTS_MAX)
+    throw optionError(
+      `\`instances\` must be an integer from 1 to ${CLIENTS_MAX}, not ${formatValue(instances)}`,
+    );
+  if (services === undefined && (instances > 1 || crashes === true || close !== undefined))
+    throw optionError(
+      '`instances`, `crashes` and `close` need `services`. List the database that the instances share',
+    );
   if (keep !== false && typeof keep !== 'string')
     throw optionError(`\`keep\` must be a directory path or false, not ${formatValue(keep)}`);
   if (
@@ -86,6 +98,8 @@ export function validateRaceOptions({
 const OPTION_TYPES = {
   input: 'function',
   reset: 'function',
+  close: 'function',
+  crashes: 'boolean',
   invariant: 'function',
   mayRefuse: 'function',
   inMemory: 'boolean',

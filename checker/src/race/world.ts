@@ -11,6 +11,8 @@ import {
   drainMicrotasks,
 } from './event-loop.ts';
 import { IdOrigins } from './id-origins.ts';
+import type { Instance } from './instance.ts';
+import { currentInstance } from './instance.ts';
 import type { Limit, StepLimits } from './limits.ts';
 import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { RealCall } from './real-calls.ts';
@@ -22,11 +24,10 @@ import type {
   InterleavedEvent,
   RequestFault,
   Schedule,
-  Step,
   PendingEvent,
   TurnKind,
 } from './pending-event.ts';
-import { chooseEarliest, defaultSchedule, first } from './pending-event.ts';
+import { ExecutedStep, chooseEarliest, defaultSchedule, first } from './pending-event.ts';
 import { randomAt } from './rng.ts';
 import { isThenable, thenableKind } from './values.ts';
 
@@ -69,33 +70,6 @@ export interface EventSpec {
   fire: PendingEvent['fire'];
 }
 
-/** An executed event. Its name is computed lazily, because most passing runs never need it. */
-export class ExecutedStep implements Step {
-  readonly turn: PendingEvent;
-  readonly ticks: number | null;
-  readonly lateMs: number;
-  readonly mishap: RequestFault | null;
-  readonly atMs: number;
-
-  constructor(
-    turn: PendingEvent,
-    ticks: number | null,
-    lateMs: number,
-    mishap: RequestFault | null,
-    atMs: number,
-  ) {
-    this.turn = turn;
-    this.ticks = ticks;
-    this.lateMs = lateMs;
-    this.mishap = mishap;
-    this.atMs = atMs;
-  }
-
-  get name(): string {
-    return this.turn.name;
-  }
-}
-
 /** A scheduled event. This is a class for performance, because each run creates dozens of them. */
 class QueuedEvent implements PendingEvent {
   readonly kind: TurnKind;
@@ -106,6 +80,7 @@ class QueuedEvent implements PendingEvent {
   readonly since: number;
   readonly dueMs: number | null;
   readonly mishaps: PendingEvent['mishaps'];
+  readonly instance = currentInstance();
   readonly #scope: Scope;
   readonly #spec: EventSpec;
   #access: Access | undefined;
@@ -148,9 +123,19 @@ class QueuedEvent implements PendingEvent {
   }
 
   fire(mishap: RequestFault | null): void {
+    if (this.instance?.isFenced === true)
+      this.instance.fireFenced(this.kind, (fault) => this.#fire(fault));
+    else this.#fire(mishap);
+  }
+
+  #fire(mishap: RequestFault | null): void {
     this.#context.runInAsyncScope(() => scopeStorage.run(this.#scope, this.#spec.fire, mishap));
   }
 }
+
+/** Returns the instance of the application whose code caused an event. */
+export const instanceOf = (event: PendingEvent): Instance | undefined =>
+  event instanceof QueuedEvent ? event.instance : undefined;
 
 const NO_FAULTS: PendingEvent['mishaps'] = [];
 
@@ -357,6 +342,10 @@ export class World {
         await this.#waitForRealIo(isOver);
       if (this.services !== null)
         await this.services.settle(this, () => isOver !== untilIdle && !isOver());
+      if (isOver === untilIdle && this.services?.deployment?.workers?.areIdle() === true) {
+        this.limitsReached.add('idle');
+        return true;
+      }
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;

@@ -8,42 +8,28 @@ import { drainMicrotasks } from '../event-loop.ts';
 import type { RequestFault } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
 import { outsideSimulation } from '../world.ts';
+import type { ConnectionContext } from './connection-context.ts';
+import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
 import { isScheduled, scheduleTimeout } from './exchange.ts';
-import type { Host, Origin } from './host.ts';
-import { isTest } from './host.ts';
+import type { Origin } from './host.ts';
+import { isFenced, isTest } from './sender.ts';
 import { Lane } from './lane.ts';
 import { Link } from './link.ts';
-import type { ServerSettings } from './options.ts';
 import { Outbox } from './outbox.ts';
-import type { Codec, Monitor, Received, Request, Response, Session } from './protocols/protocol.ts';
+import type { Codec, Received, Request, Response, Session } from './protocols/protocol.ts';
+import { UnsupportedError } from './protocols/protocol.ts';
 import { Reader } from './protocols/reader.ts';
 import { Tap } from './tap.ts';
-import { INTERRUPTED, TransactionOwner } from './transaction.ts';
-
-export interface ConnectionContext {
-  readonly host: Host;
-  readonly settings: ServerSettings;
-  readonly monitor: Monitor | null;
-  readonly limits: Set<string>;
-  readonly otherRequests: number;
-  /** Whether a notification that arrives now may have been caused by a scheduled request. */
-  readonly expectsNotifications: boolean;
-  /** Signals that the server received a request, or answered it. */
-  noteActivity(request?: Request, response?: Response): void;
-  /** Resolves once the request that `origin` is about to cancel has reached the server. */
-  prepareCancel(sessionId: number, origin: Origin): Promise<void>;
-  /** Ends the race because of an error from the codec. */
-  refuse(error: unknown): void;
-}
+import { INTERRUPTED } from './transaction.ts';
 
 type Reply = Received<Response>;
 
 /** A socket's prepared statements outlive a race, and not every server can list them. */
 const codecs = new WeakMap<Socket, Codec>();
 
-/** A connection counts as shared in the run in which other code used it, and in the next one. */
-const SHARED_RUNS = 2;
+const connectionReset = (): Error =>
+  Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET', syscall: 'read' });
 
 export class Connection {
   /** Null if the server does not name it, and undefined until it has been asked. */
@@ -58,21 +44,19 @@ export class Connection {
   isOpening = false;
   readonly socket: Socket;
   readonly outbox: Outbox;
-  readonly transaction = new TransactionOwner();
+  readonly users: ConnectionUsers;
   readonly #context: ConnectionContext;
   readonly #codec: Codec;
   readonly #tap: Tap;
   readonly #link: Link;
   readonly #reader = new Reader();
   readonly #requests = new Lane();
-  readonly #unanswered = new Set<Exchange>();
   /** The requests that wait behind a blocked one when the race ends are sent by `restore`. */
   readonly #unsent = new Set<Buffer>();
   #isExecuting = false;
   #isRestoring = false;
   #finishWriting: (() => void) | null = null;
   #cancelTimeout: (() => void) | null = null;
-  #sharedRuns = 0;
   /** Makes a blocking command time out. It is set only while the server has that command without its timeout. */
   endBlocking: (() => Promise<unknown>) | null = null;
   /** The notifications that arrived behind a response that has not been passed on yet. */
@@ -83,6 +67,7 @@ export class Connection {
     const { protocol } = context.settings;
     this.socket = socket;
     this.#context = context;
+    this.users = new ConnectionUsers(context);
     this.outbox = new Outbox(context.host, context.settings);
     this.origin = origin;
     this.#codec = codecs.get(socket) ?? protocol.createCodec(context.settings.url);
@@ -109,13 +94,13 @@ export class Connection {
     if (isNew || marker === undefined) return;
     void this.#link.exclusively(async () => {
       await this.#link.synchronize(marker, this.#tap.deliver);
-      if (this.#unanswered.size === 0) await this.#identify(null);
+      if (this.users.unanswered.size === 0) await this.#identify(null);
     });
   }
 
   /** Whether the test waits for a response on this connection. */
   get isAwaited(): boolean {
-    return [...this.#unanswered].some(({ origin }) => origin.party !== 'other');
+    return [...this.users.unanswered].some(({ origin }) => origin.party !== 'other');
   }
 
   /** Whether work is in progress that finishes without the scheduler's help. */
@@ -123,15 +108,9 @@ export class Connection {
     return !this.isClosed && (this.socket.destroyed || this.isOpening);
   }
 
-  hasRequestOf(owner: string): boolean {
-    return [...this.#unanswered].some(
-      ({ origin, request }) => origin.owner === owner && request.kind === 'scheduled',
-    );
-  }
-
   /** Takes bytes that the application wrote together. */
   write(chunk: Uint8Array, origin: Origin): void {
-    if (!isTest(origin)) this.#sharedRuns = SHARED_RUNS;
+    this.users.noteWrite(origin);
     this.#reader.push(chunk);
     this.#guard(origin, () => {
       for (let { party } = origin; !this.#isRestoring;) {
@@ -139,9 +118,12 @@ export class Connection {
         if (request === null) return;
         const exchange = { request, origin, party, notes: [] };
         this.#unsent.add(request.bytes);
-        this.#unanswered.add(exchange);
+        if (request.isHeartbeat === true) return void this.restore();
+        if (request.unsupported !== undefined && isTest(origin))
+          throw new UnsupportedError(request.unsupported);
+        this.users.unanswered.add(exchange);
         this.#requests.add((next) => this.#offerRequest(exchange, next));
-        if (this.#sharedRuns > 0 && party !== 'other') party = 'reaction';
+        if (this.users.isShared && party !== 'other') party = 'reaction';
       }
     });
   }
@@ -164,19 +146,35 @@ export class Connection {
     if (marker === undefined || !this.#isIdle) return null;
     if (this.#codec.isListening === true && this.#link.ownWork === null)
       return this.#link.exclusively(() => this.#link.query(marker.bytes));
-    return this.#unanswered.size === 0 ? this.#link.ownWork : null;
+    return this.users.unanswered.size === 0 ? this.#link.ownWork : null;
   }
 
   get #isIdle(): boolean {
     return !this.#isExecuting && !this.#isRestoring && !this.isClosed && !this.socket.writableEnded;
   }
 
+  /** Frees what a crashed instance holds in this session, as the end of its process would. */
+  async dropFenced(): Promise<void> {
+    if (this.isClosed || this.#isRestoring) return;
+    const { sent, session } = this;
+    const holdsSession = this.users.hasFencedHolder;
+    const isWaiting = sent !== null && isFenced(sent.origin);
+    if (this.#codec.reject === undefined) {
+      const isOwner = isFenced(this.origin) && (isWaiting || holdsSession || this.#isInTransaction);
+      if (isOwner && this.users.mayClose()) this.socket.destroy(connectionReset());
+      return;
+    }
+    if (isWaiting && session) await this.#context.monitor?.unblock(session.id, 'error');
+    const release = holdsSession && this.#isIdle && this.#codec.releaseSession?.();
+    if (release) await this.#link.exclusively(() => this.#link.query(release));
+  }
+
   /** Rolls back a transaction that the run's calls left open. */
   async finishRun(): Promise<void> {
-    this.#sharedRuns--;
+    this.users.finishRun();
     const rollback = this.#codec.rollback?.();
-    if (!rollback || !this.#isIdle || this.#unanswered.size > 0) return;
-    if (!this.transaction.finishRun(this.#context.otherRequests > 0)) return;
+    if (!rollback || !this.#isIdle || this.users.unanswered.size > 0) return;
+    if (!this.users.transaction.finishRun(this.#context.otherRequests > 0)) return;
     await this.#link.exclusively(() => this.#link.query(rollback));
   }
 
@@ -202,23 +200,12 @@ export class Connection {
     const session = await this.#codec.identify?.(this.#link.query, request);
     this.session = session && this.#context.monitor?.hasSessions !== true ? null : session;
     // A transaction that is already open began before the race.
-    if (this.transaction.party === null) this.transaction.record('setup', this.#isInTransaction);
+    if (this.users.transaction.party === null)
+      this.users.transaction.record('setup', this.#isInTransaction);
   }
 
   get #isInTransaction(): boolean {
     return Boolean(this.#codec.rollback?.());
-  }
-
-  /** A fault affects the whole connection, so it must carry nothing but the work of calls. */
-  #mayFail({ party }: Exchange): boolean {
-    const { settings, limits } = this.#context;
-    if (party !== 'call') return false;
-    if (this.#sharedRuns <= 0 && !this.transaction.isProtected) return true;
-    if (settings.faults.length > 0 || settings.losesResponses)
-      limits.add(
-        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code. Give the calls their own connections.`,
-      );
-    return false;
   }
 
   #offerRequest(exchange: Exchange, next: () => void): void {
@@ -235,8 +222,8 @@ export class Connection {
       label: `${request.label}?`,
       origin,
       content: request.content,
-      isUncommitted: this.transaction.isProtected,
-      mayFail: this.#mayFail(exchange),
+      isUncommitted: this.users.isProtected(request),
+      mayFail: this.users.mayFail(exchange),
       describe: () => [request.describe(), ...notes],
       fire,
     });
@@ -257,28 +244,26 @@ export class Connection {
       void this.#link.exclusively(() => this.#identify(request)).catch(host.fail);
     await this.#link.ownWork;
     if (request.cancels !== undefined) await this.#context.prepareCancel(request.cancels, origin);
-    const fault = chosenFault !== null && this.#mayFail(exchange) ? chosenFault : null;
-    const isAdmitted = this.transaction.admit(exchange);
+    const fault = chosenFault !== null && this.users.mayFail(exchange) ? chosenFault : null;
+    const isAdmitted = this.users.transaction.admit(exchange);
     if (!isAdmitted) this.#context.limits.add(INTERRUPTED);
     const isSent = isAdmitted && fault !== 'refused';
-    const response = isSent ? await this.#send(exchange, fault === null) : null;
+    let response: Reply | null = null;
+    if (isFenced(origin) && isScheduled(exchange)) response = await this.#reject(exchange);
+    else if (isSent) response = await this.#send(exchange, fault === null);
     this.#isExecuting = false;
     this.#cancelTimeout?.();
     this.endBlocking = null;
     if (this.isAwaited) this.#context.noteActivity(request, response ?? undefined);
     // The server may still be working on the request of a closed connection.
     if (!this.isClosed) this.sent = null;
-    this.#unanswered.delete(exchange);
+    this.users.unanswered.delete(exchange);
     if (response === null || fault === 'lost') {
-      const error = Object.assign(new Error('read ECONNRESET'), {
-        code: 'ECONNRESET',
-        syscall: 'read',
-      });
       const text = `connection lost ${response === null ? 'before' : 'after'} the server executed the request`;
       return this.#answer(
         exchange,
         { describe: () => text },
-        () => void this.socket.destroy(error),
+        () => void this.socket.destroy(connectionReset()),
       );
     }
     this.isOpening = response.continuesHandshake === true;
@@ -287,6 +272,16 @@ export class Connection {
     for (const notify of this.#laterNotifications.splice(0)) notify();
     if (this.#link.reader.hasEnded) this.#deliverEnd();
     next();
+  }
+
+  /** Fails the request of a crashed instance. Resolves to null if the connection must close for that. */
+  async #reject(exchange: Exchange): Promise<Reply | null> {
+    const { request } = exchange;
+    const link = this.#link;
+    const bytes = await link.exclusively(async () => this.#codec.reject?.(request, link.query));
+    this.#unsent.delete(request.bytes);
+    if (bytes !== undefined) return { bytes, describe: () => 'not sent' };
+    return this.users.mayClose() ? null : this.#send(exchange, false);
   }
 
   #markSent(exchange: Exchange): void {
@@ -315,7 +310,7 @@ export class Connection {
     if (world && expiry) notes.push(...(await expiry.catchUp(request, world.nowMs)));
     const wasOpen = this.#isInTransaction;
     let wrapped: Promise<Reply> | null | undefined;
-    if (world !== null && party === 'call') {
+    if (world !== null && (party === 'call' || (party === 'setup' && exchange.origin.instance))) {
       wrapped = expiry?.observe(request, world, link, send);
       if (maySplit && !world.direct && !world.isConcurrent)
         wrapped ??= codec.deferCommit?.(request, link.query, send, () =>
@@ -323,7 +318,7 @@ export class Connection {
         );
     }
     const response = await (wrapped ? link.exclusively(() => wrapped) : send());
-    this.transaction.record(party, this.#isInTransaction);
+    this.users.noteResponse(exchange, response, this.#isInTransaction);
     const mayDeadlock = party === 'call' && host.world?.direct !== true;
     const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
     if (setting) await this.#link.exclusively(() => link.query(setting));
@@ -394,7 +389,7 @@ export class Connection {
 
   #answer(exchange: Exchange, { describe, generatedIds }: Response, deliver: () => void): void {
     const { request, origin } = exchange;
-    const mayFail = this.#mayFail(exchange);
+    const mayFail = this.users.mayFail(exchange);
     this.outbox.respond(
       {
         kind: 'answer',

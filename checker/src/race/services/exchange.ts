@@ -1,7 +1,8 @@
 /** A request of the application on its way to the server. */
 
 import type { World } from '../world.ts';
-import type { Origin, Party } from './host.ts';
+import type { Origin } from './host.ts';
+import type { Party } from './sender.ts';
 import type { Received, Request } from './protocols/protocol.ts';
 
 export interface Exchange {

@@ -11,6 +11,7 @@ import type { Replacements } from '../replacements.ts';
 import type { Method } from '../values.ts';
 import { currentWorld, outsideSimulation } from '../world.ts';
 import type { Host } from './host.ts';
+import { isFenced } from './sender.ts';
 import type { DirectorySettings } from './options.ts';
 
 /** Starts an operation, which calls `done` with an error or null, followed by its results. */
@@ -204,7 +205,11 @@ export class Files {
       });
     };
     const text = `${label} ${targets.map(({ name }) => name).join(' ')} ${describe()}`;
-    const fire = (): void => this.#execute(start, respond);
+    const fire = (): void => {
+      if (isFenced(origin) && label !== 'close')
+        respond(Object.assign(new Error('the instance crashed'), { code: 'EIO' }));
+      else this.#execute(start, respond);
+    };
     host.offer({
       service,
       origin,

@@ -7,6 +7,7 @@ import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { EffectReader } from './effects.ts';
 import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
+import { isFenced } from './sender.ts';
 import type { ServiceSettings } from './options.ts';
 import { requestAccess } from './request-access.ts';
 import { RowIds } from './row-ids.ts';
@@ -22,7 +23,7 @@ export class Gate {
   readonly #clock: SharedClock;
   readonly #effects = new EffectReader();
   readonly #delayed: Promise<unknown>[] = [];
-  #hasBegunCalls = false;
+  hasBegunCalls = false;
 
   constructor(
     settings: readonly ServiceSettings[],
@@ -46,12 +47,12 @@ export class Gate {
   async beginCalls(): Promise<void> {
     await this.rowIds.beginCalls();
     await this.data.beginCalls();
-    this.#hasBegunCalls = true;
+    this.hasBegunCalls = true;
   }
 
   finishRun(): void {
     this.#clock.finishRun();
-    this.#hasBegunCalls = false;
+    this.hasBegunCalls = false;
   }
 
   accessOf(message: Message): Access {
@@ -59,12 +60,19 @@ export class Gate {
   }
 
   pass(world: World | null, message: Message, deliver: () => unknown): void {
-    const ready = world && outsideSimulation(() => this.#prepare(world, message));
+    const ready =
+      world === null || isFenced(message.origin)
+        ? null
+        : outsideSimulation(() => this.#prepare(world, message));
     if (ready === null) return void deliver();
-    const delivered = ready.then(deliver);
+    this.delay(ready.then(deliver));
+  }
+
+  /** Makes the next step wait for `work`. */
+  delay(work: Promise<unknown>): void {
     // The caller of `takeDelayed` reports the error.
-    delivered.catch(() => undefined);
-    this.#delayed.push(delivered);
+    work.catch(() => undefined);
+    this.#delayed.push(work);
   }
 
   /** Returns the deliveries that the scheduler must await before its next step. */
@@ -76,12 +84,12 @@ export class Gate {
   #prepare(world: World, message: Message): Promise<unknown> | null {
     const server = this.#servers.find(({ settings }) => settings === message.service);
     if (message.kind !== 'question') {
-      if (server && this.#hasBegunCalls) this.rowIds.noteResponse(world, message, server);
+      if (server && this.hasBegunCalls) this.rowIds.noteResponse(world, message, server);
       return null;
     }
     const effects = this.#effects.of(message);
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
-    if (!this.#hasBegunCalls) return caughtUp;
+    if (!this.hasBegunCalls) return caughtUp;
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
     this.dataUse.noteRequest(world, message, effects);
     this.rowIds.noteRequest(world, message, effects);

@@ -3,22 +3,11 @@
 import type { EventSpec, World } from '../world.ts';
 import type { ServiceSettings } from './options.ts';
 import type { Content, GeneratedId } from './protocols/protocol.ts';
-
-/**
- * - `call`: a call of the current run, or work that it started.
- * - `setup`: `reset`, `object` or `invariant`.
- * - `reaction`: other code that a step woke, such as a subscriber. Its requests are only delayed.
- * - `other`: all remaining code. Its requests are neither scheduled nor waited for.
- */
-export type Party = 'call' | 'setup' | 'reaction' | 'other';
-
-export const isTest = ({ party }: { readonly party: Party }): boolean =>
-  party === 'call' || party === 'setup';
+import type { Sender } from './sender.ts';
 
 /** The call and the asynchronous context in which the application made a request. */
-export interface Origin {
+export interface Origin extends Sender {
   readonly owner: string;
-  readonly party: Party;
   /** The source line, which is only determined for the run that is reported. */
   readonly place: string | null;
   /** Calls `work` as part of the call, or in real time if no run is in progress. */

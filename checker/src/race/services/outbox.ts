@@ -63,6 +63,7 @@ export class Outbox {
     try {
       return origin.resume(work);
     } catch (error) {
+      if (origin.instance?.hasCrashed === true) return undefined;
       const host = this.#host;
       if (host.world === null) host.fail(error);
       else host.world.loose.push(error);

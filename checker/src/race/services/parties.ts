@@ -1,9 +1,17 @@
 /** Tells whose code is running, which decides what the scheduler may do with its requests. */
 
-import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
+import {
+  AsyncLocalStorage,
+  AsyncResource,
+  createHook,
+  executionAsyncResource,
+} from 'node:async_hooks';
+import { currentInstance, instanceStorage } from '../instance.ts';
 import type { Replacements } from '../replacements.ts';
 import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
-import type { Host, Party } from './host.ts';
+import type { Host, Origin } from './host.ts';
+import type { Party } from './sender.ts';
+import { isTest } from './sender.ts';
 
 /** These operations continue the code that started them. A timer starts independent work. */
 const CONTINUATION = /^(Immediate|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/;
@@ -65,7 +73,31 @@ export class Parties {
     return this.#immediate?._destroyed === false;
   }
 
-  current(): Party {
+  captureOrigin(place: string | null, hasBegunCalls: boolean): Origin {
+    const { world } = this.#host;
+    const sender = this.#current();
+    const instance = isTest({ party: sender }) ? currentInstance() : undefined;
+    // The workers of an instance take part like its calls.
+    const party = instance !== undefined && hasBegunCalls ? 'call' : sender;
+    const owner =
+      (party === 'call' ? world?.owner : party === 'reaction' ? world?.stepOwner : null) ??
+      SETUP_OWNER;
+    const context = new AsyncResource('AsyncContext');
+    const enter = <T>(work: () => T): T =>
+      this.#host.world === null
+        ? outsideSimulation(work)
+        : this.#host.world.inside(this.#host.world === world ? owner : SETUP_OWNER, () =>
+            instance === currentInstance() ? work() : instanceStorage.run(instance, work),
+          );
+    const run = <T>(work: () => T): T => context.runInAsyncScope(() => enter(work));
+    const resume = <T>(work: () => T): T =>
+      isTest({ party })
+        ? run(work)
+        : context.runInAsyncScope(() => this.#resumeOutside(party, work));
+    return { owner, party, instance, place, enter, run, resume };
+  }
+
+  #current(): Party {
     const { world } = this.#host;
     if (currentWorld() === world) return world.owner === SETUP_OWNER ? 'setup' : 'call';
     if (resetStorage.getStore() === this.#reset) return 'setup';
@@ -84,7 +116,7 @@ export class Parties {
   }
 
   /** Continues code that is not part of the test. Its timers must outlive the run. */
-  resumeOutside<T>(party: Party, work: () => T): T {
+  #resumeOutside<T>(party: Party, work: () => T): T {
     if (party === 'reaction') this.#hasResumedReaction = true;
     return outsideSimulation(work);
   }

@@ -3,11 +3,12 @@
 import type { Socket } from 'node:net';
 import { sleepRealTime } from '../event-loop.ts';
 import { realNow } from '../real-calls.ts';
-import type { ConnectionContext } from './connection.ts';
+import type { ConnectionContext } from './connection-context.ts';
 import { Connection } from './connection.ts';
 import type { SentRequest } from './exchange.ts';
 import type { Host, Origin } from './host.ts';
 import { refusal } from './host.ts';
+import { isFenced } from './sender.ts';
 import { openClient } from './link.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
@@ -214,7 +215,7 @@ export class Server implements ConnectionContext {
     const known = this.#findSession(sessionId);
     const targets = known
       ? [known]
-      : [...this.connections].filter((each) => !each.session && each.hasRequestOf(owner));
+      : [...this.connections].filter((each) => !each.session && each.users.hasRequestOf(owner));
     for (const target of targets) target.outbox.expedite();
     const isStarting = ({ sent }: Connection): boolean =>
       sent?.isBlocked === false && realNow() - sent.sinceMs < CANCEL_DELAY_MS;
@@ -331,17 +332,25 @@ export class Server implements ConnectionContext {
   }
 
   async cancelBlockedCalls(): Promise<void> {
-    for (const { session, sent, transaction } of this.blocked)
+    for (const { session, sent, users } of this.blocked)
       // The error would abort the transaction.
-      if (session && sent?.party === 'call' && !transaction.isProtected)
+      if (session && sent?.party === 'call' && !users.transaction.isProtected)
         await this.monitor?.unblock(session.id, 'error');
+    this.noteActivity();
+  }
+
+  /** Ends the transactions, locks and blocked requests of an instance that has crashed. */
+  async dropFenced(): Promise<void> {
+    await Promise.all([...this.connections].map((connection) => connection.dropFenced()));
+    await this.monitor?.transactions?.abort(isFenced);
     this.noteActivity();
   }
 
   async finishRun(): Promise<void> {
     const open = [...this.connections].filter(({ isClosed }) => !isClosed);
-    if (this.otherRequests > 0) await awaitClaims(open.map(({ transaction }) => transaction));
+    if (this.otherRequests > 0) await awaitClaims(open.map(({ users }) => users.transaction));
     for (const connection of this.connections) await connection.finishRun();
+    await this.monitor?.transactions?.abort(({ party }) => party === 'call');
     this.monitor?.expiry?.finishRun();
     if (this.#reactionCount <= REACTIONS_MAX) this.#reactionCount = 0;
   }

@@ -3,10 +3,10 @@
  * finished or is blocked by a lock, so that the timing of the machine does not affect a run.
  */
 
-import { AsyncResource } from 'node:async_hooks';
 import type { Socket } from 'node:net';
 import type { Change } from '../changes.ts';
 import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../event-loop.ts';
+import { CRASH, instanceStorage } from '../instance.ts';
 import type { PendingEvent, RequestFault } from '../pending-event.ts';
 import { defaultSchedule } from '../pending-event.ts';
 import { realNow } from '../real-calls.ts';
@@ -18,11 +18,13 @@ import type { World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
+import type { DeploymentOptions } from './deployment.ts';
+import { Deployment, isDeployed } from './deployment.ts';
 import { Embedded } from './embedded.ts';
+import { Faults } from './faults.ts';
 import { Files } from './files.ts';
 import { Gate } from './gate.ts';
 import type { Host, Message, Origin } from './host.ts';
-import { isTest } from './host.ts';
 import { describeMessage } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
@@ -62,6 +64,7 @@ export class Services implements Host, RealServices<World> {
   readonly usesRealTimers = usesRealTimers;
   readonly clock: SharedClock;
   readonly gate: Gate;
+  readonly deployment: Deployment | null;
   /** Whether a call that seemed to hang has been completed by work outside the scheduler's control. */
   hasLateWork = false;
   readonly #lateMs: number;
@@ -77,9 +80,7 @@ export class Services implements Host, RealServices<World> {
   readonly #allowsHangs: boolean;
   #timeoutMs: number;
   readonly #offers = new Set<Offer>();
-  /** The faults that may still be injected in this run, by service and kind of event. */
-  readonly #faults = new Map<string, RequestFault[]>();
-  #hasFault = false;
+  readonly #faults = new Faults();
   #firedDriverTimers = 0;
   #tracer: SourceTracer | null = null;
   #failure: { readonly error: unknown } | null = null;
@@ -89,7 +90,13 @@ export class Services implements Host, RealServices<World> {
   #quiet = { realMs: 0, virtualMs: 0 };
 
   /** `allowsHangs` tells whether the test has a specification that lets a call wait forever. */
-  constructor(settings: readonly ServiceSettings[], allowsHangs: boolean, lateMs: number) {
+  constructor(
+    settings: readonly ServiceSettings[],
+    allowsHangs: boolean,
+    lateMs: number,
+    options: DeploymentOptions,
+  ) {
+    this.deployment = isDeployed(options) ? new Deployment(options) : null;
     this.#lateMs = lateMs;
     this.#allowsHangs = allowsHangs;
     this.#settings = settings;
@@ -116,7 +123,7 @@ export class Services implements Host, RealServices<World> {
 
   /** Describes the limits that the connections have reached. */
   get limits(): string[] {
-    return this.#servers.flatMap(({ limits }) => [...limits]);
+    return [this.#faults, ...this.#servers].flatMap(({ limits }) => [...limits]);
   }
 
   get hasEmbedded(): boolean {
@@ -156,6 +163,8 @@ export class Services implements Host, RealServices<World> {
     const closed = Promise.all(this.#servers.map((server) => server.close()));
     await withinTime(closed, this.#timeoutMs, () => new Error()).catch(() => undefined);
     this.#replacements.undo();
+    // An enabled storage slows down every promise.
+    instanceStorage.disable();
   }
 
   /** Ends the previous run, calls `reset` in real time, and gives the services to `world`. */
@@ -170,21 +179,15 @@ export class Services implements Host, RealServices<World> {
     this.world = world;
     world.services = this;
     world.isReal = true;
-    this.#faults.clear();
-    this.#hasFault = false;
     this.#firedDriverTimers = 0;
     world.hasWritten = world.ids.isOpaque = this.hasEmbedded;
-    for (const { name, faults, losesResponses } of this.#settings) {
-      this.#faults
-        .set(`${name} question`, [...faults])
-        .set(`${name} answer`, losesResponses ? ['lost'] : []);
-      if (faults.length > 0 || losesResponses) world.faults.set(name, 0);
-    }
+    this.#faults.beginRun(world, this.#settings, this.deployment?.options.crashes === true);
     for (const embedded of this.#embedded) embedded.beginRun(slow);
   }
 
   async beginCalls(): Promise<void> {
     await this.gate.beginCalls();
+    if (this.world !== null) this.deployment?.beginCalls(this.world);
     this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
   }
 
@@ -205,8 +208,10 @@ export class Services implements Host, RealServices<World> {
     const { world } = this;
     if (world === null) return;
     this.heal();
+    this.#faults.end('crash');
     this.gate.finishRun();
     world.isConcurrent = false;
+    await this.deployment?.finishRun(world);
     // The object is about to be discarded, so its intervals need not run.
     const isIdle = (): boolean =>
       world.activeCalls === 0 &&
@@ -248,9 +253,9 @@ export class Services implements Host, RealServices<World> {
     if (!isRecovered) throw new UnrecoverableError();
   }
 
-  /** Injects no further faults in this run, and delivers the responses that were held back. */
+  /** Ends the network faults of this run. Background work may still crash. */
   heal(): void {
-    for (const faults of this.#faults.values()) faults.length = 0;
+    this.#faults.end('network');
     for (const { connections } of this.#servers)
       for (const { outbox } of connections) outbox.release?.();
   }
@@ -287,7 +292,8 @@ export class Services implements Host, RealServices<World> {
       if (hasMessage() || isReady()) return;
       this.#quiet = { realMs: realNow(), virtualMs: world.nowMs };
       // A driver's timeouts matter only after a fault. Otherwise they could only cause false alarms.
-      const mayFire = isWaiting() && this.#hasFault && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
+      const mayFire =
+        isWaiting() && this.#faults.hasOccurred && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
       if (mayFire && this.#background.fireDriverTimer(world.firstTimerMs)) {
         this.clock.advance(true);
         if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real work');
@@ -345,23 +351,10 @@ export class Services implements Host, RealServices<World> {
   }
 
   captureOrigin(): Origin {
-    const { world } = this;
-    const party = this.#parties.current();
-    const owner =
-      (party === 'call' ? world?.owner : party === 'reaction' ? world?.stepOwner : null) ??
-      SETUP_OWNER;
-    const context = new AsyncResource('AsyncContext');
-    const enter = <T>(work: () => T): T =>
-      this.world === null
-        ? outsideSimulation(work)
-        : this.world.inside(this.world === world ? owner : SETUP_OWNER, work);
-    const place = this.#tracer?.currentPlace() ?? null;
-    const run = <T>(work: () => T): T => context.runInAsyncScope(() => enter(work));
-    const resume = <T>(work: () => T): T =>
-      isTest({ party })
-        ? run(work)
-        : context.runInAsyncScope(() => this.#parties.resumeOutside(party, work));
-    return { owner, party, place, enter, run, resume };
+    return this.#parties.captureOrigin(
+      this.#tracer?.currentPlace() ?? null,
+      this.gate.hasBegunCalls,
+    );
   }
 
   offer(message: Message): () => void {
@@ -381,38 +374,44 @@ export class Services implements Host, RealServices<World> {
   #flush(): void {
     const { world } = this;
     const keyOf = ({ message: { origin, service, label } }: Offer): string =>
-      `${origin.owner} ${service.name} ${label}`;
+      `${origin.owner} ${service.name} ${label} ${origin.instance?.index}`;
     const offers = [...this.#offers].filter(({ event }) => event === undefined || world === null);
     for (const offer of offers.sort((a, b) => keyOf(a).localeCompare(keyOf(b), 'en'))) {
-      const { kind, label, origin, service, mayFail } = offer.message;
-      const fire = (fault: RequestFault | null): void => {
+      const { kind, label, origin, service } = offer.message;
+      const fire = (chosen: RequestFault | null): void => {
         if (!this.#offers.delete(offer)) return;
-        if (fault !== null) {
-          // A run gets at most one fault.
-          this.heal();
-          this.#hasFault = true;
-          world?.faults.set(service.name, 1);
-        }
+        const fault = world && chosen && this.#inject(world, chosen, offer.message);
+        if (this.deployment?.workers) this.#faults.noteDelivery(origin, this.deployment.workers);
         this.gate.pass(world, offer.message, () => offer.isWithdrawn || offer.message.fire(fault));
       };
       if (world === null) {
         fire(null);
         continue;
       }
-      if (origin.owner !== SETUP_OWNER) this.unused.delete(service.name);
-      const mishaps = mayFail === false ? [] : (this.#faults.get(`${service.name} ${kind}`) ?? []);
+      if (origin.owner !== SETUP_OWNER || origin.party === 'call') this.unused.delete(service.name);
       offer.event = origin.run(() =>
         world.add({
           kind,
           label: `${service.name}.${label}`,
           of: service.name,
-          mishaps,
+          mishaps: this.#faults.of(offer.message),
           access: kind === 'question' ? () => this.gate.accessOf(offer.message) : undefined,
           tell: () => describeMessage(offer.message, this.redact),
           fire,
         }),
       );
     }
+  }
+
+  /** Records a fault, and returns the one that the message itself must suffer. */
+  #inject(world: World, fault: RequestFault, message: Message): RequestFault | null {
+    if (!this.#faults.take(world, fault, message)) return null;
+    this.heal();
+    if (fault !== CRASH || message.origin.instance === undefined) return fault;
+    this.deployment?.crash(world, message.origin.instance);
+    for (const server of this.#servers)
+      this.gate.delay(outsideSimulation(() => server.dropFenced()));
+    return null;
   }
 
   wake(): void {

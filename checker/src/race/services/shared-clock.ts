@@ -15,7 +15,7 @@ import type { Server } from './server.ts';
 /** The application may compare a time that it has read with a column's default. Such a lead is waited for. */
 const SMALL_LEAD_MS = 500;
 /** In real time, background timers are awaited for this long. Later ones are mostly unused timeouts. */
-const BACKGROUND_MS = 1_000;
+export const BACKGROUND_MS = 1_000;
 /** A longer timeout that ends an injected fault is never awaited, because a shorter one would do the same. */
 const FAULT_TIMEOUT_MS = 1_000;
 /** Two measurements of one expiry time differ by up to a round trip. */

@@ -2,8 +2,8 @@
 
 import { realNow } from '../real-calls.ts';
 import type { Exchange } from './exchange.ts';
-import type { Party } from './host.ts';
-import { isTest } from './host.ts';
+import type { Party } from './sender.ts';
+import { isTest } from './sender.ts';
 import { Alarm } from './wait.ts';
 
 /** How long the end of a run waits for other code to continue a transaction. */

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { World } from '../../world.ts';
+import type { Sender } from '../sender.ts';
 import type { Parser, Reader } from './reader.ts';
 
 /** The full text of a request's statements, or its Redis commands as Latin-1 words. */
@@ -29,6 +30,12 @@ export interface Request {
   readonly content?: Content;
   /** Default: true. It is called when the request is sent. */
   hasResponse?(): boolean;
+  /** Whether its effect, such as a lock, lasts until the connection closes. */
+  readonly holdsSession?: boolean;
+  /** Whether the driver uses the connection only to watch the server from now on. */
+  readonly isHeartbeat?: boolean;
+  /** Names a feature that other code may use, but that cannot be scheduled. */
+  readonly unsupported?: string | undefined;
   /** The session whose running request this one cancels. */
   readonly cancels?: number;
   /** For a blocking command: its timeout, and the same command without a timeout. */
@@ -98,6 +105,13 @@ export interface Codec<R extends Request = Request> {
   hastenDeadlocks?(): Buffer | null;
   /** Returns a request that rolls back the open transaction, or null if there is none. */
   rollback?(): Buffer | null;
+  /**
+   * Returns an error response to `request`, which is not sent. Drivers would repeat the request if they
+   * lost the connection instead, and other instances may be using it.
+   */
+  reject?(request: R, query: Query): Promise<Buffer>;
+  /** Returns a request that ends the effect of those with `holdsSession`. It accompanies `reject`. */
+  releaseSession?(): Buffer | null;
 }
 
 /**
@@ -127,6 +141,14 @@ export interface Expiry<R extends Request = Request> {
   finishRun(): void;
 }
 
+/** Tracks transactions that are not tied to one connection. */
+export interface Transactions<R extends Request = Request> {
+  record(request: R, response: Response, sender: Sender): void;
+  /** Returns whether `request` continues a transaction that is not only the work of calls. */
+  isProtected(request: R): boolean;
+  abort(isSelected: (owner: Sender) => boolean): Promise<void>;
+}
+
 /** Observes the application's sessions through a connection of its own. */
 export interface Monitor<R extends Request = Request> {
   /** False if a connection pooler or missing permissions hide which session serves a connection. */
@@ -134,6 +156,7 @@ export interface Monitor<R extends Request = Request> {
   /** Describes what the monitor cannot see, and the remedy. */
   readonly limit?: string | undefined;
   readonly expiry?: Expiry<R>;
+  readonly transactions?: Transactions<R>;
   listSessions?(): Promise<readonly ListedSession[]>;
   /** Estimates whether all of `requests` are blocked, when their sessions are unknown. */
   seemBlocked?(requests: readonly R[], quietMs: number): Promise<boolean>;

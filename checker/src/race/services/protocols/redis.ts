@@ -119,6 +119,7 @@ class RedisCodec implements Codec<RedisRequest> {
       keys: [],
       numbers: [],
       ...(name === 'select' && { database: () => command[1] ?? '0' }),
+      holdsSession: name === 'watch',
       kind: isSilent ? 'silent' : 'scheduled',
       // Drivers send a script with EVAL the first time, and with EVALSHA afterwards.
       label: name.replace('evalsha', 'eval').replaceAll(/\W/g, '_'),
@@ -151,6 +152,15 @@ class RedisCodec implements Codec<RedisRequest> {
       error,
       describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),
     };
+  }
+
+  async reject({ name }: RedisRequest, query: Query): Promise<Buffer> {
+    if (name === 'exec') await query(encodeCommand('discard'));
+    return Buffer.from('-ERR the instance crashed\r\n');
+  }
+
+  releaseSession(): Buffer | null {
+    return this.#isInMulti ? null : encodeCommand('unwatch');
   }
 
   async identify(query: Query, next: RedisRequest | null): Promise<Session | null> {

@@ -12,6 +12,8 @@ export interface Column {
 /** Drivers send these statements once for each connection, or to test a connection. */
 const DRIVER_STATEMENT = /\bpg_type\b|^\s*(select (version\(\)|1)[\s;]*$|show\s)/i;
 
+const SESSION_LOCK = /advisory_lock|\bget_lock\b|\block\s+tables?\b/i;
+
 const ROWS_SHOWN = 3;
 
 /** Recognizes a column of IDs by its name alone. */
@@ -26,6 +28,7 @@ export function sqlRequest(text: string, describe: () => string): Request {
   return {
     kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled',
     label,
+    holdsSession: SESSION_LOCK.test(code),
     describe,
     content: { sql: text },
   };

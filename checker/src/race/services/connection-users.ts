@@ -1,0 +1,81 @@
+/** Tracks who uses one connection, which decides whether a fault or a crash may close it. */
+
+import type { ConnectionContext } from './connection-context.ts';
+import type { Exchange } from './exchange.ts';
+import type { Request, Response } from './protocols/protocol.ts';
+import type { Sender } from './sender.ts';
+import { isFenced, isTest } from './sender.ts';
+import { TransactionOwner } from './transaction.ts';
+
+/** A connection counts as shared in the run in which other code used it, and in the next one. */
+const SHARED_RUNS = 2;
+
+export class ConnectionUsers {
+  readonly transaction = new TransactionOwner();
+  readonly unanswered = new Set<Exchange>();
+  readonly #context: ConnectionContext;
+  #sharedRuns = 0;
+  /** The sender of the latest request whose effect lasts as long as the session. */
+  #sessionHolder: Sender | null = null;
+
+  constructor(context: ConnectionContext) {
+    this.#context = context;
+  }
+
+  get isShared(): boolean {
+    return this.#sharedRuns > 0;
+  }
+
+  get hasFencedHolder(): boolean {
+    return this.#sessionHolder !== null && isFenced(this.#sessionHolder);
+  }
+
+  hasRequestOf(owner: string): boolean {
+    return [...this.unanswered].some(
+      ({ origin, request }) => origin.owner === owner && request.kind === 'scheduled',
+    );
+  }
+
+  noteWrite(sender: Sender): void {
+    if (!isTest(sender)) this.#sharedRuns = SHARED_RUNS;
+  }
+
+  noteResponse({ request, party, origin }: Exchange, response: Response, isOpen: boolean): void {
+    this.transaction.record(party, isOpen);
+    this.#context.monitor?.transactions?.record(request, response, origin);
+    if (request.holdsSession === true) this.#sessionHolder = origin;
+  }
+
+  finishRun(): void {
+    this.#sharedRuns--;
+  }
+
+  isProtected(request: Request): boolean {
+    return (
+      this.#context.monitor?.transactions?.isProtected(request) ?? this.transaction.isProtected
+    );
+  }
+
+  /** A fault affects the whole connection, so it must carry nothing but the work of calls. */
+  mayFail({ party, request }: Exchange): boolean {
+    const { host, settings, limits } = this.#context;
+    if (party !== 'call') return false;
+    if (!this.isShared && !this.isProtected(request)) return true;
+    if (settings.faults.length > 0 || settings.losesResponses || host.world?.faults.has('crashes'))
+      limits.add(
+        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code. Give the calls their own connections.`,
+      );
+    return false;
+  }
+
+  /** Returns whether a crash may close the connection. */
+  mayClose(): boolean {
+    const { settings, limits } = this.#context;
+    if (!this.transaction.isProtected && [...this.unanswered].every(({ origin }) => isTest(origin)))
+      return true;
+    limits.add(
+      `A crashed instance kept a connection to ${settings.name} that other code was using. Give the calls their own connections.`,
+    );
+    return false;
+  }
+}
