@@ -33,6 +33,7 @@ const PREREQUISITES = {
   git: ['git', succeeds('git', '--version')],
   go: ['Go', succeeds('go', 'version')],
   mariadb: ['MariaDB', succeeds('mariadb', '--version')],
+  mongodb: ['MongoDB (mongod)', succeeds('mongod', '--version')],
   namespaces: ['user namespaces (unshare)', succeeds('unshare', '-Urmn', 'true')],
   'newest-node': ['a recent Node binary in LINLAB_NEWEST_NODE', isSet('LINLAB_NEWEST_NODE')],
   nftables: ['nftables', succeeds('unshare', '-Urn', '/usr/sbin/nft', 'list ruleset')],

@@ -33,8 +33,9 @@ export class DataUse {
     const maxima = world.direct ? countsMax : scheduledMax;
     maxima.set(request, Math.max(count, maxima.get(request) ?? 0));
     if (content === undefined) return void (effects.isWrite ? written : named).add(service.name);
-    for (const name of effects.named) named.add(sourceOf(service.name, name, 'sql' in content));
-    for (const name of effects.written) written.add(sourceOf(service.name, name, 'sql' in content));
+    const isTable = !('commands' in content);
+    for (const name of effects.named) named.add(sourceOf(service.name, name, isTable));
+    for (const name of effects.written) written.add(sourceOf(service.name, name, isTable));
   }
 
   writes(method: string): boolean {

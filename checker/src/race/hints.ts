@@ -27,7 +27,7 @@ export const UNRECOVERABLE_HINT =
 export function serviceHints(headline: string, run: Run): string[] {
   const hints: string[] = [];
   const fault = run.trace.find(({ mishap }) => mishap !== null)?.turn.kind;
-  if (/could not serialize|deadlock (detected|found)/i.test(headline))
+  if (/could not serialize|deadlock (detected|found)|write ?conflict/i.test(headline))
     hints.push(
       'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',
     );

@@ -1,6 +1,6 @@
 /** Reduces the result objects of HTTP and database clients to the data that a test can compare. */
 
-import { copyPlainData, deepCopy } from './copy.ts';
+import { deepCopy } from './copy.ts';
 import { formatValue } from './format-value.ts';
 import type { Method } from './values.ts';
 import { isContainer, isReference } from './values.ts';
@@ -14,11 +14,13 @@ export function parseBody(body: unknown): unknown {
 }
 
 /** Replaces each instance that has `toJSON`, such as an ORM's entity, with its data. */
-const toData = (result: unknown): unknown =>
+const toData = (result: unknown, isInEntity = false): unknown =>
   deepCopy(result, (value) => {
     const { toJSON } = value as { toJSON?: Method };
     if (isContainer(value)) return undefined;
-    return typeof toJSON === 'function' ? copyPlainData(toJSON.call(value)) : value;
+    // The data of a Mongoose document still contains ObjectIds.
+    if (typeof toJSON !== 'function' || (isInEntity && !('_bsontype' in value))) return value;
+    return toData(toJSON.call(value), true);
   });
 
 export async function toPlainResult(result: unknown): Promise<unknown> {

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { TIMER_FRAME, callerFiles } from '../clock/adopt.ts';
 import { isOwnFrame } from '../real-io.ts';
 
-/** These packages keep connections and timers across runs. */
+/** These packages keep connections and timers across runs. The pause before MongoDB's retries is a call's own. */
 const DRIVER =
-  /^node:|node_modules[\\/](pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|@prisma|\.prisma|knex|tarn|sequelize-pool|undici|agentkeepalive)[\\/]/;
+  /^node:|node_modules[\\/](pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|@prisma|\.prisma|knex|tarn|sequelize-pool|undici|agentkeepalive|mongoose|mongodb(?!.lib.(sessions|operations)))[\\/]/;
 
 const LIBRARY = /\bnode:|node_modules[\\/]/;
 

@@ -141,6 +141,10 @@ export class EffectReader {
     if (content === undefined)
       return { ...NONE, isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label) };
     if ('commands' in content) return redisEffects(content.commands);
+    if ('collections' in content) {
+      const { collections: named, written, usesClock } = content;
+      return { ...NONE, isWrite: written.length > 0, named, written, usesClock };
+    }
     const known = this.#byText.get(content.sql);
     if (known !== undefined) return known;
     const texts = new Set([content.sql]);

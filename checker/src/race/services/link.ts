@@ -134,6 +134,10 @@ function tlsOptionsOf(url: URL, isLocal: boolean): tls.ConnectionOptions {
       (url.protocol.startsWith('postgres') ? process.env[`PG${name.toUpperCase()}`] : '');
     return path && path !== 'system' ? readFileSync(path) : undefined;
   };
+  if (url.protocol === 'mongodb:') {
+    const pem = read('tlsCertificateKeyFile');
+    return { ca: read('tlsCAFile'), key: pem, cert: pem, rejectUnauthorized: !isLocal };
+  }
   const mode = url.searchParams.get('sslmode') ?? '';
   // Prisma uses `sslcert` without a key for the server's certificate.
   const key = read('sslkey');
@@ -163,7 +167,13 @@ export function openClient(
   const listen = (target: net.Socket): net.Socket => {
     ownSockets.add(target);
     return target
-      .on('data', (chunk) => link.receive(chunk))
+      .on('data', (chunk) => {
+        try {
+          link.receive(chunk);
+        } catch {
+          close('it does not respond in this protocol');
+        }
+      })
       .on('error', (error: NodeJS.ErrnoException) => close(error.message || String(error.code)))
       .on('close', () => close('the connection was closed'));
   };

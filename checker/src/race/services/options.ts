@@ -9,6 +9,7 @@ import { unknownOptions } from '../unknown-options.ts';
 import { validateOptionTypes, validateFaults } from '../validate.ts';
 import { className, isPlain, isReference } from '../values.ts';
 import { http, https } from './protocols/http.ts';
+import { mongodb } from './protocols/mongodb.ts';
 import { mysql } from './protocols/mysql.ts';
 import { postgres } from './protocols/postgres.ts';
 import type { Protocol } from './protocols/protocol.ts';
@@ -48,6 +49,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   'postgresql:': postgres,
   'mysql:': mysql,
   'mariadb:': mysql,
+  'mongodb:': mongodb,
   'redis:': redis,
   'rediss:': redis,
   'valkey:': redis,
@@ -124,6 +126,11 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
     const path = resolve(text.startsWith('file:') ? fileURLToPath(text) : text);
     return { ...settingsWith('fs'), kind: 'directory', path };
   }
+  if (/^mongodb(\+srv:|:\/\/([^@/]*@)?[^@/?]*,[^@]*$)/.test(text))
+    throw serviceError(
+      index,
+      'names several MongoDB servers. List only the primary, and connect to it with `directConnection=true`.',
+    );
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = PROTOCOLS[url?.protocol ?? ''];
   if (url !== null && protocol === undefined && url.host !== '')

@@ -29,7 +29,9 @@ export function requestAccess({ content, label }: Message, effects: Effects): Ac
   if (content !== undefined && 'sql' in content) return sqlAccess(content.sql, effects);
   if (content === undefined && /^(get|head|read|\w?stat|close)/.test(label))
     return { reads: ['*'], writes: [] };
+  if (/^(commit|abort)Transaction/.test(label)) return { reads: [], writes: [], ends: true };
   const { named, written } = effects;
   if (named.length === 0) return UNKNOWN_ACCESS;
-  return { reads: named.filter((name) => !written.includes(name)), writes: written };
+  const inserts = label.startsWith('insert.') ? written : [];
+  return { reads: named.filter((name) => !written.includes(name)), writes: written, inserts };
 }

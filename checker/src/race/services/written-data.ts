@@ -50,6 +50,28 @@ function tableSource(service: string, table: string, isMysql: boolean, query: Qu
   };
 }
 
+const OBJECT_ID = /^[\da-f]{24}$/;
+
+function collectionSource(
+  service: string,
+  name: string,
+  monitor: Monitor,
+  database: string,
+): Source {
+  return {
+    service,
+    name,
+    isTable: true,
+    async read() {
+      const texts = await monitor.read([name, `${ROWS_MAX + 1}`], database);
+      if (texts.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} documents`);
+      const rows = texts.map(([text]) => parseBody(text) as Row);
+      if (rows.some(({ _id }) => OBJECT_ID.test(String(_id)))) this.idColumns = ['_id'];
+      return rows;
+    },
+  };
+}
+
 const parse = (cell: unknown): unknown =>
   typeof cell === 'string' && /^\s*[[{]/.test(cell) ? parseBody(cell) : cell;
 
@@ -141,15 +163,24 @@ export class WrittenData {
       if (monitor === null && effects.isWrite) this.unreadable.set(service, 'it uses HTTP');
       return null;
     }
+    const sourceOf = (name: string): Source => {
+      if ('sql' in content)
+        return tableSource(service, name, protocol.name === 'mysql', (sql) => monitor.read([sql]));
+      if ('collections' in content)
+        return collectionSource(service, name, monitor, content.database());
+      return {
+        service,
+        name,
+        isTable: false,
+        read: () => readKey(monitor, content.database(), name),
+      };
+    };
     const reads = effects.written.flatMap((name) => {
-      const isTable = 'sql' in content;
+      const isTable = !('commands' in content);
       if (isTable && isUncommitted === true)
         this.unreadable.set(bareName(name), 'it is written in a transaction that no call commits');
-      const id = `${service} ${isTable ? name.replaceAll(/["`]/g, '').replace(/^public\./, '') : `${content.database()} ${name}`}`;
-      const source = isTable
-        ? (this.#tables.get(id) ??
-          tableSource(service, name, protocol.name === 'mysql', (sql) => monitor.read([sql])))
-        : { service, name, isTable, read: () => readKey(monitor, content.database(), name) };
+      const id = `${service} ${'sql' in content ? name.replaceAll(/["`]/g, '').replace(/^public\./, '') : `${content.database()} ${name}`}`;
+      const source = this.#tables.get(id) ?? sourceOf(name);
       if (isTable) this.#tables.set(id, source);
       if (!this.#isRecording) return [];
       this.#written.set(id, source);

@@ -14,6 +14,7 @@ import type { TestServer } from './servers.ts';
 import {
   startCounters,
   startMariadb,
+  startMongodb,
   startPgbouncer,
   startPostgres,
   startRedis,
@@ -23,6 +24,7 @@ const SERVERS = [
   ['postgres', startPostgres],
   ['pgbouncer', startPgbouncer],
   ['mariadb', startMariadb],
+  ['mongodb', startMongodb],
   ['redis', startRedis],
   ['http', startCounters],
 ] as const;

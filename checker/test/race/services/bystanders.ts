@@ -1,6 +1,7 @@
 /** For each protocol: a counter to race, and the work of a bystander that uses the same server. */
 
 import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { sleep } from './search.ts';
@@ -88,6 +89,54 @@ const mariadb: Workload = {
   ],
 };
 
+const mongodb: Workload = {
+  connect(url) {
+    const client = new MongoClient(url);
+    return {
+      session: (work) =>
+        client.withSession((session) =>
+          work(async (command) => {
+            const [action = '', name = 'ledger', value] = command.split(' ');
+            const [items, n] = [
+              client.db().collection<{ _id: number; n: number }>(name),
+              Number(value),
+            ];
+            const actions: Record<string, () => unknown> = {
+              begin: () => session.startTransaction(),
+              commit: () => session.commitTransaction(),
+              abort: () => session.abortTransaction(),
+              clear: () => items.deleteMany({}, { session }),
+              insert: () => items.insertOne({ _id: n, n }, { session }),
+              set: () => items.updateOne({}, { $set: { n } }, { session }),
+              add: () => items.findOneAndUpdate({}, { $inc: { n } }, { session }),
+              read: () =>
+                items
+                  .find({}, { session, batchSize: 2 })
+                  .map((item) => item.n)
+                  .toArray(),
+            };
+            return actions[action]?.();
+          }),
+        ),
+      close: () => client.close(),
+    };
+  },
+  schema: ['insert counter 0', 'insert ledger 0'],
+  reset: 'set counter 0',
+  async add(send, isAtomic) {
+    if (isAtomic) return send('add counter 1');
+    const n = Number(await send('read counter'));
+    await send(`set counter ${n + 1}`);
+    return n;
+  },
+  frame: ['clear', 'read'],
+  tasks: [
+    ['begin', 'insert ledger -1', 'insert ledger 1', 'commit'],
+    ['begin', 'insert ledger 2', 'insert ledger 3', 'abort'],
+    ['insert ledger 4', 'insert ledger 4'],
+  ],
+};
+
 const redis: Workload = {
   connect(url) {
     const idle: Redis[] = [];
@@ -135,7 +184,7 @@ const http: Workload = {
   tasks: [['ledger/add/1', 'ledger/add/2'], ['ledger/set/7'], ['ledger/stream/1']],
 };
 
-export const WORKLOADS = { postgres, pgbouncer: postgres, mariadb, redis, http };
+export const WORKLOADS = { postgres, pgbouncer: postgres, mariadb, mongodb, redis, http };
 
 /** Returns the reply to each command. */
 export const perform = (client: Client, commands: readonly string[], pauseMs = 0) =>

@@ -27,7 +27,8 @@ type Service = { op(id: string): unknown };
 describe('the services option', () => {
   it.each([
     [undefined, 'set that variable'],
-    ['mongodb://user:secret@localhost/db', 'starts with one of postgres://'],
+    ['mongodb://user:secret@localhost:1,localhost:2/db', 'List only the primary'],
+    ['amqp://user:secret@localhost/db', 'starts with one of postgres://'],
     ['postgres://user:se/cret@localhost/db', 'Percent-encode'],
     ['host=localhost password=secret', 'must be a valid URL'],
     ['postgres:///db?host=/var/run/postgresql', 'is a Unix socket'],

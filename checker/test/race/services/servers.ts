@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { claimPorts } from '../../../../src/platform/ports.ts';
 
 /** It needs percent-encoding in a URL. */
@@ -115,6 +116,44 @@ export const startMariadb = () =>
       '--innodb-flush-log-at-trx-commit=0',
     ];
   });
+
+/** Starts a replica set of one member, which transactions need. The user is no administrator. */
+export async function startMongodb(): Promise<TestServer> {
+  const prepare = (directory: string, port: number) => {
+    const keyFile = join(directory, 'key');
+    writeFileSync(keyFile, 'testkey', { mode: 0o600 });
+    const flags = `--port ${port} --bind_ip 127.0.0.1 --nounixsocket --replSet test --quiet --oplogSize 50 --wiredTigerCacheSizeGB 0.25 --setParameter diagnosticDataCollectionEnabled=false`;
+    return ['mongod', '--dbpath', directory, '--keyFile', keyFile, ...flags.split(' ')];
+  };
+  const server = await start(
+    'mongodb://app',
+    '/app?authSource=admin',
+    /Waiting for connections/,
+    prepare,
+    {},
+  );
+  const { host } = new URL(server.url);
+  const { MongoClient } = await import('mongodb');
+  const client = new MongoClient(`mongodb://${host}`, { directConnection: true });
+  const admin = client.db('admin');
+  try {
+    await admin.command({
+      replSetInitiate: {
+        _id: 'test',
+        members: [{ _id: 0, host }],
+        writeConcernMajorityJournalDefault: false,
+      },
+    });
+    while (!(await admin.command({ hello: 1 }))['isWritablePrimary']) await sleep(50);
+    await admin.command({ createUser: 'app', pwd: PASSWORD, roles: ['readWriteAnyDatabase'] });
+  } catch (error) {
+    await server.stop();
+    throw error;
+  } finally {
+    await client.close();
+  }
+  return server;
+}
 
 /** Starts PostgreSQL behind PgBouncer, which shares its connections between transactions. */
 export async function startPgbouncer(): Promise<TestServer> {

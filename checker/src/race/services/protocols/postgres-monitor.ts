@@ -1,9 +1,10 @@
 /** Logs in to PostgreSQL and asks it which sessions wait for a lock. */
 
-import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { withinTime } from '../wait.ts';
 import type { Cell, Client, Monitor, Query, SessionStates } from './protocol.ts';
 import { UNUSED_NAME, checked, credentialsOf, decodePart } from './protocol.ts';
+import { authenticateWithScram } from './scram.ts';
 
 const PROTOCOL_VERSION = 196_608;
 const SSL_CODE = 80_877_103;
@@ -38,27 +39,9 @@ export const encodeStatements = (...statements: string[]): Buffer =>
     SYNC,
   ]);
 
-/** Implements SCRAM-SHA-256 without channel binding (RFC 5802 and RFC 7677). */
-async function authenticateWithScram(query: Query, password: string): Promise<void> {
-  const hmac = (key: Buffer, text: string): Buffer =>
-    createHmac('sha256', key).update(text).digest();
-  const first = `n=,r=${randomBytes(18).toString('base64')}`;
-  const initial = encodeMessage('p', 'SCRAM-SHA-256\0', int32(first.length + 3), `n,,${first}`);
-  const challenge = (await query(initial)).bytes.toString('utf8', 9);
-  const [nonce, salt = '', rounds] = challenge.split(',').map((field) => field.slice(2));
-  const salted = pbkdf2Sync(
-    password.normalize('NFKC'),
-    Buffer.from(salt, 'base64'),
-    Number(rounds),
-    32,
-    'sha256',
-  );
-  const key = hmac(salted, 'Client Key');
-  const final = `c=biws,r=${nonce}`;
-  const stored = createHash('sha256').update(key).digest();
-  const signature = hmac(stored, `${first},${challenge},${final}`);
-  const proof = Buffer.from(key.map((byte, index) => byte ^ (signature[index] ?? 0)));
-  await query(encodeMessage('p', `${final},p=${proof.toString('base64')}`));
+async function sendSasl(query: Query, text: string, isFirst: boolean): Promise<string> {
+  const start = isFirst ? ['SCRAM-SHA-256\0', int32(text.length)] : [];
+  return (await query(encodeMessage('p', ...start, text))).bytes.toString('utf8', 9);
 }
 
 async function logIn(client: Client, url: URL): Promise<void> {
@@ -80,7 +63,8 @@ async function logIn(client: Client, url: URL): Promise<void> {
   const method = bytes.readInt32BE(5);
   const md5 = (text: string, salt: Buffer | string = ''): string =>
     createHash('md5').update(text).update(salt).digest('hex');
-  if (method === AUTHENTICATION.sasl) await authenticateWithScram(query, password);
+  if (method === AUTHENTICATION.sasl)
+    await authenticateWithScram('', password, (text, isFirst) => sendSasl(query, text, isFirst));
   else if (method === AUTHENTICATION.cleartext) await query(encodeMessage('p', `${password}\0`));
   else if (method === AUTHENTICATION.md5)
     await query(encodeMessage('p', `md5${md5(md5(password + user), bytes.subarray(9))}\0`));

@@ -5,8 +5,17 @@ import type { World } from '../../world.ts';
 import type { Sender } from '../sender.ts';
 import type { Parser, Reader } from './reader.ts';
 
-/** The full text of a request's statements, or its Redis commands as Latin-1 words. */
+/** The MongoDB collections that a command names, and those that it may change. */
+export interface Collections {
+  readonly collections: readonly string[];
+  readonly written: readonly string[];
+  readonly usesClock: boolean;
+  database(): string;
+}
+
+/** The full text of a request's statements, its Redis commands as Latin-1 words, or its collections. */
 export type Content =
+  | Collections
   | { readonly sql: string }
   | { readonly commands: readonly (readonly string[])[]; database(): string };
 
@@ -164,7 +173,10 @@ export interface Monitor<R extends Request = Request> {
   inspect(ids: readonly number[], quietMs: number): Promise<SessionStates>;
   /** Makes a blocked request fail, or makes its own timeout expire. */
   unblock(id: number, reason: 'error' | 'timeout'): Promise<unknown>;
-  /** Runs one read-only SQL statement or Redis command. A Redis reply is flattened into one row. */
+  /**
+   * Runs one read-only SQL statement or Redis command. A Redis reply is flattened into one row. For
+   * MongoDB, the words are a collection and a limit, and each row holds a document as JSON.
+   */
   read(words: readonly string[], database?: string): Promise<readonly (readonly Cell[])[]>;
   /** Returns whether a key expires in the virtual time of the current run. */
   ownsExpiry?(database: string, key: string): boolean;
