@@ -2,6 +2,9 @@
 
 const FORMAT = 'porcupine-ts/race@1';
 
+/** Starts the paragraph of a failure message that lists its cause. */
+export const CAUSE_TITLE = 'Likely cause, in the order of execution:';
+
 /** One event in the sequence diagram of a run. */
 export interface SequenceDiagramRow {
   /** The client's letter, `then` for the final calls, or `object` for background work. */
@@ -9,7 +12,7 @@ export interface SequenceDiagramRow {
   /**
    * The event type. `question` is a request, `answer` a response and `push` a notification. `end`
    * marks the return of a call, and `open` marks a call or notification that was still pending when
-   * the run ended.
+   * the run ended, or stands for folded requests.
    */
   readonly kind: 'call' | 'question' | 'answer' | 'push' | 'timer' | 'end' | 'open';
   readonly text: string;

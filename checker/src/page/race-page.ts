@@ -5,6 +5,7 @@
 
 import { escapeHtml } from './markup.ts';
 import type { RaceFile, SequenceDiagram, SequenceDiagramRow } from './race-file.ts';
+import { CAUSE_TITLE } from './race-file.ts';
 import { STYLE } from './style.ts';
 
 const LANE_WIDTH = 84;
@@ -43,6 +44,9 @@ pre { white-space: pre; overflow-x: auto; font: 13px/1.45 ui-monospace, monospac
 export function renderRace({ name, again, message, scene }: RaceFile): string {
   const [headline = ''] = message;
   const text = `<pre>${escapeHtml(message.join('\n'))}</pre>`;
+  const start = message.indexOf(CAUSE_TITLE);
+  const lines = start < 0 ? [] : message.slice(start, message.indexOf('', start));
+  const cause = start < 0 ? '' : `<pre>${escapeHtml(lines.join('\n'))}</pre>\n`;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -56,7 +60,7 @@ export function renderRace({ name, again, message, scene }: RaceFile): string {
 <main>
 <h1>${escapeHtml(name)}</h1>
 <p class="verdict violation">${escapeHtml(headline)}</p>
-${scene === undefined ? text : `${renderDiagram(scene)}\n<details><summary>Test output</summary>${text}</details>`}
+${scene === undefined ? text : `${cause}${renderDiagram(scene)}\n<details><summary>Test output</summary>${text}</details>`}
 <h2>Replay</h2>
 <p>To reproduce the failure, pass this string to <code>race()</code> as the <code>replay</code> option:</p>
 <pre class="again">${escapeHtml(again)}</pre>

@@ -24,6 +24,8 @@ const HOUR_SHIFT_MS = 1_350_000;
 /** A stored time may be rounded to seconds. */
 const TIME_SLACK_MS = 2_000;
 const ROWS_SHOWN = 4;
+/** Of a wider row, only the fields that differ are shown. */
+const FIELDS_SHOWN = 4;
 const VALUE_LENGTH_MAX = 60;
 
 const GENERATED_PART = /[\w-]*\d[\w-]*|[\w-]{20,}/g;
@@ -96,13 +98,23 @@ export class DataComparison {
         : [`${entry.isAdded} ${fieldsOf(entry).join()}`];
     for (const [group, left, right] of byGroup(sides)) {
       if (isDeepStrictEqual(left.flatMap(factsOf).sort(), right.flatMap(factsOf).sort())) continue;
-      const rowsOf = (entries: readonly Entry[], isAdded: boolean): string[] =>
+      const isAdded = left.concat(right).some((entry) => entry.isAdded);
+      const rows = left.concat(right).filter((entry) => entry.isAdded === isAdded);
+      const formatRow = (entry: Entry): string => {
+        const fields = fieldsOf(entry);
+        const own = fields.filter((field) => !rows.every((row) => fieldsOf(row).includes(field)));
+        const shown =
+          fields.length <= FIELDS_SHOWN
+            ? fields
+            : [...(own.length > 0 ? own : fields.slice(0, FIELDS_SHOWN)), '…'];
+        return `{${shown.map(shorten).join(', ')}}`;
+      };
+      const rowsOf = (entries: readonly Entry[]): string[] =>
         entries
           .filter((entry) => entry.isAdded === isAdded)
-          .map((entry) => `{${fieldsOf(entry).map(shorten).join(', ')}}`)
+          .map(formatRow)
           .sort();
-      const isAdded = left.concat(right).some((entry) => entry.isAdded);
-      const [wanted, found] = [rowsOf(left, isAdded), rowsOf(right, isAdded)];
+      const [wanted, found] = [rowsOf(left), rowsOf(right)];
       return `In ${group}, the calls ${isAdded ? 'wrote' : 'deleted'} ${listRows(found, wanted)}. One at a time, they ${isAdded ? 'write' : 'delete'} ${listRows(wanted, found)}.`;
     }
     const [path, shiftMs = 0] = this.#shiftedTimes(expected, actual)[0] ?? [];

@@ -8,6 +8,7 @@ import { formatValue } from './format-value.ts';
 import type { Discoveries } from './discoveries.ts';
 import { methodAccess } from './method-access.ts';
 import type { RealCall } from './real-calls.ts';
+import { formatQuery } from './services/text.ts';
 import type { Handles } from './transfer.ts';
 import { Transfer, handleName } from './transfer.ts';
 import type { RequestFault } from './pending-event.ts';
@@ -231,7 +232,8 @@ export class Dependency implements Handles {
       describe: () => {
         const callee =
           chain === undefined ? path : chain.describe() + path.slice(path.lastIndexOf('.'));
-        return `${callee}(${sentArgs.map(formatValue).join(', ')})`;
+        const query = this.#world.services && formatQuery(sentArgs);
+        return `${callee}(${query ?? sentArgs.map(formatValue).join(', ')})`;
       },
       execute: () => {
         const delivery = this.#transfer.deliver(sentArgs, copies, path);

@@ -2,46 +2,67 @@
 
 import type { SequenceDiagram, SequenceDiagramRow } from '../page/race-file.ts';
 import { formatValue } from './format-value.ts';
-import { FINAL_CLIENT, clientsOf } from './plan.ts';
 import type { Run, RunEvent, Thrown } from './run.ts';
 import type { ExecutedStep } from './pending-event.ts';
-import { SETUP_OWNER, instanceOf } from './world.ts';
+import { clientColumn, columnOf, isAfterCrash } from './statements.ts';
 
 const SECOND_MS = 1000;
 
 /** For a run that never ends, the number of steps shown after the last invocation or return. */
 const TRAILING_STEPS = 16;
 
+const FOLDED_NAMES_SHOWN = 2;
+
+/** Shows a step with another text, folds it into one row with its neighbors, or hides it. */
+export type StepView = { readonly text: string } | { readonly folded: string } | null;
+
 /** Converts a run into diagram rows in execution order. */
-export function buildDiagram(run: Run): SequenceDiagram {
+export function buildDiagram(run: Run, views?: ReadonlyMap<number, StepView>): SequenceDiagram {
   const rows: SequenceDiagramRow[] = [];
   const busy = new Set<string>();
   const rowOf: number[] = [];
   const addReturnRows = (stepCount: number): void => {
     run.history.forEach((event, eventIndex) => {
       if (event.type === 'invoke' || run.tracePositions[eventIndex] !== stepCount) return;
-      const client = columnOf(callIdOf(run.history, eventIndex));
+      const client = clientColumn(callIdOf(run.history, eventIndex));
       rows.push({ client, kind: 'end', text: formatOutcome(event) });
       busy.delete(client);
     });
   };
+  const foldedNames = new Map<number, string[]>();
+  const addFolded = (client: string, name: string): void => {
+    const last = rows.findLastIndex(
+      (row, index) => row.client === client || !foldedNames.has(index),
+    );
+    const index = foldedNames.has(last) ? last : rows.length;
+    const names = [...(foldedNames.get(index) ?? []), name];
+    foldedNames.set(index, names);
+    rows[index] = { client, kind: 'open', text: describeFolded(names) };
+  };
   addReturnRows(0);
   run.trace.slice(0, countVisibleSteps(run)).forEach((step, stepIndex) => {
-    rowOf[stepIndex] = rows.length;
-    if (stepIndex < (instanceOf(step.turn)?.crashStep ?? Infinity))
-      rows.push(rowFor(step, rowOf[step.turn.since - 1]));
-    if (step.turn.kind === 'call') busy.add(columnOf(step.turn.owner));
+    const view = isAfterCrash(step.turn, stepIndex) ? null : views?.get(stepIndex);
+    if (view && 'folded' in view) addFolded(columnOf(step.turn), view.folded);
+    else if (view !== null) {
+      rowOf[stepIndex] = rows.length;
+      const text = view?.text ?? step.turn.tell();
+      rows.push(rowFor(step, text, rowOf[step.turn.since - 1]));
+    }
+    if (step.turn.kind === 'call') busy.add(columnOf(step.turn));
     addReturnRows(stepIndex + 1);
   });
   for (const turn of run.hasFinished ? run.pendingEvents : []) {
     const text = `${turn.tell()} is still in flight`;
-    if (turn.kind === 'push') rows.push({ client: columnOf(turn.owner), kind: 'open', text });
+    if (turn.kind === 'push') rows.push({ client: columnOf(turn), kind: 'open', text });
   }
   const text = run.hasFinished ? 'never returns' : 'keeps running';
   for (const client of busy) rows.push({ client, kind: 'open', text });
-  const clients = clientsOf([...run.plan.calls, ...run.plan.last]).map(columnOf);
-  const hasBackgroundWork = rows.some(({ client }) => client === SETUP_OWNER);
-  return { clients: hasBackgroundWork ? [...clients, SETUP_OWNER] : clients, rows };
+  const planned = [...run.plan.calls, ...run.plan.last].map(({ id }) => clientColumn(id));
+  const used = rows.map(({ client }) => client).sort();
+  return {
+    clients: [...new Set([...used.filter((name) => name === 'setup'), ...planned, ...used])],
+    rows,
+  };
 }
 
 /** Returns the number of steps to show. A run that never ends is truncated. */
@@ -49,27 +70,27 @@ function countVisibleSteps({ trace, tracePositions, hasFinished }: Run): number 
   return hasFinished ? trace.length : Math.max(...tracePositions) + TRAILING_STEPS;
 }
 
-/**
- * Returns the diagram column for an event's owner. Background work of the object has its own
- * column.
- */
-const columnOf = (owner: string): string => {
-  if (owner === SETUP_OWNER || owner === '') return SETUP_OWNER;
-  return owner.startsWith(FINAL_CLIENT) ? 'then' : owner.charAt(0);
-};
+function describeFolded(names: readonly string[]): string {
+  const kinds = [...new Set(names)];
+  const list =
+    kinds.slice(0, FOLDED_NAMES_SHOWN).join(', ') +
+    (kinds.length > FOLDED_NAMES_SHOWN ? ', …' : '');
+  return names.length === 1 ? list : `${names.length} requests: ${list}`;
+}
 
 function rowFor(
   { turn, lateMs, ticks, mishap }: ExecutedStep,
+  text: string,
   since: number | undefined,
 ): SequenceDiagramRow {
-  const { kind, of, owner } = turn;
+  const { kind, of } = turn;
   // Event descriptions, which are part of trace hashes, write an undefined response as "done".
-  const description = turn.tell().replace(/ ⇒ done$/, ' ⇒ undefined');
+  const description = text.replace(/ ⇒ done$/, ' ⇒ undefined');
   const delayNote = lateMs > 1 ? `, ${formatDuration(lateMs)} later` : '';
   const concurrencyNote = ticks === null ? '' : ', concurrently';
   const faultNote = mishap === null ? '' : `, ${FAULT_LABELS[mishap]}`;
   return {
-    client: columnOf(owner),
+    client: columnOf(turn),
     kind,
     text: description.replace(/$/m, `${delayNote}${concurrencyNote}${faultNote}`),
     ...(of !== '' && { of }),
@@ -105,7 +126,7 @@ export function formatDiagram({ clients, rows }: SequenceDiagram): string {
   return [clients, ...lines].map(formatLine).join('\n');
 }
 
-const FAULT_LABELS = {
+export const FAULT_LABELS = {
   refused: 'refused',
   lost: 'response lost',
   twice: 'executed twice',

@@ -2,9 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../index.ts';
+import type { SequenceDiagram } from '../page/race-file.ts';
 import { buildDiagram } from './diagram.ts';
 import { InconclusiveError } from './evidence.ts';
 import { RaceError, createRaceError, formatHeadline } from './failure.ts';
+import { summarize } from './failure-summary.ts';
 import type { CaseGenerator } from './generate.ts';
 import {
   NOT_REPRODUCIBLE_HINT,
@@ -15,18 +17,21 @@ import {
   replayHints,
   serviceHints,
 } from './hints.ts';
+import { Ignored } from './ignored.ts';
 import { describeLimits } from './limits.ts';
 import type { AnyRaceOptions } from './options.ts';
 import { withMode } from './plan.ts';
 import { realNow } from './real-calls.ts';
 import { RealWorkError, detectRealIo } from './real-io.ts';
 import { serializePlan } from './replay-string.ts';
+import type { IsAlike } from './result-difference.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from './results.ts';
 import type { Run } from './run.ts';
 import type { Runner } from './runner.ts';
 import { REAL_REPEATS, TimedOutError } from './runner.ts';
 import { failureFilePath, saveFailure } from './saved-failures.ts';
 import { UnstableResultError } from './sequential-model.ts';
+import { copyPlaces } from './services/message-text.ts';
 import type { Services } from './services/services.ts';
 import { UnrecoverableError } from './services/unrecoverable-error.ts';
 import { StalledError } from './services/wait.ts';
@@ -138,7 +143,7 @@ export class FailureReporter {
   ): Promise<void> {
     const { oracle, evidence } = this.#runner;
     // Explaining a violation runs the service again, which may have become unavailable.
-    const headline = await formatHeadline(oracle, failure).catch(
+    const headline = await formatHeadline(oracle, failure, this.#isAlike).catch(
       () => 'not linearizable: no valid sequential order of these calls produces these results.',
     );
     const { message } = this.#createError(failure, headline, notes);
@@ -192,6 +197,12 @@ export class FailureReporter {
     return error;
   }
 
+  readonly #isAlike: IsAlike = (method, expected, actual) => {
+    const ignored = new Ignored(this.#test.ignore);
+    const [a, b] = [expected, actual].map((output) => ignored.omitFrom(method, output));
+    return this.#runner.generatedValues?.isAlike(method, a, b) === true;
+  };
+
   #createError(
     { run, fault }: { readonly run: Run; readonly fault?: FailedRun['fault'] },
     summary: string,
@@ -200,23 +211,32 @@ export class FailureReporter {
   ): RaceError {
     const { services, seed } = this.#runner;
     const redact = services?.redact ?? String;
-    const { clients, rows } = buildDiagram(run);
-    const diagram = { clients, rows: rows.map((row) => ({ ...row, text: redact(row.text) })) };
+    const parts = services && summarize(run, summary);
+    const clean = ({ clients, rows }: SequenceDiagram): SequenceDiagram => ({
+      clients,
+      rows: rows.map((row) => ({ ...row, text: redact(row.text) })),
+    });
+    const scene = clean(parts?.full ?? buildDiagram(run));
+    const isFolded =
+      parts !== null && parts.short !== parts.full && this.#test.replay === undefined;
+    const diagram = isFolded ? clean(parts.short) : scene;
+    const cause = parts?.cause ? redact(parts.cause) : null;
     const calls = JSON.stringify(
       serializePlan({ calls: run.plan.calls, last: run.plan.last, order: [] }),
     );
     const plan = fault?.kind === 'data' ? withMode(run.plan, 'data') : run.plan;
     const replay = redact(calls) === calls ? serializePlan(plan) : null;
     const notes = [...(services === null ? [] : serviceHints(summary, run)), ...remarks];
+    if (isFolded) notes.push(`${notes.pop() ?? ''} A replay shows the folded requests.`.trim());
     const limits = [...run.limitsReached].filter((limit) => limit !== 'schedule');
     for (const limit of ['shrinking', 'samples'] as const)
       if (this.#runner.limits.reached.has(limit)) limits.push(limit);
     if (limits.length > 0) notes.push(`Limits reached: ${describeLimits(limits).join('; ')}.`);
-    const report = { headline: redact(summary), diagram, replay, seed, notes, file: null };
+    const report = { headline: redact(summary), cause, diagram, replay, seed, notes, file: null };
     const unsaved = createRaceError(report);
     if (file === null || replay === null) return unsaved;
     const message = unsaved.message.split('\n');
-    if (saveFailure(file, { name: this.#name ?? 'race', message, scene: diagram, again: replay }))
+    if (saveFailure(file, { name: this.#name ?? 'race', message, scene, again: replay }))
       return createRaceError({ ...report, file });
     notes.push(`The failure could not be saved to ${file}. Set \`keep\` to a writable directory.`);
     return createRaceError(report);
@@ -239,7 +259,7 @@ export class FailureReporter {
     try {
       if (realNow() - this.#startMs > TEST_MS / 2) {
         // The test may time out before shrinking ends.
-        const headline = await formatHeadline(this.#runner.oracle, confirmed);
+        const headline = await formatHeadline(this.#runner.oracle, confirmed, this.#isAlike);
         console.warn(
           `race: shrinking this failure: ${this.#createError(confirmed, headline, []).message}`,
         );
@@ -263,6 +283,13 @@ export class FailureReporter {
         : await services.withSourceLines(() => this.#repeat(failure));
     services.patience = 'auto';
     if (traced === null || !(await this.#persists(traced))) return null;
+    if (traced === failure) {
+      const { calls, last } = failure.run.plan;
+      const { run } = await services.withSourceLines(() =>
+        this.#runner.attemptOnce({ calls, last, order: [] }),
+      );
+      copyPlaces(run.trace, failure.run.trace);
+    }
     return { ...traced, run: { ...traced.run, plan: failure.run.plan } };
   }
 

@@ -12,6 +12,8 @@ import { TRIES_MAX, retryUntilCached, operationsFor, sortByReturn } from './chec
 import { isThrown, formatDiagram } from './diagram.ts';
 import { formatValue } from './format-value.ts';
 import { FINAL_CLIENT, formatCall } from './plan.ts';
+import type { Difference, IsAlike } from './result-difference.ts';
+import { adoptGenerated, findDifference } from './result-difference.ts';
 import type { Invocation, Run } from './run.ts';
 import type { FailedRun } from './shrink.ts';
 
@@ -37,7 +39,11 @@ export class RaceError extends Error {
 }
 
 const describeClient = (id: string): string =>
-  id.startsWith(FINAL_CLIENT) ? 'the final client' : `client ${id.charAt(0)}`;
+  /^s\d/.test(id)
+    ? 'the setup'
+    : id.startsWith(FINAL_CLIENT)
+      ? 'the final client'
+      : `client ${id.charAt(0)}`;
 
 const describeCall = ({ plannedCall }: Invocation): string =>
   `${describeClient(plannedCall.id)}'s ${formatCall(plannedCall.call)}`;
@@ -48,15 +54,19 @@ const describeOutput = (output: unknown): string =>
 export async function formatHeadline<S, I>(
   oracle: Oracle<S, I>,
   { run, fault }: FailedRun,
+  isAlike?: IsAlike,
 ): Promise<string> {
   switch (fault.kind) {
     case 'violation': {
-      const violation = await retryUntilCached(() => describeViolation(oracle, run));
       // Computing the expected results runs more user code. An error there must not hide the race.
-      const expected = await retryUntilCached(() => describeExpected(oracle, run), TRIES_MAX).catch(
-        () => '',
+      const expected = await retryUntilCached(
+        () => describeExpected(oracle, run, isAlike),
+        TRIES_MAX,
+      ).catch(() => null);
+      const violation = await retryUntilCached(() =>
+        describeViolation(oracle, run, expected?.field),
       );
-      return `not linearizable: ${violation}${expected}`;
+      return `not linearizable: ${violation}${expected?.text ?? ''}`;
     }
     case 'stuck':
       return describeHang(run, fault, 'no pending event can unblock it');
@@ -81,7 +91,11 @@ function describeHang({ history }: Run, { eventIndex = 0 }: Failure, reason: str
  * Describes the result that makes the history non-linearizable and, if possible, the earlier call
  * that it contradicts.
  */
-function describeViolation<S, I>({ model, inputOf }: Oracle<S, I>, { history }: Run): string {
+function describeViolation<S, I>(
+  { model, inputOf }: Oracle<S, I>,
+  { history }: Run,
+  field?: Difference | null,
+): string {
   const operations = operationsFor(inputOf, history);
   const invocations = operationsFor((invocation) => invocation, history);
   const operation = invocations[findSuspect(model, operations)];
@@ -100,24 +114,55 @@ function describeViolation<S, I>({ model, inputOf }: Oracle<S, I>, { history }: 
     earlierCall === undefined
       ? ', which is impossible in any valid sequential order of these calls'
       : ` although ${formatCall(earlierCall.input.plannedCall.call)} had already completed`;
-  return `${describeCall(operation.input)} ${describeOutput(operation.output)}${conflict}.`;
+  const outcome = field
+    ? `returns {${field.path}: ${formatValue(field.actual)}, …}`
+    : describeOutput(operation.output);
+  return `${describeCall(operation.input)} ${outcome}${conflict}.`;
 }
 
-/** Returns a sentence, with a leading space, that states the expected results. Empty if they are unknown. */
+interface Expectation {
+  /** A sentence with a leading space. */
+  readonly text: string;
+  readonly field?: Difference | null;
+}
+
+/** States the expected results, or returns null if they are unknown. With `isAlike`, long ones are reduced to one field. */
 function describeExpected<S, I>(
   { model, inputOf, outputOf }: Oracle<S, I>,
   { history }: Run,
-): string {
-  if (outputOf === undefined) return '';
+  isAlike: IsAlike | undefined,
+): Expectation | null {
+  if (outputOf === undefined) return null;
+  const invocations = operationsFor((invocation) => invocation, history);
+  const methodOf = (id: number): string => invocations[id]?.input.plannedCall.call[0] ?? '';
+  const compare = (id: number, allowed: readonly unknown[], actual: unknown): Expectation => {
+    const field =
+      isAlike && ![actual, ...allowed].some(isThrown)
+        ? findDifference(methodOf(id), allowed, actual, isAlike)
+        : null;
+    return {
+      field,
+      text: field
+        ? `${field.path} to be ${formatMismatch(field.allowed, field.actual)}`
+        : formatMismatch(allowed, actual),
+    };
+  };
   const operations = operationsFor(inputOf, history);
   const suspectIndex = findSuspect(model, operations);
   const suspect = operations[suspectIndex];
   if (suspect !== undefined && suspect.return !== null) {
-    const allowed = findAllowedOutputs(model, outputOf, operations, suspectIndex);
-    return allowed.length === 0 ? '' : ` Expected ${formatMismatch(allowed, suspect.output)}.`;
+    let allowed = findAllowedOutputs(model, outputOf, operations, suspectIndex);
+    if (allowed.length === 0 && isAlike !== undefined) {
+      const adopted = (state: S): unknown =>
+        adoptGenerated(outputOf(state), suspect.output, (a, b) =>
+          isAlike(methodOf(suspectIndex), a, b),
+        );
+      allowed = findAllowedOutputs(model, adopted, operations, suspectIndex);
+    }
+    const found = compare(suspectIndex, allowed, suspect.output);
+    return allowed.length === 0 ? null : { ...found, text: ` Expected ${found.text}.` };
   }
   // Several results are wrong, so report the first mismatch in one valid order.
-  const invocations = operationsFor((invocation) => invocation, history);
   let state = model.init();
   for (const id of sortByReturn(operations)) {
     const [operation, invocation] = [operations[id], invocations[id]];
@@ -126,10 +171,12 @@ function describeExpected<S, I>(
     if (next === ILLEGAL) break;
     const checked = model.step(state, operation.input, operation.output);
     if (checked === ILLEGAL)
-      return ` With the calls in the order they returned, the first mismatch is ${describeCall(invocation.input)}: expected ${formatMismatch([outputOf(next)], operation.output)}.`;
+      return {
+        text: ` With the calls in the order they returned, the first mismatch is ${describeCall(invocation.input)}: expected ${compare(id, [outputOf(next)], operation.output).text}.`,
+      };
     state = checked;
   }
-  return '';
+  return null;
 }
 
 /** Formats results as "2 or 3, but got 1". Prints them in full if their short forms look the same. */
@@ -211,6 +258,7 @@ function isLinearizableWith<S, I>(
 
 export interface FailureReport {
   readonly headline: string;
+  readonly cause: string | null;
   readonly diagram: SequenceDiagram;
   readonly replay: string | null;
   /** The file in which the failure was saved, or null if it was not saved. */
@@ -221,6 +269,7 @@ export interface FailureReport {
 
 export function createRaceError({
   headline,
+  cause,
   diagram,
   replay,
   file,
@@ -235,7 +284,11 @@ export function createRaceError({
     file === null
       ? ''
       : `, or commit the saved failure: ${file}\nview: npx porcupine-ts page ${file}`;
-  const parts = [headline, formatDiagram(diagram), ...notes, `${replayHint}${savedFileHint}`];
+  const body =
+    cause === null
+      ? [formatDiagram(diagram), ...notes]
+      : [cause, formatDiagram(diagram), notes.join('\n')];
+  const parts = [headline, ...body, `${replayHint}${savedFileHint}`].filter((part) => part !== '');
   return new RaceError(parts.join('\n\n'), replay);
 }
 

@@ -1,6 +1,9 @@
 /** Advice for searches that end without a reproducible failure or a pass. */
 
+import { CRASH } from './instance.ts';
 import type { Run } from './run.ts';
+import { BACKGROUND_MS } from './services/shared-clock.ts';
+import { SETUP_OWNER, instanceOf } from './world.ts';
 
 export const NOT_REPRODUCIBLE_HINT =
   'Replaying the same calls under the same schedule gave a different result. The scheduler controls only calls, `slow()` dependencies and timers. Check for other sources of nondeterminism, such as state shared between runs.';
@@ -26,7 +29,29 @@ export const UNRECOVERABLE_HINT =
 /** Returns advice for the failures that are typical of services. */
 export function serviceHints(headline: string, run: Run): string[] {
   const hints: string[] = [];
-  const fault = run.trace.find(({ mishap }) => mishap !== null)?.turn.kind;
+  const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== CRASH)?.turn.kind;
+  const crash = run.trace.findIndex(({ mishap }) => mishap === CRASH);
+  if (
+    crash >= 0 &&
+    run.trace.slice(crash).some(({ turn }) => turn.owner === SETUP_OWNER && turn.of !== '')
+  )
+    hints.push(
+      `\`object\` ran again after the crash, so it must not reset data. Workers had ${BACKGROUND_MS} ms to recover an abandoned job, so their leases must be shorter.`,
+    );
+  const served = new Map(
+    run.trace.flatMap(({ turn }) =>
+      /^[A-Y]\d/.test(turn.owner) && turn.of !== ''
+        ? [[turn.owner.charAt(0), instanceOf(turn)?.index]]
+        : [],
+    ),
+  );
+  if (new Set(served.values()).size > 1)
+    hints.push(
+      `The clients used different instances (${[...served]
+        .map((entry) => entry.join(': '))
+        .sort()
+        .join(', ')}), which share no mutex or cache in memory.`,
+    );
   if (/could not serialize|deadlock (detected|found)|write ?conflict/i.test(headline))
     hints.push(
       'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',

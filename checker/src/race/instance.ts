@@ -10,8 +10,8 @@ import type { RequestFault, TurnKind } from './pending-event.ts';
 /** The fault that ends an instance. The public type omits it, because no user's schedule is offered it. */
 export const CRASH = 'crash' as string as RequestFault;
 
-/** Fenced code that sets more timers is retrying forever. */
-const FENCED_TIMERS_MAX = 10;
+/** Fenced code with more timers and requests is retrying forever. */
+const RETRIES_MAX = 12;
 
 export const instanceStorage = new AsyncLocalStorage<Instance | undefined>();
 
@@ -27,7 +27,7 @@ export class Instance {
   isFenced = false;
   readonly #onCrash: ((error: Error) => void)[] = [];
   readonly #postponed: (() => void)[] = [];
-  #timerCount = 0;
+  #retryCount = 0;
 
   constructor(index: number) {
     this.index = index;
@@ -60,8 +60,14 @@ export class Instance {
         // A process that has ended has no uncaught errors.
       }
     };
-    if (kind === 'timer' && ++this.#timerCount > FENCED_TIMERS_MAX) this.#postponed.push(attempt);
-    else attempt();
+    if (kind !== 'timer' || !this.postpones(attempt)) attempt();
+  }
+
+  /** Counts a timer or request of fenced code. Returns true if `resume` is postponed until `release`. */
+  postpones(resume: () => void): boolean {
+    const isPostponed = this.isFenced && ++this.#retryCount > RETRIES_MAX;
+    if (isPostponed) this.#postponed.push(resume);
+    return isPostponed;
   }
 
   /** Lets the remaining code finish, once the run has been checked. */

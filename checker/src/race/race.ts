@@ -93,7 +93,7 @@ const concurrentRunsOf = (runs: number): number =>
  * ```
  */
 export function race<C extends object, const I = unknown>(
-  test: RaceOptions<C, I, Slow & { readonly slow: Slow }>,
+  test: RaceOptions<C, I, Slow & { readonly slow: Slow; readonly instance: number }>,
 ): Promise<RaceResult> {
   const name = test.name ?? testName();
   return runExclusively(async () => {

@@ -14,6 +14,8 @@ export interface Instances {
 export interface RealServices<World> {
   /** Null unless the test sets `instances`, `crashes` or `close`. */
   readonly deployment: Instances | null;
+  /** Records the source lines of events, in the run that is reported. */
+  readonly tracer: { note(event: object): void } | null;
   /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */
   settle(world: World, isWaiting: () => boolean): Promise<void>;
   /** Injects no further faults in this run, and delivers the responses that were held back. */

@@ -257,6 +257,7 @@ export class World {
         ? currentScope
         : { world: this, owner: currentScope?.owner ?? '' };
     const turn = new QueuedEvent(spec, scope);
+    if (spec.kind === 'question') this.services?.tracer?.note(turn);
     this.#allEvents.push(turn);
     this.#pending.push(turn);
     if (this.isReal) this.realCalls.interrupt();

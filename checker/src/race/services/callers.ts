@@ -52,6 +52,9 @@ function placeOf(stack = ''): string | null {
   );
 }
 
+/** The source lines of the events in a traced run. */
+export const eventPlaces = new WeakMap<object, string | null>();
+
 /**
  * Finds the application code that caused a request. Drivers write from callbacks, so this records
  * the stack of every asynchronous operation, which is too slow for more than one run.
@@ -68,6 +71,10 @@ export class SourceTracer {
       if (place !== null) return place;
     }
     return null;
+  }
+
+  note(event: object): void {
+    eventPlaces.set(event, this.currentPlace());
   }
 
   stop(): void {

@@ -15,6 +15,7 @@ export class ConnectionUsers {
   readonly unanswered = new Set<Exchange>();
   readonly #context: ConnectionContext;
   #sharedRuns = 0;
+  #postponed: (() => void) | null = null;
   /** The sender of the latest request whose effect lasts as long as the session. */
   #sessionHolder: Sender | null = null;
 
@@ -38,7 +39,22 @@ export class ConnectionUsers {
 
   noteWrite(sender: Sender): void {
     if (!isTest(sender)) this.#sharedRuns = SHARED_RUNS;
+    if (!isFenced(sender)) this.#resume();
   }
+
+  /** Calls `offer`. A crashed instance that keeps retrying must wait until other code needs the connection. */
+  throttle({ origin: { instance }, request }: Exchange, offer: () => void): void {
+    const isAlone = [...this.unanswered].every(({ origin }) => isFenced(origin));
+    if (isAlone && request.kind === 'scheduled' && instance?.postpones(this.#resume) === true)
+      this.#postponed = offer;
+    else offer();
+  }
+
+  readonly #resume = (): void => {
+    const offer = this.#postponed;
+    this.#postponed = null;
+    offer?.();
+  };
 
   noteResponse({ request, party, origin }: Exchange, response: Response, isOpen: boolean): void {
     this.transaction.record(party, isOpen);

@@ -122,7 +122,9 @@ export class Connection {
         if (request.unsupported !== undefined && isTest(origin))
           throw new UnsupportedError(request.unsupported);
         this.users.unanswered.add(exchange);
-        this.#requests.add((next) => this.#offerRequest(exchange, next));
+        this.#requests.add((next) =>
+          this.users.throttle(exchange, () => this.#offerRequest(exchange, next)),
+        );
         if (this.users.isShared && party !== 'other') party = 'reaction';
       }
     });

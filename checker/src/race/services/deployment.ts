@@ -48,7 +48,7 @@ export class Deployment implements Instances {
     this.workers = null;
     const objects: object[] = [];
     for (let index = 0; index < (this.options.instances ?? 1); index++) {
-      const object = await this.#launch(index, Promise.resolve());
+      const object = await this.#launch(index);
       if (objects.some((other) => areSame(Object(other), Object(object))))
         throw new TypeError(
           'race: with `instances`, `object` must return a separate application each time, but it returned the same one twice. Call a function that creates the application, or load its modules once for each instance and select them with `({ instance }) => apps[instance]`.',
@@ -62,10 +62,10 @@ export class Deployment implements Instances {
     this.workers = new Workers(world, this.#slots.length);
   }
 
-  #launch(index: number, ready: Promise<unknown>): Promise<object> {
+  #launch(index: number, wait?: () => Promise<unknown>): Promise<object> {
     const instance = new Instance(index);
     const object = instanceStorage.run(instance, async () => {
-      await ready;
+      await wait?.();
       const made = (await this.#make(index)) as object;
       this.#started.push([instance, made]);
       return made;
@@ -91,16 +91,16 @@ export class Deployment implements Instances {
 
   /** Ends an instance, and schedules the start of its successor. */
   crash(world: World, instance: Instance): void {
-    const restart = (): Promise<unknown> => {
-      const tell = (): string => `instance ${instance.index} restarts`;
-      const ready = new Promise((fire) =>
+    const tell = (): string => 'the instance restarts';
+    const wait = (): Promise<unknown> =>
+      new Promise((fire) =>
         world.add({ kind: 'timer', label: 'restart', dueMs: world.nowMs, tell, fire }),
       );
-      return this.#launch(instance.index, ready).catch((error: unknown) => world.loose.push(error));
-    };
     this.workers?.noteCrash();
     instance.crash(world.trace.length);
-    void instanceStorage.run(undefined, () => world.inside(SETUP_OWNER, restart));
+    world
+      .inside(SETUP_OWNER, () => this.#launch(instance.index, wait))
+      .catch((error: unknown) => world.loose.push(error));
   }
 
   async finishRun(world: World): Promise<void> {

@@ -7,6 +7,7 @@
 import { realpathSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { types } from 'node:util';
+import type { Access } from '../pending-event.ts';
 import type { Replacements } from '../replacements.ts';
 import type { Method } from '../values.ts';
 import { currentWorld, outsideSimulation } from '../world.ts';
@@ -68,6 +69,12 @@ function realPath(path: string): string {
   } catch {
     return path;
   }
+}
+
+function accessOf(label: string, targets: readonly Target[], details: string): Access {
+  const names = /dir|^rm/.test(label) ? ['*'] : targets.map(({ name }) => name);
+  const isRead = /^(read|\w?stat|access)/.test(label) || (label === 'open' && details === '');
+  return isRead ? { reads: names, writes: [] } : { reads: [], writes: names };
 }
 
 export class Files {
@@ -215,6 +222,7 @@ export class Files {
       origin,
       kind: 'question',
       label: `${label}?`,
+      access: accessOf(label, targets, describe()),
       describe: () => [text],
       fire,
     });

@@ -56,7 +56,7 @@ export class Gate {
   }
 
   accessOf(message: Message): Access {
-    return requestAccess(message, this.#effects.of(message));
+    return message.access ?? requestAccess(message, this.#effects.of(message));
   }
 
   pass(world: World | null, message: Message, deliver: () => unknown): void {

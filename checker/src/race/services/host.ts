@@ -1,5 +1,6 @@
 /** The interface through which each intercepted service takes part in the current run. */
 
+import type { Access } from '../pending-event.ts';
 import type { EventSpec, World } from '../world.ts';
 import type { ServiceSettings } from './options.ts';
 import type { Content, GeneratedId } from './protocols/protocol.ts';
@@ -26,6 +27,8 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   /** Whether the request runs in a transaction that outlasts the calls. */
   readonly isUncommitted?: boolean;
   readonly content?: Content | undefined;
+  /** The read and write sets of a request that has no `content`. */
+  readonly access?: Access;
   readonly generatedIds?: readonly GeneratedId[] | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */
   describe(): readonly string[];

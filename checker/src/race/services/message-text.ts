@@ -1,14 +1,61 @@
-/** Formats a message for the diagram of a failure. */
+/** Formats a message for the report of a failure. */
 
+import type { ExecutedStep, PendingEvent } from '../pending-event.ts';
+import { eventPlaces } from './callers.ts';
 import type { Message } from './host.ts';
-import { wrap } from './text.ts';
+import { foldStatement, shorten, toOneLine, wrap } from './text.ts';
 
-export function describeMessage(
-  { kind, origin, describe }: Message,
-  redact: (text: string) => string,
-): string {
-  const [text = '', ...notes] = describe().map((line) => wrap(redact(line)));
-  const remarks =
-    kind === 'question' && origin.place !== null ? [...notes, `at ${origin.place}`] : notes;
-  return [text, ...remarks.map((remark) => `  (${remark})`)].join('\n');
+export interface EventText {
+  readonly text: string;
+  /** Remarks, such as a lock wait. */
+  readonly notes: readonly string[];
+  readonly place: string | null;
+  /** It is equal for a request and its response. */
+  readonly sender: unknown;
+}
+
+type Redact = (text: string) => string;
+
+export const eventMessages = new WeakMap<PendingEvent, readonly [Message, Redact]>();
+
+function messageText(
+  { kind, origin, content, label, describe }: Message,
+  redact: Redact,
+): EventText {
+  const [line = '', ...notes] = describe().map((each) => toOneLine(redact(each)));
+  const hasFilter =
+    content !== undefined && 'collections' in content && !label.startsWith('insert');
+  // A response stays whole, because the report picks the fields that matter.
+  const isWhole = kind !== 'question' || hasFilter;
+  const text = isWhole ? line : content && 'sql' in content ? foldStatement(line) : shorten(line);
+  return { text, notes, place: kind === 'question' ? origin.place : null, sender: origin };
+}
+
+/** Describes a message of a service or of a `slow` dependency. */
+export function textOf(turn: PendingEvent): EventText {
+  const known = eventMessages.get(turn);
+  const place = eventPlaces.get(turn) ?? null;
+  if (known !== undefined)
+    return { ...messageText(...known), place: known[0].origin.place ?? place };
+  const text = toOneLine(turn.tell()).replace(/^.*? (?=⇒ )/, '');
+  return { text, notes: [], place, sender: turn.owner };
+}
+
+/** Gives requests the source lines that the same statements had in a traced run, where those are unambiguous. */
+export function copyPlaces(
+  traced: readonly ExecutedStep[],
+  untraced: readonly ExecutedStep[],
+): void {
+  for (const { turn } of untraced) {
+    const alike = traced.filter((step) => step.turn.label === turn.label);
+    const [place = null, other] = new Set(alike.map((step) => textOf(step.turn).place));
+    if (other === undefined) eventPlaces.set(turn, place);
+  }
+}
+
+export function describeMessage(message: Message, redact: Redact): string {
+  const { text, notes, place } = messageText(message, redact);
+  const remarks = [...notes.map((note) => wrap(note)), ...(place === null ? [] : [`at ${place}`])];
+  const body = wrap(message.kind === 'question' ? text : shorten(text));
+  return [body, ...remarks.map((remark) => `  (${remark})`)].join('\n');
 }

@@ -27,9 +27,9 @@ export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(
 
 export function requestAccess({ content, label }: Message, effects: Effects): Access {
   if (content !== undefined && 'sql' in content) return sqlAccess(content.sql, effects);
-  if (content === undefined && /^(get|head|read|\w?stat|close)/.test(label))
-    return { reads: ['*'], writes: [] };
-  if (/^(commit|abort)Transaction/.test(label)) return { reads: [], writes: [], ends: true };
+  if (content === undefined && /^(get|head)/.test(label)) return { reads: ['*'], writes: [] };
+  if (/^((commit|abort)Transaction|autocommit)/.test(label))
+    return { reads: [], writes: [], ends: true };
   const { named, written } = effects;
   if (named.length === 0) return UNKNOWN_ACCESS;
   const inserts = label.startsWith('insert.') ? written : [];

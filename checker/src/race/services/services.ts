@@ -25,14 +25,14 @@ import { Faults } from './faults.ts';
 import { Files } from './files.ts';
 import { Gate } from './gate.ts';
 import type { Host, Message, Origin } from './host.ts';
-import { describeMessage } from './message-text.ts';
+import { describeMessage, eventMessages } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
 import { Parties } from './parties.ts';
 import { Server } from './server.ts';
 import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
-import { createRedactor } from './text.ts';
+import { createRedactor } from './redact.ts';
 import { UnrecoverableError } from './unrecoverable-error.ts';
 import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
 
@@ -82,7 +82,7 @@ export class Services implements Host, RealServices<World> {
   readonly #offers = new Set<Offer>();
   readonly #faults = new Faults();
   #firedDriverTimers = 0;
-  #tracer: SourceTracer | null = null;
+  tracer: SourceTracer | null = null;
   #failure: { readonly error: unknown } | null = null;
   #hasHungCalls = false;
   #wakeCount = 0;
@@ -263,12 +263,12 @@ export class Services implements Host, RealServices<World> {
   /** Calls `run`, and records the source line of each request that is made meanwhile. */
   async withSourceLines<T>(run: () => Promise<T>): Promise<T> {
     await this.finishRun();
-    this.#tracer = new SourceTracer();
+    this.tracer = new SourceTracer();
     try {
       return await run();
     } finally {
-      this.#tracer.stop();
-      this.#tracer = null;
+      this.tracer.stop();
+      this.tracer = null;
     }
   }
 
@@ -352,7 +352,7 @@ export class Services implements Host, RealServices<World> {
 
   captureOrigin(): Origin {
     return this.#parties.captureOrigin(
-      this.#tracer?.currentPlace() ?? null,
+      this.tracer?.currentPlace() ?? null,
       this.gate.hasBegunCalls,
     );
   }
@@ -400,6 +400,7 @@ export class Services implements Host, RealServices<World> {
           fire,
         }),
       );
+      eventMessages.set(offer.event, [offer.message, this.redact]);
     }
   }
 

@@ -1,64 +1,43 @@
-/** Prepares the messages of services for reports: removes passwords, and limits length and width. */
+/** Limits the length and width of the messages in reports. */
 
-import type { ServiceSettings } from './options.ts';
-import { credentialsOf } from './protocols/protocol.ts';
+import { inspect } from 'node:util';
 
 const LENGTH_MAX = 320;
 const LINE_WIDTH = 54;
 
-const WRAP = new RegExp(`\\S.{0,${LINE_WIDTH - 1}}(?= |$)|\\S{${LINE_WIDTH}}`, 'gu');
+const NAME = '(?:"[^"]+"|`[^`]+`|\\w+)';
+const COLUMN = `${NAME}(?:\\.${NAME})*(?:::\\w+)?(?: as ${NAME})?`;
+/** Matches a list of plain columns. An expression, such as a count, may be the point of a statement. */
+const COLUMN_LIST = new RegExp(
+  `(?<=\\b(?:select|distinct|returning) )${COLUMN}(?:, ?${COLUMN})+(?= from\\b| \\[|[,;)]|$)`,
+  'gi',
+);
+const COLUMN_LIST_LENGTH_MAX = 40;
 
-const URL_PASSWORD = '(?<=://[^\\s/:@]{0,64}:)(?:[^\\s/@]+(?=@)|[^\\s/@\\d][^\\s/@]*(?=…))';
+/** Control characters become spaces, so that data cannot affect a terminal. */
+export const toOneLine = (text: string): string => text.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
 
-const ORDINARY_WORD = /^[a-z]{1,9}$/;
-const CREDENTIAL_CONTEXT = '(?:[Pp]ass(?:word)?|PASSWORD|AUTH|identified by|IDENTIFIED BY)\\W{1,4}';
+/** Cuts the middle out of a long text. */
+export const shorten = (text: string, length = LENGTH_MAX): string =>
+  text.length > length ? `${text.slice(0, length / 2)}…${text.slice(1 - length / 2)}` : text;
 
-const escapePattern = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-
-const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
-
-/** Returns a function that removes the services' passwords, and the password of any URL, from text. */
-export function createRedactor(services: readonly ServiceSettings[]): (text: string) => string {
-  const passwords = services.flatMap((service) => {
-    if (service.kind !== 'server') return [];
-    const { password } = credentialsOf(service.url);
-    // A password may be quoted for SQL, for JSON, or for JSON inside JSON.
-    return [password, service.url.password, process.env['PGPASSWORD'] ?? '']
-      .flatMap((text) => [text, text.replaceAll("'", "''"), text.replaceAll(/['"\\]/g, '\\$&')])
-      .flatMap((text) => [escapeJson(escapeJson(text)), escapeJson(text), text]);
-  });
-  const patterns = passwords
-    .filter((password) => password !== '')
-    .map((password) => {
-      const word = `${escapePattern(password)}(?!\\w)`;
-      // Hiding every occurrence of an ordinary word, such as "test", would reveal that it is the password.
-      if (ORDINARY_WORD.test(password)) return `(?<=${CREDENTIAL_CONTEXT})${word}`;
-      return password.length < 10 ? `(?<!\\w)${word}` : escapePattern(password);
-    });
-  // A long value may have been cut off in the middle of a password.
-  const prefixes = passwords
-    .filter((password) => !ORDINARY_WORD.test(password))
-    .flatMap((password) =>
-      Array.from(
-        { length: password.length - 2 },
-        (_, cut) => `${escapePattern(password.slice(0, -cut - 1))}(?=…)`,
-      ),
-    );
-  const pattern = new RegExp([...new Set([...patterns, ...prefixes, URL_PASSWORD])].join('|'), 'g');
-  return (text) => text.replaceAll(pattern, '***');
+/** Shortens an SQL statement, but keeps everything from its first WHERE on, including its parameters. */
+export function foldStatement(sql: string): string {
+  const text = sql
+    .replaceAll(COLUMN_LIST, (list) => (list.length > COLUMN_LIST_LENGTH_MAX ? '…' : list))
+    .replaceAll('"public".', '');
+  const where = text.search(/\bwhere\b|$/i);
+  return shorten(text.slice(0, where)) + text.slice(where);
 }
 
-/** Breaks text into lines. Control characters become spaces, so that data cannot affect a terminal. */
-export function wrap(text: string): string {
-  // The end of a statement holds its conditions and parameters.
-  const short =
-    text.length > LENGTH_MAX
-      ? `${text.slice(0, LENGTH_MAX / 2)}…${text.slice(1 - LENGTH_MAX / 2)}`
-      : text;
-  return (
-    short
-      .replaceAll(/[\p{Cc}\s]+/gu, ' ')
-      .trim()
-      .match(WRAP) ?? []
-  ).join('\n  ');
+/** Formats the statement and parameters of a call to an embedded database. Returns null for other arguments. */
+export function formatQuery([sql, ...rest]: readonly unknown[]): string | null {
+  if (typeof sql !== 'string' || !/^\s*(select|insert|update|delete|with)\s/i.test(sql))
+    return null;
+  const options = { breakLength: Infinity, compact: true, maxArrayLength: null };
+  return foldStatement(toOneLine([sql, ...rest.map((each) => inspect(each, options))].join(' ')));
 }
+
+/** Breaks one line of text into several, and indents all but the first. */
+export const wrap = (text: string, width = LINE_WIDTH): string =>
+  (text.match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S{${width}}`, 'gu')) ?? []).join('\n  ');

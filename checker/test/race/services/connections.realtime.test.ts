@@ -14,7 +14,7 @@ import { race } from '../../../src/race/index.ts';
 import { parseServices } from '../../../src/race/services/options.ts';
 import { benefitsFromOverlap } from '../../../src/race/services/protocols/postgres-commit.ts';
 import { tappedSockets } from '../../../src/race/services/tap.ts';
-import { createRedactor } from '../../../src/race/services/text.ts';
+import { createRedactor } from '../../../src/race/services/redact.ts';
 import { messageOf } from '../message-of.ts';
 import { WORKLOADS } from './bystanders.ts';
 import { compileFixture } from './programs.ts';

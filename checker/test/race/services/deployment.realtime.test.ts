@@ -84,6 +84,24 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       expect(open.size).toBe(0);
     });
 
+    it('tells `object` which instance it creates', async () => {
+      const object = ({ instance }: { instance: number }) => ({
+        op: () => read().then(() => instance),
+      });
+      const invariant: Options['invariant'] = (_, calls) =>
+        ['', '0,1,0'].includes(calls.map(({ result }) => result).join());
+      const options = {
+        services: [database?.url],
+        reset() {},
+        replay: '[["op"]] [["op"]] [["op"]]',
+      };
+      expect(
+        await messageOf(
+          race<App>({ ...options, object, invariant, calls: { op: [] }, instances: 2 }),
+        ),
+      ).toBe(PASSED);
+    });
+
     it('rejects one application for both instances, and invalid options', async () => {
       const app = withMutex();
       expect(await search(() => ({ ...app }), { instances: 2 })).toContain('the same one twice');
@@ -169,10 +187,13 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
 
   describe('with BullMQ workers', () => {
     const withWorker =
-      (handle: () => Promise<unknown>, delay = 0) =>
+      (handle: () => Promise<unknown>, options = {}, delay = 0) =>
       (): App => {
         const queue = new Queue('jobs', { connection: redis });
-        const worker = new Worker('jobs', handle, { connection: redis });
+        const worker = new Worker('jobs', handle, { connection: redis, ...options }).on(
+          'error',
+          () => {},
+        );
         return {
           op: async () => void (await queue.add('job', {}, { delay })),
           stop: () => Promise.all([worker.close(), queue.close()]),
@@ -187,13 +208,33 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
     const atomic = () => pool.query('update account set a = a + 1').then(() => null);
 
     it('finds a lost update between the workers of two instances', async () => {
-      const message = await search(withWorker(increment), counted({ instances: 2 }));
-      expect(message).toMatch(/^the invariant does not hold/);
+      const replay = '[["op"]] [["op"]] @ A1 B1 object:pg.update.account?';
+      const message = await search(withWorker(increment), counted({ instances: 2, replay }));
+      const cause = message.match(/(?<=^ +\[\d\] instance \d: )\w+/gm);
+      expect(cause).toEqual(['select', 'select', 'update', 'update']);
     });
 
-    it('passes an atomic job without reaching a step limit', async () => {
-      const { limits } = await raceOn(withWorker(atomic), counted({ runs: 20 }));
-      expect(limits?.join()).not.toMatch(/at the step limit|not scheduled/);
+    it('runs a delayed job, and stops the worker once it is idle', async () => {
+      const { limits } = await raceOn(
+        withWorker(atomic, {}, 60_000),
+        counted({ replay: '[["op"]]' }),
+      );
+      expect(limits).toContain('idle workers were stopped before their later timers');
+      expect(limits?.join()).not.toMatch(/step limit|not scheduled/);
+    });
+
+    it('repeats a job whose worker crashed, or says that its lease is too long for that', async () => {
+      const twoSteps = () => atomic().then(read);
+      const options = counted({
+        crashes: true,
+        replay: '[["op"]] @ object:pg.select.account?/crash',
+      });
+      const quick = withWorker(twoSteps, { lockDuration: 300, stalledInterval: 150 });
+      expect(await search(quick, options)).toMatch(
+        /^the invariant does not hold[^]*\[4\] instance 0: update/,
+      );
+      const { limits } = await raceOn(withWorker(twoSteps), options);
+      expect(limits?.join()).toContain('`stalledInterval`');
     });
   });
 });

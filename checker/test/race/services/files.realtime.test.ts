@@ -42,7 +42,7 @@ describe('race with files', () => {
 
   it('finds that an atomic write does not prevent a lost update', async () => {
     expect(await search(() => increment(writeFileAtomic))).toMatch(
-      /Expected 2, but got 1[^]*⇒ 0\b[^]*write counter\.\d+ 1\b[^]*rename counter\.\d+ counter/,
+      /Expected 2, but got 1[^]*⇒ 0\b[^]*rename counter\.\d+ counter/,
     );
   });
 

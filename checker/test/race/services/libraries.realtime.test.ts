@@ -57,6 +57,7 @@ for (const [name, start, connect, libraries] of DATABASES) {
         expect(message).toMatch(/^not linearizable: .* Expected 2, but got 1/);
         expect(message).toMatch(/balance: 0\}/);
         expect(message).toMatch(/\(at \S*sql-libraries\.ts:\d+/);
+        expect(message.match(/^ +\[\d\] [AB]: (select|update) /gim)).toHaveLength(4);
         expect(await search(true)).toBe(PASSED);
         await bank.close();
       },

@@ -16,7 +16,7 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
-import { createRedactor } from '../../../src/race/services/text.ts';
+import { createRedactor } from '../../../src/race/services/redact.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -209,7 +209,9 @@ describe('race with an embedded database', () => {
           calls: { add: [fc.constant(1)] },
         }),
       );
-    expect(await search((step) => increment(db, step))).toContain('Expected 2, but got 1');
+    expect(await search((step) => increment(db, step))).toMatch(
+      /Expected 2, but got 1[^]*\[4\] .: db.query\(update counter set n = \$1 \[ 1 \]\)\n.*safety.realtime.test.ts/,
+    );
     expect(await search((step) => db.transaction((tx) => increment(tx, step)))).toBe(PASSED);
     expect(Object.hasOwn(db, 'query')).toBe(false);
     await db.close();

@@ -18,6 +18,8 @@ const USES_EXPIRY =
   /expire|incr|decr|add$|^(p|h|hm)?set|^(p?ttl|getex|getset|restore|persist|append|[lr]push)$/;
 
 const SCRIPT_LENGTH_SHOWN = 60;
+const DIGEST_LENGTH_SHOWN = 8;
+const SCRIPT_KEYS_SHOWN = 2;
 
 function* readValue(reader: Reader): Parser<Value> {
   const line = yield* reader.line();
@@ -39,14 +41,21 @@ const flatten = (value: Value): Cell[] =>
 function formatValue(value: Value): string {
   if (value === null) return 'nil';
   if (typeof value !== 'string') return `[${value.map(formatValue).join(', ')}]`;
+  if (toUtf8(value).includes('\uFFFD')) return `(${value.length} bytes)`;
   return /^[^\s"]+$/.test(value) ? toUtf8(value) : JSON.stringify(toUtf8(value));
 }
 
 function formatCommand([name = '', ...args]: readonly string[]): string {
   const script = args[0]?.replaceAll(/\s+/g, ' ').trim() ?? '';
-  const isLong = SCRIPT.test(name.toLowerCase()) && script.length > SCRIPT_LENGTH_SHOWN;
-  const shown = isLong ? args.with(0, `${script.slice(0, SCRIPT_LENGTH_SHOWN)}...`) : args;
-  return [name.toUpperCase(), ...shown.map(formatValue)].join(' ');
+  if (script === '' || !SCRIPT.test(name.toLowerCase()))
+    return [name.toUpperCase(), ...args.map(formatValue)].join(' ');
+  const length = /sha/i.test(name) ? DIGEST_LENGTH_SHOWN : SCRIPT_LENGTH_SHOWN;
+  const words = args
+    .with(0, script.length > length ? `${script.slice(0, length)}...` : script)
+    .map(formatValue);
+  const hiddenKeys = Number(args[1]) - SCRIPT_KEYS_SHOWN;
+  if (hiddenKeys > 1) words.splice(2 + SCRIPT_KEYS_SHOWN, hiddenKeys, '…');
+  return [name.toUpperCase(), ...words].join(' ');
 }
 
 function expiringKeysOf([command = '', ...args]: readonly string[]): readonly string[] {

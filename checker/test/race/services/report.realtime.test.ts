@@ -1,0 +1,110 @@
+/** Tests that a failure with services leads with its cause. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import pg from 'pg';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import { parseRaceFile, renderRace } from '../../../src/page/index.ts';
+import { foldStatement } from '../../../src/race/services/text.ts';
+import type { TestServer } from './servers.ts';
+import { startPostgres } from './servers.ts';
+import { inTransaction } from './sql-libraries.ts';
+import { ONE_CALL, TWO_CALLS, search, useService } from './verdicts.ts';
+
+const NAMES = ['token', 'title', 'description', 'category', 'stock'];
+const COLUMNS = NAMES.map((name) => `"item"."${name}" AS "${name}"`).join(', ');
+
+it('folds a column list, but neither an expression nor a condition of any length', () => {
+  const condition = `WHERE ${'a = $1 or '.repeat(100)}false ["mug"]`;
+  expect(foldStatement(`SELECT ${COLUMNS} FROM item ${condition}`)).toBe(
+    `SELECT … FROM item ${condition}`,
+  );
+  expect(foldStatement(`select ${COLUMNS}, max(a) from item`)).toBe('select …, max(a) from item');
+});
+
+describe.skipIf(missing('postgres'))('the report of a failure', () => {
+  let server: TestServer;
+  let pool: pg.Pool;
+  beforeAll(async () => {
+    server = await startPostgres();
+    pool = new pg.Pool({ connectionString: server.url });
+    await pool.query(`create table log (n int); create table settings (n int);
+      create table item (sku int, token uuid, title text, description text, category text, stock int);
+      insert into item values (1), (2)`);
+    const reset = () =>
+      pool.query('delete from log; update item set stock = 5, token = gen_random_uuid()');
+    useService({ services: [server.url], reset });
+  });
+  afterAll(() =>
+    pool
+      .on('error', () => {})
+      .end()
+      .then(server.stop),
+  );
+
+  const causeOf = (message: string) => message.match(/(?<=^ {2}\[\d\] ).*/gm) ?? [];
+  const take = async () => {
+    await pool.query('select n from settings');
+    const { rows } = await pool.query(`SELECT ${COLUMNS} FROM item WHERE sku = $1`, [1]);
+    await pool.query('update item set stock = $1 where sku = 1', [rows[0].stock - 1]);
+    await pool.query('insert into log values (7)');
+    return { status: 200, body: rows };
+  };
+
+  it('names the field, the statements and their lines in 40 lines, and saves the rest', async () => {
+    const keep = mkdtempSync(join(tmpdir(), 'race-'));
+    onTestFinished(() => rmSync(keep, { recursive: true }));
+    const again = `${TWO_CALLS} @ A1:pg.update.item?`;
+    writeFileSync(
+      join(keep, 'take.json'),
+      JSON.stringify({ format: 'porcupine-ts/race@1', again }),
+    );
+    const message = await search(take, { keep, name: 'take', runs: 0 });
+    expect(message).toContain('Expected body[0].stock to be 4, but got 5.');
+    const [read, write] = [
+      'SELECT … FROM item WHERE sku = $1 [1]',
+      'update item set stock = $1 where sku = 1 [4]',
+    ];
+    expect(causeOf(message).map((line) => line.slice(3))).toEqual([read, read, write, write]);
+    expect(message).toMatch(/⇒ \{stock: 5, …\} \(at \S*report.realtime.test.ts:\d+/);
+    expect(message).not.toContain('values (7)');
+    expect(message.split('\n').length).toBeLessThanOrEqual(40);
+    const page = renderRace(parseRaceFile(readFileSync(join(keep, 'take.json'), 'utf8'), 'take'));
+    expect(page).toMatch(/violation">.*body\[0\].stock.*\n<pre>Likely cause[^]*<svg.*values \(7\)/);
+  });
+
+  it('shows only the differing column of a wide row, and every statement in a replay', async () => {
+    const replay = `${TWO_CALLS} @ data A1:pg.update.item?`;
+    expect(await search(() => take().then(() => {}), { replay })).toMatch(
+      /wrote \{stock: 4, …\}.* write \{stock: 3, …\}[^]*values \(7\)/,
+    );
+  });
+
+  it('blames the locks for a deadlock, and not the reads before them', async () => {
+    const op = (first: number) =>
+      inTransaction(pool, async (client) => {
+        await client.query('select from item where sku = $1', [first]);
+        for (const sku of [first, 3 - first])
+          await client.query('update item set title = null where sku = $1', [sku]);
+      });
+    const message = await search(op, { replay: `${TWO_CALLS} @ A1:pg.update.item?*2` });
+    expect(
+      causeOf(message)
+        .map((line) => line.replace(/update.* /, ''))
+        .sort(),
+    ).toEqual(['A: [1]', 'A: [2]', 'B: [1]', 'B: [2]']);
+  });
+
+  it('folds polling', async () => {
+    const op = async () => {
+      for (let count = 0; count < 30; count++) await pool.query('select n from settings');
+    };
+    const message = await search(op, {
+      replay: ONE_CALL,
+      invariant: (_, calls) => calls.length === 0,
+    });
+    expect(message).toContain('⋮ 28 requests: select settings');
+  });
+});
