@@ -49,6 +49,7 @@ function weigh(first: Statement, second: Statement, headline: string): number {
     // A read that misses a write is the usual start of a race, but only a write holds a lock.
     [3, isLockFailure === isWrite(first)],
     [2, !isWrite(second) && !isLockFailure],
+    [1, !isWrite(first) && first.response?.text !== '⇒ OK'],
     [3, !names.includes('*')],
     [2, valuesOf(second).some((value) => values.includes(value))],
     [2, written.some((word) => clues.has(word))],
