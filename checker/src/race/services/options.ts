@@ -126,6 +126,14 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
     const path = resolve(text.startsWith('file:') ? fileURLToPath(text) : text);
     return { ...settingsWith('fs'), kind: 'directory', path };
   }
+  const address = parseAddress(text, index);
+  return { ...settingsWith(address.protocol.name), kind: 'server', ...address, allowRemote };
+}
+
+function parseAddress(
+  text: string,
+  index: number,
+): Pick<ServerSettings, 'url' | 'protocol' | 'host' | 'port'> {
   if (/^mongodb(\+srv:|:\/\/([^@/]*@)?[^@/?]*,[^@]*$)/.test(text))
     throw serviceError(
       index,
@@ -151,7 +159,7 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
       'is a Unix socket, which cannot be scheduled. Connect to 127.0.0.1 instead.',
     );
   const port = Number(url.searchParams.get('port') ?? (url.port || protocol.defaultPort));
-  return { ...settingsWith(protocol.name), kind: 'server', url, protocol, host, port, allowRemote };
+  return { url, protocol, host, port };
 }
 
 export const isLoopback = (address: string): boolean =>

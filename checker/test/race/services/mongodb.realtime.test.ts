@@ -70,7 +70,7 @@ describe.skipIf(missing('mongodb'))('race with MongoDB', () => {
   it('passes a transaction that is retried after write conflicts', async () => {
     let [calls, attempts] = [0, 0];
     const op = () => (calls++, transact((options) => (attempts++, increment(options))));
-    expect(await search(op)).toBe(PASSED);
+    expect(await search(op, { replay: `${TWO_CALLS} @ A1:mongo.update.items?` })).toBe(PASSED);
     expect(attempts).toBeGreaterThan(calls);
   });
 
@@ -172,13 +172,21 @@ describe.skipIf(missing('mongodb'))('race with MongoDB', () => {
         const post = await Post.findOne().orFail();
         await post.set('likes', Number(post.likes) + 1).save();
       };
-      expect(await search(op, seeded)).toMatch(WRONG_DATA);
+      expect(
+        await search(op, { ...seeded, replay: `${TWO_CALLS} @ data A1:mongo.update.posts?` }),
+      ).toMatch(WRONG_DATA);
     });
 
     it('passes transactions whose documents have generated IDs and timestamps', async () => {
       const op = (likes: number) =>
         mongoose.connection.transaction((session) => new Post({ likes }).save({ session }));
-      expect(await search(op, { ...seeded, compareData: true })).toBe(PASSED);
+      expect(
+        await search(op, {
+          ...seeded,
+          compareData: true,
+          replay: `${TWO_CALLS} @ A1:mongo.commitTransaction?`,
+        }),
+      ).toBe(PASSED);
     });
   });
 });
