@@ -77,6 +77,8 @@ export class ConnectionUsers {
     const { host, settings, limits } = this.#context;
     if (party !== 'call') return false;
     if (!this.isShared && !this.isProtected(request)) return true;
+    // Nothing is withheld from a run that has had its fault.
+    if (host.world?.trace.some(({ mishap }) => mishap !== null) === true) return false;
     if (settings.faults.length > 0 || settings.losesResponses || host.world?.faults.has('crashes'))
       limits.add(
         `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code. Give the calls their own connections.`,

@@ -141,6 +141,12 @@ describe.skipIf(missing('mongodb'))('race with MongoDB', () => {
     );
   });
 
+  it('passes a transaction that outlives a lost connection', async () => {
+    const services = [{ url: server.url, fails: true }];
+    const replay = `${TWO_CALLS} @ A1 A1:mongo.update.items?/refused B1`;
+    expect(await search(() => transact(increment), { services, replay })).toBe(PASSED);
+  });
+
   it('names a wrong password and the features that it cannot schedule', async () => {
     const compressed = new MongoClient(server.url, { compressors: ['zlib'] });
     const stream = items.watch();

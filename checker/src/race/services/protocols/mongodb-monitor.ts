@@ -87,7 +87,10 @@ export async function createMongoMonitor(client: Client, url: URL): Promise<Moni
   await logIn(run, url);
   // A user needs no privilege to see and kill its own operations.
   const findOperations = async (ids: readonly number[]): Promise<readonly Document[]> => {
-    const pipeline = [{ $currentOp: {} }, { $match: { connectionId: { $in: ids } } }];
+    const pipeline = [
+      { $currentOp: { idleSessions: false } },
+      { $match: { connectionId: { $in: ids } } },
+    ];
     return batchOf(await run({ aggregate: 1, pipeline, cursor: {} })) ?? [];
   };
   await findOperations([]);
