@@ -1,4 +1,4 @@
-import type { Value } from 'fast-check';
+import type { Arbitrary as FastCheckArbitrary, Value } from 'fast-check';
 
 // Only `any` is assignable to and from the types of both versions.
 // oxlint-disable-next-line typescript/no-explicit-any
@@ -17,3 +17,8 @@ export interface Arbitrary<T> {
   map<U>(mapper: (value: T) => U, unmapper?: (mapped: unknown) => T): Arbitrary<U>;
   chain<U>(chainer: (value: T) => Arbitrary<U>): Arbitrary<U>;
 }
+
+/** The arbitrary that `resultOf` returns. The options of `race` check `source` against the object's type. */
+export type ResultArbitrary<M, P> = FastCheckArbitrary<VersionSpecific> & {
+  readonly source?: readonly [method: M, path: P];
+};

@@ -3,6 +3,7 @@
 import { groupOf } from './data-comparison.ts';
 import type { Change } from './changes.ts';
 import type { PlannedCall } from './plan.ts';
+import { isSetup } from './plan.ts';
 import type { Run } from './run.ts';
 import type { Effects } from './services/effects.ts';
 import { bareName } from './services/effects.ts';
@@ -58,9 +59,11 @@ export class DataUse {
   /** Returns the sources that calls with constant results write, and that no other call reads back. */
   findHidden(calls: readonly PlannedCall[], varied: ReadonlySet<string>): Set<string> | 'all' {
     const usesOf = (isVaried: boolean): Use[] =>
-      calls.flatMap(({ call: [method] }) =>
-        varied.has(method) === isVaried ? this.#useOf(method) : [],
-      );
+      calls
+        .filter((call) => !isSetup(call))
+        .flatMap(({ call: [method] }) =>
+          varied.has(method) === isVaried ? this.#useOf(method) : [],
+        );
     const readers = usesOf(true);
     if (readers.length === 0) return 'all';
     const isRead = (source: string): boolean =>

@@ -5,7 +5,8 @@
 
 import type { Evidence, EvidenceGap, ObservedCall } from '../index.ts';
 import { EvidenceCounter, evidenceGaps, pairEvents } from '../index.ts';
-import { FINAL_CLIENT, clientLetter } from './plan.ts';
+import { FINAL_CLIENT, clientLetter, isSetup } from './plan.ts';
+import { formatReference } from './references.ts';
 import { RETURN_DATA_HINT, isBlank, isLazy } from './results.ts';
 import type { Run } from './run.ts';
 
@@ -78,6 +79,10 @@ export class EvidenceTracker {
     this.#undecidedRuns.add(run);
   }
 
+  isUndecided(run: Run): boolean {
+    return this.#undecidedRuns.has(run);
+  }
+
   addRun(run: Run): void {
     if (this.#undecidedRuns.has(run)) {
       this.#undecidedCount++;
@@ -88,6 +93,12 @@ export class EvidenceTracker {
     this.#isWrappedWhole ||= run.isSerialized;
     this.#sharedRow ??= run.sharedRow;
     this.#counter.addHistory(this.#observe(run));
+    for (const [method, reference] of run.skipped)
+      if (!this.#causes.has(method))
+        this.#causes.set(
+          method,
+          `is always skipped, because ${formatReference(reference)} has no value. Check the path in \`resultOf\`, and that ${reference.$result} succeeds.`,
+        );
     for (const [name, applied] of run.faults) this.#counter.addFault(name, applied);
   }
 
@@ -156,7 +167,8 @@ export class EvidenceTracker {
         tracePositions.findLastIndex((position) => position <= step),
       );
     };
-    return pairEvents(history).map(({ input, invokeIndex, completeIndex, outcome }) => {
+    const calls = pairEvents(history).filter(({ input }) => !isSetup(input.plannedCall));
+    return calls.map(({ input, invokeIndex, completeIndex, outcome }) => {
       const { id, client, call } = input.plannedCall;
       const [type] = call;
       const error = completeIndex === null ? undefined : history[completeIndex]?.note;

@@ -4,15 +4,17 @@
  * small pool of values.
  */
 
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { copyPlainData } from './copy.ts';
 import { formatValue } from './format-value.ts';
 import type { Rng } from './rng.ts';
 import { createRng, pick } from './rng.ts';
 import type { Call, Plan, PlannedCall } from './plan.ts';
-import { FINAL_CLIENT, numberCalls, planCalls } from './plan.ts';
+import { mapReferences, referencesIn } from './references.ts';
 import { isReference } from './values.ts';
+import type { CallLists, Producer } from './workflow.ts';
+import { planWorkflow } from './workflow.ts';
 
 type Arbitrary = fc.Arbitrary<unknown>;
 
@@ -41,9 +43,15 @@ const VALUE_POOL_SIZES = [2, 3, Infinity] as const;
 export class CaseGenerator {
   readonly #calls: MethodArbitraries;
   readonly #then: MethodArbitraries;
+  readonly #setup: readonly PlannedCall[];
   #shrinkSamples: Samples | undefined;
 
-  constructor(calls: MethodArbitraries, then: MethodArbitraries) {
+  constructor(
+    calls: MethodArbitraries,
+    then: MethodArbitraries,
+    setup: readonly PlannedCall[] = [],
+  ) {
+    this.#setup = setup;
     this.#calls = calls;
     this.#then = then;
   }
@@ -60,7 +68,9 @@ export class CaseGenerator {
     const random = createRng(~seed);
     const valuesOf = await this.#sample(seed);
     const takesObjects = Object.values(this.#calls).some(
-      (list) => list?.[0] !== undefined && valuesOf(list[0]).all.some(isReference),
+      (list) =>
+        list?.[0] !== undefined &&
+        valuesOf(list[0]).all.some((value) => isReference(value) && !('$result' in value)),
     );
     const commandShare = methods.length === 1 || takesObjects ? 0.6 : 0.1;
     return Array.from({ length: count }, (): Plan => {
@@ -68,22 +78,19 @@ export class CaseGenerator {
       const call = (): Call => pool.call(pick(random, methods), this.#calls);
       const calls = (): readonly Call[] =>
         Array.from({ length: 1 + Math.floor(random() * callsPerClient) }, call);
-      return {
-        calls: planCalls(Array.from({ length: clientCount(random, clients) }, calls)),
-        last: numberCalls(
-          FINAL_CLIENT,
-          Object.keys(this.#then).map((method) => pool.call(method, this.#then)),
-        ),
-        order: [],
+      const lists = {
+        clients: Array.from({ length: clientCount(random, clients) }, calls),
+        last: Object.keys(this.#then).map((method) => pool.call(method, this.#then)),
       };
+      return this.plan(lists, (method) => pool.call(method, this.#calls));
     });
   }
 
-  /** The `then` calls for a given case: each method is called with every key of the case that it accepts. */
-  async finalCalls(calls: readonly PlannedCall[], seed: number): Promise<readonly PlannedCall[]> {
+  /** Plans a given case. Each `then` method is called with every key of the case that it accepts. */
+  async planListed(clients: CallLists['clients'], seed: number): Promise<Plan> {
     const samples = await this.#sample(seed);
     const pool = new ArgumentPool(createRng(~seed), samples, false);
-    const usedValues = distinctOf(calls.flatMap(({ call }) => call.slice(1)));
+    const usedValues = distinctOf(clients.flat().flatMap((call) => call.slice(1)));
     const finalCalls = Object.entries(this.#then).flatMap(([method, list]): Call[] => {
       const key = list?.[0];
       const generatedCall = pool.call(method, this.#then);
@@ -94,7 +101,31 @@ export class CaseGenerator {
         ? [generatedCall]
         : keys.map((value) => [method, value, ...generatedCall.slice(2)]);
     });
-    return numberCalls(FINAL_CLIENT, finalCalls);
+    return this.plan({ clients, last: finalCalls }, (method) => pool.call(method, this.#calls));
+  }
+
+  plan(lists: CallLists, produce: Producer): Plan {
+    return planWorkflow(this.#setup, lists, (method, nth) => {
+      if (Object.hasOwn(this.#calls, method)) return produce(method, nth);
+      if (this.#setup.some(({ call }) => call[0] === method)) return null;
+      throw new TypeError(
+        `race: resultOf('${method}') needs a call to ${method}. List the method in \`calls\` or \`setup\`.`,
+      );
+    });
+  }
+
+  /** Returns distinct values for each argument of each method. Equal arbitraries get equal values. */
+  async sampleArguments(
+    option: 'calls' | 'then',
+    seed: number,
+  ): Promise<Map<string, (readonly unknown[])[]>> {
+    const samples = await this.#sample(seed);
+    return new Map(
+      Object.entries(option === 'calls' ? this.#calls : this.#then).map(([method, list = []]) => [
+        method,
+        list.map((arbitrary) => samples(arbitrary).distinct),
+      ]),
+    );
   }
 
   /**
@@ -240,7 +271,7 @@ async function sampleValues(arbitrary: Arbitrary, seed: number): Promise<Values>
   return { all, distinct: distinctOf(all) };
 }
 
-function distinctOf(all: readonly unknown[]): unknown[] {
+export function distinctOf<T>(all: readonly T[]): T[] {
   return [...new Set(all)].filter(
     (value, index, list) =>
       !isReference(value) || list.findIndex((other) => isDeepStrictEqual(other, value)) === index,
@@ -252,6 +283,20 @@ function distinctOf(all: readonly unknown[]): unknown[] {
  * value, as with a mapped arbitrary, shorter samples are used instead.
  */
 function shrinkValue(arbitrary: Arbitrary, value: unknown, samples: Samples): Iterable<unknown> {
+  const references = referencesIn([value]);
+  if (references.length > 0) {
+    // The simpler values must refer to the same calls.
+    const rebind = (sample: unknown, index = 0): unknown =>
+      mapReferences(sample, (other) => {
+        const own = references[index++];
+        return own?.$result === other.$result && own.path === other.path ? own : other;
+      });
+    const sizeOf = (each: unknown): number => inspect(each, { depth: null }).length;
+    return samples(arbitrary)
+      .distinct.map((sample) => rebind(sample))
+      .filter((sample) => sizeOf(sample) < sizeOf(value))
+      .sort((a, b) => sizeOf(a) - sizeOf(b));
+  }
   if (arbitrary.canShrinkWithoutContext(value))
     return arbitrary.shrink(value, undefined).map((candidate) => candidate.value);
   const size = formatValue(value).length;

@@ -4,6 +4,7 @@
  */
 
 export { race } from './race.ts';
+export { resultOf } from './references.ts';
 export { RaceError } from './failure.ts';
 export { InconclusiveError } from './evidence.ts';
 export type { Arbitrary } from './arbitrary.ts';
@@ -12,6 +13,7 @@ export type {
   CallOf,
   Calls,
   CompletedCall,
+  Coverage,
   ServiceOptions,
   ReferenceImplementation,
   /** @deprecated Use `ReferenceImplementation`. */

@@ -3,13 +3,16 @@
 import type { HistoryEvent } from '../index.ts';
 import { pairEvents } from '../index.ts';
 import { formatValue } from './format-value.ts';
-import type { PlannedCall } from './plan.ts';
+import type { Call, PlannedCall } from './plan.ts';
 import { runOption } from './settle.ts';
 import type { CompletedCall } from './types.ts';
 import { isPlain, isReference } from './values.ts';
 import type { World } from './world.ts';
 
-type RunEvent = HistoryEvent<{ readonly plannedCall: PlannedCall }, unknown>;
+type RunEvent = HistoryEvent<
+  { readonly plannedCall: PlannedCall; readonly resolved?: Call },
+  unknown
+>;
 
 export type Invariant = (object: never, calls: readonly CompletedCall[]) => unknown;
 
@@ -17,7 +20,7 @@ const STATUSES = { fail: 'refused', info: 'unknown', open: 'unknown' } as const;
 
 const completedCalls = (history: readonly RunEvent[]): CompletedCall[] =>
   pairEvents(history).map(({ input, completeIndex, outcome }) => {
-    const [method, ...args] = input.plannedCall.call;
+    const [method, ...args] = input.resolved ?? input.plannedCall.call;
     const { output } = history[completeIndex ?? -1] ?? {};
     const error: unknown = isReference(output) ? Reflect.get(output, 'throws') : undefined;
     const hasThrown = typeof error === 'string' && history[completeIndex ?? -1]?.note === error;

@@ -4,12 +4,12 @@ import { isDeepStrictEqual, types } from 'node:util';
 import { operationsOf } from '../index.ts';
 import type { GeneratedValues } from './generated-values.ts';
 import type { Ignored } from './ignored.ts';
-import { FINAL_CLIENT } from './plan.ts';
+import { FINAL_CLIENT, FIXED_SETUP } from './plan.ts';
 import type { Run } from './run.ts';
 import { keyOf } from './sequential-model.ts';
 
 /** Returns the 4xx status of an HTTP response, or null for any other result. */
-function rejectionOf(output: unknown): number | null {
+export function rejectionOf(output: unknown): number | null {
   if (output === 401 || output === 403 || output === 404) return output;
   const { statusCode, status = statusCode } = Object(output) as Record<string, unknown>;
   return typeof status === 'number' && status >= 400 && status < 500 ? status : null;
@@ -69,7 +69,8 @@ export class Observations {
     const latest = new Map<string, unknown>();
     for (const operation of operationsOf(history)) {
       if (operation.return === null) continue;
-      const { call, client } = operation.input.plannedCall;
+      const { id, call, client } = operation.input.plannedCall;
+      if (id.startsWith(FIXED_SETUP)) continue;
       const [[method], key] = [call, keyOf(call)];
       const output = this.#ignored.omitFrom(method, operation.output);
       if (!this.#firstResults.has(key)) this.#firstResults.set(key, output);

@@ -9,6 +9,7 @@ import { unknownOptions } from './unknown-options.ts';
 const RACE_OPTIONS = [
   'object',
   'calls',
+  'setup',
   'then',
   'services',
   'reset',
@@ -26,6 +27,7 @@ const RACE_OPTIONS = [
   'allowInconclusive',
   'clients',
   'runs',
+  'thorough',
   'seed',
   'replay',
   'exhaustive',
@@ -55,6 +57,13 @@ export function resolveAliases(test: object): AnyRaceOptions {
   return options as unknown as AnyRaceOptions;
 }
 
+export function isThorough({ thorough }: AnyRaceOptions): boolean {
+  const value = process.env['RACE_THOROUGH'] ?? '';
+  if (!['', '0', '1', 'false', 'true'].includes(value))
+    throw new TypeError(`race: RACE_THOROUGH must be 1 or 0, not ${JSON.stringify(value)}`);
+  return thorough ?? (value === '1' || value === 'true');
+}
+
 /**
  * Returns warnings about `race()` options that have no effect. `name` is the name under which a
  * failure would be saved.
@@ -77,11 +86,12 @@ export function ignoredOptions(
   if (!has('services')) ignore(['compareData'], 'without `services`');
   if (has('replay')) {
     ignore(
-      ['clients', 'runs', 'seed', 'exhaustive', 'lateMs', 'keep'],
+      ['clients', 'runs', 'thorough', 'seed', 'exhaustive', 'lateMs', 'keep'],
       'with `replay`, which replays one run. Remove `replay` to search',
     );
     return warnings;
   }
+  if (has('exhaustive')) ignore(['thorough'], 'with `exhaustive`');
   if (Array.isArray(test.exhaustive)) {
     ignore(has('then') ? ['clients'] : ['clients', 'seed'], 'when `exhaustive` lists the calls');
   } else if (has('exhaustive') && Number(test.clients) > 2) {
@@ -100,9 +110,10 @@ export function ignoredOptions(
  */
 export interface AnyRaceOptions extends Omit<
   RaceOptions<Record<string, () => unknown>>,
-  'calls' | 'then' | 'input' | 'invariant' | 'exhaustive' | keyof typeof ALIASES
+  'calls' | 'then' | 'setup' | 'input' | 'invariant' | 'exhaustive' | keyof typeof ALIASES
 > {
   readonly calls: MethodArbitraries;
+  readonly setup?: readonly Call[];
   readonly invariant?: Invariant;
   readonly then?: MethodArbitraries;
   readonly exhaustive?: boolean | readonly (readonly Call[])[];

@@ -3,10 +3,10 @@
  * generated, shrunk, serialized and replayed.
  */
 
-import { copyPlainData } from './copy.ts';
 import { formatValue } from './format-value.ts';
 import type { Schedule, Step, PendingEvent } from './pending-event.ts';
 import { first } from './pending-event.ts';
+import { formatReference, mapReferences } from './references.ts';
 
 export type Call = readonly [method: string, ...args: unknown[]];
 
@@ -48,6 +48,14 @@ export const withMode = ({ calls, last, order }: Plan, mode: Mode): Plan => ({
 /** The letter of the client that makes the final (`then`) calls. */
 export const FINAL_CLIENT = 'Z';
 
+/** The client whose calls run one at a time before the other clients start. */
+export const SETUP_CLIENT = 's';
+
+/** The IDs of the calls of the `setup` option start with this text. */
+export const FIXED_SETUP = `${SETUP_CLIENT}0`;
+
+export const isSetup = ({ client }: PlannedCall): boolean => client === SETUP_CLIENT;
+
 export const clientLetter = (client: number): string =>
   String.fromCharCode('A'.charCodeAt(0) + client);
 
@@ -64,9 +72,7 @@ export const clientsOf = (calls: readonly PlannedCall[]): readonly string[] => [
 ];
 
 export const formatCall = ([method, ...args]: Call): string =>
-  `${method}(${args.map(formatValue).join(', ')})`;
-
-export const argumentsOf = ([, ...args]: Call): unknown[] => args.map(copyPlainData);
+  `${method}(${args.map((arg) => formatValue(mapReferences(arg, formatReference))).join(', ')})`;
 
 /**
  * Returns a schedule that follows a recorded event order. The order may be incomplete, because

@@ -12,26 +12,29 @@ import {
   serviceLimits,
   dataRemarks,
 } from './conclusion.ts';
+import type { PlanProgress } from './coverage.ts';
+import { Arguments } from './directed/arguments.ts';
+import { DirectedSearch } from './directed/search.ts';
 import { InconclusiveError } from './evidence.ts';
-import { ExhaustiveScheduler } from './exhaustive.ts';
+import { searchExhaustively } from './exhaustive-search.ts';
 import { FailureReporter } from './failure-reporter.ts';
 import type { CaseSize } from './generate.ts';
 import { CaseGenerator } from './generate.ts';
-import { describeIncompleteSearch } from './hints.ts';
 import { runExclusively } from './install.ts';
-import { DEFAULT_STEP_LIMITS, describeLimits } from './limits.ts';
-import { ignoredOptions, resolveAliases } from './options.ts';
+import { describeLimits } from './limits.ts';
+import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './pending-event.ts';
+import { first } from './pending-event.ts';
 import type { Plan } from './plan.ts';
-import { planCalls, generateRenamedPlans, hasMode, withMode } from './plan.ts';
-import { parsePlan } from './replay-string.ts';
+import { clientsOf, isSetup, withMode } from './plan.ts';
+import { loadPlan, replayPlan } from './replay.ts';
 import { Runner } from './runner.ts';
 import { loadReplayString, testName } from './saved-failures.ts';
 import type { FailedRun, CheckedRun } from './shrink.ts';
 import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
-import { validatePlanMethods, validateRaceOptions } from './validate.ts';
+import { validateRaceOptions } from './validate.ts';
 
 /**
  * Unless `runs` is set, the search stops after `runs` runs or `ms` milliseconds, because test runners
@@ -39,11 +42,25 @@ import { validatePlanMethods, validateRaceOptions } from './validate.ts';
  * `recommendedRuns` cause a warning, because short searches miss many bugs.
  */
 const BUDGETS = {
-  simulated: { runs: 1_000, ms: 1_500, minRuns: 0, recommendedRuns: 250, callsPerClient: 3 },
-  services: { runs: 300, ms: 2_500, minRuns: 20, recommendedRuns: 35, callsPerClient: 2 },
+  simulated: {
+    runs: 1_000,
+    ms: 1_500,
+    minRuns: 0,
+    recommendedRuns: 250,
+    callsPerClient: 3,
+    preemptions: 3,
+  },
+  services: {
+    runs: 300,
+    ms: 2_500,
+    minRuns: 20,
+    recommendedRuns: 35,
+    callsPerClient: 2,
+    preemptions: 2,
+  },
 } as const;
 /**
- * A search that has reached its limit continues up to this many runs while its result would be
+ * A search that has reached its limit continues up to this many blind runs while its result would be
  * inconclusive.
  */
 const RUNS_FOR_EVIDENCE = 30;
@@ -59,11 +76,6 @@ const SAVED_FAILURE_MS = 1_000;
 const CASE_BATCH_SIZE = 50;
 /** Every nth case calls only the methods whose results hide their writes, so that all its data counts. */
 const SILENT_CASE_INTERVAL = 6;
-/** The default run limit for an exhaustive search. */
-const DEFAULT_EXHAUSTIVE_RUNS = 100_000;
-/** The size of the cases that `exhaustive: true` explores exhaustively. */
-const EXHAUSTIVE_CASE_SIZE = { clients: 2, callsPerClient: 2 } as const;
-const EXHAUSTIVE_CASE_COUNT = 100;
 /**
  * A search with services ends by running its cases again with real concurrency. These runs take
  * `share` of its runs and time. A short search exceeds its budget, because it needs `minRuns` of them
@@ -112,18 +124,29 @@ class Search {
   readonly #cases: CaseGenerator;
   readonly #budget: (typeof BUDGETS)[keyof typeof BUDGETS];
   /** With services: the cases that have passed, with the time that each skipped. */
-  readonly #passed: { readonly plan: Plan; readonly skippedMs: number }[] = [];
+  readonly #passed = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
   #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
   #concurrentRuns = 0;
+  #variedCount = 0;
+  #runCount = 0;
+  #blindRuns = 0;
+  #blindCases: Plan[] = [];
 
-  constructor(test: AnyRaceOptions, name: string | null) {
+  constructor(options: AnyRaceOptions, name: string | null) {
+    this.#budget = BUDGETS[options.services === undefined ? 'simulated' : 'services'];
+    const thorough = isThorough(options) && !options.exhaustive;
+    // Setting `runs` removes every time limit.
+    const test = Object.assign(
+      options,
+      { thorough },
+      thorough && { runs: options.runs ?? this.#budget.runs },
+    );
     this.#test = test;
     this.#name = name;
     this.#runner = new Runner(test);
-    this.#cases = new CaseGenerator(test.calls, test.then ?? {});
+    this.#cases = new CaseGenerator(test.calls, test.then ?? {}, this.#runner.setup);
     this.#reporter = new FailureReporter(test, name, this.#runner, this.#cases);
-    this.#budget = BUDGETS[this.#runner.services === null ? 'simulated' : 'services'];
   }
 
   async run(): Promise<RaceResult> {
@@ -142,43 +165,47 @@ class Search {
   async #search(): Promise<RaceResult> {
     const { replay, exhaustive = false } = this.#test;
     if (replay !== undefined) {
-      const plan = parsePlan(replay);
-      validatePlanMethods('replay', plan, this.#runner.methods);
+      const plan = loadPlan(this.#runner, 'replay', replay);
       // The reporter returns if real time refutes the failure, or if the failure does not recur.
       while (this.#runner.evidence.unrepeatedFailure === null) {
-        const { run, fault } = await this.#replay(plan, false);
+        const { run, fault } = await replayPlan(this.#runner, this.#test, plan, false);
         if (fault === null) {
           this.#runner.evidence.addRun(run);
           break;
         }
         await this.#reporter.reportReplay({ run, fault });
       }
-      return this.#conclude({ runs: 1, complete: false }, true);
+      return this.#conclude({ runs: 1, complete: false });
     }
     await this.#recheckSavedFailure();
     this.#runner.limitDelays();
     const startMs = performance.now();
-    const result =
+    const { progress, ...result } =
       exhaustive === false
-        ? await this.#searchRandomly()
-        : await this.#searchExhaustively(exhaustive === true ? null : planCalls(exhaustive));
+        ? await this.#searchByConflicts()
+        : await searchExhaustively(this.#test, this.#runner, this.#cases, this.#record.bind(this));
     await this.#reportDataFailure();
     const { runs = this.#budget.runs } = exhaustive === false ? this.#test : result;
     const hasTimeLimit = exhaustive === false && this.#test.runs === undefined;
     const endMs = hasTimeLimit ? startMs + this.#budget.ms : Infinity;
-    await this.#searchConcurrently(result.runs, concurrentRunsOf(runs), endMs);
+    const concurrentRuns = Math.max(
+      concurrentRunsOf(runs),
+      this.#test.thorough ? this.#passed.size : 0,
+    );
+    await this.#searchConcurrently(result.runs, concurrentRuns, endMs);
     await this.#reportDataFailure();
     // Real concurrency cannot make up for too few scheduled runs.
     const counted =
       result.runs < this.#budget.minRuns ? 0 : Math.min(runs, result.runs + this.#concurrentRuns);
-    return this.#conclude({ ...result, runs: Math.max(result.runs, counted) }, result.runs === 0);
+    return this.#conclude({ ...result, runs: Math.max(result.runs, counted) }, progress);
   }
 
   /**
    * Prints the summary of a search without failures, or throws if it is inconclusive. A replay
    * covers only one case, so a single completed call is enough evidence.
    */
-  async #conclude(result: RaceResult, isReplay: boolean): Promise<RaceResult> {
+  async #conclude(result: RaceResult, progress?: PlanProgress): Promise<RaceResult> {
+    const isReplay = progress === undefined;
     await this.#runner.services?.finishRun();
     const { evidence } = this.#runner.evidence;
     const gaps = isReplay && evidence.completed > 0 ? [] : this.#gaps();
@@ -219,12 +246,15 @@ class Search {
       ...limits,
     ];
     const reached = remarks.map((remark) => `; ${remark.replace(/\.$/, '')}`).join('');
+    const { coverage, text } =
+      (progress && this.#runner.coverage.summarize(Object.keys(this.#test.calls), progress)) ?? {};
     process.stderr.write(
-      `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n`,
+      `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n${text === undefined ? '' : `  coverage: ${text}\n`}`,
     );
     return Object.defineProperties(result, {
       evidence: { value: evidence },
       limits: { value: limits },
+      coverage: { value: coverage },
     });
   }
 
@@ -235,7 +265,7 @@ class Search {
   /** Finds the races that no schedule reaches, such as those inside one statement. */
   async #searchConcurrently(runs: number, countMax: number, endMs: number): Promise<void> {
     const { services, evidence } = this.#runner;
-    const cases = [...this.#passed];
+    const cases = [...this.#passed.values()];
     if (services === null || runs === 0 || cases.length === 0) return;
     const { clock } = services;
     const hasWaitedLong = this.#runner.watchWaiting();
@@ -247,7 +277,7 @@ class Search {
         if (clock.hasGivenUp || hasWaitedLong() || evidence.unrepeatedFailure !== null) return;
         const { waitedMs } = clock;
         clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
-        const attempt = await this.#attempt(withMode(plan, 'concurrent'));
+        const attempt = await this.#runner.attemptFully(withMode(plan, 'concurrent'));
         realTimeMs -= clock.waitedMs - waitedMs;
         const runNumber = runs + ++this.#concurrentRuns;
         if (attempt.fault === null) continue;
@@ -260,51 +290,78 @@ class Search {
       }
   }
 
-  async #searchRandomly(): Promise<RaceResult> {
-    const {
-      runs: allRuns = this.#budget.runs,
-      clients = DEFAULT_CLIENTS,
-      allowInconclusive = false,
-    } = this.#test;
-    const hasServices = this.#runner.services !== null;
-    const runs = hasServices
+  async #searchByConflicts(): Promise<RaceResult & { readonly progress?: PlanProgress }> {
+    const { runs: allRuns = this.#budget.runs, thorough = false } = this.#test;
+    const { services, limits, evidence } = this.#runner;
+    const runs = services
       ? Math.max(Math.min(allRuns, CONCURRENT.minRuns), allRuns - concurrentRunsOf(allRuns))
       : allRuns;
-    const limitMs = this.#budget.ms * (hasServices ? 1 - CONCURRENT.share : 1);
-    const size = { clients, callsPerClient: this.#budget.callsPerClient };
-    const startMs = performance.now();
-    let runCount = 0;
+    if (runs === 0) return { runs, complete: false };
+    const endMs = performance.now() + this.#budget.ms * (services ? 1 - CONCURRENT.share : 1);
     const isOutOfTime = (): boolean =>
       this.#test.runs === undefined &&
-      runCount >= this.#budget.minRuns &&
-      performance.now() - startMs > limitMs;
+      this.#runCount >= Math.max(1, this.#budget.minRuns) &&
+      performance.now() > endMs;
+    const clock = services?.clock;
+    const hasWaitedLong = (): boolean =>
+      clock !== undefined && (clock.hasGivenUp || (!thorough && clock.waitedMs > clock.waitMsMax));
+    const search = await this.#createDirectedSearch();
+    const hasWork = (): boolean => this.#runCount < runs || (thorough && search.hasWork);
+    while (hasWork() && !isOutOfTime() && !hasWaitedLong()) await search.step();
     const needsEvidence = (): boolean =>
-      !allowInconclusive && runCount < RUNS_FOR_EVIDENCE && this.#gaps().length > 0;
-    const clock = this.#runner.services?.clock;
-    if (runs === 0) return { runs, complete: false };
-    for (;;) {
-      for (const generated of await this.#cases.generate(
-        size,
-        this.#runner.seed + runCount,
-        CASE_BATCH_SIZE,
-      )) {
-        const plan = (await this.#silentCase(size, runCount)) ?? generated;
-        const attempt = await this.#attempt(plan, () =>
-          this.#runner.randomSchedule(this.#runner.seed + runCount, runCount % 3 === 2),
-        );
-        await this.#record(attempt, ++runCount);
-        if (clock && runCount < runs && (clock.hasGivenUp || clock.waitedMs > clock.waitMsMax)) {
-          this.#runner.limits.reached.add('waiting');
-          return { runs: runCount, complete: false };
-        }
-        if ((runCount < runs && !isOutOfTime()) || needsEvidence()) continue;
-        if (runCount < runs) this.#runner.limits.reached.add('time');
-        if (runCount < Math.min(runs, this.#budget.recommendedRuns))
-          this.#runner.evidence.recordTimeLimit(runCount);
-        return { runs: runCount, complete: false };
-      }
-      this.#runner.sequentialModel?.clearCache('too many');
-    }
+      this.#test.allowInconclusive !== true && !hasWaitedLong() && this.#gaps().length > 0;
+    for (const method of this.#runner.methods)
+      if (evidence.evidence.completedByType[method] === 0 && needsEvidence())
+        await search.exercise(method);
+    while (this.#blindRuns < RUNS_FOR_EVIDENCE && needsEvidence()) await this.#runBlind();
+    if (hasWork() && (hasWaitedLong() || !thorough))
+      limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
+    if (limits.reached.has('time') && this.#runCount < this.#budget.recommendedRuns)
+      evidence.recordTimeLimit(this.#runCount);
+    return { runs: this.#runCount, complete: false, progress: search.progress };
+  }
+
+  async #createDirectedSearch(): Promise<DirectedSearch> {
+    const [runner, cases] = [this.#runner, this.#cases];
+    return new DirectedSearch({
+      runner,
+      cases,
+      args: new Arguments(await cases.sampleArguments('calls', runner.seed)),
+      finalArgs: new Arguments(await cases.sampleArguments('then', runner.seed)),
+      clients: this.#test.clients ?? DEFAULT_CLIENTS,
+      preemptions: this.#budget.preemptions,
+      needsReaders: (methods) =>
+        (runner.sequentialModel !== null || this.#test.model !== undefined) &&
+        !(
+          runner.comparesData &&
+          runner.dataCheck?.hasCompared &&
+          methods.every((method) => runner.silentWriters.includes(method))
+        ),
+      run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
+      runBlind: () => this.#runBlind(),
+    });
+  }
+
+  /** Returns whether the run has passed under its schedule. */
+  async #run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean> {
+    const attempt = await this.#runner.attemptFully(plan, createSchedule);
+    await this.#record(attempt, ++this.#runCount);
+    this.#runner.sequentialModel?.clearCache('too many');
+    const { run, fault } = attempt;
+    return (fault === null || fault.kind === 'data') && !this.#runner.evidence.isUndecided(run);
+  }
+
+  /** Runs random calls under a random schedule. */
+  async #runBlind(): Promise<void> {
+    const { clients = DEFAULT_CLIENTS } = this.#test;
+    const size = { clients, callsPerClient: this.#budget.callsPerClient };
+    const count = this.#blindRuns++;
+    const seed = this.#runner.seed + count;
+    if (this.#blindCases.length === 0)
+      this.#blindCases = [...(await this.#cases.generate(size, seed, CASE_BATCH_SIZE))];
+    const generated = first(this.#blindCases.splice(0, 1));
+    const plan = (await this.#silentCase(size, count)) ?? generated;
+    await this.#run(plan, () => this.#runner.randomSchedule(seed, count % 3 === 2));
   }
 
   async #silentCase(size: CaseSize, runCount: number): Promise<Plan | undefined> {
@@ -313,49 +370,6 @@ class Search {
       decidesOnData(this.#test) && runner.observations.hasVaried && runner.silentWriters.length > 0;
     if (!isMixed || runCount % SILENT_CASE_INTERVAL !== 0) return undefined;
     return (await this.#cases.generate(size, runner.seed + runCount, 1, runner.silentWriters))[0];
-  }
-
-  async #searchExhaustively(calls: Plan['calls'] | null): Promise<RaceResult> {
-    const { runs: runsMax = DEFAULT_EXHAUSTIVE_RUNS, clients = EXHAUSTIVE_CASE_SIZE.clients } =
-      this.#test;
-    const size = {
-      ...EXHAUSTIVE_CASE_SIZE,
-      clients: Math.min(clients, EXHAUSTIVE_CASE_SIZE.clients),
-    };
-    const plans =
-      calls === null
-        ? await this.#cases.generate(size, this.#runner.seed, EXHAUSTIVE_CASE_COUNT)
-        : [{ calls, last: await this.#cases.finalCalls(calls, this.#runner.seed), order: [] }];
-    const { knownFacts, limits } = this.#runner;
-    let runs = 0;
-    for (const plan of plans) {
-      for (let scheduler = new ExhaustiveScheduler(), isFirst = true; ;) {
-        if (runs >= runsMax) throw new Error(describeIncompleteSearch(runs));
-        const [facts, steps] = [knownFacts.size, limits.steps];
-        const attempt = await this.#runner.attempt(
-          plan,
-          this.#runner.limitIdling(scheduler.schedule),
-        );
-        await this.#record(attempt, ++runs);
-        // Only the first run shows how many steps a case needs. Later ones prolong its retry loops.
-        limits.adapt(attempt.run.limitsReached, isFirst);
-        // A new limit, or a new fact about a dependency, changes the events of the case.
-        isFirst = knownFacts.size !== facts || limits.steps !== steps;
-        if (!isFirst && scheduler.hasDiverged) limits.reached.add('divergence');
-        if (isFirst) scheduler = new ExhaustiveScheduler();
-        else if (!scheduler.advance()) break;
-      }
-    }
-    return { runs, complete: [...limits.reached].every((limit) => limit === 'saved failure') };
-  }
-
-  /** Runs a plan, and repeats it if it passes at a step limit that can be raised. */
-  async #attempt(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
-    for (;;) {
-      const attempt = await this.#runner.attempt(plan, createSchedule?.());
-      if (attempt.fault !== null || !this.#runner.limits.adapt(attempt.run.limitsReached, true))
-        return attempt;
-    }
   }
 
   /** Reports a failed run, or counts a passed one as evidence. */
@@ -369,18 +383,23 @@ class Search {
       this.#dataFailure = { failure: { run, fault }, runNumber };
     else if (fault !== null) return this.#reporter.report({ run, fault }, runNumber);
     const { varied } = runner.observations;
-    const variedCount = varied.size;
     runner.addPassedRun(run);
     if (runner.services === null || runNumber === null) return;
     const { calls, last } = run.plan;
-    this.#passed.push({ plan: { calls, last, order: [] }, skippedMs: run.skippedMs });
+    if (
+      this.#test.clients === 1 ||
+      this.#test.exhaustive ||
+      clientsOf(calls.filter((call) => !isSetup(call))).length > 1
+    )
+      this.#passed.set(calls, { plan: { calls, last, order: [] }, skippedMs: run.skippedMs });
     // A method whose results have begun to vary may account for the difference.
     if (
       this.#dataFailure !== null &&
-      varied.size > variedCount &&
+      varied.size > this.#variedCount &&
       (await runner.check(this.#dataFailure.failure.run)) === null
     )
       this.#dataFailure = null;
+    this.#variedCount = varied.size;
     runner.comparesData = this.#needsData && this.#dataFailure === null;
     // If some results vary, the others get the rest of the search to do so too.
     if (runNumber >= this.#budget.minRuns && varied.size === 0) await this.#reportDataFailure();
@@ -408,9 +427,8 @@ class Search {
     const file = this.#reporter.file;
     const replay = file === null ? null : loadReplayString(file);
     if (replay === null) return;
-    const plan = parsePlan(replay);
-    validatePlanMethods(String(file), plan, this.#runner.methods);
-    const replayed = await this.#replay(plan, true);
+    const plan = loadPlan(this.#runner, String(file), replay);
+    const replayed = await replayPlan(this.#runner, this.#test, plan, true);
     await this.#record(replayed, null);
     this.#runner.limitDelays();
     const deadlineMs = replayed.run.isReal ? performance.now() + SAVED_FAILURE_MS : Infinity;
@@ -418,37 +436,7 @@ class Search {
       if (performance.now() > deadlineMs)
         return void this.#runner.limits.reached.add('saved failure');
       const createSchedule = (): Schedule => this.#runner.randomSchedule(seed, seed % 3 === 2);
-      await this.#record(await this.#attempt(plan, createSchedule), null);
+      await this.#record(await this.#runner.attemptFully(plan, createSchedule), null);
     }
-  }
-
-  /**
-   * Replays a saved plan. If it passes, tries substituting similar events for the steps that no
-   * longer match an event, or for all steps if `variesAll` is true.
-   */
-  async #replay(plan: Plan, variesAll: boolean): Promise<CheckedRun> {
-    if (hasMode(plan, 'data')) this.#runner.comparesData = this.#test.compareData !== false;
-    const exact = await this.#attempt(plan);
-    if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
-    const { setupSteps, trace } = exact.run;
-    if (setupSteps > 0 && trace.length > DEFAULT_STEP_LIMITS.schedule) {
-      const attempt = await this.#runner.attemptWithOldLimit(plan, setupSteps);
-      if (attempt.fault !== null) return attempt;
-    }
-    const events = exact.run.plan.order;
-    const steps = plan.order.filter(
-      (step) => variesAll || !events.some(({ name }) => name === step.name),
-    );
-    const isReal = exact.run.hasRealOverlap || this.#runner.services !== null;
-    const repeated = isReal ? await this.#runner.repeat(plan) : null;
-    if (repeated !== null) return repeated;
-    for (const other of [...generateRenamedPlans(plan, steps, events)].slice(
-      0,
-      SAVED_FAILURE_SCHEDULES,
-    )) {
-      const attempt = await this.#runner.attempt(other);
-      if (attempt.fault !== null) return attempt;
-    }
-    return exact;
   }
 }

@@ -7,6 +7,8 @@
  * [["get","y"],["get","y"]] [["put","y","2"]] @ A1:db.get=
  * ```
  *
+ * The word `setup` precedes the list of setup calls, and `then` the list of final calls.
+ *
  * Unlisted events run immediately. An event name may have suffixes: `/lost` injects a fault, `+300`
  * adds a delay in milliseconds, and `~2` runs the event two microtask ticks after the previous
  * event.
@@ -15,7 +17,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import type { Call, Plan, PlannedCall } from './plan.ts';
-import { FINAL_CLIENT, clientsOf, numberCalls, planCalls } from './plan.ts';
+import { FINAL_CLIENT, SETUP_CLIENT, clientsOf, isSetup, numberCalls, planCalls } from './plan.ts';
 import type { RequestFault, Step } from './pending-event.ts';
 
 const STEP =
@@ -35,6 +37,7 @@ export function serializePlan({ calls, last, order }: Plan): string | null {
   const finalParts = last.length === 0 ? [] : ['then', ...parts.slice(-1)];
   const steps = order.map(serializeStep);
   return [
+    ...(calls.some(isSetup) ? ['setup'] : []),
     ...parts.slice(0, clients.length),
     ...finalParts,
     ...(steps.length > 0 ? ['@', ...steps] : []),
@@ -77,8 +80,11 @@ export function parsePlan(text: string): Plan {
   const thenIndex = parts.indexOf('then');
   const clients = thenIndex < 0 ? parts : parts.slice(0, thenIndex);
   if (clients.length === 0) throw replaySyntaxError(text, 'it has no calls');
+  const hasSetup = clients[0] === 'setup';
+  const setup = hasSetup ? parseCalls(clients[1] ?? '', text) : [];
+  const lists = clients.slice(hasSetup ? 2 : 0).map((part) => parseCalls(part, text));
   return {
-    calls: planCalls(clients.map((part) => parseCalls(part, text))),
+    calls: [...numberCalls(SETUP_CLIENT, setup), ...planCalls(lists)],
     last:
       thenIndex < 0 ? [] : numberCalls(FINAL_CLIENT, parseCalls(parts[thenIndex + 1] ?? '', text)),
     order: steps === '' ? [] : steps.split(/\s+/).map((step) => parseStep(step, text)),

@@ -13,9 +13,11 @@ import { CrashError } from './instance.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
 import type { Limit, Limits } from './limits.ts';
-import type { Plan, PlannedCall } from './plan.ts';
-import { FINAL_CLIENT, argumentsOf, clientsOf, formatCall, hasMode } from './plan.ts';
+import type { Call, Plan, PlannedCall } from './plan.ts';
+import { FINAL_CLIENT, clientsOf, formatCall, hasMode, isSetup } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
+import type { Reference } from './references.ts';
+import { Results, referencesIn } from './references.ts';
 import { describeServerError, toPlainResult } from './service-results.ts';
 import { drain, finishBackground, runCalls, runOption } from './settle.ts';
 import type { KnownFacts, Slow } from './slow.ts';
@@ -34,6 +36,10 @@ export interface Thrown {
 export interface Invocation {
   readonly plannedCall: PlannedCall;
   readonly atMs: number;
+  /** The call with the values of its references, if it has any. */
+  readonly resolved?: Call;
+  /** Whether a later call refers to the result. */
+  readonly isProducer?: boolean;
   /** With services: the origins of the IDs in the call's run. */
   readonly ids?: IdOrigins | undefined;
 }
@@ -47,12 +53,17 @@ export interface ObjectFactory {
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
+  /** Counts the calls of all executions, including the sequential ones. */
+  readonly work?: { calls: number };
   readonly ignored?: Ignored;
   /** Null unless the test has services. */
   readonly generatedValues?: GeneratedValues | null;
 }
 
 export interface Subject extends ObjectFactory {
+  readonly work: { calls: number };
+  /** The calls of the `setup` option. */
+  readonly setup: readonly PlannedCall[];
   readonly invariant: Invariant | undefined;
   readonly comparesData: () => boolean;
   /**
@@ -77,6 +88,8 @@ export interface Run extends Readonly<
   readonly history: readonly RunEvent[];
   /** For each history event, the length of the trace when the event was recorded. */
   readonly tracePositions: readonly number[];
+  /** For each method with a skipped call, the reference that had no value. */
+  readonly skipped: ReadonlyMap<string, Reference>;
   readonly uncaughtErrors: readonly unknown[];
   /** Why `invariant` does not hold, or null. */
   readonly invariantError: string | null;
@@ -122,20 +135,20 @@ async function executeOnce(
 ): Promise<Run> {
   const object = await createObject(subject, world);
   world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
-  const clients = new Clients(subject, world, object);
+  const clients = new Clients(subject, world, object, plan);
+  let hasFinished = await clients.runSetup();
   const isConcurrent = world.services !== null && hasMode(plan, 'concurrent');
   world.isConcurrent = isConcurrent;
-  clients.begin(plan.calls);
-  let hasFinished = await runCalls(world, schedule, () => clients.activeCount === 0);
   const isDone = (): boolean => hasFinished && clients.activeCount === 0;
+  const racing = plan.calls.filter((call) => !isSetup(call));
+  if (isDone()) hasFinished = await clients.run(racing, schedule);
   if (isDone()) world.services?.heal();
   if (
     isDone() &&
     (plan.last.length > 0 || subject.invariant !== undefined || subject.comparesData())
   ) {
     await finishBackground(world, schedule);
-    clients.begin(plan.last);
-    hasFinished = await runCalls(world, defaultSchedule, () => clients.activeCount === 0);
+    hasFinished = await clients.run(plan.last);
   }
   world.isConcurrent = false;
   // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
@@ -154,10 +167,13 @@ async function executeOnce(
       ? await checkInvariant(subject.invariant, world, object, history)
       : null;
   return {
-    plan: isConcurrent ? plan : new RecordedPlan(plan, trace, pendingEvents),
+    plan: isConcurrent
+      ? plan
+      : new RecordedPlan(plan, trace.slice(world.setupSteps), pendingEvents),
     trace,
     history,
     tracePositions,
+    skipped: clients.skipped,
     uncaughtErrors: [...world.loose],
     invariantError,
     changes,
@@ -254,19 +270,21 @@ export async function createObject(
 export async function invokeMethod(
   object: object,
   plannedCall: PlannedCall,
+  results: Results,
   onReturn?: (result: unknown) => void,
 ): Promise<unknown> {
-  const [method] = plannedCall.call;
+  const [method, ...args] = plannedCall.call;
   const fn: unknown = Reflect.get(object, method);
   if (typeof fn !== 'function') throw new TypeError(`race: the object has no method ${method}`);
-  const result: unknown = Reflect.apply(fn, object, argumentsOf(plannedCall.call));
+  const result: unknown = Reflect.apply(fn, object, args.map(results.resolve));
   onReturn?.(result);
   const world = currentWorld();
   if (!world?.services) return result;
-  const args = plannedCall.call.slice(1);
-  const argsText = args.some(isReference) ? inspect(args) : args.map(String).join();
-  for (const [digits] of argsText.matchAll(/\d+/g)) world.ids.passedIn.add(digits);
-  world.requests.set(plannedCall.id, { method, argsText, counts: new Map() });
+  const textOf = (list: unknown[]): string =>
+    list.some(isReference) ? inspect(list) : list.map(String).join();
+  for (const [digits] of textOf(results.resolve(args)).matchAll(/\d+/g))
+    world.ids.passedIn.add(digits);
+  world.requests.set(plannedCall.id, { method, argsText: textOf(args), counts: new Map() });
   world.activeCalls++;
   try {
     return await toPlainResult(await result);
@@ -281,6 +299,7 @@ export const toThrown = (error: unknown): Thrown => ({ throws: String(error) });
 class Clients {
   readonly history: RunEvent[] = [];
   readonly tracePositions: number[] = [];
+  readonly skipped = new Map<string, Reference>();
   activeCount = 0;
   isSynchronous = true;
   hasEnded = false;
@@ -289,14 +308,36 @@ class Clients {
   readonly #subject: Subject;
   readonly #world: World;
   readonly #object: object;
+  readonly #setup: readonly PlannedCall[];
+  readonly #results = new Results();
+  readonly #references: readonly Reference[];
 
-  constructor(subject: Subject, world: World, object: object) {
+  constructor(subject: Subject, world: World, object: object, { calls, last }: Plan) {
+    this.#setup = [...subject.setup, ...calls.filter(isSetup)];
+    this.#references = [...subject.setup, ...calls, ...last].flatMap(({ call }) =>
+      referencesIn(call),
+    );
     this.#subject = subject;
     this.#world = world;
     this.#object = object;
   }
 
-  begin(calls: readonly PlannedCall[]): void {
+  /** Makes the setup calls, each with its own step limit. Returns false at that limit. */
+  async runSetup(): Promise<boolean> {
+    const world = this.#world;
+    const { hasWritten } = world;
+    for (const call of this.#setup) {
+      const hasFinished = await this.run([call]);
+      if (this.activeCount > 0) return hasFinished;
+      if (world.pending.length > 0) await drain(world);
+      world.setupSteps = world.trace.length;
+      world.hasWritten = hasWritten;
+    }
+    return true;
+  }
+
+  /** Returns false at the step limit. */
+  run(calls: readonly PlannedCall[], schedule = defaultSchedule): Promise<boolean> {
     this.#clients = clientsOf(calls);
     for (const client of this.#clients) {
       this.activeCount++;
@@ -305,6 +346,7 @@ class Clients {
         this.#nextProcessId++,
       );
     }
+    return runCalls(this.#world, schedule, () => this.activeCount === 0);
   }
 
   #scheduleNext([plannedCall, ...rest]: readonly PlannedCall[], process: number): void {
@@ -312,12 +354,17 @@ class Clients {
       this.activeCount--;
       return;
     }
+    const missing = this.#results.findMissing(plannedCall.call);
+    if (missing !== undefined) {
+      this.skipped.set(plannedCall.call[0], missing);
+      return this.#scheduleNext(rest, process);
+    }
     const world = this.#world;
     world.inside(plannedCall.id, () =>
       world.add({
         kind: 'call',
         label: plannedCall.id,
-        tell: () => formatCall(plannedCall.call),
+        tell: () => formatCall(this.#results.resolve(plannedCall.call)),
         fire: () =>
           void this.#call(plannedCall, process).then((nextProcess) =>
             this.#scheduleNext(rest, nextProcess),
@@ -331,10 +378,20 @@ class Clients {
    * the client needs a new ID, because the call may still take effect.
    */
   async #call(plannedCall: PlannedCall, process: number): Promise<number> {
+    this.#subject.work.calls++;
     const startStep = this.#world.trace.length - 1;
     const atMs = this.#world.nowMs;
     const ids = this.#world.services === null ? undefined : this.#world.ids;
-    this.#record({ process, type: 'invoke', time: atMs, input: { plannedCall, atMs, ids } });
+    const workflow = this.#references.length > 0 && {
+      resolved: this.#results.resolve(plannedCall.call),
+      isProducer: this.#references.some(({ call }) => call === plannedCall.id),
+    };
+    this.#record({
+      process,
+      type: 'invoke',
+      time: atMs,
+      input: { plannedCall, atMs, ids, ...workflow },
+    });
     // Final calls run without contention, so `mayRefuse` does not apply to them.
     const isRefusal = (outcome: unknown): boolean =>
       plannedCall.client !== FINAL_CLIENT &&
@@ -346,9 +403,10 @@ class Clients {
     let note: string | undefined;
     try {
       const invoke = (object: object): Promise<unknown> =>
-        invokeMethod(object, plannedCall, this.#noteSuspension);
+        invokeMethod(object, plannedCall, this.#results, this.#noteSuspension);
       const client = this.#clients.indexOf(plannedCall.client);
       const result = await (services?.deployment?.call(client, invoke) ?? invoke(this.#object));
+      this.#results.set(plannedCall.id, result);
       outcome = unwrap(result);
       output = this.#subject.capture(result, this.#object);
       if (services !== null) note = describeServerError(output);
@@ -363,6 +421,7 @@ class Clients {
     const hadFault = (): boolean =>
       trace.slice(services === null ? startStep : 0).some(({ mishap }) => mishap !== null);
     const type = isRefusal(outcome) ? 'fail' : note !== undefined && hadFault() ? 'info' : 'ok';
+    if (type !== 'ok') this.#results.delete(plannedCall.id);
     this.#record({
       process,
       type,

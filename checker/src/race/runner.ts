@@ -3,6 +3,7 @@
 import type { FailureKind, Oracle } from './check-run.ts';
 import { UndecidedError, checkRun, findHang } from './check-run.ts';
 import { snapshot } from './copy.ts';
+import { MethodCoverage } from './coverage.ts';
 import { DataCheck } from './data-check.ts';
 import { DataComparison } from './data-comparison.ts';
 import { EvidenceTracker } from './evidence.ts';
@@ -12,19 +13,21 @@ import type { Limit } from './limits.ts';
 import { DEFAULT_STEP_LIMITS, Limits } from './limits.ts';
 import { Observations } from './observations.ts';
 import type { AnyRaceOptions } from './options.ts';
+import { ANY_RESULT, createOracle } from './oracle.ts';
 import type { Schedule } from './pending-event.ts';
-import type { Call, Plan } from './plan.ts';
+import type { Plan, PlannedCall } from './plan.ts';
 import { createReplaySchedule, hasMode } from './plan.ts';
 import { realNow } from './real-calls.ts';
 import { toComparable } from './results.ts';
-import type { Invocation, ObjectFactory, Run, Subject } from './run.ts';
+import type { ObjectFactory, Run, Subject } from './run.ts';
 import { execute } from './run.ts';
 import { createRandomSchedule, withDelayLimit, withIdleLimit } from './schedules.ts';
 import { NondeterminismError, SequentialModel } from './sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
 import type { CheckedRun, FailedRun } from './shrink.ts';
-import { requireMethods } from './validate.ts';
+import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
+import { planFixedSetup } from './workflow.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
 /** If longer timers could overtake a response, every timeout and expiring lock would fail by default. */
@@ -37,13 +40,6 @@ export const REAL_REPEATS = 5;
 const CONCURRENT_REPEATS = { min: 30, max: 500, ms: 3_000 } as const;
 /** Repetitions end when they have waited this long for timers in real time. */
 const REPEATED_WAIT_MS = 3_000;
-
-/** The model of a test that checks only an invariant. */
-const ANY_RESULT: Oracle<unknown, unknown>['model'] = {
-  name: 'any result',
-  init: () => null,
-  step: () => null,
-};
 
 /** A call to a real dependency timed out. It may still hold locks, so no further run is meaningful. */
 export class TimedOutError extends Error {
@@ -58,8 +54,11 @@ export class TimedOutError extends Error {
 export class Runner {
   readonly seed: number;
   readonly methods: readonly string[];
+  readonly setup: readonly PlannedCall[];
   readonly knownFacts = new Set<string>();
   readonly limits = new Limits();
+  readonly work = { calls: 0 };
+  readonly coverage = new MethodCoverage();
   readonly services: Services | null;
   readonly generatedValues: GeneratedValues | null;
   readonly evidence: EvidenceTracker;
@@ -84,7 +83,7 @@ export class Runner {
   #hasReadClock = false;
 
   constructor(test: AnyRaceOptions) {
-    const { reference, invariant, reset, input = (call: Call) => call } = test;
+    const { reference, invariant, reset } = test;
     const hasSpecification = (reference ?? test.model) !== undefined;
     const model =
       test.model ?? (invariant === undefined || hasSpecification ? undefined : ANY_RESULT);
@@ -100,6 +99,7 @@ export class Runner {
     const listedMethods =
       typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
     this.#test = test;
+    this.setup = planFixedSetup(test.setup);
     this.#lateMs = test.lateMs ?? (services === null ? undefined : SERVICE_MAX_DELAY_MS);
     this.services = services;
     this.seed = test.seed ?? Math.floor(Math.random() * 1e6);
@@ -116,7 +116,8 @@ export class Runner {
     this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
     const ignored = new Ignored(test.ignore);
     this.observations = new Observations(this.generatedValues, ignored);
-    const makeOne = requireMethods('object', test.object, this.methods);
+    const required = [...this.methods, ...this.setup.map(({ call }) => call[0])];
+    const makeOne = requireMethods('object', test.object, required);
     const factory: ObjectFactory = {
       prepare:
         services === null
@@ -125,32 +126,28 @@ export class Runner {
       make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
+      work: this.work,
       ignored,
       generatedValues: this.generatedValues,
     };
     this.#subject = {
       ...factory,
+      setup: this.setup,
+      work: this.work,
       invariant,
       comparesData: () => services?.gate.data.isEnabled === true,
       mayRefuse: test.mayRefuse ?? (() => false),
       capture: model === undefined ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
     };
-    const make = reference && requireMethods('reference', reference, this.methods);
+    const make = reference && requireMethods('reference', reference, required);
     this.sequentialModel =
       model === undefined
         ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
         : null;
     this.dataCheck = this.#createDataCheck(factory, ignored, hasSpecification);
     this.comparesData = test.compareData === true;
-    this.oracle = {
-      model: (this.sequentialModel?.model ?? model) as Oracle<unknown, unknown>['model'],
-      outputOf: this.sequentialModel?.outputOf as Oracle<unknown, unknown>['outputOf'],
-      inputOf:
-        this.sequentialModel === null
-          ? ({ plannedCall: { call }, atMs }, answeredMs) => input(call, { atMs, answeredMs })
-          : (invocation: Invocation) => invocation,
-    };
+    this.oracle = createOracle(this.sequentialModel, model, test.input);
   }
 
   #createDataCheck(
@@ -167,10 +164,13 @@ export class Runner {
     );
   }
 
-  /** Throws if `invariant` fails without any call, because it would then fail in every run. */
+  /** Throws if `setup` or `invariant` fails without any client, because it would then fail in every run. */
   async checkInitialState(): Promise<void> {
-    if (this.#test.invariant === undefined) return;
-    const { invariantError } = await this.#execute({ calls: [], last: [], order: [] });
+    if (this.#test.invariant === undefined && this.setup.length === 0) return;
+    validateReferences('`setup`', this.setup);
+    const run = await this.executeSequence({ calls: [], last: [], order: [] });
+    validateSetupRun(run);
+    const { invariantError } = run;
     if (invariantError === null) return;
     if (this.services?.clock.hasSkipped === true && !this.services.clock.isRealTime) {
       this.useRealTime();
@@ -179,6 +179,18 @@ export class Runner {
     throw new TypeError(
       `race: \`invariant\` fails before any call is made: ${invariantError}. Check the invariant and \`reset\`.`,
     );
+  }
+
+  /** Executes a plan that has only setup calls, without checking it. */
+  async executeSequence(plan: Plan): Promise<Run> {
+    const run = await this.#execute(plan);
+    const { limits } = this;
+    const { steps } = limits;
+    if (run.hasFinished || limits.raisable(['calls']).length === 0) return run;
+    limits.raise(['calls']);
+    const longer = await this.#execute(plan);
+    if (!longer.hasFinished) limits.steps = steps;
+    return longer;
   }
 
   /** Applies `lateMs` to all later runs. */
@@ -241,9 +253,23 @@ export class Runner {
     return () => waitedMs() - startMs > ms;
   }
 
+  /** Returns whether a sequential run is correct. An object that is its own model needs no comparison. */
+  async acceptSequence(run: Run): Promise<boolean> {
+    if (run.uncaughtErrors.length > 0 || run.invariantError !== null) return false;
+    const needsCheck = (this.#test.reference ?? this.#test.model ?? findHang(run)) !== null;
+    if (needsCheck && (await this.check(run)) !== null) return false;
+    this.#observe(run);
+    return true;
+  }
+
   addPassedRun(run: Run): void {
-    this.#hasReadClock ||= run.hasReadClock;
     this.evidence.addRun(run);
+    this.#observe(run);
+  }
+
+  #observe(run: Run): void {
+    this.#hasReadClock ||= run.hasReadClock;
+    this.coverage.addRun(run);
     if (this.services !== null) this.observations.addRun(run);
   }
 
@@ -261,6 +287,20 @@ export class Runner {
     if (this.services === null) return schedule;
     const { clock } = this.services;
     return withIdleLimit(schedule, () => (clock.isWaitedFor ? (this.#lateMs ?? 0) : Infinity));
+  }
+
+  /**
+   * Like `attempt`, but repeats a run that passes at a step limit which can be raised. A discovery about
+   * a dependency restarts a run in the middle of its schedule, so that run is repeated too.
+   */
+  async attemptFully(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
+    for (;;) {
+      const facts = this.knownFacts.size;
+      const attempt = await this.attempt(plan, createSchedule?.());
+      if (attempt.fault !== null) return attempt;
+      if (!this.limits.adapt(attempt.run.limitsReached, true) && facts === this.knownFacts.size)
+        return attempt;
+    }
   }
 
   /** Executes and checks a plan. A failure at a step limit must also occur with a higher limit. */

@@ -3,6 +3,7 @@
 import type { Outcome } from './generated-values.ts';
 import { defaultSchedule } from './pending-event.ts';
 import { FINAL_CLIENT } from './plan.ts';
+import { Results } from './references.ts';
 import { toComparable } from './results.ts';
 import type { Invocation, ObjectFactory } from './run.ts';
 import { invokeMethod, hasNewestObject, createObject, toThrown } from './run.ts';
@@ -52,6 +53,7 @@ interface Sequence {
   readonly state: ModelState;
   readonly object: object;
   readonly world: World;
+  readonly results: Results;
   readonly result: CallResult;
   readonly outcomes: readonly Outcome[];
 }
@@ -82,7 +84,14 @@ export class SequenceRunner {
     }
     const world = new World({ direct: true, seed: this.#seed });
     const object = await createObject(this.#subject, world);
-    let sequence: Sequence = { state, object, world, result: 'waits', outcomes: [] };
+    let sequence: Sequence = {
+      state,
+      object,
+      world,
+      results: new Results(),
+      result: 'waits',
+      outcomes: [],
+    };
     for (const next of statesTo(state)) {
       sequence = await this.#call(sequence, next);
       if (sequence.result === 'waits') break;
@@ -90,7 +99,10 @@ export class SequenceRunner {
     return (this.#latest = sequence);
   }
 
-  async #call({ object, world, outcomes }: Sequence, state: ModelState): Promise<Sequence> {
+  async #call(
+    { object, world, results, outcomes }: Sequence,
+    state: ModelState,
+  ): Promise<Sequence> {
     const { lastCall, parent } = state;
     if (lastCall === null)
       throw new Error(
@@ -101,18 +113,24 @@ export class SequenceRunner {
     if (lastCall === READ_DATA) {
       await drain(world);
       const result = { output: await world.services?.readChanges() };
-      return { state, object, world, result, outcomes };
+      return { state, object, world, results, result, outcomes };
     }
     const {
       id,
       call: [method],
     } = lastCall.plannedCall;
-    const sequence = { state, object, world, result: 'waits' as CallResult, outcomes };
+    const sequence = { state, object, world, results, result: 'waits' as CallResult, outcomes };
     const call = async (): Promise<void> => {
       await this.#wait(world, lastCall.atMs);
+      if (this.#subject.work) this.#subject.work.calls++;
       let output: unknown;
       try {
-        output = toComparable(await invokeMethod(object, lastCall.plannedCall), object);
+        const isSkipped = results.findMissing(lastCall.plannedCall.call) !== undefined;
+        const result = isSkipped
+          ? undefined
+          : await invokeMethod(object, lastCall.plannedCall, results);
+        if (lastCall.isProducer) results.set(id, result);
+        output = toComparable(result, object);
       } catch (error) {
         output = toThrown(error);
       }

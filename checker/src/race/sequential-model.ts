@@ -103,7 +103,8 @@ export class SequentialModel {
       (a.id === b.id &&
         (a.actual ?? []).every(([, output], index) => output === b.actual?.[index]?.[1])),
     step: (state, input, returned) => {
-      const key = keyOf(input.plannedCall.call);
+      // A reference names its producer by ID, so equal calls are not interchangeable as producers.
+      const key = (input.isProducer ? input.plannedCall.id : '') + keyOf(input.plannedCall.call);
       const phasePrefix = isFinalCall(input) ? 'then ' : '';
       const cacheKey = `${phasePrefix}${this.#readsClock ? `${input.atMs} ` : ''}${key}`;
       const next = state.next.get(cacheKey) ?? this.#createState(state, input);

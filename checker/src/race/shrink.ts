@@ -6,10 +6,11 @@
 import { minimize } from '../index.ts';
 import type { Failure } from './check-run.ts';
 import type { Plan, PlannedCall } from './plan.ts';
-import { FINAL_CLIENT, clientsOf, clientLetter } from './plan.ts';
+import { FINAL_CLIENT, clientsOf, clientLetter, isSetup } from './plan.ts';
 import { realNow } from './real-calls.ts';
 import type { Run } from './run.ts';
 import type { Schedule, Step } from './pending-event.ts';
+import { renameReferences, withoutOrphans } from './workflow.ts';
 
 export interface CheckedRun {
   readonly run: Run;
@@ -209,13 +210,14 @@ class Shrinker {
   async renumber(): Promise<void> {
     const { calls, last, order } = this.#plan;
     const ids = new Map<string, string>();
-    const letters = clientsOf(calls);
+    const letters = clientsOf(calls.filter((call) => !isSetup(call)));
     const renamed = [...calls, ...last].map((call): PlannedCall => {
-      const client =
-        call.client === FINAL_CLIENT ? FINAL_CLIENT : clientLetter(letters.indexOf(call.client));
+      const client = letters.includes(call.client)
+        ? clientLetter(letters.indexOf(call.client))
+        : call.client;
       const callNumber = [...ids.values()].filter((id) => id.startsWith(client)).length + 1;
       ids.set(call.id, `${client}${callNumber}`);
-      return { ...call, client, id: `${client}${callNumber}` };
+      return { call: renameReferences(call.call, ids), client, id: `${client}${callNumber}` };
     });
     const rename = ({ name, ...rest }: Step): Step => {
       const [owner = '', ...label] = name.split(':');
@@ -246,7 +248,8 @@ class Shrinker {
     this.best = { ...best, run: { ...best.run, plan: { ...plan, order } } };
   }
 
-  #planWithCalls(allCalls: readonly PlannedCall[]): Plan {
+  #planWithCalls(subset: readonly PlannedCall[]): Plan {
+    const allCalls = withoutOrphans(subset);
     const isFinal = ({ client }: PlannedCall): boolean => client === FINAL_CLIENT;
     return {
       ...this.#plan,

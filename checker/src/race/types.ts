@@ -4,7 +4,7 @@
  */
 
 import type { Evidence, UNKNOWN } from '../index.ts';
-import type { Arbitrary } from './arbitrary.ts';
+import type { Arbitrary, ResultArbitrary } from './arbitrary.ts';
 import type { Slow } from './slow.ts';
 
 type Method = (...args: never[]) => unknown;
@@ -15,10 +15,50 @@ type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
 
 type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
 
-type ArbitrariesOf<A extends readonly unknown[]> = { readonly [I in keyof A]: Arbitrary<A[I]> };
+/** The dotted paths at which `R` may hold a `T`. Only the first three fields of a path are checked. */
+type PathsTo<R, T, Depth extends unknown[] = []> = unknown extends R
+  ? string
+  : R extends null | undefined
+    ? never
+    : | (R extends T ? '' : never)
+      | (Depth['length'] extends 3 ? string : FieldPaths<R, T, [...Depth, 0]>);
+
+type FieldPaths<R, T, Depth extends unknown[]> = R extends Method | string | number | boolean
+  ? never
+  : R extends { headers: unknown } & ({ status: number } | { statusCode: number })
+    ? string
+    : R extends readonly (infer Item)[]
+      ? Join<`${number}`, PathsTo<Item, T, Depth>>
+      : { [K in keyof R & string]: Join<K, PathsTo<R[K], T, Depth>> }[keyof R & string];
+
+type Join<K extends string, P> = ('' extends P ? K : never) | `${K}.${Exclude<P, ''> & string}`;
+
+/** The arguments of `resultOf` that lead to a `T`. */
+type SourcesOf<C, T> = {
+  [K in MethodsOf<C>]: readonly [method: K, path: PathsTo<ResultOf<C[K]>, T>];
+}[MethodsOf<C>];
+
+type ArbitrariesOf<C, A extends readonly unknown[]> = {
+  readonly [I in keyof A]: Arbitrary<A[I]> & { readonly source?: SourcesOf<C, A[I]> };
+};
+
+/** A value in which `resultOf` may replace any part. */
+type WithResults<C, T> =
+  | T
+  | (Omit<ResultArbitrary<never, never>, 'source'> & { readonly source?: SourcesOf<C, T> })
+  | (T extends Method ? never : T extends object ? EachWithResults<C, T> : never);
+
+type EachWithResults<C, T> = { readonly [K in keyof T]: WithResults<C, T[K]> };
+
+type SetupCall<C> = {
+  [K in MethodsOf<C>]: readonly [
+    method: K,
+    ...args: Extract<EachWithResults<C, ArgumentsOf<C[K]>>, readonly unknown[]>,
+  ];
+}[MethodsOf<C>];
 
 /** Maps method names to lists of fast-check arbitraries, one per argument. */
-export type Calls<C> = { readonly [K in MethodsOf<C>]?: ArbitrariesOf<ArgumentsOf<C[K]>> };
+export type Calls<C> = { readonly [K in MethodsOf<C>]?: ArbitrariesOf<C, ArgumentsOf<C[K]>> };
 
 /**
  * A reference implementation of `C`. It is only called sequentially, and its methods may be
@@ -98,6 +138,11 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly object: (slow: Tools) => C | Promise<C>;
   /** The methods to call, each with one fast-check arbitrary per argument. */
   readonly calls: Calls<NoInfer<C>>;
+  /**
+   * Calls that run one at a time before the clients start, such as `[['signUp', 'ann']]`. `resultOf`
+   * passes their results to later calls. Default: none.
+   */
+  readonly setup?: readonly SetupCall<NoInfer<C>>[];
   /**
    * The real services whose requests the scheduler orders, without `slow`: PostgreSQL, MySQL, MongoDB,
    * Redis and HTTP URLs, directories, and embedded databases. Requires `reset`. Default: none.
@@ -181,6 +226,11 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
    * runs with real concurrency. With `exhaustive`, the default limit is `100000`.
    */
   readonly runs?: number;
+  /**
+   * Finishes the whole search plan, however long that takes. `runs` is then a minimum. Default: whether
+   * the environment variable `RACE_THOROUGH` is `1`.
+   */
+  readonly thorough?: boolean;
   /** The integer seed for generating cases and schedules. Default: a new random seed each time. */
   readonly seed?: number;
   /**
@@ -189,8 +239,8 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
    */
   readonly replay?: string;
   /**
-   * Explores all interleavings instead of random ones. Pass a list of calls for each client, or
-   * `true` to use small generated cases. `race()` rejects if there are more interleavings than
+   * Tries every order of the events of a case, without faults. Pass a list of calls for each client, or
+   * `true` to use a sample of small cases. `race()` rejects if there are more interleavings than
    * `runs`. Default: `false`.
    */
   readonly exhaustive?: boolean | readonly (readonly CallOf<NoInfer<C>>[])[];
@@ -227,14 +277,33 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly like?: () => ReferenceImplementation<NoInfer<C>>;
 }
 
+/** The part of its plan that a search has finished. */
+export interface Coverage {
+  /** Whether all planned work has run. With `exhaustive`, the plan consists of its cases. */
+  readonly isFinished: boolean;
+  /** The pairs of conflicting methods for which every planned order has run. */
+  readonly finishedPairs: readonly (readonly [string, string])[];
+  /** The pairs with orders left to try. With `exhaustive`, the pairs that no finished case contains. */
+  readonly unfinishedPairs: readonly (readonly [string, string])[];
+  /** The methods that were only skipped or refused, threw, or returned false, an error or an HTTP error. */
+  readonly neverSucceeded: readonly string[];
+  /** The methods of `calls` that never sent a request which can change data. */
+  readonly neverWrote: readonly string[];
+}
+
 /** The result of a `race()` call that found no failure. */
 export interface RaceResult {
   /** The number of runs executed. Runs with real concurrency count only as far as they fit in `runs`. */
   readonly runs: number;
-  /** Whether all interleavings of every case were explored. */
+  /**
+   * Whether `exhaustive` tried every order of the events of its cases. With `exhaustive: true`, the cases
+   * must also contain every pair of methods.
+   */
   readonly complete: boolean;
   /** Totals over all runs. The property is not enumerable, so equality assertions ignore it. */
   readonly evidence?: Evidence;
   /** Describes each internal limit that cut the search short. The property is not enumerable. */
   readonly limits?: readonly string[];
+  /** The work that the search has finished. A replay has none. The property is not enumerable. */
+  readonly coverage?: Coverage;
 }

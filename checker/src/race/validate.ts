@@ -6,7 +6,9 @@
 import { formatValue } from './format-value.ts';
 import type { MethodArbitraries } from './generate.ts';
 import { FINAL_CLIENT, clientLetter } from './plan.ts';
-import type { Plan } from './plan.ts';
+import type { Call, Plan, PlannedCall } from './plan.ts';
+import { formatReference, referencesIn } from './references.ts';
+import type { Run } from './run.ts';
 
 interface UncheckedOptions {
   readonly object: unknown;
@@ -14,6 +16,7 @@ interface UncheckedOptions {
   readonly model?: unknown;
   readonly calls: MethodArbitraries;
   readonly then?: MethodArbitraries;
+  readonly setup?: unknown;
   readonly clients?: number;
   readonly runs?: number;
   readonly seed?: number;
@@ -55,6 +58,7 @@ export function validateRaceOptions({
     );
   validateArbitraries('calls', calls);
   validateArbitraries('then', then);
+  validateSetup(otherOptions.setup ?? []);
   if (Object.keys(calls).length === 0) throw optionError('`calls` must list at least one method');
   const { clients = 1, runs = 0, seed = 0 } = otherOptions;
   if (!Number.isInteger(clients) || clients < 1 || clients > CLIENTS_MAX)
@@ -102,6 +106,7 @@ const OPTION_TYPES = {
   crashes: 'boolean',
   invariant: 'function',
   mayRefuse: 'function',
+  thorough: 'boolean',
   inMemory: 'boolean',
   compareData: 'boolean',
   allowInconclusive: 'boolean',
@@ -110,7 +115,46 @@ const OPTION_TYPES = {
   lateMs: 'number',
 };
 
-const isCallList = (calls: unknown): boolean =>
+function validateSetup(setup: unknown): void {
+  if (!isCallList(setup))
+    throw optionError(
+      `\`setup\` must be a list of calls, such as [['signUp', 'ann']], not ${formatValue(setup)}`,
+    );
+  const generated = setup.find((call) =>
+    call.some((arg) => isArbitrary(arg) && referencesIn([arg]).length === 0),
+  );
+  if (generated !== undefined)
+    throw optionError(
+      `\`setup\` passes an arbitrary to ${generated[0]}. Pass a value or \`resultOf\`, or list the method in \`calls\`.`,
+    );
+}
+
+/** Throws unless every call of `setup` has returned in a run without clients. */
+export function validateSetupRun({ history, skipped }: Run): void {
+  for (const [index, { input }] of history.entries()) {
+    const { note } = history[index + 1] ?? { note: 'it never returns' };
+    if (input !== undefined && note !== undefined)
+      throw optionError(
+        `the call to ${input.plannedCall.call[0]} in \`setup\` fails: ${note}. Check its arguments and \`reset\`.`,
+      );
+  }
+  for (const [method, reference] of skipped)
+    throw optionError(
+      `\`setup\` cannot call ${method}, because ${formatReference(reference)} has no value. Check the path in \`resultOf\`, and that ${reference.$result} succeeds.`,
+    );
+}
+
+/** Rejects calls that would always be skipped, because they refer to a call that is not among them. */
+export function validateReferences(source: string, calls: readonly PlannedCall[]): void {
+  for (const [index, { call }] of calls.entries())
+    for (const { $result, call: id } of referencesIn(call))
+      if (!calls.slice(0, index).some((each) => each.id === id && each.call[0] === $result))
+        throw optionError(
+          `${source} passes a result of ${$result} to ${call[0]}, but that call to ${$result} is missing. Add it to \`setup\`, or remove the reference.`,
+        );
+}
+
+const isCallList = (calls: unknown): calls is readonly Call[] =>
   Array.isArray(calls) && calls.every((call) => Array.isArray(call) && typeof call[0] === 'string');
 
 /**

@@ -1,0 +1,23 @@
+/** A queue of work, ordered by rank and then by age. */
+export class Agenda<T> {
+  /** The next item is the last. */
+  readonly #entries: { readonly rank: number; readonly item: T }[] = [];
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** The lowest rank, or infinity if there is no work. */
+  get rank(): number {
+    return this.#entries.at(-1)?.rank ?? Infinity;
+  }
+
+  add(rank: number, item: T): void {
+    const index = this.#entries.findLastIndex((entry) => entry.rank > rank);
+    this.#entries.splice(index + 1, 0, { rank, item });
+  }
+
+  take(): T | undefined {
+    return this.#entries.pop()?.item;
+  }
+}

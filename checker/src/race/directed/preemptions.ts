@@ -1,0 +1,124 @@
+/**
+ * Runs each call without interruption, except at chosen preemptions, and derives from a run the
+ * preemptions that reverse its conflicts.
+ */
+
+import { accessesOf, conflicts } from '../access.ts';
+import type { Choice, PendingEvent, RequestFault, Schedule } from '../pending-event.ts';
+import { first } from '../pending-event.ts';
+
+/** When the event `at` is next, the call `to` runs instead, or the event suffers `fault`. */
+export interface Deviation {
+  readonly at: string;
+  readonly to?: string;
+  readonly fault?: RequestFault;
+}
+
+interface Decision {
+  readonly turn: PendingEvent;
+  /** The event that had to wait, if the step is a preemption. */
+  readonly preempted: PendingEvent | null;
+  /** The other calls that could have run. */
+  readonly rivals: readonly string[];
+  readonly faults: readonly RequestFault[];
+}
+
+type Policy = (usual: PendingEvent, rivals: readonly string[]) => Omit<Deviation, 'at'> | undefined;
+
+/** A call keeps its turn during a sleep of up to this length. */
+const SHORT_SLEEP_MS = 10;
+/** A call that repeats an event more often probably waits for a preempted call. */
+const SPINS_MAX = 3;
+
+/** `policy` chooses the deviations. The calls in `late` start only when no message is left. */
+export function createPreemptingSchedule(
+  late: ReadonlySet<string>,
+  policy: Policy,
+): Schedule & { readonly decisions: readonly Decision[] } {
+  const decisions: Decision[] = [];
+  let counts = new Map<string, number>();
+  let current = 'A1';
+  function isSpinning(turn: PendingEvent): boolean {
+    if (turn.kind === 'answer' || turn.nth === 1) return false;
+    const text = turn.kind === 'timer' ? '' : turn.tell();
+    const count = (counts.get(text) ?? 0) + 1;
+    counts.set(text, count);
+    return count >= SPINS_MAX;
+  }
+  function next(ready: readonly PendingEvent[], nowMs: number): Choice {
+    const options = ready.filter(({ owner, dueMs }) =>
+      dueMs === null ? !late.has(owner) : owner === current && dueMs <= nowMs + SHORT_SLEEP_MS,
+    );
+    const own = options.find(({ owner }) => owner === current);
+    const started = options.find(({ owner, kind }) => owner !== current && kind !== 'call');
+    const yields = own === undefined || (started !== undefined && isSpinning(own));
+    const usual = yields ? (started ?? options[0] ?? first(ready)) : own;
+    const rivals = [...new Set(options.map(({ owner }) => owner))].filter(
+      (id) => id !== usual.owner,
+    );
+    const { to, fault = null } = policy(usual, rivals) ?? {};
+    const turn = options.find(({ owner }) => owner === to) ?? usual;
+    if (turn.owner !== current) counts = new Map();
+    current = turn.owner;
+    decisions.push({
+      turn,
+      preempted: turn === usual ? null : usual,
+      rivals,
+      faults: [...turn.mishaps],
+    });
+    return { turn, mishap: fault !== null && turn.mishaps.includes(fault) ? fault : null };
+  }
+  return { decisions, next, joins: () => null };
+}
+
+/** Applies the deviations in order, and removes each from the list. */
+export const follow =
+  (remaining: Deviation[]): Policy =>
+  (usual) =>
+    remaining[0] !== undefined && remaining[0].at === usual.name ? remaining.shift() : undefined;
+
+/**
+ * Returns the preemptions that put a later request of another call before one that it conflicts with.
+ * As with sleep sets, a preempted call does not resume before something has conflicted with its request.
+ */
+export function findReversals(decisions: readonly Decision[]): Deviation[][] {
+  const accesses = accessesOf(decisions);
+  const requests = decisions.flatMap(({ turn }, index) => {
+    const access = accesses[index];
+    return access ? [{ turn, access, index }] : [];
+  });
+  const found: Deviation[][] = [];
+  const prefix: Deviation[] = [];
+  const asleep = new Map<string, (typeof accesses)[number]>();
+  for (const [index, { turn, preempted, rivals }] of decisions.entries()) {
+    if (preempted !== null) {
+      prefix.push({ at: preempted.name, to: turn.owner });
+      const held = requests.find((request) => request.turn === preempted);
+      if (held !== undefined) asleep.set(preempted.owner, held.access);
+    }
+    asleep.delete(turn.owner);
+    const access = accesses[index];
+    if (!access) continue;
+    for (const to of preempted === null ? rivals : []) {
+      const isReversible = (later: (typeof requests)[number]): boolean =>
+        later.index > index && later.turn.owner === to && conflicts(access, later.access);
+      if (!asleep.has(to) && requests.some(isReversible))
+        found.push([...prefix, { at: turn.name, to }]);
+    }
+    for (const [owner, held] of asleep) if (conflicts(held, access)) asleep.delete(owner);
+  }
+  return found;
+}
+
+/** Returns each fault at each write of the call `owner`, at its response and at the request after it. */
+export function findFaults(decisions: readonly Decision[], owner: string): Deviation[] {
+  const own = decisions.filter(({ turn }) => turn.owner === owner);
+  const accesses = accessesOf(own);
+  let isWrite = false;
+  return own.flatMap(({ turn, faults }, index) => {
+    const followsWrite = isWrite;
+    const access = accesses[index];
+    if (access) isWrite = access.writes.length > 0;
+    return isWrite || followsWrite ? faults.map((fault) => ({ at: turn.name, fault })) : [];
+  });
+}
