@@ -89,12 +89,12 @@ describe('race searches that find no failure', () => {
     expect((await search(options)).evidence?.completed).toBeGreaterThan(0);
   });
 
-  it('prints a one-line summary of runs, operations, overlaps and faults', async () => {
+  it('prints a summary of runs, operations, overlaps and faults', async () => {
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     await search({ name: 'n', object: (slow: Slow) => atomic(slow, { fails: true }) });
     expect(write).toHaveBeenCalledExactlyOnceWith(
       expect.stringMatching(
-        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n$/,
+        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n {2}coverage: .+\n$/,
       ),
     );
   });

@@ -4,7 +4,7 @@
 
 import * as fc from 'fast-check';
 import { kvModel } from '../../src/index.ts';
-import { race } from '../../src/race/index.ts';
+import { race, resultOf } from '../../src/race/index.ts';
 import { CachedStore } from '../example/cached-store.ts';
 
 const database = { get: async () => null, put: async () => undefined };
@@ -23,4 +23,28 @@ export const mistakes = [
   () => race({ object: () => ({ get: async () => 5 }), calls: { get: [] }, model: kvModel }),
   // @ts-expect-error the model takes no such input
   () => race({ object, calls: { get: [fc.string()] }, model: kvModel, input: () => 5 }),
+];
+
+const shop = () => ({
+  create: async (): Promise<{ id: number; lines: { sku: string }[] } | 'closed'> => 'closed',
+  post: async () => new Response(),
+  pay: async (id: number) => id > 0,
+  find: async (sku: string) => sku,
+});
+
+export const references = [
+  () => race({ object: shop, calls: { pay: [resultOf('create', 'id')] } }),
+  () => race({ object: shop, calls: { pay: [resultOf('post', 'body.id')] } }),
+  () => race({ object: shop, calls: { find: [resultOf('create', 'lines.0.sku')] } }),
+  () => race({ object: shop, calls: {}, setup: [['create'], ['pay', resultOf('create', 'id')]] }),
+  // @ts-expect-error no such method
+  () => race({ object: shop, calls: { pay: [resultOf('open', 'id')] } }),
+  // @ts-expect-error the field is a number
+  () => race({ object: shop, calls: { find: [resultOf('create', 'id')] } }),
+  // @ts-expect-error the whole result is no number
+  () => race({ object: shop, calls: { pay: [resultOf('create')] } }),
+  // @ts-expect-error pay takes a number
+  () => race({ object: shop, calls: {}, setup: [['pay', 'x']] }),
+  // @ts-expect-error no such field
+  () => race({ object: shop, calls: {}, setup: [['pay', resultOf('create', 'key')]] }),
 ];
