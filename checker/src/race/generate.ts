@@ -146,10 +146,11 @@ export class CaseGenerator {
         value,
         samples,
       )) {
-        yield calls.map((entry) => ({
-          ...entry,
-          call: this.#replaceArgument(entry.call, value, simplerValue, samples),
-        }));
+        if (referencesIn([value]).length === 0)
+          yield calls.map((entry) => ({
+            ...entry,
+            call: this.#replaceArgument(entry.call, value, simplerValue, samples),
+          }));
         yield calls.with(index, {
           ...target,
           call: [method, ...args.with(argumentIndex, simplerValue)],

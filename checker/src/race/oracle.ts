@@ -28,4 +28,3 @@ export function createOracle(
         : (invocation: Invocation) => invocation,
   };
 }
-

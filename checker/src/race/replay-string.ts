@@ -16,9 +16,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
+import { deepCopy } from './copy.ts';
 import type { Call, Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, SETUP_CLIENT, clientsOf, isSetup, numberCalls, planCalls } from './plan.ts';
 import type { RequestFault, Step } from './pending-event.ts';
+import { isContainer } from './values.ts';
 
 const STEP =
   /^(?<name>\S+?)(?:\/(?<mishap>refused|lost|twice|crash))?(?:\+(?<late>\d+))?(?:~(?<ticks>\d+))?$/;
@@ -47,7 +49,17 @@ export function serializePlan({ calls, last, order }: Plan): string | null {
 const callsOf = (calls: readonly PlannedCall[], client: string): readonly Call[] =>
   calls.filter((plannedCall) => plannedCall.client === client).map(({ call }) => call);
 
-function serializeCalls(calls: readonly Call[]): string | null {
+/** `fc.record` generates some objects without a prototype, which neither format preserves. */
+function withPrototypes(calls: readonly Call[]): unknown {
+  const copies = new Map<object, object>();
+  const copy = deepCopy(calls, (value) => (isContainer(value) ? undefined : value), '', copies);
+  for (const each of copies.values())
+    if (Reflect.getPrototypeOf(each) === null) Reflect.setPrototypeOf(each, Object.prototype);
+  return copy;
+}
+
+function serializeCalls(original: readonly Call[]): string | null {
+  const calls = withPrototypes(original);
   try {
     const text = JSON.stringify(calls);
     if (isDeepStrictEqual(JSON.parse(text), calls)) return text;

@@ -63,7 +63,9 @@ describe('the default search', () => {
       const db = slow({ get: async () => value, load: async (next: number) => (value = next) });
       return { add: async () => db.load((await db.get()) + 1) };
     };
-    await expect(race({ ...SEARCH, object, calls: { add: [] } })).rejects.toThrow('not linearizable');
+    await expect(race({ ...SEARCH, object, calls: { add: [] } })).rejects.toThrow(
+      'not linearizable',
+    );
   });
 });
 
@@ -73,59 +75,75 @@ describe('the planned orders of a pair', () => {
   function* merge(a: Statement[], b: Statement[], switches: number): Iterable<Statement[]> {
     yield [...a, ...b];
     for (let length = 1; switches > 0 && length < a.length; length++)
-      for (const rest of merge(b, a.slice(length), switches - 1)) yield [...a.slice(0, length), ...rest];
+      for (const rest of merge(b, a.slice(length), switches - 1))
+        yield [...a.slice(0, length), ...rest];
   }
 
   async function execute(db: ReturnType<typeof createStore>, order: Statement[], reads: unknown[]) {
-    for (const { id, key, isRead } of order) reads[id] = await (isRead ? db.get(key) : db.put(key, id));
+    for (const { id, key, isRead } of order)
+      reads[id] = await (isRead ? db.get(key) : db.put(key, id));
   }
 
-  it.each([1, 2, 3])('reach every outcome of up to %i preemptions in random programs', async (preemptions) => {
-    const random = createRng(preemptions);
-    let [store, reads] = [createStore(), [] as unknown[]];
-    const reset = () => ([store, reads] = [createStore(), []]);
-    const outcome = async () => String([reads, await Promise.all([...'xyz'].map(store.get))]);
-    for (let count = 0; count < 15; count++) {
-      const program = (from: number): Statement[] =>
-        [0, 1, 2, 3, 4].map((at) => ({ id: from + at, key: pick(random, [...'xyz']), isRead: random() < 0.5 }));
-      const [a, b] = [program(1), program(6)];
-      const missing = new Set<string>();
-      for (const order of [...merge(a, b, preemptions), ...merge(b, a, preemptions)]) {
-        reset();
-        await execute(store, order, reads);
-        missing.add(await outcome());
+  it.each([1, 2, 3])(
+    'reach every outcome of up to %i preemptions in random programs',
+    async (preemptions) => {
+      const random = createRng(preemptions);
+      let [store, reads] = [createStore(), [] as unknown[]];
+      const reset = () => ([store, reads] = [createStore(), []]);
+      const outcome = async () => String([reads, await Promise.all([...'xyz'].map(store.get))]);
+      for (let count = 0; count < 15; count++) {
+        const program = (from: number): Statement[] =>
+          [0, 1, 2, 3, 4].map((at) => ({
+            id: from + at,
+            key: pick(random, [...'xyz']),
+            isRead: random() < 0.5,
+          }));
+        const [a, b] = [program(1), program(6)];
+        const missing = new Set<string>();
+        for (const order of [...merge(a, b, preemptions), ...merge(b, a, preemptions)]) {
+          reset();
+          await execute(store, order, reads);
+          missing.add(await outcome());
+        }
+        const runner = new Runner({
+          reset,
+          object: (slow) => {
+            const db = slow(store);
+            return { a: () => execute(db, a, reads), b: () => execute(db, b, reads) };
+          },
+          calls: { a: [], b: [] },
+          invariant: () => true,
+        });
+        const planner = new Planner({
+          args: new Arguments(new Map()),
+          clients: 2,
+          preemptions,
+          hasFaults: () => false,
+          isCurrent: () => true,
+          async run(each, create) {
+            const schedule = create(new Set());
+            await runner.attempt(
+              planWorkflow([], each, () => null),
+              schedule,
+            );
+            missing.delete(await outcome());
+            return schedule;
+          },
+        });
+        await runExclusively(async () => {
+          const learn = async (method: string) =>
+            pathsOf(
+              await runner.executeSequence(
+                planWorkflow([], { setup: [[method]], clients: [] }, () => null),
+              ),
+            );
+          for (const path of await learn('a')) planner.addPath(path, await learn('b'));
+          while (planner.hasWork) await planner.step();
+        });
+        expect(missing.size).toBe(planner.groups.length === 0 ? 1 : 0);
       }
-      const runner = new Runner({
-        reset,
-        object: (slow) => {
-          const db = slow(store);
-          return { a: () => execute(db, a, reads), b: () => execute(db, b, reads) };
-        },
-        calls: { a: [], b: [] },
-        invariant: () => true,
-      });
-      const planner = new Planner({
-        args: new Arguments(new Map()),
-        clients: 2,
-        preemptions,
-        hasFaults: () => false,
-        isCurrent: () => true,
-        async run(each, create) {
-          const schedule = create(new Set());
-          await runner.attempt(planWorkflow([], each, () => null), schedule);
-          missing.delete(await outcome());
-          return schedule;
-        },
-      });
-      await runExclusively(async () => {
-        const learn = async (method: string) =>
-          pathsOf(await runner.executeSequence(planWorkflow([], { setup: [[method]], clients: [] }, () => null)));
-        for (const path of await learn('a')) planner.addPath(path, await learn('b'));
-        while (planner.hasWork) await planner.step();
-      });
-      expect(missing.size).toBe(planner.groups.length === 0 ? 1 : 0);
-    }
-  });
+    },
+  );
 });
 
 describe('the coverage of a pass', () => {
@@ -154,7 +172,14 @@ describe('the coverage of a pass', () => {
 
   it('is finished with `thorough` or RACE_THOROUGH', async () => {
     const { runs, coverage } = await race({ ...test, thorough: true });
-    expect(coverage).toMatchObject({ isFinished: true, finishedPairs: [['add', 'add'], ['add', 'count']], unfinishedPairs: [] });
+    expect(coverage).toMatchObject({
+      isFinished: true,
+      finishedPairs: [
+        ['add', 'add'],
+        ['add', 'count'],
+      ],
+      unfinishedPairs: [],
+    });
     vi.stubEnv('RACE_THOROUGH', '1');
     expect(await race(test)).toEqual({ runs, complete: false });
     expect((await race({ ...test, thorough: false })).runs).toBeLessThan(runs);
@@ -163,30 +188,84 @@ describe('the coverage of a pass', () => {
   });
 
   it('has only the listed pairs with `exhaustive`', async () => {
-    const { coverage } = await race({ ...test, runs: 100, exhaustive: [[['add', 'a']], [['count', 'a']]] });
+    const { coverage } = await race({
+      ...test,
+      runs: 100,
+      exhaustive: [[['add', 'a']], [['count', 'a']]],
+    });
     expect(coverage?.finishedPairs).toEqual([['add', 'count']]);
     expect(coverage?.unfinishedPairs).toContainEqual(['add', 'add']);
   });
 
   it('is not complete if the cases of `exhaustive: true` lack a pair of methods', async () => {
-    const each = <T>(value: T) => Object.fromEntries([...'abcdefghijklmnopqrstuvwx'].map((name) => [name, value]));
-    const result = race({ seed: 1, object: () => each(() => 1), calls: each([] as const), exhaustive: true, inMemory: true });
+    const each = <T>(value: T) =>
+      Object.fromEntries([...'abcdefghijklmnopqrstuvwx'].map((name) => [name, value]));
+    const result = race({
+      seed: 1,
+      object: () => each(() => 1),
+      calls: each([] as const),
+      exhaustive: true,
+      inMemory: true,
+    });
     await expect(result).resolves.toMatchObject({ complete: false });
   });
 });
 
 describe('conflicts', () => {
   const request = ([method, ...args]: unknown[]) => ({
-    turn: { kind: 'question', owner: 'A1', of: 'db', access: methodAccess(`db.${String(method)}`, args) } as PendingEvent,
+    turn: {
+      kind: 'question',
+      owner: 'A1',
+      of: 'db',
+      access: methodAccess(`db.${String(method)}`, args),
+    } as PendingEvent,
   });
 
   it.each([
-    [true, [['get', 'x'], ['put', 'x', 1]]],
-    [false, [['get', 'x'], ['put', 'y', 1]]],
-    [false, [['append', 'log'], ['append', 'log']]],
-    [true, [['get', 'x'], ['findOneAndUpdate', 'y']]],
-    [true, [['query', 'select * from a'], ['query', 'update a set n = 1'], ['query', 'commit']]],
-    [false, [['query', 'select * from a'], ['query', 'update b set n = 1'], ['query', 'commit']]],
+    [
+      true,
+      [
+        ['get', 'x'],
+        ['put', 'x', 1],
+      ],
+    ],
+    [
+      false,
+      [
+        ['get', 'x'],
+        ['put', 'y', 1],
+      ],
+    ],
+    [
+      false,
+      [
+        ['append', 'log'],
+        ['append', 'log'],
+      ],
+    ],
+    [
+      true,
+      [
+        ['get', 'x'],
+        ['findOneAndUpdate', 'y'],
+      ],
+    ],
+    [
+      true,
+      [
+        ['query', 'select * from a'],
+        ['query', 'update a set n = 1'],
+        ['query', 'commit'],
+      ],
+    ],
+    [
+      false,
+      [
+        ['query', 'select * from a'],
+        ['query', 'update b set n = 1'],
+        ['query', 'commit'],
+      ],
+    ],
   ])('is %s for the first and last of %j', (expected, requests) => {
     const accesses = accessesOf(requests.map(request));
     expect(conflicts(accesses[0] ?? null, accesses.at(-1) ?? null)).toBe(expected);

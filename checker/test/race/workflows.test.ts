@@ -40,13 +40,16 @@ async function replayOf(search: Promise<unknown>): Promise<string> {
 const methodsIn = (replay: string) => replay.match(/(?<=\[")\w+/g);
 
 describe('resultOf', () => {
-  it.each([1, 2, 3])('finds, shrinks and replays a race after three dependent calls (seed %i)', async (seed) => {
-    const replay = await replayOf(race({ ...SEARCH, seed, object: shop(false), calls }));
-    expect(methodsIn(replay)).toEqual(['create', 'pay', 'ship', 'refund', 'refund']);
-    expect(replay).not.toContain('damaged');
-    await expect(race({ object: shop(false), calls, replay })).rejects.toThrow('pay(701)');
-    await expect(race({ object: shop(true), calls, replay })).resolves.toMatchObject({ runs: 1 });
-  });
+  it.each([1, 2, 3])(
+    'finds, shrinks and replays a race after three dependent calls (seed %i)',
+    async (seed) => {
+      const replay = await replayOf(race({ ...SEARCH, seed, object: shop(false), calls }));
+      expect(methodsIn(replay)).toEqual(['create', 'pay', 'ship', 'refund', 'refund']);
+      expect(replay).not.toContain('damaged');
+      await expect(race({ object: shop(false), calls, replay })).rejects.toThrow('pay(701)');
+      await expect(race({ object: shop(true), calls, replay })).resolves.toMatchObject({ runs: 1 });
+    },
+  );
 
   it('passes a correct workflow in which every method succeeds', async () => {
     const { coverage } = await race({ ...SEARCH, runs: 300, object: shop(true), calls });
@@ -54,7 +57,8 @@ describe('resultOf', () => {
   });
 
   it('tells the results of two equal calls apart', async () => {
-    const echo = (call: string) => JSON.stringify([['next'], ['echo', { $result: 'next', path: '', call }]]);
+    const echo = (call: string) =>
+      JSON.stringify([['next'], ['echo', { $result: 'next', path: '', call }]]);
     const result = race({
       object(slow) {
         const db = slow(createStore(), 'db');
@@ -123,7 +127,9 @@ describe('setup', () => {
     expect(methodsIn(replay)).toEqual(['refund', 'refund']);
     await expect(race({ ...test, setup, replay })).rejects.toThrow('not linearizable');
     await expect(race({ ...test, replay })).rejects.toThrow('that call to create is missing');
-    await expect(race({ ...test, setup, exhaustive: true, seed: 1, keep: false })).rejects.toThrow('not linearizable');
+    await expect(race({ ...test, setup, exhaustive: true, seed: 1, keep: false })).rejects.toThrow(
+      'not linearizable',
+    );
   });
 
   it.each([
@@ -134,6 +140,8 @@ describe('setup', () => {
     [[['refund']], 'the call to refund in `setup` fails: TypeError'],
     [[['create'], ['pay', resultOf('create', 'id')]], '<create.id> has no value'],
   ])('rejects invalid calls (%#)', async (invalid, message) => {
-    await expect(race({ ...SEARCH, object: shop(true), calls, setup: invalid as never })).rejects.toThrow(message);
+    await expect(
+      race({ ...SEARCH, object: shop(true), calls, setup: invalid as never }),
+    ).rejects.toThrow(message);
   });
 });

@@ -26,6 +26,7 @@ const SHARES = { learn: 2.5, plan: 5, related: 1.2, blind: 1.8 } as const;
 /** The share of learning once only variations of known states are left. */
 const LATE_LEARNING_SHARE = 1;
 const READERS_MAX = 3;
+const RELATED_CLIENTS_MAX = 4;
 /** Further schedules of a random case are cheap, because its sequential results are known. */
 const SCHEDULES_PER_CASE = 3;
 
@@ -217,7 +218,8 @@ export class DirectedSearch {
   }
 
   #drawRelated(): RelatedCase {
-    const { args, clients: count } = this.#context;
+    const { args } = this.#context;
+    const count = Math.min(this.#context.clients, RELATED_CLIENTS_MAX);
     const { paths } = this.#learner;
     const random = this.#random;
     const preferSuccess = (list: readonly Path[]): Path => {
