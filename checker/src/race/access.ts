@@ -5,6 +5,15 @@ import type { Access, PendingEvent } from './pending-event.ts';
 /** The access of a request about which nothing is known. */
 export const UNKNOWN_ACCESS: Access = { reads: [], writes: ['*'] };
 
+/** The name of a lock starts with this text. A lock leaves no data behind. */
+export const LOCK = '(lock)';
+
+/** Stands for the data of all `slow` methods whose names say nothing about it. */
+export const OTHER_DATA = '(other)';
+
+export const changesData = ({ writes }: Access): boolean =>
+  writes.some((name) => !name.startsWith(LOCK));
+
 /**
  * Returns the access of each step, or null for a step that is no request. The end of a transaction
  * publishes its writes and releases its locks, so it carries them.

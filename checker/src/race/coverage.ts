@@ -1,6 +1,7 @@
 /** Records what a search has exercised, and describes it after a pass. */
 
 import { pairEvents } from '../index.ts';
+import { UNKNOWN_ACCESS, changesData } from './access.ts';
 import { rejectionOf } from './observations.ts';
 import type { Plan } from './plan.ts';
 import { FIXED_SETUP, isSetup } from './plan.ts';
@@ -35,7 +36,7 @@ export class MethodCoverage {
       if (id.startsWith(FIXED_SETUP)) continue;
       if (hasSucceeded(history[completeIndex ?? -1])) this.#succeeded.add(call[0]);
       const writes = ({ turn }: Run['trace'][number]): boolean =>
-        turn.owner === id && turn.kind === 'question' && turn.access?.writes.length !== 0;
+        turn.owner === id && turn.kind === 'question' && changesData(turn.access ?? UNKNOWN_ACCESS);
       if (!this.#wrote.has(call[0]) && trace.some(writes)) this.#wrote.add(call[0]);
     }
   }

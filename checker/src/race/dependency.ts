@@ -220,10 +220,11 @@ export class Dependency implements Handles {
     });
     const chain = this.#origins.get(self);
     const { faults } = this.#settings;
+    let isVoid = false;
     let writeBack: (() => void) | undefined;
     return {
       path,
-      access: () => methodAccess(path, sentArgs),
+      access: () => methodAccess(path, sentArgs, isVoid),
       // Advancing an iterator twice would drop an item instead of duplicating a request.
       faults:
         path.endsWith('.next') && isDeferred(self)
@@ -241,6 +242,7 @@ export class Dependency implements Handles {
         return this.#execute(() => Reflect.apply(method, self, delivery.args), realCall);
       },
       receive: (result) => {
+        isVoid = result === undefined;
         writeBack?.();
         return this.#transfer.toClient(result, path);
       },

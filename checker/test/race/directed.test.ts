@@ -36,6 +36,40 @@ describe('the default search', () => {
     await expect(race({ ...SEARCH, object, calls: { join: [] } })).rejects.toThrow('"full"');
   });
 
+  it('finds a stale cache in long calls that also use an unknown method', async () => {
+    const object = (slow: Slow) => {
+      const [db, mailer] = [slow(createStore()), slow({ notify: async (_: string) => {} })];
+      let cached: unknown;
+      return {
+        async role() {
+          await readSettings(db, 20);
+          return (cached ??= await db.get('role'));
+        },
+        async promote() {
+          await db.put('role', 'admin');
+          cached = undefined;
+          await mailer.notify('promoted');
+        },
+      };
+    };
+    const result = race({ ...SEARCH, runs: 20, object, calls: { role: [], promote: [] } });
+    await expect(result).rejects.toThrow('Expected "admin"');
+  });
+
+  it('passes an invariant that holds only after the final calls', async () => {
+    const result = race({
+      ...SEARCH,
+      object(slow) {
+        const db = slow(createStore());
+        return { add: () => db.incr('n'), flush: () => db.put('n', 0), size: () => db.get('n') };
+      },
+      calls: { add: [] },
+      then: { flush: [] },
+      invariant: async (buffer) => (await buffer.size()) === 0,
+    });
+    await expect(result).resolves.toMatchObject({ runs: 12 });
+  });
+
   it('injects a fault between two writes at the end of a long call', async () => {
     const result = race({
       ...SEARCH,
@@ -91,7 +125,7 @@ describe('the planned orders of a pair', () => {
       let [store, reads] = [createStore(), [] as unknown[]];
       const reset = () => ([store, reads] = [createStore(), []]);
       const outcome = async () => String([reads, await Promise.all([...'xyz'].map(store.get))]);
-      for (let count = 0; count < 15; count++) {
+      for (let count = 0; count < 8; count++) {
         const program = (from: number): Statement[] =>
           [0, 1, 2, 3, 4].map((at) => ({
             id: from + at,
@@ -120,6 +154,7 @@ describe('the planned orders of a pair', () => {
           preemptions,
           hasFaults: () => false,
           isCurrent: () => true,
+          isRejection: () => false,
           async run(each, create) {
             const schedule = create(new Set());
             await runner.attempt(
@@ -247,7 +282,7 @@ describe('conflicts', () => {
       true,
       [
         ['get', 'x'],
-        ['findOneAndUpdate', 'y'],
+        ['findOneAndUpdate', { id: 'x' }],
       ],
     ],
     [

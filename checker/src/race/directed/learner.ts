@@ -11,7 +11,7 @@ import { keyOf } from '../sequential-model.ts';
 import { Agenda } from './agenda.ts';
 import type { Arguments } from './arguments.ts';
 import type { Path } from './paths.ts';
-import { mayAffect, pathsOf } from './paths.ts';
+import { leavesDataFor, pathsOf } from './paths.ts';
 
 const PATHS_PER_METHOD = 8;
 const SETUP_CALLS_MAX = 12;
@@ -37,6 +37,7 @@ export class Learner {
   isCutShort = false;
   readonly rounds = new Agenda<Round>();
   readonly #paths = new Map<string, Path>();
+  readonly #effects = new Map<Path, boolean>();
   readonly #seen = new Set<string>();
   readonly #args: Arguments;
   readonly #random: Rng;
@@ -60,6 +61,23 @@ export class Learner {
     return [...this.#paths.values()];
   }
 
+  hasEffect(path: Path): boolean {
+    const has = this.#effects.get(path) ?? this.paths.some((other) => leavesDataFor(path, other));
+    this.#effects.set(path, has);
+    return has;
+  }
+
+  /** A path without an effect counts as a rejection if its method can have one. */
+  isRejection(path: Path): boolean {
+    return !path.hasSucceeded || (!this.hasEffect(path) && this.#hasWorked(path.method));
+  }
+
+  #hasWorked(method: string): boolean {
+    return this.paths.some(
+      (path) => path.method === method && path.hasSucceeded && this.hasEffect(path),
+    );
+  }
+
   /** Returns false once a shorter setup for the path is known. */
   isCurrent(path: Path): boolean {
     return this.#paths.get(path.key) === path;
@@ -70,18 +88,22 @@ export class Learner {
     const { setup = [], calls = [] } = this.rounds.take() ?? {};
     const paths = pathsOf(await execute([...setup, ...calls]));
     const fresh = paths.filter((path) => path.hasReturned && this.#keep(path));
+    for (const path of paths) if (this.isCurrent(path)) this.#listener.onPath(path);
     // An early cancel() hides what pay() would have done, and a call that blocks hides all later ones.
-    const known = this.paths;
-    const hidden = calls
-      .slice(1)
-      .filter(([method]) => !known.some((path) => path.method === method && path.hasSucceeded));
+    const cause = calls.findIndex(([method]) =>
+      paths
+        .slice(setup.length)
+        .some((path) => path.method === method && (!path.hasReturned || this.hasEffect(path))),
+    );
+    const hidden =
+      cause < 0 ? [] : calls.slice(cause + 1).filter(([method]) => !this.#hasWorked(method));
     if (rank === RANKS.state) this.#add(rank, setup, hidden);
     for (const path of fresh) if (path.writes.length > 0) this.#continueFrom(path);
     for (const [index, next] of paths.entries()) {
       const last = paths[index - 1];
       if (last?.method !== next.method || last.key === next.key || !next.hasReturned) continue;
       if (
-        mayAffect(last, next) &&
+        leavesDataFor(last, next) &&
         this.#isNew(
           `${last.key} ${next.key} ${last.setup.length} ${keyOf(last.call) === keyOf(next.call)}`,
         )
@@ -100,7 +122,7 @@ export class Learner {
       return false;
     }
     this.#paths.set(path.key, path);
-    this.#listener.onPath(path);
+    this.#effects.clear();
     return old === undefined;
   }
 
@@ -111,16 +133,20 @@ export class Learner {
     const isAffected = (next: Call): boolean => {
       const known = this.paths.filter(({ method }) => method === next[0]);
       const isDependent = referencesIn(next).some(({ $result }) => $result === path.method);
-      return isDependent || known.length === 0 || known.some((other) => mayAffect(path, other));
+      return isDependent || known.length === 0 || known.some((other) => leavesDataFor(path, other));
     };
     const calls = args.methods.map((method) => args.like(method, ...state.toReversed()));
     if (path.hasSucceeded) this.#explore(state, calls.filter(isAffected));
-    if (!mayAffect(path, path)) return;
+    if (!leavesDataFor(path, path)) return;
+    const followers = calls.filter((next) => next[0] !== path.method && isAffected(next));
     for (let changed = -1; changed < call.length - 1; changed++) {
       const repeated = Array.from({ length: REPETITIONS }, (_, count) =>
         args.shift(call, (at) => (at === changed ? count : 0)),
       );
-      this.#add(path.hasSucceeded ? RANKS.repetition : RANKS.variety, setup, repeated);
+      this.#add(path.hasSucceeded ? RANKS.repetition : RANKS.variety, setup, [
+        ...repeated,
+        ...followers,
+      ]);
     }
   }
 

@@ -1,7 +1,7 @@
 /** Extracts from a sequential run the path that each call took, and the earlier calls that it needs. */
 
 import { pairEvents } from '../../index.ts';
-import { accessesOf, affects, conflicts } from '../access.ts';
+import { OTHER_DATA, accessesOf, affects, changesData, conflicts, updatesOf } from '../access.ts';
 import { hasSucceeded } from '../coverage.ts';
 import type { Access } from '../pending-event.ts';
 import type { Call } from '../plan.ts';
@@ -54,6 +54,10 @@ function toFamiliesOnce(access: Access): Access {
 export const mayAffect = ({ writes }: Path, { requests }: Path): boolean =>
   writes.some((write) => requests.some(({ access }) => affects(write, access)));
 
+/** Returns whether a path leaves data behind that `other` uses. Locks and logs do not count. */
+export const leavesDataFor = (path: Path, other: Path): boolean =>
+  mayAffect({ ...path, writes: path.writes.filter(changesData) }, other);
+
 /** Keeps words such as "sold out" and status codes, but no data or IDs, which would multiply the paths. */
 function kindOf(output: unknown): string {
   const { status = output } = Object(output) as { status?: unknown };
@@ -86,9 +90,9 @@ export function pathsOf({ history, trace }: Run): Path[] {
     // Keys that are arguments say nothing about the path.
     const kinds = own.map(({ turn, access }) => {
       const names = [...access.reads, ...access.writes].filter((name) => !call.includes(name));
-      return turn.label + names.map(familyOf).join();
+      return turn.label + (names.includes(OTHER_DATA) ? '' : names.map(familyOf).join());
     });
-    const result = writes.length > 0 ? kindOf(end?.output) : '';
+    const result = writes.some((each) => updatesOf(each).length > 0) ? kindOf(end?.output) : '';
     const producers = referencesIn(call).map((reference) => reference.call);
     const step: Step = {
       id,
@@ -118,7 +122,7 @@ function dependsOn(later: Step, earlier: Step): boolean {
   return (
     earlier.hasSucceeded &&
     earlier.exact.some(
-      (write) => write.writes.length > 0 && later.exact.some((access) => affects(write, access)),
+      (write) => changesData(write) && later.exact.some((access) => affects(write, access)),
     )
   );
 }

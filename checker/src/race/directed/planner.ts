@@ -24,6 +24,8 @@ const COSTS = {
   heldResponse: 0.8,
   thirdClient: 1,
   retry: 0.3,
+  /** The first requests of a handler tend to read only settings. */
+  earlierRequest: 0.03,
   /** It applies for each doubling of a pair's runs, so that no pair takes the whole budget. */
   runs: 0.25,
 } as const;
@@ -41,6 +43,7 @@ export interface PlannerContext {
   readonly preemptions: number;
   hasFaults(): boolean;
   isCurrent(path: Path): boolean;
+  isRejection(path: Path): boolean;
   /** Runs a case. Returns its schedule, or null if the run could not be checked as scheduled. */
   run<S extends Schedule>(each: Case, create: (late: ReadonlySet<string>) => S): Promise<S | null>;
 }
@@ -137,13 +140,13 @@ export class Planner {
   }
 
   #addPair(x: Path, y: Path): void {
-    const { args, clients, isCurrent } = this.#context;
+    const { args, clients, isCurrent, isRejection } = this.#context;
     const write = findStaleWrite(x, y);
     const contended = x.requests.filter(({ access }) => conflictsWith(access, y));
     const rank =
       (write === undefined ? COSTS.unsuspicious * (contended.length > 1 ? 0.6 : 1) : 0) +
       (x === y ? 0 : COSTS.otherMethod) +
-      COSTS.rejection * (Number(!x.hasSucceeded) + Number(!y.hasSucceeded));
+      COSTS.rejection * (Number(isRejection(x)) + Number(isRejection(y)));
     // Most cases never run in a short search, so they are built on demand.
     this.#groupOf([x.method, y.method]).tasks.add(rank, () => {
       if (!isCurrent(x) || !isCurrent(y)) return;
@@ -160,7 +163,7 @@ export class Planner {
       add(merged, isSpent ? COSTS.otherSetup : 0, aligned);
       add(x.setup, isSpent ? 0 : COSTS.otherArguments, aligned);
       add(merged, COSTS.otherSetup, y.call);
-      if (!x.hasSucceeded || !y.hasSucceeded) return;
+      if (isRejection(x) || isRejection(y)) return;
       for (const call of args.variants(aligned)) {
         add(isSpent ? x.setup : merged, COSTS.otherArguments, call);
         if (x !== y) continue;
@@ -168,8 +171,9 @@ export class Planner {
         const own = x.setup.map((each) => args.like(each[0], call, each));
         add(mergeSetups(x.setup, own), COSTS.otherArguments, call);
       }
-      if (x === y && clients > 2 && contended.length > 1)
-        add(x.setup, COSTS.thirdClient, x.call, x.call);
+      if (x !== y || clients < 3 || contended.length < 2) return;
+      add(x.setup, COSTS.thirdClient, x.call, x.call);
+      add(x.setup, COSTS.thirdClient, ...[1, 2].map((by) => args.shift(x.call, () => by)));
     });
   }
 
@@ -222,7 +226,8 @@ export class Planner {
     const opening = reversals[0]?.length === 1 ? reversals[0][0] : deviations[0];
     const isSymmetric = new Set(clients.flat().map(keyOf)).size === 1;
     const limit = clients.length > 2 ? 2 : this.#context.preemptions;
-    for (const order of reversals) {
+    for (const [position, order] of reversals.toReversed().entries()) {
+      const delay = COSTS.earlierRequest * position;
       const [{ at, to } = { at: '' }] = order;
       const isOpening = at === opening?.at;
       if (isSymmetric && to === 'C1') continue;
@@ -230,10 +235,14 @@ export class Planner {
       if (order.length === 1 && to !== undefined) {
         const response = at.replace(/\?(?=(\*\d+)?$)/, '=');
         if (decisions.some(({ turn }) => turn.name === response))
-          this.#addOrder(entry, [{ at: response, to }], COSTS.heldResponse);
+          this.#addOrder(entry, [{ at: response, to }], COSTS.heldResponse + delay);
       }
       if ((isOpening && isSymmetric) || order.length - Number(isOpening) > limit) continue;
-      this.#addOrder(entry, order, COSTS.preemption * (order.length - (isOpening ? 0 : 0.6)));
+      this.#addOrder(
+        entry,
+        order,
+        delay + COSTS.preemption * (order.length - (isOpening ? 0 : 0.6)),
+      );
     }
   }
 

@@ -70,6 +70,7 @@ export class DirectedSearch {
       ...context,
       hasFaults: () => this.#hasFaults,
       isCurrent: (path) => this.#learner.isCurrent(path),
+      isRejection: (path) => this.#learner.isRejection(path),
       run: (each, create) => this.#runCase(each, create),
     });
     this.#learner = new Learner(context.args, this.#random, {
@@ -149,15 +150,25 @@ export class DirectedSearch {
 
   #plan(lists: CallLists): Plan {
     const { cases, args } = this.#context;
-    return cases.plan(lists, (method, nth) => args.shift(args.like(method), () => nth));
+    return cases.plan(lists, (method, nth) => {
+      // Two results are more likely to conflict if they have the same parent.
+      const call = args.like(method);
+      return args.shift(call, (at) => ('$result' in Object(call[at + 1]) ? 0 : nth));
+    });
+  }
+
+  #finalCalls(calls: readonly Call[]): Call[] {
+    const { finalArgs } = this.#context;
+    return finalArgs.methods.flatMap((method) => finalArgs.forKeysOf(method, calls));
   }
 
   async #runSequence(calls: readonly Call[]): Promise<Run> {
     const { runner } = this.#context;
     const run = await runner.executeSequence(this.#plan({ setup: calls, clients: [] }));
     this.#hasFaults ||= run.faults.size > 0;
+    // The invariant may hold only after the final calls.
     if (!(await runner.acceptSequence(run)))
-      await this.#context.run(this.#plan({ clients: [calls] }));
+      await this.#context.run(this.#plan({ clients: [calls], last: this.#finalCalls(calls) }));
     return run;
   }
 
@@ -165,7 +176,6 @@ export class DirectedSearch {
     each: Case,
     create: (late: ReadonlySet<string>) => S,
   ): Promise<S | null> {
-    const { finalArgs } = this.#context;
     const [own = [], ...others] = each.clients;
     const calls = each.clients.flat();
     const plan =
@@ -173,7 +183,7 @@ export class DirectedSearch {
       this.#plan({
         setup: each.setup,
         clients: [[...own, ...this.#readersOf(calls)], ...others],
-        last: finalArgs.methods.flatMap((method) => finalArgs.forKeysOf(method, calls)),
+        last: this.#finalCalls(calls),
       });
     this.#plans.set(each, plan);
     const readers = plan.calls.filter(({ client }) => client === 'A').slice(own.length);
@@ -194,10 +204,12 @@ export class DirectedSearch {
     );
     // A reader may fill a cache, so one path without writes is enough.
     const readers = affected.filter((method) =>
-      paths.some((path) => path.method === method && path.hasSucceeded && path.writes.length === 0),
+      paths.some(
+        (path) => path.method === method && path.hasSucceeded && !this.#learner.hasEffect(path),
+      ),
     );
     const isPure = (method: string): boolean =>
-      paths.every((path) => path.method !== method || path.writes.length === 0);
+      paths.every((path) => path.method !== method || !this.#learner.hasEffect(path));
     const pure = readers.filter((method) => isPure(method) || methods.includes(method));
     const candidates = pure.some(isPure) || finalArgs.methods.length > 0 ? pure : affected;
     return candidates
@@ -224,7 +236,7 @@ export class DirectedSearch {
     const random = this.#random;
     const preferSuccess = (list: readonly Path[]): Path => {
       const path = pick(random, list);
-      return path.hasSucceeded ? path : pick(random, list);
+      return this.#learner.isRejection(path) ? pick(random, list) : path;
     };
     const chosen = [preferSuccess(paths.filter(({ writes }) => writes.length > 0))];
     const [variety, length] = [pick(random, [0, 0.3, 0.6]), count + pick(random, [0, 0, 1, 2])];
@@ -236,9 +248,13 @@ export class DirectedSearch {
     const calls = chosen.map(({ call }) =>
       args.shift(call, () => (random() < variety ? pick(random, [1, 1, 2]) : 0)),
     );
-    const clients = Array.from({ length: count }, (_, client) =>
-      calls.filter((__, at) => at % count === client),
-    );
+    // Several calls during one preemption can restore the value that the first call has read.
+    const clients =
+      count > 1 && random() < 0.3
+        ? [calls.slice(0, 1), calls.slice(1)]
+        : Array.from({ length: count }, (_, client) =>
+            calls.filter((__, at) => at % count === client),
+          );
     const each: Case = { setup: pick(random, chosen).setup, clients };
     return { each, chosen, runs: 0 };
   }
@@ -246,6 +262,7 @@ export class DirectedSearch {
   #randomPreemptions(late: ReadonlySet<string>, paths: readonly Path[]): Schedule {
     const random = this.#random;
     const probability = pick(random, [0.15, 0.3, 0.5]);
+    const steady = pick(random, ['B', '']);
     const contended = new Set<string>();
     let faultIn =
       random() < 0.5 ? Math.floor(random() * paths.flatMap(({ writes }) => writes).length) : -1;
@@ -261,7 +278,9 @@ export class DirectedSearch {
         if (isHot && mishaps.length > 0 && faultIn-- === 0) return { fault: pick(random, mishaps) };
         const chance =
           kind === 'call' ? 0.5 : isHot ? probability : isHotResponse ? probability / 3 : 0;
-        return rivals.length > 0 && random() < chance ? { to: pick(random, rivals) } : undefined;
+        return owner[0] !== steady && rivals.length > 0 && random() < chance
+          ? { to: pick(random, rivals) }
+          : undefined;
       },
     );
   }

@@ -158,9 +158,11 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
 
   it('counts the runs with real concurrency toward `runs`', async () => {
     let checks = 0;
+    // Learning runs make no final calls.
     const { runs } = await raceOn(add, {
       runs: 60,
-      invariant: (_, calls) => calls.length === 0 || ++checks > 0,
+      read: () => void checks++,
+      invariant: () => true,
     });
     expect([runs, checks]).toEqual([60, 60]);
   });
