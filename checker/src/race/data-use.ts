@@ -3,6 +3,7 @@
 import { groupOf } from './data-comparison.ts';
 import type { Change } from './changes.ts';
 import type { PlannedCall } from './plan.ts';
+import { isSetup } from './plan.ts';
 import type { Run } from './run.ts';
 import type { Effects } from './services/effects.ts';
 import { bareName } from './services/effects.ts';
@@ -33,8 +34,9 @@ export class DataUse {
     const maxima = world.direct ? countsMax : scheduledMax;
     maxima.set(request, Math.max(count, maxima.get(request) ?? 0));
     if (content === undefined) return void (effects.isWrite ? written : named).add(service.name);
-    for (const name of effects.named) named.add(sourceOf(service.name, name, 'sql' in content));
-    for (const name of effects.written) written.add(sourceOf(service.name, name, 'sql' in content));
+    const isTable = !('commands' in content);
+    for (const name of effects.named) named.add(sourceOf(service.name, name, isTable));
+    for (const name of effects.written) written.add(sourceOf(service.name, name, isTable));
   }
 
   writes(method: string): boolean {
@@ -57,9 +59,11 @@ export class DataUse {
   /** Returns the sources that calls with constant results write, and that no other call reads back. */
   findHidden(calls: readonly PlannedCall[], varied: ReadonlySet<string>): Set<string> | 'all' {
     const usesOf = (isVaried: boolean): Use[] =>
-      calls.flatMap(({ call: [method] }) =>
-        varied.has(method) === isVaried ? this.#useOf(method) : [],
-      );
+      calls
+        .filter((call) => !isSetup(call))
+        .flatMap(({ call: [method] }) =>
+          varied.has(method) === isVaried ? this.#useOf(method) : [],
+        );
     const readers = usesOf(true);
     if (readers.length === 0) return 'all';
     const isRead = (source: string): boolean =>

@@ -6,7 +6,9 @@ import { Callbacks, isCallback, isSubscription } from './callbacks.ts';
 import type { Channel, Request } from './channel.ts';
 import { formatValue } from './format-value.ts';
 import type { Discoveries } from './discoveries.ts';
+import { methodAccess } from './method-access.ts';
 import type { RealCall } from './real-calls.ts';
+import { formatQuery } from './services/text.ts';
 import type { Handles } from './transfer.ts';
 import { Transfer, handleName } from './transfer.ts';
 import type { RequestFault } from './pending-event.ts';
@@ -150,7 +152,14 @@ export class Dependency implements Handles {
     // A non-lazy thenable has already started, so the only possible fault is a lost response.
     const isLazy = thenableKind(thenable) === 'lazy';
     const faults = this.#settings.faults.filter((fault) => isLazy || fault === 'lost');
-    return this.#channel.request({ path, faults, describe, execute, receive });
+    return this.#channel.request({
+      path,
+      faults,
+      access: () => methodAccess('then', []),
+      describe,
+      execute,
+      receive,
+    });
   }
 
   #call(method: Method, self: unknown, path: string, args: readonly unknown[]): unknown {
@@ -211,9 +220,11 @@ export class Dependency implements Handles {
     });
     const chain = this.#origins.get(self);
     const { faults } = this.#settings;
+    let isVoid = false;
     let writeBack: (() => void) | undefined;
     return {
       path,
+      access: () => methodAccess(path, sentArgs, isVoid),
       // Advancing an iterator twice would drop an item instead of duplicating a request.
       faults:
         path.endsWith('.next') && isDeferred(self)
@@ -222,7 +233,8 @@ export class Dependency implements Handles {
       describe: () => {
         const callee =
           chain === undefined ? path : chain.describe() + path.slice(path.lastIndexOf('.'));
-        return `${callee}(${sentArgs.map(formatValue).join(', ')})`;
+        const query = this.#world.services && formatQuery(sentArgs);
+        return `${callee}(${query ?? sentArgs.map(formatValue).join(', ')})`;
       },
       execute: () => {
         const delivery = this.#transfer.deliver(sentArgs, copies, path);
@@ -230,6 +242,7 @@ export class Dependency implements Handles {
         return this.#execute(() => Reflect.apply(method, self, delivery.args), realCall);
       },
       receive: (result) => {
+        isVoid = result === undefined;
         writeBack?.();
         return this.#transfer.toClient(result, path);
       },

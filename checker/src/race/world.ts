@@ -11,21 +11,24 @@ import {
   drainMicrotasks,
 } from './event-loop.ts';
 import { IdOrigins } from './id-origins.ts';
+import type { Instance } from './instance.ts';
+import { currentInstance } from './instance.ts';
 import type { Limit, StepLimits } from './limits.ts';
 import { DEFAULT_STEP_LIMITS } from './limits.ts';
 import type { RealCall } from './real-calls.ts';
 import { RealCalls } from './real-calls.ts';
 import type { CallRequests, RealServices } from './real-services.ts';
 import type {
+  Access,
   Choice,
   InterleavedEvent,
   RequestFault,
   Schedule,
-  Step,
   PendingEvent,
   TurnKind,
 } from './pending-event.ts';
-import { chooseEarliest, defaultSchedule, first } from './pending-event.ts';
+import { ExecutedStep, chooseEarliest, defaultSchedule, first } from './pending-event.ts';
+import { randomAt } from './rng.ts';
 import { isThenable, thenableKind } from './values.ts';
 
 /** The maximum number of consecutive waits for real I/O before a pending event gets to run. */
@@ -62,35 +65,9 @@ export interface EventSpec {
   readonly of?: string;
   readonly dueMs?: number;
   readonly mishaps?: PendingEvent['mishaps'];
+  readonly access?: (() => Access) | undefined;
   tell(): string;
   fire: PendingEvent['fire'];
-}
-
-/** An executed event. Its name is computed lazily, because most passing runs never need it. */
-export class ExecutedStep implements Step {
-  readonly turn: PendingEvent;
-  readonly ticks: number | null;
-  readonly lateMs: number;
-  readonly mishap: RequestFault | null;
-  readonly atMs: number;
-
-  constructor(
-    turn: PendingEvent,
-    ticks: number | null,
-    lateMs: number,
-    mishap: RequestFault | null,
-    atMs: number,
-  ) {
-    this.turn = turn;
-    this.ticks = ticks;
-    this.lateMs = lateMs;
-    this.mishap = mishap;
-    this.atMs = atMs;
-  }
-
-  get name(): string {
-    return this.turn.name;
-  }
 }
 
 /** A scheduled event. This is a class for performance, because each run creates dozens of them. */
@@ -103,8 +80,10 @@ class QueuedEvent implements PendingEvent {
   readonly since: number;
   readonly dueMs: number | null;
   readonly mishaps: PendingEvent['mishaps'];
+  readonly instance = currentInstance();
   readonly #scope: Scope;
   readonly #spec: EventSpec;
+  #access: Access | undefined;
   /** Carries the application's AsyncLocalStorage values to the event. */
   readonly #context = new AsyncResource('AsyncContext');
 
@@ -127,6 +106,10 @@ class QueuedEvent implements PendingEvent {
     return this.owner === '' || this.kind === 'call' ? this.label : `${this.owner}:${this.label}`;
   }
 
+  get access(): Access | undefined {
+    return (this.#access ??= this.#spec.access?.());
+  }
+
   get nth(): number {
     return this.#scope.world.nthOf(this);
   }
@@ -140,9 +123,19 @@ class QueuedEvent implements PendingEvent {
   }
 
   fire(mishap: RequestFault | null): void {
+    if (this.instance?.isFenced === true)
+      this.instance.fireFenced(this.kind, (fault) => this.#fire(fault));
+    else this.#fire(mishap);
+  }
+
+  #fire(mishap: RequestFault | null): void {
     this.#context.runInAsyncScope(() => scopeStorage.run(this.#scope, this.#spec.fire, mishap));
   }
 }
+
+/** Returns the instance of the application whose code caused an event. */
+export const instanceOf = (event: PendingEvent): Instance | undefined =>
+  event instanceof QueuedEvent ? event.instance : undefined;
 
 const NO_FAULTS: PendingEvent['mishaps'] = [];
 
@@ -264,6 +257,7 @@ export class World {
         ? currentScope
         : { world: this, owner: currentScope?.owner ?? '' };
     const turn = new QueuedEvent(spec, scope);
+    if (spec.kind === 'question') this.services?.tracer?.note(turn);
     this.#allEvents.push(turn);
     this.#pending.push(turn);
     if (this.isReal) this.realCalls.interrupt();
@@ -349,6 +343,10 @@ export class World {
         await this.#waitForRealIo(isOver);
       if (this.services !== null)
         await this.services.settle(this, () => isOver !== untilIdle && !isOver());
+      if (isOver === untilIdle && this.services?.deployment?.workers?.areIdle() === true) {
+        this.limitsReached.add('idle');
+        return true;
+      }
       const ready = isOver() ? [] : this.ready();
       if (ready.length === 0) return true;
       if (this.trace.length >= stepsMax) return false;
@@ -483,14 +481,3 @@ export class World {
 export const untilIdle = (): boolean => false;
 
 const last = <T>(items: readonly T[]): T => items.at(-1) ?? first(items);
-
-/**
- * Returns the pseudorandom number in [0, 1) at `index` in the sequence for `seed`. The constants
- * come from SplitMix's mixing function.
- */
-export function randomAt(seed: number, index: number): number {
-  let mixed = (Math.imul(seed | 0, 0x9e3779b1) ^ Math.imul(index + 1, 0x85ebca6b)) | 0;
-  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad);
-  mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
-  return ((mixed ^ (mixed >>> 15)) >>> 0) / 2 ** 32;
-}

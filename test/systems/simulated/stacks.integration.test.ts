@@ -39,8 +39,7 @@ async function expectPass(entry: string, stack: string, host: 'sim' | 'live' = '
 
 it.each(['undici', 'got', 'opentelemetry', 'pino', 'webcrypto', 'pglite', 'unused-imports'])(
   'a server with %s passes',
-  (stack) => expectPass('server.mjs', stack),
-  300_000,
+  async (stack) => void (await expectPass('server.mjs', stack)),
 );
 
 it.runIf('WebSocket' in globalThis)('a server with the global WebSocket passes', () =>
@@ -54,6 +53,7 @@ it('a package falls back from its addon, and the pass says so', async () => {
   ]);
 });
 
-it.each(['sim', 'live'] as const)('NestJS passes on %s', (host) =>
-  expectPass('nest/main.ts', 'nest', host),
+it.each(['sim', 'live'] as const)(
+  'NestJS passes on %s',
+  async (host) => void (await expectPass('nest/main.ts', 'nest', host)),
 );

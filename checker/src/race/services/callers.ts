@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { TIMER_FRAME, callerFiles } from '../clock/adopt.ts';
 import { isOwnFrame } from '../real-io.ts';
 
-/** These packages keep connections and timers across runs. */
+/** These packages keep connections and timers across runs. The pause before MongoDB's retries is a call's own. */
 const DRIVER =
-  /^node:|node_modules[\\/](pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|@prisma|\.prisma|knex|tarn|sequelize-pool|undici|agentkeepalive)[\\/]/;
+  /^node:|node_modules[\\/](pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|@prisma|\.prisma|knex|tarn|sequelize-pool|undici|agentkeepalive|mongoose|mongodb(?!.lib.(sessions|operations)))[\\/]/;
 
 const LIBRARY = /\bnode:|node_modules[\\/]/;
 
@@ -52,6 +52,9 @@ function placeOf(stack = ''): string | null {
   );
 }
 
+/** The source lines of the events in a traced run. */
+export const eventPlaces = new WeakMap<object, string | null>();
+
 /**
  * Finds the application code that caused a request. Drivers write from callbacks, so this records
  * the stack of every asynchronous operation, which is too slow for more than one run.
@@ -68,6 +71,10 @@ export class SourceTracer {
       if (place !== null) return place;
     }
     return null;
+  }
+
+  note(event: object): void {
+    eventPlaces.set(event, this.currentPlace());
   }
 
   stop(): void {

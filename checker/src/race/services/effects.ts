@@ -52,7 +52,7 @@ const usesSqlClock = (sql: string): boolean =>
 /** Removes the quotes and the schema from the name of a table. */
 export const bareName = (table: string): string => table.replaceAll(/.*\.|["`]/g, '');
 
-function sqlEffects(sql: string): Effects {
+export function sqlEffects(sql: string): Effects {
   const code = sql.replaceAll(/'[^']*'|\/\*[^]*?\*\/|--.*/g, ' ');
   const find = (pattern: RegExp): string[] =>
     [...code.matchAll(pattern)].map(([, table = '']) => table);
@@ -141,6 +141,10 @@ export class EffectReader {
     if (content === undefined)
       return { ...NONE, isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label) };
     if ('commands' in content) return redisEffects(content.commands);
+    if ('collections' in content) {
+      const { collections: named, written, usesClock } = content;
+      return { ...NONE, isWrite: written.length > 0, named, written, usesClock };
+    }
     const known = this.#byText.get(content.sql);
     if (known !== undefined) return known;
     const texts = new Set([content.sql]);

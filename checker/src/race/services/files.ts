@@ -7,10 +7,12 @@
 import { realpathSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { types } from 'node:util';
+import type { Access } from '../pending-event.ts';
 import type { Replacements } from '../replacements.ts';
 import type { Method } from '../values.ts';
 import { currentWorld, outsideSimulation } from '../world.ts';
 import type { Host } from './host.ts';
+import { isFenced } from './sender.ts';
 import type { DirectorySettings } from './options.ts';
 
 /** Starts an operation, which calls `done` with an error or null, followed by its results. */
@@ -67,6 +69,12 @@ function realPath(path: string): string {
   } catch {
     return path;
   }
+}
+
+function accessOf(label: string, targets: readonly Target[], details: string): Access {
+  const names = /dir|^rm/.test(label) ? ['*'] : targets.map(({ name }) => name);
+  const isRead = /^(read|\w?stat|access)/.test(label) || (label === 'open' && details === '');
+  return isRead ? { reads: names, writes: [] } : { reads: [], writes: names };
 }
 
 export class Files {
@@ -204,12 +212,17 @@ export class Files {
       });
     };
     const text = `${label} ${targets.map(({ name }) => name).join(' ')} ${describe()}`;
-    const fire = (): void => this.#execute(start, respond);
+    const fire = (): void => {
+      if (isFenced(origin) && label !== 'close')
+        respond(Object.assign(new Error('the instance crashed'), { code: 'EIO' }));
+      else this.#execute(start, respond);
+    };
     host.offer({
       service,
       origin,
       kind: 'question',
       label: `${label}?`,
+      access: accessOf(label, targets, describe()),
       describe: () => [text],
       fire,
     });

@@ -1,24 +1,14 @@
 /** The interface through which each intercepted service takes part in the current run. */
 
+import type { Access } from '../pending-event.ts';
 import type { EventSpec, World } from '../world.ts';
 import type { ServiceSettings } from './options.ts';
 import type { Content, GeneratedId } from './protocols/protocol.ts';
-
-/**
- * - `call`: a call of the current run, or work that it started.
- * - `setup`: `reset`, `object` or `invariant`.
- * - `reaction`: other code that a step woke, such as a subscriber. Its requests are only delayed.
- * - `other`: all remaining code. Its requests are neither scheduled nor waited for.
- */
-export type Party = 'call' | 'setup' | 'reaction' | 'other';
-
-export const isTest = ({ party }: { readonly party: Party }): boolean =>
-  party === 'call' || party === 'setup';
+import type { Sender } from './sender.ts';
 
 /** The call and the asynchronous context in which the application made a request. */
-export interface Origin {
+export interface Origin extends Sender {
   readonly owner: string;
-  readonly party: Party;
   /** The source line, which is only determined for the run that is reported. */
   readonly place: string | null;
   /** Calls `work` as part of the call, or in real time if no run is in progress. */
@@ -37,6 +27,8 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   /** Whether the request runs in a transaction that outlasts the calls. */
   readonly isUncommitted?: boolean;
   readonly content?: Content | undefined;
+  /** The read and write sets of a request that has no `content`. */
+  readonly access?: Access;
   readonly generatedIds?: readonly GeneratedId[] | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */
   describe(): readonly string[];

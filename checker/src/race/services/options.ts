@@ -9,6 +9,7 @@ import { unknownOptions } from '../unknown-options.ts';
 import { validateOptionTypes, validateFaults } from '../validate.ts';
 import { className, isPlain, isReference } from '../values.ts';
 import { http, https } from './protocols/http.ts';
+import { mongodb } from './protocols/mongodb.ts';
 import { mysql } from './protocols/mysql.ts';
 import { postgres } from './protocols/postgres.ts';
 import type { Protocol } from './protocols/protocol.ts';
@@ -48,6 +49,7 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   'postgresql:': postgres,
   'mysql:': mysql,
   'mariadb:': mysql,
+  'mongodb:': mongodb,
   'redis:': redis,
   'rediss:': redis,
   'valkey:': redis,
@@ -124,6 +126,19 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
     const path = resolve(text.startsWith('file:') ? fileURLToPath(text) : text);
     return { ...settingsWith('fs'), kind: 'directory', path };
   }
+  const address = parseAddress(text, index);
+  return { ...settingsWith(address.protocol.name), kind: 'server', ...address, allowRemote };
+}
+
+function parseAddress(
+  text: string,
+  index: number,
+): Pick<ServerSettings, 'url' | 'protocol' | 'host' | 'port'> {
+  if (/^mongodb(\+srv:|:\/\/([^@/]*@)?[^@/?]*,[^@]*$)/.test(text))
+    throw serviceError(
+      index,
+      'names several MongoDB servers. List only the primary, and connect to it with `directConnection=true`.',
+    );
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = PROTOCOLS[url?.protocol ?? ''];
   if (url !== null && protocol === undefined && url.host !== '')
@@ -144,7 +159,7 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
       'is a Unix socket, which cannot be scheduled. Connect to 127.0.0.1 instead.',
     );
   const port = Number(url.searchParams.get('port') ?? (url.port || protocol.defaultPort));
-  return { ...settingsWith(protocol.name), kind: 'server', url, protocol, host, port, allowRemote };
+  return { url, protocol, host, port };
 }
 
 export const isLoopback = (address: string): boolean =>
