@@ -5,9 +5,18 @@ import { StreamDescriber, describeMessage } from './describe-message.ts';
 import type { Address, SimulatedNetwork } from './network.ts';
 import { LOOPBACK, networkOf } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
+import type { Event } from './world.ts';
 
-/** Bytes, the frames of one ZeroMQ message, the end of the stream, or a reset. */
-export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset';
+/** Bytes, the frames of one ZeroMQ message, the end of the stream, or the reason why it broke. */
+export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset' | 'timeout';
+
+/** Probes start after `idleMs`, and the connection breaks if none is answered within `probesMs`. */
+export interface KeepAlive {
+  readonly idleMs: number;
+  readonly probesMs: number;
+  /** Unlike TCP, a heartbeat also probes while data is on its way. */
+  readonly isHeartbeat?: boolean;
+}
 
 /** The handler of a listening socket. It runs in the process that listens. */
 export type Accept = (connection: Connection) => void;
@@ -28,6 +37,9 @@ const KEEP_ALIVE_MS_MIN = 100;
 /** Linux waits this long before its first keep-alive probe, unless the program sets a time. */
 export const DEFAULT_KEEP_ALIVE_MS = 7_200_000;
 
+const sizeOf = (data: Buffer | readonly Buffer[]): number =>
+  Buffer.isBuffer(data) ? data.length : data.reduce((sum, { length }) => sum + length, 0);
+
 interface Packet {
   /** A function is a step of the handshake, which runs when the packet arrives. */
   content: Segment | (() => void);
@@ -47,12 +59,13 @@ export class Connection {
   isClosed = false;
   /** Whether the connection was opened to the loopback address, and not to a node's own address. */
   isLoopback = true;
+  isIpv6 = false;
   /** Whether the connection keeps its process running. */
   hasRef = true;
   /** False while the program has more unread data than it wants. */
   isReading = true;
-  /** Returns the time after which keep-alive probes or heartbeats notice a dead peer, or null. */
-  keepAliveMs = (): number | null => null;
+  keepAlive = (): KeepAlive | null => null;
+  hasUnread = (): boolean => false;
   readonly #network: SimulatedNetwork;
   readonly #describer = new StreamDescriber();
   #peer: Connection | null = null;
@@ -60,6 +73,8 @@ export class Connection {
   readonly #packets: Packet[] = [];
   #isHeld = false;
   #isServer = false;
+  /** During a partition, the event in which the keep-alive probes give up. */
+  #expiry: Event | null = null;
   /** Whether this end disappeared without telling its peer. */
   #hasVanished = false;
   /** The segments that arrived during a `slow-reader` fault. */
@@ -85,11 +100,17 @@ export class Connection {
     host: string,
     address: Address,
     onResult: (isAccepted: boolean) => void,
+    localPort = 0,
   ): Connection {
     const [network, { world }] = [networkOf(process), process];
     const machine = network.route(process, host, address);
     network.count('connect', process.machine.id, machine);
-    const client = new Connection(process, network.ephemeralPort(), machine, address.port);
+    const client = new Connection(
+      process,
+      localPort || network.ephemeralPort(),
+      machine,
+      address.port,
+    );
     client.isLoopback = network.resolveHost(host) === LOOPBACK;
     const report = (isAccepted: boolean, afterMs: number): void =>
       void world.schedule(world.nowMs + afterMs, process, () => {
@@ -113,7 +134,7 @@ export class Connection {
         client.localPort,
       );
       [client.#peer, server.#peer, server.isLoopback] = [server, client, client.isLoopback];
-      server.#isServer = true;
+      [server.#isServer, server.isIpv6] = [true, client.isIpv6];
       server.#enqueue(() => report(true, 0));
       world.schedule(world.nowMs, listener.process, () => listener.handler(server));
     });
@@ -154,7 +175,7 @@ export class Connection {
 
   #sendData(segment: Buffer | readonly Buffer[]): void {
     const isBytes = Buffer.isBuffer(segment);
-    if (isBytes) this.#bytes.sent += segment.length;
+    this.#bytes.sent += sizeOf(segment);
     const parts = isBytes ? [segment] : segment;
     for (const part of parts) this.process.world.traceBytes(part);
     const onArrival = this.#network.record(
@@ -237,8 +258,8 @@ export class Connection {
     if (this.#network.isSlow(machine.id)) return void this.#inbox.push(segment);
     world.schedule(world.nowMs, this.process, () => {
       if (this.isClosed) return;
-      if (segment === 'reset') this.close(null);
-      if (Buffer.isBuffer(segment)) this.#bytes.delivered += segment.length;
+      if (typeof segment !== 'string') this.#bytes.delivered += sizeOf(segment);
+      else if (segment !== 'end') this.close(segment === 'reset' ? null : 'reset');
       this.onSegment(segment);
       if (this.isReading) this.resumeReading();
     });
@@ -246,9 +267,9 @@ export class Connection {
 
   readonly #onFaultChange = (): void => {
     const [own, remote] = [this.process.machine.id, this.remoteMachine];
-    const isReset = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)].includes(
-      'reset',
-    );
+    const cuts = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)];
+    const isReset = cuts.includes('reset');
+    this.#probe(cuts.includes('hold'));
     for (const segment of this.#inbox.splice(0)) this.#receive(segment);
     this.#wakeWriter();
     if (isReset && this.#peer !== null) return this.#reset();
@@ -256,6 +277,19 @@ export class Connection {
     this.#isHeld = false;
     this.#scheduleNext();
   };
+
+  #probe(isCut: boolean): void {
+    if (!isCut && this.#expiry !== null) [this.#expiry.run, this.#expiry] = [null, null];
+    const [{ world }, keepAlive] = [this.process, this.keepAlive()];
+    if (!isCut || keepAlive === null || this.isClosed) return;
+    this.#expiry ??= world.schedule(
+      world.nowMs + keepAlive.idleMs + keepAlive.probesMs,
+      null,
+      () => {
+        if (keepAlive.isHeartbeat === true || this.#packets.length === 0) this.#receive('timeout');
+      },
+    );
+  }
 
   #reset(): void {
     for (const { onArrival } of this.#packets.splice(0))
@@ -274,6 +308,7 @@ export class Connection {
   #release(last: 'end' | 'reset' | null): void {
     if (last !== null && !this.isClosed && this.#peer !== null) this.#enqueue(last);
     this.isClosed = true;
+    this.#probe(false);
     this.process.resources.delete(this);
     if (this.#packets.length === 0) this.#network.watchers.delete(this.#onFaultChange);
     this.#wakeWriter();
@@ -283,11 +318,11 @@ export class Connection {
   abandon(): void {
     const [{ world, machine }, peer] = [this.process, this.#peer];
     this.#hasVanished = this.#network.isSilent(machine.id);
-    this.#release(this.#hasVanished ? null : 'end');
+    this.#release(this.#hasVanished ? null : this.hasUnread() ? 'reset' : 'end');
     if (!this.#hasVanished || peer === null) return;
     // A peer that is only just being connected has not set its options yet.
     world.schedule(world.nowMs + KEEP_ALIVE_MS_MIN, peer.process, () => {
-      const ms = peer.keepAliveMs();
+      const ms = peer.keepAlive()?.idleMs ?? null;
       if (ms !== null)
         world.schedule(world.nowMs + ms - KEEP_ALIVE_MS_MIN, null, () => peer.#receive('reset'));
     });

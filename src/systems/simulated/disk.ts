@@ -9,12 +9,13 @@ import { fileError } from './errors.ts';
 import { outside } from './world.ts';
 
 const SYMLINKS_MAX = 40;
+const NAME_BYTES_MAX = 255;
 
 /** The contents of these directories differ between runs. */
 const VOLATILE = /^\/(?:proc|sys)(?:\/|$)/;
 
 export interface OpenFile {
-  readonly disk: Disk;
+  disk: Disk;
   readonly inode: Inode;
   readonly flags: number;
   position: number;
@@ -40,6 +41,10 @@ export class Disk {
   failing: 'write' | 'fsync' | null = null;
   /** Whether a program was refused space, or asked for the free space, while the disk was full. */
   wasFullNoticed = false;
+  /** On the shared disk, the inode number and birth time of each file that a program has examined. */
+  readonly identities = new Map<Inode, { ino: number; bornMs: number }>();
+  /** On the shared disk, the functions to call after a change to any disk. */
+  readonly watchers = new Set<(modified?: Inode) => void>();
   readonly #mounts = new Map<Inode, Disk>();
   /** The real path of each imported directory, and the names that were already looked up in it. */
   readonly #realDirectories = new Map<
@@ -88,14 +93,12 @@ export class Disk {
       ? undefined
       : outside(() => tryOr(undefined, () => lstatSync(path)));
     if (stats === undefined) return;
-    const isOrdinary = stats.isDirectory() || stats.isFile() || stats.isSymbolicLink();
-    if (!isOrdinary && path !== '/dev/null') return;
-    const inode = this.tree.createInode(isOrdinary ? stats.mode : FILE_TYPE.file | 0o666, 0, 0);
+    const inode = this.tree.createInode(stats.mode, stats.uid, stats.gid);
     this.tree.setEntry(directory, name, inode);
     if (stats.isDirectory()) this.#realDirectories.set(inode, { path, names: new Set() });
     else if (stats.isSymbolicLink())
       inode.content.write(0, Buffer.from(outside(() => readlinkSync(path))));
-    else if (isOrdinary) {
+    else if (stats.isFile()) {
       inode.content.size = stats.size;
       this.#unread.set(inode, path);
     }
@@ -110,6 +113,14 @@ export class Disk {
       outside(() => readFileSync(path)),
     );
     this.#unread.delete(inode);
+  }
+
+  /** Prepares a file or directory, and those of `files` that are in it, for a move to another disk. */
+  handOver(inode: Inode, disk: Disk, files: readonly OpenFile[]): void {
+    this.load(inode);
+    for (const file of files) if (file.inode === inode) file.disk = disk;
+    for (const name of this.list(inode))
+      this.handOver(inode.entries.get(name) as Inode, disk, files);
   }
 
   /** Returns the sorted names in a directory. */
@@ -132,6 +143,9 @@ export class Disk {
       const { disk, inode: directory } = place;
       if (directory === undefined) throw fileError('ENOENT', syscall, shown);
       if (!isDirectory(directory)) throw fileError('ENOTDIR', syscall, shown);
+      if (name === '..') place = this.locate(posix.dirname(place.path), syscall, shown);
+      if (name === '.' || name === '..') continue;
+      if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw fileError('ENAMETOOLONG', syscall, shown);
       const inode = disk.#child(directory, name);
       if (
         inode !== undefined &&
@@ -139,12 +153,9 @@ export class Disk {
         (followsLast || depth < names.length - 1)
       ) {
         if (links >= SYMLINKS_MAX) throw fileError('ELOOP', syscall, shown);
-        const target = posix.resolve(
-          place.path,
-          inode.content.read(0, Infinity).toString(),
-          ...names.slice(depth + 1),
-        );
-        return this.locate(target, syscall, shown, followsLast, links + 1);
+        const target = inode.content.read(0, Infinity).toString();
+        const parts = [target.startsWith('/') ? '' : place.path, target, ...names.slice(depth + 1)];
+        return this.locate(parts.join('/'), syscall, shown, followsLast, links + 1);
       }
       const mounted = inode === undefined ? undefined : disk.#mounts.get(inode);
       const own = place.path === '/' ? `/${name}` : `${place.path}/${name}`;

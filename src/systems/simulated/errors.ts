@@ -1,39 +1,44 @@
-// Creates errors that look like those of Node.js's system calls.
+// Creates errors that look like those of Node.js's system calls and argument checks.
 
 import { constants } from 'node:os';
-import { getSystemErrorMap } from 'node:util';
+import { getSystemErrorMap, inspect } from 'node:util';
 
 export type ErrorCode = keyof typeof constants.errno;
 
-const errnoOf = (code: ErrorCode): number => -(constants.errno[code] ?? 0);
+const DESCRIPTIONS = getSystemErrorMap();
 
-export function fileError(code: ErrorCode, syscall: string, path?: string): Error {
-  const description = getSystemErrorMap().get(errnoOf(code))?.[1] ?? '';
-  const message = `${code}: ${description}, ${syscall}${path === undefined ? '' : ` '${path}'`}`;
-  const fields = { errno: errnoOf(code), code, syscall, ...(path === undefined ? {} : { path }) };
+export const errnoOf = (code: ErrorCode): number => -(constants.errno[code] ?? 0);
+
+export function fileError(code: ErrorCode, syscall: string, path?: string, dest?: string): Error {
+  const paths = Object.entries({ path, dest }).filter(([, text]) => text !== undefined);
+  const shown = paths.map(([, text = '']) => ` '${text}'`).join(' ->');
+  const message = `${code}: ${DESCRIPTIONS.get(errnoOf(code))?.[1] ?? ''}, ${syscall}${shown}`;
+  const fields = { errno: errnoOf(code), code, syscall, ...Object.fromEntries(paths) };
   return Object.assign(new Error(message), fields);
 }
 
-export function socketError(
-  code: ErrorCode,
-  syscall: string,
-  address?: string,
-  port?: number,
-): Error {
-  const target = [address, port].filter((part) => part !== undefined).join(':');
-  const fields = {
-    errno: errnoOf(code),
-    code,
-    syscall,
-    ...(target === '' ? {} : { address, port }),
-  };
-  return Object.assign(new Error(`${syscall} ${code} ${target}`.trim()), fields);
+export const socketError = (code: ErrorCode, syscall: string): Error =>
+  Object.assign(new Error(`${syscall} ${code}`), { errno: errnoOf(code), code, syscall });
+
+export const codedError = (code: string, message: string, type = Error): Error =>
+  Object.assign(new type(message), { code });
+
+export function argumentError(name: string, type: string, value: unknown): Error {
+  const received =
+    value === null || value === undefined
+      ? String(value)
+      : typeof value === 'object'
+        ? `an instance of ${value.constructor?.name}`
+        : `type ${typeof value} (${inspect(value)})`;
+  const message = `The "${name}" argument must be of type ${type}. Received ${received}`;
+  return codedError('ERR_INVALID_ARG_TYPE', message, TypeError);
 }
 
-/** Converts a port to a number, or throws as Node.js does. */
-export function toPort(port: unknown, lowest = 0): number {
-  const number = String(port).trim() === '' ? NaN : Number(port);
-  if (Number.isInteger(number) && number >= lowest && number < 2 ** 16) return number;
-  const message = `Port should be >= ${String(lowest)} and < 65536. Received ${String(port)}.`;
-  throw Object.assign(new RangeError(message), { code: 'ERR_SOCKET_BAD_PORT' });
+/** Throws unless the value is an integer from 0 to `most`. */
+export function requireInteger(name: string, value: unknown, most: number): void {
+  if (typeof value !== 'number') throw argumentError(name, 'number', value);
+  if (Number.isInteger(value) && value >= 0 && value <= most) return;
+  const range = Number.isInteger(value) ? `>= 0 && <= ${String(most)}` : 'an integer';
+  const message = `The value of "${name}" is out of range. It must be ${range}. Received ${String(value)}`;
+  throw codedError('ERR_OUT_OF_RANGE', message, RangeError);
 }

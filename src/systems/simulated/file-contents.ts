@@ -3,65 +3,51 @@
 import fs from 'node:fs';
 import { FILE_TYPE } from '../process/power/tree.ts';
 import type { OpenFile } from './disk.ts';
-import { isDirectory } from './disk.ts';
+import { isDirectory, typeOf } from './disk.ts';
+import type { ErrorCode } from './errors.ts';
 import { fileError } from './errors.ts';
-import type { Caller, Options, Path } from './file-paths.ts';
-import { create, locate, optionsOf, textOf, afterChange } from './file-paths.ts';
+import type { Caller, Path } from './file-paths.ts';
+import { UMASK, afterChange, create, hasSlash, locate, textOf } from './file-paths.ts';
+import { refuse } from './process.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC = 0, O_SYNC } = fs.constants;
+const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_NOCTTY, O_NOATIME } = fs.constants;
+const WRITES = O_WRONLY | O_RDWR;
+const SYNCS = O_SYNC | O_DSYNC;
+const WITHOUT_EFFECT = O_NONBLOCK | O_NOCTTY | O_NOATIME;
+const KNOWN_FLAGS =
+  WRITES |
+  SYNCS |
+  WITHOUT_EFFECT |
+  O_CREAT |
+  O_EXCL |
+  O_TRUNC |
+  O_APPEND |
+  O_DIRECTORY |
+  O_NOFOLLOW;
 
 /** Simulated descriptors are far above the real ones. */
 export const FIRST_DESCRIPTOR = 100_000;
 
+const STANDARD_STREAMS = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 const ZEROS = Buffer.alloc(2 ** 16);
 
-export function fileOf({ files }: Caller, descriptor: number, syscall: string): OpenFile {
+export function fileOf({ main: { files } }: Caller, descriptor: number, syscall: string): OpenFile {
   const file = files.get(descriptor);
   if (file === undefined) throw fileError('EBADF', syscall);
   return file;
 }
 
-function parseFlags(flags: string | number | null = 'r'): number {
-  if (typeof flags === 'number') return flags;
-  const has = (letter: string, bits: number): number =>
-    flags?.includes(letter) === true ? bits : 0;
-  const access = has('+', O_RDWR) || has('w', O_WRONLY) || has('a', O_WRONLY);
-  return (
-    access |
-    has('w', O_CREAT | O_TRUNC) |
-    has('a', O_CREAT | O_APPEND) |
-    has('x', O_EXCL) |
-    has('s', O_SYNC)
-  );
-}
-
 export const bytesOf = (data: string | ArrayBufferView, encoding?: unknown): Buffer =>
   ArrayBuffer.isView(data)
     ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
-    : Buffer.from(data, (encoding ?? 'utf8') as BufferEncoding);
+    : Buffer.from(data, Buffer.isEncoding(encoding as string) ? (encoding as never) : 'utf8');
 
+/** Returns null for the current position of the file. */
 const positionOf = (position: unknown): number | null =>
-  (typeof position === 'number' || typeof position === 'bigint') && position >= 0
+  (Number.isSafeInteger(position) || typeof position === 'bigint') && Number(position) >= 0
     ? Number(position)
     : null;
-
-/** Returns the bytes and the file position that the arguments of `read` or `write` select. */
-export function rangeOf(
-  data: string | ArrayBufferView,
-  args: readonly unknown[],
-): [Buffer, number | null] {
-  if (typeof data === 'string') return [bytesOf(data, args[1]), positionOf(args[0])];
-  const [first, second, third] = args;
-  const { offset, length, position } =
-    typeof first === 'object' && first !== null
-      ? optionsOf(first as Options)
-      : { offset: first, length: second, position: third };
-  const from = Number(offset ?? 0);
-  return [
-    bytesOf(data).subarray(from, typeof length === 'number' ? from + length : undefined),
-    positionOf(position),
-  ];
-}
 
 function isAllZeros(bytes: Buffer): boolean {
   for (let at = 0; at < bytes.length; at += ZEROS.length) {
@@ -77,19 +63,17 @@ function store({ disk, inode }: OpenFile, syscall: string): void {
   throw fileError('EIO', syscall);
 }
 
-export function write(
-  caller: Caller,
-  descriptor: number,
-  bytes: Buffer,
-  position: number | null,
-): number {
+export function write(caller: Caller, descriptor: number, bytes: Buffer, wanted?: unknown): number {
+  const position = positionOf(wanted);
   if (descriptor === 1 || descriptor === 2) {
     caller.print(descriptor, bytes.toString());
     return bytes.length;
   }
   const file = fileOf(caller, descriptor, 'write');
   const { disk, inode, flags } = file;
-  if ((flags & (O_WRONLY | O_RDWR)) === 0) throw fileError('EBADF', 'write');
+  if ((flags & WRITES) === 0) throw fileError('EBADF', 'write');
+  // The only special file that can be opened is /dev/null.
+  if (bytes.length === 0 || typeOf(inode) !== FILE_TYPE.file) return bytes.length;
   if (disk.failing === 'write') throw fileError('EIO', 'write');
   if (disk !== caller.machine.disk)
     caller.machine.calls?.unobserved.add("disk faults for files outside the node's `dir`");
@@ -101,17 +85,13 @@ export function write(
   else inode.content.write(at, bytes);
   inode.modifiedMs = inode.changedMs = Date.now();
   if (position === null) file.position = at + bytes.length;
-  if ((flags & (O_SYNC | O_DSYNC)) !== 0) store(file, 'write');
-  afterChange(caller, 'write');
+  if ((flags & SYNCS) !== 0) store(file, 'write');
+  afterChange(caller, 'write', inode);
   return bytes.length;
 }
 
-export function read(
-  caller: Caller,
-  descriptor: number,
-  target: Buffer,
-  position: number | null,
-): number {
+export function read(caller: Caller, descriptor: number, target: Buffer, wanted?: unknown): number {
+  const position = positionOf(wanted);
   if (descriptor === 0) return 0;
   const file = fileOf(caller, descriptor, 'read');
   if (isDirectory(file.inode)) throw fileError('EISDIR', 'read');
@@ -137,96 +117,86 @@ export function readv(
 
 /** This is one system call, so a crash cannot separate the buffers. */
 export const writev: typeof readv = (caller, descriptor, buffers, position) =>
-  write(
-    caller,
-    descriptor,
-    Buffer.concat(buffers.map((buffer) => bytesOf(buffer))),
-    positionOf(position),
-  );
+  write(caller, descriptor, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))), position);
 
-export function open(
-  caller: Caller,
-  path: Path,
-  flagNames?: string | number | null,
-  mode?: unknown,
-): number {
-  const flags = parseFlags(flagNames);
-  const place = locate(caller, path, 'open');
-  const [{ disk }, shown] = [place, textOf(path)];
-  if (place.inode === undefined && (flags & O_CREAT) === 0)
-    throw fileError('ENOENT', 'open', shown);
-  if (place.inode !== undefined && (flags & O_EXCL) !== 0) throw fileError('EEXIST', 'open', shown);
-  const inode =
-    place.inode ??
-    create(
-      caller,
-      place.path,
-      'open',
-      FILE_TYPE.file | ((typeof mode === 'number' ? mode : 0o666) & 0o755),
+export function open(caller: Caller, path: Path, flags: number, mode = 0o666): number {
+  const shown = textOf(path);
+  if (STANDARD_STREAMS.includes(shown)) return STANDARD_STREAMS.indexOf(shown);
+  const has = (bits: number): boolean => (flags & bits) !== 0;
+  const fail = (code: ErrorCode): never => {
+    throw fileError(code, 'open', shown);
+  };
+  if (has(~KNOWN_FLAGS))
+    refuse(
+      `fs.open with ${has(fs.constants.O_DIRECT) ? 'O_DIRECT' : `the flags ${String(flags)}`}`,
     );
-  if (isDirectory(inode) && (flags & (O_WRONLY | O_RDWR)) !== 0)
-    throw fileError('EISDIR', 'open', shown);
+  const isExclusive = has(O_CREAT) && has(O_EXCL);
+  const follows = hasSlash(path) ? !has(O_CREAT) : !isExclusive && !has(O_NOFOLLOW);
+  const place = locate(caller, path, 'open', follows);
+  if (has(O_CREAT) && hasSlash(path)) fail('EISDIR');
+  if (place.inode === undefined && !has(O_CREAT)) fail('ENOENT');
+  if (place.inode !== undefined && isExclusive) fail('EEXIST');
+  const {
+    disk,
+    inode = create(caller, place.path, 'open', FILE_TYPE.file | (mode & 0o7777 & ~UMASK)),
+  } = place;
+  if (isDirectory(inode)) {
+    if (has(WRITES | O_CREAT | O_TRUNC)) fail('EISDIR');
+  } else if (has(O_DIRECTORY) || hasSlash(path)) fail('ENOTDIR');
+  else if (typeOf(inode) === FILE_TYPE.link) fail('ELOOP');
+  else if (typeOf(inode) !== FILE_TYPE.file && place.path !== '/dev/null')
+    refuse(`the special file ${shown}`);
   disk.load(inode);
-  if ((flags & O_TRUNC) !== 0) disk.tree.resize(inode, 0);
-  const descriptor = FIRST_DESCRIPTOR + caller.openedFiles++;
-  caller.files.set(descriptor, { disk, inode, flags, position: 0 });
-  if (place.inode === undefined || (flags & O_TRUNC) !== 0) afterChange(caller, 'open');
+  const file = { disk, inode, flags, position: 0 };
+  if (has(O_TRUNC)) resize(file, 0);
+  const descriptor = FIRST_DESCRIPTOR + caller.main.openedFiles++;
+  caller.main.files.set(descriptor, file);
+  if (place.inode === undefined || has(O_TRUNC)) afterChange(caller, 'open', place.inode);
   return descriptor;
+}
+
+export function close(caller: Caller, descriptor: number): void {
+  if (descriptor > 2 && !caller.main.files.delete(descriptor)) throw fileError('EBADF', 'close');
 }
 
 export function withFile<T>(
   caller: Caller,
   file: Path | number,
-  flags: unknown,
+  flags: number,
   use: (descriptor: number) => T,
-  mode?: unknown,
+  mode?: number,
 ): T {
   if (typeof file === 'number') return use(file);
-  const descriptor = open(caller, file, flags as string, mode);
+  const descriptor = open(caller, file, flags, mode);
   try {
     return use(descriptor);
   } finally {
-    caller.files.delete(descriptor);
+    caller.main.files.delete(descriptor);
   }
 }
 
-export function sync(caller: Caller, descriptor: number): void {
-  if (descriptor === 1 || descriptor === 2) return;
-  store(fileOf(caller, descriptor, 'fsync'), 'fsync');
-  afterChange(caller, 'fsync');
-}
-
-export function truncate(caller: Caller, descriptor: number, size = 0): void {
-  const { disk, inode } = fileOf(caller, descriptor, 'ftruncate');
-  disk.tree.resize(inode, size);
-  afterChange(caller, 'truncate');
-}
-
-export function readFile(caller: Caller, file: Path | number, options?: Options): Buffer | string {
-  const { encoding, flag } = optionsOf(options);
-  const bytes = withFile(caller, file, flag, (descriptor) => {
-    const { inode, position } =
-      descriptor === 0 ? { inode: null, position: 0 } : fileOf(caller, descriptor, 'read');
-    const target = Buffer.alloc(Math.max(0, (inode?.content.size ?? 0) - position));
-    read(caller, descriptor, target, null);
-    return target;
-  });
-  return typeof encoding === 'string' ? bytes.toString(encoding as BufferEncoding) : bytes;
-}
-
-export const writeFileWith =
-  (defaultFlag: string) =>
-  (
-    caller: Caller,
-    file: Path | number,
-    data: string | ArrayBufferView,
-    options?: Options,
-  ): void => {
-    const { encoding, flag = defaultFlag, mode, flush } = optionsOf(options);
-    const bytes = bytesOf(data, encoding);
-    const fill = (descriptor: number): void => {
-      write(caller, descriptor, bytes, null);
-      if (flush === true) sync(caller, descriptor);
-    };
-    withFile(caller, file, flag, fill, mode);
+export const syncAs =
+  (syscall: string) =>
+  (caller: Caller, descriptor: number): void => {
+    if (descriptor === 1 || descriptor === 2) return;
+    store(fileOf(caller, descriptor, syscall), syscall);
+    afterChange(caller, 'fsync');
   };
+
+function resize({ disk, inode }: OpenFile, size: number): void {
+  disk.tree.resize(inode, size);
+  inode.modifiedMs = inode.changedMs = Date.now();
+}
+
+export function truncate(caller: Caller, descriptor: number, size: number): void {
+  const file = fileOf(caller, descriptor, 'ftruncate');
+  if ((file.flags & WRITES) === 0) throw fileError('EINVAL', 'ftruncate');
+  resize(file, size);
+  afterChange(caller, 'truncate', file.inode);
+}
+
+/** Reads from the current position to the end. */
+export function readRest(caller: Caller, descriptor: number): Buffer {
+  const target = Buffer.alloc(caller.main.files.get(descriptor)?.inode.content.size ?? 0);
+  return target.subarray(0, read(caller, descriptor, target));
+}

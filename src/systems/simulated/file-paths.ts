@@ -1,28 +1,39 @@
 // Finds and creates the entries that the paths in file system calls refer to.
 
 import type fs from 'node:fs';
-import { posix } from 'node:path';
+import { isUtf8 } from 'node:buffer';
 import { fileURLToPath } from 'node:url';
 import type { SystemCall } from '../../lab/faults/fault.ts';
 import type { Inode } from '../process/power/tree.ts';
+import { FILE_TYPE } from '../process/power/tree.ts';
 import type { Place } from './disk.ts';
+import { isDirectory } from './disk.ts';
 import { fileError } from './errors.ts';
 import type { SimulatedProcess } from './process.ts';
+import { refuse } from './process.ts';
 
 export type Path = fs.PathLike;
 export type Caller = SimulatedProcess;
-export type Options = { readonly [name: string]: unknown } | string | number | null | undefined;
 export type Existing = Place & { readonly inode: Inode };
 
-export const optionsOf = (options: Options): Readonly<Record<string, unknown>> =>
-  typeof options === 'object'
-    ? (options ?? {})
-    : typeof options === 'string'
-      ? { encoding: options }
-      : {};
+export const optionsOf = (options: unknown): Readonly<Record<string, unknown>> =>
+  typeof options === 'string' ? { encoding: options } : Object(options);
 
-export const textOf = (path: Path): string =>
-  path instanceof URL ? fileURLToPath(path) : path.toString();
+export const UMASK = 0o022;
+
+export function textOf(path: Path): string {
+  if (typeof path === 'string') return path;
+  if (path instanceof URL) return fileURLToPath(path);
+  return isUtf8(path) ? Buffer.from(path).toString() : refuse('a file name that is not UTF-8');
+}
+
+/** A trailing slash requires a directory. */
+export const hasSlash = (path: Path): boolean => textOf(path).endsWith('/');
+
+export const encode = (name: string, encoding: unknown): string | Buffer =>
+  encoding === 'buffer'
+    ? Buffer.from(name)
+    : Buffer.from(name).toString((encoding || 'utf8') as BufferEncoding);
 
 export function locate(
   { cwd, environment }: Caller,
@@ -32,12 +43,19 @@ export function locate(
 ): Place {
   const text = textOf(path);
   if (text === '') throw fileError('ENOENT', syscall, text);
-  return environment.sharedDisk.locate(posix.resolve(cwd, text), syscall, text, follows);
+  return environment.sharedDisk.locate(
+    text.startsWith('/') ? text : `${cwd}/${text}`,
+    syscall,
+    text,
+    follows,
+  );
 }
 
 export function existing(caller: Caller, path: Path, syscall: string, follows = true): Existing {
-  const place = locate(caller, path, syscall, follows);
+  const place = locate(caller, path, syscall, follows || hasSlash(path));
   if (place.inode === undefined) throw fileError('ENOENT', syscall, textOf(path));
+  if (hasSlash(path) && !isDirectory(place.inode))
+    throw fileError('ENOTDIR', syscall, textOf(path));
   return place as Existing;
 }
 
@@ -50,14 +68,23 @@ export function create(
 ): Inode {
   const { disk, directory, name, inode: previous } = locate(caller, path, syscall, false);
   if (previous !== undefined) throw fileError('EEXIST', syscall, textOf(path));
+  if (hasSlash(path) && (mode & FILE_TYPE.mask) !== FILE_TYPE.directory)
+    throw fileError('ENOENT', syscall, textOf(path));
+  if (linked !== undefined && isDirectory(linked)) throw fileError('EPERM', syscall, textOf(path));
   disk.requireSpace(syscall, textOf(path));
-  const inode = linked ?? disk.tree.createInode(mode, 0, 0);
+  const inode =
+    linked ?? disk.tree.createInode(mode, process.getuid?.() ?? 0, process.getgid?.() ?? 0);
   disk.tree.setEntry(directory, name, inode);
   return inode;
 }
 
+export function notifyWatchers({ environment }: Caller, modified?: Inode): void {
+  for (const onChange of environment.sharedDisk.watchers) onChange(modified);
+}
+
 /** Reports a change to a disk. Throws if the process has died at that point, so that no further step follows. */
-export function afterChange(caller: Caller, call: SystemCall): void {
+export function afterChange(caller: Caller, call: SystemCall, modified?: Inode): void {
+  notifyWatchers(caller, modified);
   caller.afterCall(call);
   if (caller.isDead) throw new Error('the process has exited');
 }

@@ -1,221 +1,249 @@
-// Simulates the synchronous, callback and promise forms of `node:fs`. Streams use the callback form.
-// An asynchronous call takes effect when it completes, so a crash can come first.
+// Simulates `node:fs` by replacing its native binding. A function with a callback calls its synchronous
+// form in a later event. An asynchronous call takes effect when it completes, so a crash can come first.
 
 import fs from 'node:fs';
-import { createInterface } from 'node:readline';
-import { tryOr } from './disk.ts';
-import { fileError } from './errors.ts';
-import { FILE_CALLS } from './file-calls.ts';
-import { FIRST_DESCRIPTOR, bytesOf } from './file-contents.ts';
+import { bindingOf, replaceBinding } from './bindings.ts';
+import { argumentError } from './errors.ts';
+import { FILE_CALLS, checkArguments } from './file-calls.ts';
+import { FIRST_DESCRIPTOR, bytesOf, close, open } from './file-contents.ts';
+import { openDirectory } from './file-directory.ts';
+import type { Caller } from './file-paths.ts';
 import { optionsOf } from './file-paths.ts';
+import { replaceWatchers } from './file-watchers.ts';
 import type { Replacement } from './patch.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
-import type { SimulatedProcess } from './process.ts';
 import { CLIENT_MACHINE, refuse } from './process.ts';
 
-type CallName = keyof typeof FILE_CALLS;
-type Done = (error: unknown, result?: unknown) => void;
+type Done = (error: unknown, ...results: unknown[]) => void;
+type Call = (...args: unknown[]) => unknown;
+type Start = (
+  caller: Caller,
+  args: readonly unknown[],
+  done: Done,
+  stack?: readonly string[],
+) => void;
 
 /** The longest durations of a sync and of any other call. */
 const SYNC_MS = 2;
 const CALL_MS = 0.2;
 
-function call(process: SimulatedProcess, name: CallName, args: readonly unknown[]): unknown {
-  // A program can catch the error with which `process.exit` stops it.
-  if (process.isDead) throw new Error('the process has exited');
-  return (FILE_CALLS[name] as (...all: unknown[]) => unknown)(process, ...args);
-}
-
-/** The adapter may use descriptors that it opened before the run, such as its real stdout. */
-const isRealDescriptor = ({ machine }: SimulatedProcess, first: unknown): boolean =>
-  machine.id === CLIENT_MACHINE && typeof first === 'number' && first < FIRST_DESCRIPTOR;
+/** Their promise forms would reach native code other than the binding's functions, or take many events. */
+const COMPOSITE = 'readFile writeFile appendFile truncate readdir opendir rm rmdir';
+const WITH_CALLBACK = `${COMPOSITE} access chmod chown close copyFile fchmod fchown fdatasync fstat fsync ftruncate futimes lchown link lstat lutimes mkdir mkdtemp open read readlink readv realpath rename stat statfs symlink unlink utimes write writev`;
+const REFUSED = 'cp cpSync glob globSync openAsBlob openAsBlobSync';
 
 /** These calls change nothing, so no crash point needs their stack. */
 const READS = /^(?:read|[lf]?stat|access|realpath|close)/;
 
-const stackFor = ({ machine }: SimulatedProcess, name: CallName): readonly string[] =>
+/** The adapter may use descriptors that it opened before the run, such as its real stdout. */
+const isRealDescriptor = ({ machine }: Caller, first: unknown): boolean =>
+  machine.id === CLIENT_MACHINE && typeof first === 'number' && first < FIRST_DESCRIPTOR;
+
+const stackFor = ({ machine }: Caller, name: string): readonly string[] =>
   (READS.test(name) ? undefined : machine.calls?.stack()) ?? [];
 
-function callLater(
-  process: SimulatedProcess,
-  name: CallName,
-  args: readonly unknown[],
+function later(
+  caller: Caller,
+  name: string,
+  action: () => unknown,
   done: Done,
-  stack = stackFor(process, name),
+  stack = stackFor(caller, name),
 ): void {
-  const [file, data, options] = args as [unknown, string, never];
-  if ((name === 'writeFile' || name === 'appendFile') && typeof file !== 'number') {
-    // The file is opened, and possibly emptied, some time before it receives the data.
-    const { flag = name === 'writeFile' ? 'w' : 'a', mode, encoding } = optionsOf(options);
-    const bytes = bytesOf(data, encoding);
-    return callLater(
-      process,
-      'open',
-      [file, flag, mode],
-      (openError, descriptor) => {
-        if (openError !== null) return done(openError);
-        callLater(
-          process,
-          name,
-          [descriptor, bytes, options],
-          (error) => {
-            process.files.delete(descriptor as number);
-            done(error);
-          },
-          stack,
-        );
-      },
-      stack,
-    );
-  }
-  process.after((0.5 + process.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
+  caller.after((0.5 + caller.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
     let outcome: Parameters<Done>;
-    process.callerStack = stack;
+    caller.callerStack = stack;
     try {
-      outcome = [null, call(process, name, args)];
+      outcome = [null, action()];
     } catch (error) {
       outcome = [error];
     }
-    process.callerStack = undefined;
-    if (!process.isDead) done(...outcome);
+    caller.callerStack = undefined;
+    if (!caller.isDead) done(...outcome);
   });
 }
 
-const promiseOf = (
-  process: SimulatedProcess,
-  name: CallName,
-  args: readonly unknown[],
-  stack?: readonly string[],
-): Promise<unknown> =>
+const promiseOf = (start: (done: Done) => void): Promise<unknown> =>
   new Promise((resolve, reject) =>
-    callLater(
-      process,
-      name,
-      args,
-      (error, result) => (error === null ? resolve(result) : reject(error as Error)),
-      stack,
-    ),
+    start((error, result) => (error === null ? resolve(result) : reject(error as Error))),
   );
 
-/** `read` may omit its buffer, or pass it in an object. Returns the arguments after the descriptor. */
-function readArguments([first, ...rest]: readonly unknown[]): unknown[] {
-  if (ArrayBuffer.isView(first)) return [first, ...rest];
-  return [optionsOf(first as never).buffer ?? Buffer.alloc(2 ** 14), first];
+/** With `check`, the binding throws `CHECKED` instead of acting. With `instant`, a promise takes no time. */
+let mode: 'normal' | 'check' | 'instant' = 'normal';
+const CHECKED = new Error('the arguments are valid');
+
+function inMode(wanted: typeof mode, action: () => unknown): unknown {
+  mode = wanted;
+  try {
+    return action();
+  } catch (error) {
+    if (error !== CHECKED) throw error;
+    return undefined;
+  } finally {
+    mode = 'normal';
+  }
 }
 
-const TRANSFERS: Partial<Record<CallName, readonly [count: string, data: string]>> = {
-  read: ['bytesRead', 'buffer'],
-  readv: ['bytesRead', 'buffers'],
-  write: ['bytesWritten', 'buffer'],
-  writev: ['bytesWritten', 'buffers'],
-};
-
-/** Maps each method of a file handle to its call. */
-const HANDLE_METHODS = {
-  read: 'read',
-  readv: 'readv',
-  write: 'write',
-  writev: 'writev',
-  readFile: 'readFile',
-  writeFile: 'writeFile',
-  appendFile: 'appendFile',
-  sync: 'fsync',
-  datasync: 'fdatasync',
-  stat: 'fstat',
-  truncate: 'ftruncate',
-  chmod: 'fchmod',
-  chown: 'fchown',
-  utimes: 'futimes',
-} as const satisfies Record<string, CallName>;
-
-function createFileHandle(process: SimulatedProcess, descriptor: number): object {
-  const pending = new Set<Promise<unknown>>();
-  const methods = Object.entries(HANDLE_METHODS).map(([method, name]) => {
-    const invoke = async (...given: unknown[]): Promise<unknown> => {
-      const args = name === 'read' ? readArguments(given) : given;
-      if (handle.fd < 0) return Promise.reject(fileError('EBADF', name));
-      const promise = promiseOf(process, name, [handle.fd, ...args]);
-      pending.add(promise);
-      const result = await promise.finally(() => pending.delete(promise));
-      const [count, data = ''] = TRANSFERS[name] ?? [];
-      return count === undefined ? result : { [count]: result, [data]: args[0] };
-    };
-    return [method, invoke] as const;
-  });
-  const close = async (): Promise<void> => {
-    if (handle.fd < 0) return;
-    handle.fd = -1;
-    await Promise.allSettled(pending);
-    if (process.files.has(descriptor)) await promiseOf(process, 'close', [descriptor]);
-  };
-  const createReadStream = (options?: object): fs.ReadStream =>
-    fs.createReadStream('', { ...options, fd: descriptor });
-  const handle = {
-    ...Object.fromEntries(methods),
-    fd: descriptor,
-    close,
-    [Symbol.asyncDispose]: close,
-    createReadStream,
-    createWriteStream: (options?: object) =>
-      fs.createWriteStream('', { ...options, fd: descriptor }),
-    readLines: (options?: object) =>
-      createInterface({ input: createReadStream(options), crlfDelay: Infinity }),
-  };
-  return handle;
-}
-
-async function collect(data: unknown): Promise<unknown> {
-  if (typeof data === 'string' || ArrayBuffer.isView(data)) return data;
-  const parts: Buffer[] = [];
-  for await (const part of data as AsyncIterable<string>) parts.push(Buffer.from(bytesOf(part)));
-  return Buffer.concat(parts);
-}
-
-function formsOf(name: CallName): Record<'sync' | 'callback' | 'promise', Replacement> {
+function openFileHandle(caller: Caller, path: string, flags: number, permissions: number): object {
+  const fd = open(caller, path, flags, permissions);
+  const closeSync = (): void => close(caller, fd);
   return {
-    sync: (process, ...args: unknown[]) =>
-      isRealDescriptor(process, args[0]) ? ORIGINAL : call(process, name, args),
-    callback(process, first: unknown, ...given: unknown[]) {
-      if (isRealDescriptor(process, first)) return ORIGINAL;
-      const at = given.findLastIndex((argument) => typeof argument === 'function');
-      const done = (given[at] ?? (() => undefined)) as (...results: unknown[]) => void;
-      const rest = at < 0 ? given : given.slice(0, at);
-      const args = name === 'read' ? readArguments(rest) : rest;
-      return callLater(process, name, [first, ...args], (error, result) => {
-        if (name in TRANSFERS) done(error, result ?? 0, args[0]);
-        else if (result === undefined) done(error);
-        else done(error, result);
-      });
+    fd,
+    closeSync,
+    close: () => promiseOf((done) => later(caller, 'close', closeSync, done)),
+    getAsyncId: () => -1,
+    // Node.js 20 reads a web stream through the native handle.
+    set onread(_: unknown) {
+      refuse("filehandle.readableWebStream without the type 'bytes'");
     },
-    async promise(process, first: unknown, ...rest: unknown[]) {
-      const stack = stackFor(process, name);
-      if (name === 'writeFile' || name === 'appendFile') rest[0] = await collect(rest[0]);
-      const file = (first as { fd?: number } | null)?.fd ?? first;
-      const result = await promiseOf(process, name, [file, ...rest], stack);
-      return name === 'open' ? createFileHandle(process, result as number) : result;
-    },
+  };
+}
+
+function replaceFileBinding(): void {
+  const binding = bindingOf<{
+    kUsePromises: symbol;
+    FSReqCallback: new () => object;
+    statValues: Float64Array;
+  }>('fs');
+  const calls = { ...FILE_CALLS, openFileHandle } as unknown as Record<string, Call>;
+  const replace =
+    (name: string): Replacement =>
+    (caller, ...args: unknown[]) => {
+      if (isRealDescriptor(caller, args[0])) return ORIGINAL;
+      checkArguments(name, args);
+      if (mode === 'check') throw CHECKED;
+      // A program can catch the error with which `process.exit` stops it.
+      if (caller.isDead) throw new Error('the process has exited');
+      if (args.some((argument) => argument instanceof binding.FSReqCallback))
+        refuse(`fs.${name} through a reference that was saved before the simulation`);
+      const call = (): unknown => calls[name]?.(caller, ...args);
+      if (args.includes(binding.kUsePromises))
+        return promiseOf((done) =>
+          mode === 'instant' ? done(null, call()) : later(caller, name, call, done),
+        );
+      const result = call();
+      // `realpathSync` reads the most recent statistics from this array.
+      if (result instanceof Float64Array) binding.statValues.set(result);
+      return result;
+    };
+  replaceBinding(binding, (name) => `fs.${name}`, {
+    ...forEachName(Object.keys(calls).join(' '), replace),
+    // Only Node's module loader uses these.
+    ...forEachName(
+      'internalModuleReadJSON legacyMainResolve getFormatOfExtensionlessFile',
+      () => () => ORIGINAL,
+    ),
+  });
+}
+
+/** Returns a function that throws once the `signal` option is aborted. */
+function abortCheckOf({ signal }: Readonly<Record<string, unknown>>): () => void {
+  return () => {
+    const { aborted, reason: cause } = optionsOf(signal);
+    if (aborted !== true) return;
+    const error = new Error('The operation was aborted', { cause });
+    throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+  };
+}
+
+/** Builds an asynchronous function from a synchronous one. Invalid arguments still throw at once. */
+function starterOf(name: string, callSync = Reflect.get(fs, `${name}Sync`) as Call): Start {
+  const { openSync } = fs;
+  return (caller, args, done, stack = stackFor(caller, name)) => {
+    inMode('check', () => callSync(...args));
+    const writes = name === 'writeFile' || name === 'appendFile';
+    const options = optionsOf(args[writes ? 2 : 1]);
+    const throwIfAborted = abortCheckOf(options);
+    const step = (action: () => unknown, next: Done): void =>
+      later(caller, name, () => (throwIfAborted(), action()), next, stack);
+    if (!writes) return step(() => callSync(...args), done);
+    const [file, bytes] = [args[0], bytesOf(args[1] as string, options.encoding)];
+    if (typeof file === 'number') return step(() => callSync(file, bytes, options), done);
+    // The file is opened, and possibly emptied, some time before it receives the data.
+    const flag = (options.flag || (name === 'writeFile' ? 'w' : 'a')) as string;
+    step(
+      () => openSync(file as string, flag, options.mode as number),
+      (openError, descriptor) => {
+        if (openError !== null) return done(openError);
+        step(
+          () => callSync(descriptor, bytes, options),
+          (error) => {
+            caller.main.files.delete(descriptor as number);
+            done(error);
+          },
+        );
+      },
+    );
+  };
+}
+
+function callbackFormOf(name: string, start = starterOf(name)): Replacement {
+  const isTransfer = /^(?:read|write)v?$/.test(name);
+  return (caller, ...given: unknown[]) => {
+    if (isRealDescriptor(caller, given[0])) return ORIGINAL;
+    if (name === 'close' && given[1] === undefined)
+      given[1] = (error: unknown): void => {
+        if (error !== null) throw error as Error;
+      };
+    const at = given.findLastIndex((argument) => typeof argument === 'function');
+    const [args, done] = [at < 1 ? given : given.slice(0, at), given[at] as Done];
+    // Node.js throws for a missing callback, or an earlier mistake, before it starts any I/O.
+    if (at < 1) return ORIGINAL;
+    // `read` may omit its buffer, or pass it in an object.
+    if (name === 'read' && args.length <= 2 && !ArrayBuffer.isView(args[1])) {
+      if (typeof (args[1] ?? null) !== 'object') throw argumentError('options', 'object', args[1]);
+      const { buffer = Buffer.alloc(2 ** 14) } = optionsOf(args[1]);
+      args.splice(1, 0, buffer);
+    }
+    return start(caller, args, (error, result) => {
+      if (isTransfer) done(error, result ?? 0, args[1]);
+      else if (result === undefined) done(error);
+      else done(error, result);
+    });
+  };
+}
+
+function promiseFormOf(name: string): Replacement {
+  const [start, writes] = [starterOf(name), name === 'writeFile' || name === 'appendFile'];
+  return (caller, ...args: unknown[]) => {
+    const isStream = writes && typeof args[1] !== 'string' && !ArrayBuffer.isView(args[1]);
+    if (isStream || typeof args[0] === 'number' || 'fd' in Object(args[0])) return ORIGINAL;
+    const stack = stackFor(caller, name);
+    const begin = (): Promise<unknown> => promiseOf((done) => start(caller, args, done, stack));
+    return writes ? Promise.resolve().then(begin) : begin();
   };
 }
 
 export function replaceFiles(): void {
-  const realpath = formsOf('realpath');
-  patch(fs.realpath, { native: realpath.callback });
-  patch(fs.realpathSync, { native: realpath.sync });
-  for (const name of Object.keys(FILE_CALLS) as CallName[]) {
-    const { sync, callback, promise } = formsOf(name);
-    patch(fs, { [`${name}Sync`]: sync, [name]: callback });
-    patch(fs.promises, { [name]: promise });
-  }
-  const exists = (process: SimulatedProcess, path: fs.PathLike): boolean =>
-    tryOr(false, () => FILE_CALLS.realpath(process, path) !== '');
-  const unsupported =
-    'watch watchFile cp cpSync opendir opendirSync glob globSync openAsBlob lchown lchownSync lutimes lutimesSync mkdtempDisposable mkdtempDisposableSync';
-  const refusals = forEachName(unsupported, (name) => () => refuse(`fs.${name}`));
-  patch(fs.promises, refusals);
+  replaceFileBinding();
+  replaceWatchers();
+  const refusals = forEachName(REFUSED, (name) => () => refuse(`fs.${name}`));
   patch(fs, {
     ...refusals,
-    existsSync: exists,
-    exists: (process, path: fs.PathLike, done: (isFound: boolean) => void) =>
-      void process.after(CALL_MS, () => done(exists(process, path))),
+    opendirSync: (caller, path: string, options?: fs.OpenDirOptions) =>
+      openDirectory(
+        (action) => promiseOf((done) => later(caller, 'read', action, done)),
+        path,
+        options,
+      ),
+    exists: (caller, path: fs.PathLike, done: (isFound: boolean) => void) =>
+      typeof done === 'function'
+        ? void caller.after(CALL_MS, () => done(fs.existsSync(path)))
+        : ORIGINAL,
+  });
+  patch(fs.realpath, {
+    native: callbackFormOf('realpath', starterOf('realpath', fs.realpathSync.native as Call)),
+  });
+  patch(fs, forEachName(WITH_CALLBACK, callbackFormOf));
+  const { open: openHandle } = fs.promises;
+  patch(fs.promises, {
+    ...refusals,
+    ...forEachName(COMPOSITE, promiseFormOf),
+    async open(_, ...args: Parameters<typeof openHandle>) {
+      const handle = await openHandle(...args);
+      const readFile = handle.readFile.bind(handle);
+      // Reading a whole file is one event, so its `fstat` takes no time.
+      const value = (options: never): unknown => inMode('instant', () => readFile(options));
+      return Object.defineProperty(handle, 'readFile', { value, writable: true });
+    },
   });
 }

@@ -1,6 +1,5 @@
 // Redirects Node's APIs for simulated processes, and refuses those that cannot be simulated.
 
-import dgram from 'node:dgram';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import tls from 'node:tls';
@@ -13,7 +12,6 @@ import { confineObservers } from './observers.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
 import { currentProcess, refuse } from './process.ts';
 import { interfacesOf, replaceSockets } from './sockets.ts';
-import { UdpSocket } from './udp.ts';
 import net from 'node:net';
 import tty from 'node:tty';
 import { replaceWebClients } from './web-clients.ts';
@@ -84,10 +82,6 @@ export function installReplacements(): void {
   replaceInternalTimers();
   replaceBackgroundWork();
   replaceSharedState();
-  patch(dgram, {
-    createSocket: (process, _: unknown, onMessage?: () => void) =>
-      new UdpSocket(process, onMessage),
-  });
   syncBuiltinESMExports();
 }
 

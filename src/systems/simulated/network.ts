@@ -3,6 +3,7 @@
 // As on real processes, all nodes share the loopback address and have different ports. Each node
 // also has its own address and host name, so a program may use the same port on every node.
 
+import type { AddressInfo } from 'node:net';
 import { isIP } from 'node:net';
 import type { RecordedMessage } from '../../lab/run/recorded-message.ts';
 import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
@@ -39,6 +40,7 @@ export interface Address {
 export interface Listener<Handler = unknown> {
   readonly process: SimulatedProcess;
   readonly handler: Handler;
+  readonly host: string;
 }
 
 interface ActiveLinkFault {
@@ -50,6 +52,17 @@ interface ActiveLinkFault {
 /** Returns the address of a machine. The clients have 10.0.0.254. */
 export const addressOf = (machine: number): string =>
   `10.0.0.${String(machine < 0 ? 254 : machine + 1)}`;
+
+/** An IPv6 socket shows an IPv4 address in its mapped form. */
+export const toAddressInfo = (address: string, port: number, isIpv6: boolean): AddressInfo => ({
+  address: isIpv6 && !address.includes(':') ? `::ffff:${address}` : address,
+  family: isIpv6 ? 'IPv6' : 'IPv4',
+  port,
+});
+
+/** Adds an empty event for a socket call. The trace hashes of saved failures include these events. */
+export const traceCall = (process: SimulatedProcess): void =>
+  void process.after(0, () => undefined);
 
 const keyOf = (machine: number, { protocol, port }: Address): string =>
   `${String(machine)} ${protocol} ${String(port)}`;
@@ -181,12 +194,23 @@ export class SimulatedNetwork implements Network {
   }
 
   /** Returns a function that stops listening, or null if the address is in use. */
-  listen(process: SimulatedProcess, address: Address, handler: unknown): (() => void) | null {
+  listen(
+    process: SimulatedProcess,
+    address: Address,
+    handler: unknown,
+    { host = '::', hasRef = (): boolean => true } = {},
+  ): (() => void) | null {
     const key = keyOf(process.machine.id, address);
+    const hosts = [host, this.#listeners.get(key)?.host ?? host];
+    const overlap = hosts.includes('::') || (hosts.includes('0.0.0.0') && !hosts.includes('::1'));
+    if (host !== hosts[1] && !overlap) refuse(`one port on two addresses (${hosts.join(' and ')})`);
     if (this.#listeners.has(key) || process.isDead) return null;
-    this.#listeners.set(key, { process, handler });
+    this.#listeners.set(key, { process, handler, host });
     this.#owners.set(address.port, process.machine.id);
     const resource = {
+      get hasRef(): boolean {
+        return hasRef();
+      },
       abandon: (): void => {
         if (process.resources.delete(resource)) this.#listeners.delete(key);
       },
@@ -209,10 +233,16 @@ export class SimulatedNetwork implements Network {
     return refuse(`the ${isIP(host) === 0 ? 'host' : 'address'} ${host} outside the cluster`);
   }
 
+  /** Whether a machine can bind a socket to the host. */
+  isLocal(machine: number, host: string): boolean {
+    return [LOOPBACK, addressOf(machine)].includes(this.resolveHost(host));
+  }
+
   /** Returns the machine that a process reaches at a host and port. */
   route(process: SimulatedProcess, host: string, address: Address): number {
     const [own, { port }] = [process.machine.id, address];
-    if (typeof port === 'string') return own;
+    if (typeof port === 'string')
+      return this.listenerAt(own, address) === undefined ? (this.#owners.get(port) ?? own) : own;
     const ip = this.resolveHost(host);
     if (ip !== LOOPBACK)
       return this.#environment.machines.findIndex(({ id }) => addressOf(id) === ip);

@@ -1,178 +1,202 @@
-// Simulates `node:net` and `node:dns`.
+// Simulates `node:net` by giving Node's own sockets and servers simulated handles.
 
 import { AsyncResource } from 'node:async_hooks';
-import dns from 'node:dns';
+import fs from 'node:fs';
 import net from 'node:net';
-import type { Accept } from './connection.ts';
-import { Connection, DEFAULT_KEEP_ALIVE_MS } from './connection.ts';
-import { socketError, toPort } from './errors.ts';
-import type { SocketDriver } from './internals.ts';
-import {
-  attachServer,
-  attachSocket,
-  createAcceptedSocket,
-  normalizeArguments,
-  keepAliveSecondsOf,
-} from './internals.ts';
-import { LOOPBACK, addressOf, networkOf } from './network.ts';
-import { forEachName, patch } from './patch.ts';
+import { bindingOf, refuseMissingMethods, symbolOf } from './bindings.ts';
+import type { Accept, Connection } from './connection.ts';
+import { tryOr } from './disk.ts';
+import { replaceDns, withInstantLookups } from './dns.ts';
+import { errnoOf } from './errors.ts';
+import { create, existing } from './file-paths.ts';
+import { releaseParserAfterRun, stopRealInterval, watchRequests } from './http-server.ts';
+import { LOOPBACK, addressOf, networkOf, toAddressInfo, traceCall } from './network.ts';
+import { ORIGINAL, forEachName, patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
+import { TcpHandle } from './tcp-handle.ts';
+import { replaceUdp } from './udp.ts';
 
-interface SocketAddress {
-  readonly host?: string | null;
-  readonly port?: number | string | null;
-  readonly path?: string | null;
+type ConnectOptions = Partial<net.TcpSocketConnectOpts & net.IpcSocketConnectOpts> & {
+  blockList?: unknown;
+};
+
+interface SocketInternals {
+  _handle: object | null;
+  _peername: unknown;
+  _reset(): void;
 }
 
-const LOOKUP_MS = 0.1;
+const internalsOf = (socket: object): SocketInternals => socket as SocketInternals;
 
-function drive(
-  socket: net.Socket,
-  connection: Connection,
-  server: net.Server | null,
-): SocketDriver {
-  const { process, localPort, remotePort, remoteMachine, isLoopback } = connection;
-  const isMapped = (server?.address() as net.AddressInfo | null | undefined)?.family === 'IPv6';
-  const info = (machine: number, port: number): net.AddressInfo => ({
-    address: (isMapped ? '::ffff:' : '') + (isLoopback ? LOOPBACK : addressOf(machine)),
-    family: isMapped ? 'IPv6' : 'IPv4',
-    port,
-  });
-  let hasEnded = false;
-  const driver = attachSocket(
-    process,
-    socket,
-    {
-      flow: connection,
-      write: (bytes) => connection.send(bytes),
-      end() {
-        hasEnded = true;
-        connection.send('end');
-      },
-      close: (isReset) => connection.close(isReset ? 'reset' : hasEnded ? null : 'end'),
-      addresses: () =>
-        typeof localPort === 'string' || typeof remotePort === 'string'
-          ? null
-          : { local: info(process.machine.id, localPort), remote: info(remoteMachine, remotePort) },
+/** Converts the arguments of `connect` or `listen` to options and a callback. */
+function normalize<Options>(args: unknown[]): [Options] {
+  const convert = Reflect.get(net, '_normalizeArgs') as (args: unknown[]) => unknown;
+  const isNormalized = Array.isArray(args[0]) && Object.getOwnPropertySymbols(args[0]).length > 0;
+  return (isNormalized ? args[0] : convert(args)) as [Options];
+}
+
+/** Node.js would try further addresses with real handles and timers. */
+const withOneAddress =
+  (process: SimulatedProcess, lookup: net.LookupFunction): net.LookupFunction =>
+  (host, options, done) =>
+    lookup(host, options, (error, found, family) => {
+      if (!Array.isArray(found) || found.length < 2) return done(error, found, family);
+      if (new Set(found.map(({ address }) => networkOf(process).resolveHost(address))).size > 1)
+        refuse('a `lookup` option that returns several machines');
+      done(error, found.slice(0, 1));
+    });
+
+function replaceConnect(): void {
+  const { connect } = net.Socket.prototype;
+  const setHandle = symbolOf(net.Socket.prototype, 'kReinitializeHandle');
+  patch(net.Socket.prototype, {
+    connect(this: net.Socket, process, ...args: unknown[]) {
+      if ('encrypted' in this) refuse('TLS');
+      const [normalized, internals] = [normalize<ConnectOptions>(args), internalsOf(this)];
+      const { host, port, path, lookup, localPort, localAddress, blockList } = normalized[0];
+      if (this.destroyed) internals._handle = internals._peername = null;
+      const handle = internals._handle ? null : new TcpHandle(process, Boolean(path));
+      if (handle !== null) {
+        (Reflect.get(this, setHandle) as (handle: object) => void).call(this, handle);
+        releaseParserAfterRun(process, this);
+      }
+      if (typeof lookup === 'function')
+        normalized[0] = { ...normalized[0], lookup: withOneAddress(process, lookup) };
+      withInstantLookups(() => Reflect.apply(connect, this, [normalized]));
+      // Node.js connects in the next tick, when a refusal could no longer name the caller.
+      if (!(path || lookup || localPort || localAddress || blockList))
+        handle?.dial(host ?? '', Number(port));
+      return this;
     },
-    server,
-  );
-  connection.keepAliveMs = () => {
-    const seconds = keepAliveSecondsOf(socket, server);
-    return seconds === null ? null : 1000 * seconds || DEFAULT_KEEP_ALIVE_MS;
-  };
-  connection.onSegment = (segment) => {
-    if (segment === 'reset') driver.fail(socketError('ECONNRESET', 'read'));
-    // A ZeroMQ peer sends frames.
-    else
-      driver.receive(
-        segment === 'end' ? null : Buffer.isBuffer(segment) ? segment : Buffer.concat(segment),
-      );
-  };
-  return driver;
-}
-
-function connect(this: net.Socket, process: SimulatedProcess, ...args: unknown[]): net.Socket {
-  if ('encrypted' in this) refuse('TLS');
-  const [{ host, port, path }, onConnect] = normalizeArguments<SocketAddress>(args);
-  if (onConnect !== null) this.once('connect', onConnect);
-  const target = path ?? toPort(port);
-  const connection = Connection.dial(
-    process,
-    host ?? '',
-    { protocol: 'tcp', port: target },
-    (isAccepted) => {
-      if (isAccepted) driver.connected();
-      else if (typeof target === 'string') driver.fail(socketError('ENOENT', 'connect', target));
-      else
-        driver.fail(
-          socketError(
-            'ECONNREFUSED',
-            'connect',
-            networkOf(process).resolveHost(host ?? ''),
-            target,
-          ),
-        );
+    // The original accepts only a native handle.
+    resetAndDestroy(this: net.Socket) {
+      const internals = internalsOf(this);
+      if (!(internals._handle instanceof TcpHandle) || internals._handle.isPipe) return ORIGINAL;
+      if (this.connecting) this.once('connect', () => internals._reset());
+      else internals._reset();
+      return this;
     },
-  );
-  const driver = drive(this, connection, null);
-  return this;
+  });
 }
 
-function listen(this: net.Server, process: SimulatedProcess, ...args: unknown[]): net.Server {
-  const network = networkOf(process);
-  const [{ host, port: wanted, path }, onListening] = normalizeArguments<SocketAddress>(args);
-  if (this.listening)
-    throw Object.assign(
-      new Error('Listen method has been called more than once without closing.'),
-      {
-        code: 'ERR_SERVER_ALREADY_LISTEN',
-      },
-    );
-  if (onListening !== null) this.once('listening', onListening);
-  const port = path ?? (toPort(wanted ?? 0) || network.ephemeralPort());
-  const address = /^(?:::|0\.0\.0\.0)$/.exec(host ?? '::')?.[0] ?? network.resolveHost(host ?? '');
-  const accept: Accept = AsyncResource.bind((connection: Connection) => {
-    if (!this.listening) return connection.close('reset');
-    const socket = createAcceptedSocket(this);
-    drive(socket, connection, this);
-    this.emit('connection', socket);
-  });
-  const close = network.listen(process, { protocol: 'tcp', port }, accept);
-  if (close === null) {
-    const error =
-      typeof port === 'string'
-        ? socketError('EADDRINUSE', 'listen', port)
-        : socketError('EADDRINUSE', 'listen', address, port);
-    process.after(0, () => this.emit('error', error));
-    return this;
+/** Creates the file of a Unix socket, which a crash leaves behind. Returns an error number or 0. */
+function createSocketFile(process: SimulatedProcess, path: string): number {
+  try {
+    create(process, path, 'bind', fs.constants.S_IFSOCK | 0o755);
+    return 0;
+  } catch (error) {
+    const { code, errno = -1 } = error as NodeJS.ErrnoException;
+    return code === 'EEXIST'
+      ? errnoOf('EADDRINUSE')
+      : code === 'ENOENT'
+        ? errnoOf('EACCES')
+        : errno;
   }
-  attachServer(
-    this,
-    typeof port === 'string' ? port : { address, family: address === '::' ? 'IPv6' : 'IPv4', port },
-    close,
-  );
-  process.after(0, () => this.listening && this.emit('listening'));
-  return this;
 }
 
-function lookup(
+/** `wanted` is the port, or -1 if `address` is the path of a Unix socket. */
+function createServerHandle(
   process: SimulatedProcess,
-  host: string,
-  options: unknown,
-): dns.LookupAddress | dns.LookupAddress[] {
-  const found = { address: networkOf(process).resolveHost(host), family: 4 };
-  return (options as dns.LookupOptions | undefined)?.all === true ? [found] : found;
+  server: net.Server,
+  address: string,
+  wanted: number,
+): object {
+  const [network, context] = [networkOf(process), new AsyncResource('SimulatedServer')];
+  const [isPipe, isIpv6] = [wanted < 0, net.isIPv6(address)];
+  const hasFile = isPipe && !address.startsWith('\0');
+  let port = isPipe ? address : wanted || network.ephemeralPort();
+  let [hasRef, stop] = [true, null as (() => void) | null];
+  const accept: Accept = context.bind((connection: Connection) => {
+    if (stop === null) return connection.close('reset');
+    const accepted = new TcpHandle(process, isPipe);
+    accepted.attach(connection, isIpv6);
+    handle.onconnection(0, accepted);
+    const socket = accepted.owner;
+    if (socket === undefined) return;
+    releaseParserAfterRun(process, socket);
+    accepted.onActivity = watchRequests(process, server, socket);
+  });
+  const handle = {
+    fd: -1,
+    onconnection: (_status: number, _accepted: TcpHandle): void => undefined,
+    getAsyncId: () => context.asyncId(),
+    getsockname: isPipe
+      ? undefined
+      : (target: object) =>
+          void Object.assign(target, toAddressInfo(address, Number(port), isIpv6)),
+    ref: () => (hasRef = true),
+    unref: () => (hasRef = false),
+    hasRef: () => hasRef,
+    // Bit 2 is `writableAll`. The file is already readable for all.
+    fchmod: (access: number) => fs.chmodSync(address, (access & 2) === 0 ? 0o755 : 0o777),
+    listen(): number {
+      traceCall(process);
+      if (!isPipe && !network.isLocal(process.machine.id, address)) return errnoOf('EADDRNOTAVAIL');
+      const status = hasFile ? createSocketFile(process, address) : 0;
+      if (status !== 0) return status;
+      if (hasFile) port = existing(process, address, 'bind').path;
+      stop = network.listen(process, { protocol: 'tcp', port }, accept, {
+        host: address,
+        hasRef: handle.hasRef,
+      });
+      return stop === null ? errnoOf('EADDRINUSE') : 0;
+    },
+    close(): void {
+      if (stop !== null && hasFile) tryOr(undefined, () => fs.unlinkSync(address));
+      stop?.();
+      stop = null;
+    },
+  };
+  return handle;
+}
+
+function replaceListen(): void {
+  const { listen } = net.Server.prototype;
+  const setUp = Reflect.get(net.Server.prototype, '_listen2') as () => void;
+  patch(net.Server.prototype, {
+    listen(this: net.Server, process, ...args: unknown[]) {
+      const [options] = normalize<Record<string, unknown>>(args);
+      if (options.handle || options._handle || Number(options.fd ?? -1) >= 0)
+        refuse('server.listen with a `handle` or an `fd`');
+      const address = { protocol: 'tcp', port: Number(options.port) } as const;
+      if (options.ipv6Only === true) refuse('server.listen with `ipv6Only`');
+      if (options.reusePort === true && networkOf(process).listenerAt(process.machine.id, address))
+        refuse('`reusePort` to share a TCP port');
+      return withInstantLookups(() => Reflect.apply(listen, this, args));
+    },
+    _listen2(this: net.Server, process, host: string | null, port: number, family: number) {
+      internalsOf(this)._handle ??= createServerHandle(process, this, host ?? '::', port);
+      stopRealInterval(process, this);
+      return Reflect.apply(setUp, this, [host ?? '::', port, host === null ? 6 : family]);
+    },
+  });
 }
 
 export function replaceSockets(): void {
-  patch(net.Socket.prototype, { connect });
-  patch(net.Server.prototype, { listen });
-  type Callback = (error: null, ...result: unknown[]) => void;
-  const later = (process: SimulatedProcess, value: unknown): Promise<unknown> =>
-    new Promise((resolve) => process.after(LOOKUP_MS, () => resolve(value)));
-  const refusals = forEachName(
-    'resolve resolve6 resolveAny resolveSrv resolveTxt reverse lookupService',
-    (name) => () => refuse(`dns.${name}`),
-  );
-  patch(dns, {
-    ...refusals,
-    lookup(process, host: string, ...rest: unknown[]) {
-      const result = lookup(process, host, rest[0]);
-      const values = Array.isArray(result) ? [result] : [result.address, result.family];
-      process.after(LOOKUP_MS, () => (rest.at(-1) as Callback)(null, ...values));
+  const { TCP } = bindingOf<{ TCP: { prototype: object } }>('tcp_wrap');
+  const { Pipe } = bindingOf<{ Pipe: { prototype: object } }>('pipe_wrap');
+  refuseMissingMethods(TcpHandle.prototype, TCP.prototype, 'the TCP call');
+  for (const { prototype } of [TCP, Pipe])
+    patch(prototype, {
+      ...forEachName(
+        'bind bind6 listen connect connect6',
+        () => () => refuse('net.BoundSocket or another native socket'),
+      ),
+      // The real stdout is opened on first use.
+      open: (_, fd: number) => (fd === 1 || fd === 2 ? ORIGINAL : refuse('a socket with an `fd`')),
+    });
+  replaceConnect();
+  replaceListen();
+  replaceDns();
+  replaceUdp();
+  // A host has one address, so the nodes can share this setting. It must not outlive the run.
+  patch(net, {
+    setDefaultAutoSelectFamilyAttemptTimeout({ world }) {
+      const ms = net.getDefaultAutoSelectFamilyAttemptTimeout();
+      world.cleanups.unshift(() => net.setDefaultAutoSelectFamilyAttemptTimeout(ms));
+      return ORIGINAL;
     },
-    resolve4(process, host: string, ...rest: unknown[]) {
-      const addresses = [networkOf(process).resolveHost(host)];
-      process.after(LOOKUP_MS, () => (rest.at(-1) as Callback)(null, addresses));
-    },
-  });
-  patch(dns.promises, {
-    ...refusals,
-    lookup: (process, host: string, options: unknown) =>
-      later(process, lookup(process, host, options)),
-    resolve4: (process, host: string) => later(process, [networkOf(process).resolveHost(host)]),
   });
 }
 

@@ -1,7 +1,8 @@
 // Provides the global `fetch`, `WebSocket` and `EventSource`. Node's implementation of them keeps timers
 // and connections, so each process that needs it gets a copy.
 
-import { simulatedFetch } from './fetch.ts';
+import { isUtf8 } from 'node:buffer';
+import { hasStream, isOrdinaryFetch, simulatedFetch } from './fetch.ts';
 import { variablesOf } from './global-object.ts';
 import { loaderOf } from './modules.ts';
 import { patch } from './patch.ts';
@@ -10,6 +11,11 @@ import { currentProcess, refuse } from './process.ts';
 import { outside } from './world.ts';
 
 const DISPATCHERS = ['1', '2'].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+
+const REQUEST_OPTIONS =
+  'method redirect signal cache credentials mode integrity referrer referrerPolicy duplex'.split(
+    ' ',
+  );
 
 let source: string | undefined;
 
@@ -27,27 +33,20 @@ async function fetchWithDispatcher(
   init?: RequestInit,
 ): Promise<Response> {
   const request = new Request(input, init);
-  const { url, method, headers, redirect, signal } = request;
-  const body = request.body === null ? null : await request.arrayBuffer();
-  const response = await undiciOf(owner).fetch(url, {
-    signal,
+  const bytes =
+    request.body === null || hasStream(request) ? null : Buffer.from(await request.arrayBuffer());
+  // After a redirect, Node.js 20 can send a string again, but not a buffer.
+  const isText = bytes !== null && request.headers.has('content-type') && isUtf8(bytes);
+  const body = isText ? bytes.toString() : (bytes ?? request.body);
+  const response = await undiciOf(owner).fetch(request.url, {
+    ...Object.fromEntries(REQUEST_OPTIONS.map((name) => [name, Reflect.get(request, name)])),
     ...init,
-    method,
-    headers: [...headers],
-    redirect,
+    headers: [...request.headers],
     body,
   });
-  return Object.defineProperties(
-    new Response(response.body, {
-      status: response.status,
-      statusText: response.statusText,
-      headers: [...response.headers],
-    }),
-    {
-      url: { value: response.url },
-      redirected: { value: response.redirected },
-    },
-  );
+  // This makes the response an instance of the global class. The copy's members hide the inherited ones.
+  Object.setPrototypeOf(Object.getPrototypeOf(response), Response.prototype);
+  return response;
 }
 
 export function replaceWebClients(): void {
@@ -55,7 +54,9 @@ export function replaceWebClients(): void {
   void new Headers();
   patch(globalThis, {
     fetch: (owner, input: string, init?: RequestInit) =>
-      init?.dispatcher !== undefined || DISPATCHERS.some((key) => variablesOf(owner)?.has(key))
+      init?.dispatcher !== undefined ||
+      DISPATCHERS.some((key) => variablesOf(owner)?.has(key)) ||
+      !isOrdinaryFetch(input, init)
         ? fetchWithDispatcher(owner, input, init)
         : simulatedFetch(input, init),
   });

@@ -1,349 +1,392 @@
 // Replaces the native addon of the `zeromq` package, version 6. The package's own JavaScript runs on
 // top of it, and supplies the socket classes and the names of the options.
 
-import type { Accept } from './connection.ts';
-import { Connection } from './connection.ts';
-import type { Address } from './network.ts';
-import { networkOf } from './network.ts';
+import { bytesOf } from './file-contents.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
-import { OPTION, Options, Waiter, zeromqError, keepAliveMsOf } from './zeromq-parts.ts';
+import type { InprocRegistry } from './zeromq-endpoints.ts';
+import { Endpoints } from './zeromq-endpoints.ts';
+import { BaseObserver } from './zeromq-observer.ts';
+import {
+  busy,
+  check,
+  defineAccessors,
+  readOption,
+  writeOption,
+  zeromqError,
+} from './zeromq-options.ts';
+import { PEER_TYPES } from './zeromq-pipe.ts';
+import { Routing, copyOf } from './zeromq-routing.ts';
 
-/** The socket types in the order of their numbers in libzmq. */
-const TYPES = ['pair', 'pub', 'sub', 'req', 'rep', 'dealer', 'router', 'pull', 'push'] as const;
+const TYPES = Object.keys(PEER_TYPES) as Routing['type'][];
+const REFUSED_TYPES = 'Stream Server Client Radio Dish Gather Scatter Datagram'.split(' ');
 
-type Frames = readonly Buffer[];
+/** After this many calls in a row have completed at once, the addon defers one. */
+const IMMEDIATE_CALLS_MAX = 512;
 
-/** The link to one peer. A link that this socket connected outlives its connections. */
-interface Pipe {
-  /** The endpoint that this socket connected to, or null for an accepted connection. */
-  readonly endpoint: string | null;
-  connection: Connection | null;
-  /** Whether the peer's greeting has arrived on the current connection. */
-  isReady: boolean;
-  routingId: Buffer | null;
-  /** The messages that wait for a connection. */
-  readonly queue: Frames[];
+const APPLIES_AT_ONCE =
+  /subscribe|linger|mandatory|verbose|correlate|relaxed|handover|HighWaterMark|(?:send|receive)Timeout/;
+
+const ADDRESS = [/string/, 'Address must be a string'] as const;
+const OPTIONS = [/object|undefined/, 'Options must be an object'] as const;
+
+const CONTEXT_OPTION = {
+  ioThreads: 1,
+  maxSockets: 2,
+  maxSocketsLimit: 3,
+  maxMessageSize: 5,
+  ipv6: 42,
+  blocky: 70,
+} as const;
+
+interface ContextState extends InprocRegistry {
+  readonly options: Record<number, number>;
+  sockets: number;
 }
 
-const EMPTY = Buffer.alloc(0);
+const contexts = new WeakMap<object, ContextState>();
+const sockets = new WeakMap<object, SocketState>();
 
-function parseEndpoint(endpoint: string): { readonly host: string; readonly address: Address } {
-  const [, host, port] = /^tcp:\/\/(?:.*;)?(.*):(\d+|\*)$/.exec(endpoint) ?? [];
-  if (host !== undefined) return { host, address: { protocol: 'tcp', port: Number(port) || 0 } };
-  if (!/^(?:ipc|inproc):\/\//.test(endpoint)) throw zeromqError('EINVAL', 'Invalid argument');
-  return { host: '', address: { protocol: 'tcp', port: endpoint } };
+function stateOf<State>(states: WeakMap<object, State>, owner: unknown): State {
+  const state = states.get(owner as object);
+  if (state === undefined) throw zeromqError('EINVAL');
+  return state;
 }
 
 const toFrame = (part: unknown): Buffer =>
-  ArrayBuffer.isView(part)
-    ? Buffer.from(new Uint8Array(part.buffer, part.byteOffset, part.byteLength))
-    : part instanceof ArrayBuffer
-      ? Buffer.from(part.slice(0))
-      : Buffer.from(String(part ?? ''));
+  copyOf(
+    part instanceof ArrayBuffer
+      ? new Uint8Array(part)
+      : bytesOf(ArrayBuffer.isView(part) ? part : part === null ? '' : String(part)),
+  );
 
-/** The events of a socket, which the package exposes as `socket.events`. */
-class Observer {
-  closed = false;
-  readonly #events: object[] = [];
-  readonly #waiter = new Waiter<object>();
+/** The state behind a socket object, which is sealed. */
+class SocketState {
+  phase: 'open' | 'blocked' | 'closed' = 'open';
+  readonly routing: Routing;
+  readonly endpoints: Endpoints;
+  readonly context: object;
+  observer: object | undefined;
+  #wantsClose = false;
+  #immediateCalls = 0;
+  readonly #pending: Partial<
+    Record<'send' | 'receive', { finish(): void; isDeferred: boolean } | null>
+  > = {};
 
-  report(event: object): void {
-    if (!this.#waiter.resolve(() => event)) this.#events.push(event);
-  }
-
-  receive(): Promise<object> {
-    const event = this.#events.shift();
-    return event === undefined ? this.#waiter.wait(-1) : Promise.resolve(event);
-  }
-
-  close(): void {
-    this.closed = true;
-    this.report({ type: 'end' });
-  }
-}
-
-class Socket extends Options {
-  closed = false;
-  context: unknown;
-  readonly #process: SimulatedProcess;
-  readonly #type: (typeof TYPES)[number];
-  readonly #createObserver: () => Observer;
-  #observer: Observer | null = null;
-  #pipes: Pipe[] = [];
-  readonly #bindings = new Map<string, () => void>();
-  readonly #inbox: { readonly frames: Frames; readonly pipe: Pipe }[] = [];
-  readonly #reader = new Waiter<Frames>();
-  readonly #writer = new Waiter<void>();
-  #blocked: Frames | null = null;
-  #turn = 0;
-  /** For REQ and REP, the pipe and envelope of the request that awaits its response. */
-  #exchange: { readonly pipe: Pipe; readonly envelope: Frames } | null = null;
-
-  constructor(process: SimulatedProcess, type: number, createObserver: () => Observer) {
-    super();
-    this.#process = process;
-    this.#type = TYPES[type] ?? refuse(`a ZeroMQ socket of type ${String(type)}`);
-    this.#createObserver = createObserver;
-    this.values.set(OPTION.type, type);
-  }
-
-  get events(): Observer {
-    return (this.#observer ??= this.#createObserver());
-  }
-
-  get readable(): boolean {
-    return this.#inbox.length > 0;
-  }
-
-  get writable(): boolean {
-    return this.#type === 'pub' || this.#type === 'router' || this.#openPipes().length > 0;
-  }
-
-  #requireOpen(): void {
-    if (this.closed) throw zeromqError('EBADF', 'Socket is closed');
-  }
-
-  bindSync(endpoint: string): void {
-    this.#requireOpen();
-    const network = networkOf(this.#process);
-    const { address } = parseEndpoint(endpoint);
-    const port = address.port || network.ephemeralPort();
-    const bound = endpoint
-      .replace(/^tcp:\/\/\*/, 'tcp://0.0.0.0')
-      .replace(/:[*0]$/, `:${String(port)}`);
-    const accept: Accept = (connection) => {
-      if (this.closed) return connection.close();
-      const pipe: Pipe = { endpoint: null, connection, isReady: false, routingId: null, queue: [] };
-      this.#pipes.push(pipe);
-      this.#observer?.report({ type: 'accept', address: bound });
-      this.#open(pipe, connection, bound);
-    };
-    const close = network.listen(this.#process, { ...address, port }, accept);
-    if (close === null)
-      throw Object.assign(zeromqError('EADDRINUSE', 'Address already in use'), {
-        address: endpoint,
-      });
-    this.#bindings.set(endpoint, close).set(bound, close);
-    this.values.set(OPTION.lastEndpoint, bound);
-    this.#observer?.report({ type: 'bind', address: bound });
-  }
-
-  unbindSync(endpoint: string): void {
-    this.#bindings.get(endpoint)?.();
-  }
-
-  async bind(endpoint: string): Promise<void> {
-    this.bindSync(endpoint);
-    await new Promise<void>((done) => this.#process.after(0, done));
-  }
-
-  async unbind(endpoint: string): Promise<void> {
-    this.unbindSync(endpoint);
-    await new Promise<void>((done) => this.#process.after(0, done));
-  }
-
-  connect(endpoint: string): void {
-    this.#requireOpen();
-    const routingId = this.values.get(OPTION.connectRoutingId);
-    this.values.delete(OPTION.connectRoutingId);
-    const pipe: Pipe = {
-      endpoint,
-      connection: null,
-      isReady: false,
-      routingId: routingId === undefined ? null : toFrame(routingId),
-      queue: [],
-    };
-    this.#dial(pipe, endpoint);
-    this.#pipes.push(pipe);
-    this.#retryBlocked();
-  }
-
-  #dial(pipe: Pipe, endpoint: string): void {
-    const { host, address } = parseEndpoint(endpoint);
-    const connection = Connection.dial(this.#process, host, address, (isAccepted) => {
-      if (!isAccepted) return this.#redial(pipe, endpoint);
-      this.#observer?.report({ type: 'connect', address: endpoint });
-      this.#open(pipe, connection, endpoint);
+  constructor(process: SimulatedProcess, type: number, context: object) {
+    const [name, shared, refused] = [
+      TYPES[type],
+      stateOf(contexts, context),
+      REFUSED_TYPES[type - TYPES.length],
+    ];
+    if (refused !== undefined) refuse(`a ZeroMQ ${refused} socket`);
+    if (name === undefined) throw zeromqError('EINVAL');
+    if (shared.sockets === shared.options[CONTEXT_OPTION.maxSockets]) throw zeromqError('EMFILE');
+    shared.sockets++;
+    [this.routing, this.context] = [new Routing(process, name), context];
+    this.endpoints = new Endpoints(this.routing, shared);
+    const linger = shared.options[CONTEXT_OPTION.blocky] && !name.endsWith('sub') ? -1 : 0;
+    Object.assign(this.routing.settings, {
+      type,
+      linger,
+      ipv6: shared.options[CONTEXT_OPTION.ipv6],
     });
-    pipe.connection = connection;
+    this.routing.onChange = () => {
+      for (const call of ['receive', 'send'] as const)
+        if (this.#pending[call]?.isDeferred === false && this.can(call))
+          this.#pending[call].finish();
+    };
   }
 
-  #redial(pipe: Pipe, endpoint: string): void {
-    const interval = this.numberOf(OPTION.reconnectInterval);
-    if (interval < 0) return;
-    this.#observer?.report({ type: 'connect:retry', address: endpoint, interval });
-    this.#process.after(Math.max(1, interval) * (1 + this.#process.jitter()), () => {
-      if (this.#pipes.includes(pipe)) this.#dial(pipe, endpoint);
+  can(call: 'send' | 'receive'): boolean {
+    return this.phase !== 'closed' && this.routing[call === 'send' ? 'isWritable' : 'isReadable'];
+  }
+
+  /** Makes the call when the socket is ready, or when it times out or closes. It then usually fails. */
+  perform(call: 'send' | 'receive', action: () => unknown): Promise<unknown> {
+    if (this.#pending[call]) throw busy('Socket', call);
+    const [timeoutMs, isReady] = [this.routing.settings[`${call}Timeout`], this.can(call)];
+    return new Promise((resolve, reject) => {
+      const attempt = (): void => {
+        try {
+          if (this.phase === 'closed') throw zeromqError('ENOTSOCK');
+          resolve(action());
+        } catch (error) {
+          reject(error as Error);
+        }
+        this.routing.onChange();
+      };
+      if (timeoutMs === 0 || (isReady && this.#immediateCalls++ < IMMEDIATE_CALLS_MAX))
+        return attempt();
+      const finish = (): void => {
+        clearTimeout(timer);
+        [this.#pending[call], this.#immediateCalls] = [null, 0];
+        attempt();
+      };
+      const timer = !isReady && timeoutMs > 0 ? setTimeout(finish, timeoutMs) : undefined;
+      this.#pending[call] = { finish, isDeferred: isReady };
+      if (isReady) setImmediate(finish);
+      else if (call === 'send') this.routing.skipTurn();
     });
   }
 
-  /** Exchanges greetings, which hold the routing IDs, and then passes on the peer's messages. */
-  #open(pipe: Pipe, connection: Connection, address: string): void {
-    connection.send([toFrame(this.values.get(OPTION.routingId))]);
-    connection.keepAliveMs = () => keepAliveMsOf(this.values);
-    connection.onSegment = (segment) => {
-      if (typeof segment === 'string' || Buffer.isBuffer(segment)) {
-        connection.close();
-        pipe.isReady = false;
-        this.#observer?.report({ type: 'disconnect', address });
-        if (pipe.endpoint === null) this.#pipes = this.#pipes.filter((other) => other !== pipe);
-        else this.#redial(pipe, pipe.endpoint);
-      } else if (pipe.isReady) this.#onMessage(pipe, segment);
-      else {
-        const [name = EMPTY] = segment;
-        pipe.routingId ??=
-          name.length > 0 ? name : Buffer.from([0, ...toFrame(connection.remotePort).subarray(-4)]);
-        pipe.isReady = true;
-        this.#observer?.report({ type: 'handshake', address });
-        for (const frames of pipe.queue.splice(0)) connection.send(frames);
-        this.#retryBlocked();
-      }
-    };
-  }
-
-  disconnect(endpoint: string): void {
-    this.#requireOpen();
-    const removed = this.#pipes.filter((pipe) => pipe.endpoint === endpoint);
-    if (removed.length === 0) throw zeromqError('ENOENT', 'No such endpoint');
-    this.#pipes = this.#pipes.filter((pipe) => !removed.includes(pipe));
-    for (const { connection } of removed) connection?.close();
-  }
-
-  #onMessage(pipe: Pipe, frames: Frames): void {
-    const [first = EMPTY] = frames;
-    if (
-      this.#type === 'sub' &&
-      !this.topics.some((topic) => topic.equals(first.subarray(0, topic.length)))
-    )
-      return;
-    if (this.#type === 'req' && (this.#exchange?.pipe !== pipe || this.readable)) return;
-    this.#inbox.push({ frames, pipe });
-    this.#reader.resolve(() => this.#take());
-  }
-
-  #take(): Frames {
-    const { frames, pipe } = this.#inbox.shift() as { frames: Frames; pipe: Pipe };
-    if (this.#type === 'router') return [pipe.routingId ?? EMPTY, ...frames];
-    if (this.#type !== 'req' && this.#type !== 'rep') return [...frames];
-    const bodyAt = frames.findIndex(({ length }) => length === 0) + 1;
-    this.#exchange = this.#type === 'rep' ? { pipe, envelope: frames.slice(0, bodyAt) } : null;
-    return frames.slice(bodyAt);
-  }
-
-  receive(): Promise<Frames> {
-    this.#requireOpen();
-    if (this.#reader.isWaiting) throw zeromqError('EBUSY', 'Socket is busy reading');
-    if (this.#type === (this.#exchange === null ? 'req' : 'rep'))
-      return this.#outOfTurn(this.#reader, OPTION.receiveTimeout);
-    return this.readable
-      ? Promise.resolve(this.#take())
-      : this.#reader.wait(this.numberOf(OPTION.receiveTimeout));
-  }
-
-  send(message: unknown): Promise<void> {
-    this.#requireOpen();
-    if (this.#writer.isWaiting) throw zeromqError('EBUSY', 'Socket is busy writing');
-    const frames = (Array.isArray(message) ? message : [message]).map(toFrame);
-    const isStrict = this.#type === 'req' && this.values.get(OPTION.relaxed) !== true;
-    this.#blocked = null;
-    if (this.#exchange === null ? this.#type === 'rep' : isStrict)
-      return this.#outOfTurn(this.#writer, OPTION.sendTimeout);
-    const isMandatory = this.#type === 'router' && this.values.get(OPTION.mandatory) === true;
-    if (isMandatory && this.#pipeNamed(frames[0]) === undefined)
-      return Promise.reject(zeromqError('EHOSTUNREACH', 'Host unreachable'));
-    if (this.#offer(frames)) return Promise.resolve();
-    this.#blocked = frames;
-    return this.#writer.wait(this.numberOf(OPTION.sendTimeout));
-  }
-
-  /** A REQ or REP socket that is used out of turn blocks until its timeout. */
-  #outOfTurn<T>(waiter: Waiter<T>, timeout: number): Promise<T> {
-    return waiter.wait(this.numberOf(timeout)).catch(() => Promise.reject(zeromqError('EFSM')));
-  }
-
-  #pipeNamed(name: Buffer = EMPTY): Pipe | undefined {
-    return this.#pipes.findLast(({ routingId }) => routingId?.equals(name) === true);
-  }
-
-  /** Returns the pipes that have a connection, or room in their queue. */
-  #openPipes(): Pipe[] {
-    const limit =
-      this.values.get(OPTION.immediate) === true
-        ? 0
-        : this.numberOf(OPTION.sendHighWaterMark) || Infinity;
-    return this.#pipes.filter(
-      ({ isReady, endpoint, queue }) => isReady || (endpoint !== null && queue.length < limit),
+  /** The addon binds and unbinds in the thread pool, and rejects other calls until then. */
+  block(action: () => void): Promise<void> {
+    this.phase = 'blocked';
+    const result = new Promise<void>((resolve) => resolve(action()));
+    result.catch(() => undefined);
+    return new Promise((resolve) =>
+      this.routing.process.after(0, () => {
+        this.phase = 'open';
+        if (this.#wantsClose) this.close();
+        resolve(result);
+      }),
     );
   }
 
-  /** Sends or queues a message. Returns false if the socket must wait for a peer. */
-  #offer(frames: Frames): boolean {
-    const put = (pipe: Pipe | undefined, parts: Frames): void => {
-      if (pipe?.isReady === true) pipe.connection?.send(parts);
-      else if (pipe !== undefined && this.#openPipes().includes(pipe)) pipe.queue.push(parts);
-    };
-    if (this.#type === 'router') put(this.#pipeNamed(frames[0]), frames.slice(1));
-    else if (this.#type === 'pub')
-      for (const pipe of this.#pipes.filter(({ isReady }) => isReady))
-        put(pipe, frames.map(toFrame));
-    else if (this.#type === 'rep') {
-      put(this.#exchange?.pipe, [...(this.#exchange?.envelope ?? []), ...frames]);
-      this.#exchange = null;
-    } else {
-      const pipes = this.#openPipes();
-      const pipe = pipes[this.#turn++ % pipes.length];
-      if (pipe === undefined) return false;
-      if (this.#type === 'req') this.#exchange = { pipe, envelope: [] };
-      put(pipe, this.#type === 'req' ? [EMPTY, ...frames] : frames);
-    }
-    return true;
-  }
-
-  #retryBlocked(): void {
-    if (this.#writer.isWaiting && this.#blocked !== null && this.#offer(this.#blocked))
-      this.#writer.resolve(() => undefined);
-  }
-
   close(): void {
-    if (this.closed) return;
-    this.closed = true;
-    for (const close of this.#bindings.values()) close();
-    for (const { connection } of this.#pipes.splice(0)) connection?.close();
-    this.#reader.abort();
-    this.#writer.abort();
-    this.#observer?.close();
+    this.#wantsClose = true;
+    if (this.phase !== 'open') return;
+    for (const call of ['receive', 'send'] as const)
+      if (this.#pending[call]?.isDeferred === false) this.#pending[call].finish();
+    this.phase = 'closed';
+    stateOf(contexts, this.context).sockets--;
+    this.endpoints.close();
+    this.routing.report('end', '');
+    this.routing.report = () => undefined;
+  }
+}
+
+/** Checks the arguments of a call, and that the socket accepts calls. */
+function usable(socket: object, ...rules: Parameters<typeof check>): SocketState {
+  check(...rules);
+  const state = stateOf(sockets, socket);
+  if (state.phase !== 'open') throw zeromqError(state.phase === 'closed' ? 'EBADF' : 'EBUSY');
+  return state;
+}
+
+class BaseSocket {
+  get context(): object {
+    return stateOf(sockets, this).context;
+  }
+
+  get closed(): boolean {
+    return stateOf(sockets, this).phase === 'closed';
+  }
+
+  get readable(): boolean {
+    return stateOf(sockets, this).can('receive');
+  }
+
+  get writable(): boolean {
+    return stateOf(sockets, this).can('send');
+  }
+
+  bind(...args: [string]): Promise<void> {
+    const state = usable(this, args, ADDRESS);
+    return state.block(() => state.endpoints.bind(...args));
+  }
+
+  unbind(...args: [string]): Promise<void> {
+    const state = usable(this, args, ADDRESS);
+    return state.block(() => state.endpoints.remove(...args));
+  }
+
+  bindSync(...args: [string]): void {
+    usable(this, args, ADDRESS).endpoints.bind(...args);
+  }
+
+  /** In version 6.8 of the addon, this method binds. */
+  unbindSync(): void {
+    refuse('ZeroMQ unbindSync');
+  }
+
+  connect(...args: [string]): void {
+    usable(this, args, ADDRESS).endpoints.connect(...args);
+  }
+
+  disconnect(...args: [string]): void {
+    usable(this, args, ADDRESS).endpoints.remove(...args);
+  }
+
+  close(...args: unknown[]): void {
+    check(args);
+    stateOf(sockets, this).close();
+  }
+
+  join(): void {
+    refuse('ZeroMQ join');
+  }
+
+  leave(): void {
+    refuse('ZeroMQ leave');
+  }
+
+  static {
+    const open = (socket: object): SocketState => {
+      const state = stateOf(sockets, socket);
+      if (state.phase === 'closed') throw zeromqError('ENOTSOCK');
+      return state;
+    };
+    defineAccessors(
+      this.prototype,
+      (socket, id) => readOption(open(socket).routing.settings, id),
+      (socket, id, value) => {
+        const { routing, endpoints } = open(socket);
+        const name = writeOption(routing.settings, id, value);
+        if (name.endsWith('subscribe')) routing.subscribe(value as Buffer, name === 'subscribe');
+        if (!endpoints.isEmpty && !APPLIES_AT_ONCE.test(name))
+          routing.process.print(
+            2,
+            'Warning: Socket option will not take effect until next connect/bind.\n',
+          );
+      },
+    );
+  }
+}
+
+class BaseContext {
+  constructor(...args: unknown[]) {
+    check(args, OPTIONS);
+    const { ioThreads, maxSockets, maxSocketsLimit, maxMessageSize, ipv6, blocky } = CONTEXT_OPTION;
+    const options = {
+      [ioThreads]: 1,
+      [maxSockets]: 1023,
+      [maxSocketsLimit]: 65_535,
+      [maxMessageSize]: 2 ** 31 - 1,
+      [ipv6]: 0,
+      [blocky]: 1,
+    };
+    contexts.set(this, { options, sockets: 0, bound: new Map(), waiting: new Set() });
+    Object.assign(Object.seal(this), args[0]);
+  }
+
+  static {
+    defineAccessors(
+      this.prototype,
+      (context, id) =>
+        stateOf(contexts, context).options[id] ??
+        refuse(`the ZeroMQ context option number ${String(id)}`),
+      (context, id, value) => {
+        if (Number(value) < Number(id === CONTEXT_OPTION.maxSockets)) throw zeromqError('EINVAL');
+        // When it is written, this number means `threadPriority`.
+        if (id !== CONTEXT_OPTION.maxSocketsLimit)
+          stateOf(contexts, context).options[id] = Number(value);
+      },
+    );
+  }
+}
+
+class BaseProxy {
+  readonly frontEnd: unknown;
+  readonly backEnd: unknown;
+  readonly #ends: readonly [SocketState, SocketState];
+  #stop: ((error?: unknown) => void) | null = null;
+
+  constructor(...args: unknown[]) {
+    check(
+      args,
+      [/object/, 'Front-end must be a socket object'],
+      [/object/, 'Back-end must be a socket object'],
+    );
+    [this.frontEnd, this.backEnd] = args;
+    this.#ends = [stateOf(sockets, this.frontEnd), stateOf(sockets, this.backEnd)];
+  }
+
+  run(): Promise<void> {
+    const [front, back] = this.#ends;
+    for (const [name, { endpoints }] of Object.entries({ Front: front, Back: back }))
+      if (endpoints.isEmpty)
+        throw zeromqError('EINVAL', { message: `${name}-end socket must be bound or connected` });
+    const forward = (from: SocketState, to: SocketState): boolean =>
+      from.can('receive') && to.can('send') && (to.routing.send(from.routing.receive()), true);
+    const pump = (): void => {
+      try {
+        while (forward(front, back) || forward(back, front));
+      } catch (error) {
+        this.#stop?.(error);
+      }
+    };
+    for (const end of this.#ends) [end.phase, end.routing.onChange] = ['blocked', pump];
+    front.routing.process.after(0, pump);
+    return new Promise((resolve, reject) => {
+      this.#stop = (error) => {
+        this.#stop = null;
+        for (const end of this.#ends) Object.assign(end, { phase: 'open' }).close();
+        if (error === undefined) resolve();
+        else reject(error as Error);
+      };
+    });
+  }
+
+  terminate(): void {
+    if (this.#stop === null) throw zeromqError('EBADF');
+    this.#ends[0].routing.process.after(0, () => this.#stop?.());
+  }
+
+  pause(): void {
+    refuse('pause on a ZeroMQ proxy');
+  }
+
+  resume(): void {
+    refuse('resume on a ZeroMQ proxy');
   }
 }
 
 /** Creates the addon's exports. Each process needs its own classes, because the package modifies them. */
 export function createZeromqAddon(process: SimulatedProcess): object {
-  class OwnObserver extends Observer {}
-  class Context extends Options {}
-  const context = new Context();
-  class OwnSocket extends Socket {
-    constructor(type: number, options: object = {}) {
-      super(process, type, () => new OwnObserver());
-      Object.assign(this, { context }, options);
+  class Observer extends BaseObserver {
+    constructor(socket: unknown) {
+      super(stateOf(sockets, socket).routing);
     }
   }
-  // The package copies these two methods to the classes that support them.
-  const { send, receive } = Socket.prototype;
-  const method = { writable: true, configurable: true };
-  Object.defineProperties(OwnSocket.prototype, {
-    send: { value: send, ...method },
-    receive: { value: receive, ...method },
-  });
+  class Context extends BaseContext {}
+  const defaultContext = new Context();
+  // The threads of a process share the default context.
+  const shared = contexts.get(process.main) ?? stateOf(contexts, defaultContext);
+  contexts.set(process.main, shared).set(defaultContext, shared);
+  class Socket extends BaseSocket {
+    constructor(...args: [type: number, options?: { context?: object }]) {
+      super();
+      check(args, [/number/, 'Socket type must be a number'], OPTIONS);
+      const { context = defaultContext, ...options } = args[1] ?? {};
+      sockets.set(this, new SocketState(process, args[0], context));
+      Object.assign(Object.seal(this), options);
+    }
+
+    get events(): object {
+      return (stateOf(sockets, this).observer ??= new Observer(this));
+    }
+
+    // Some versions of the package move these two methods from this class to its subclasses.
+    send(...args: unknown[]): Promise<unknown> {
+      const state = usable(this, args, [/^(?!undefined)/, 'Message must be present']);
+      const frames = args.flat().map(toFrame);
+      return state.perform('send', () => state.routing.send(frames));
+    }
+
+    receive(...args: unknown[]): Promise<unknown> {
+      const state = usable(this, args);
+      return state.perform('receive', () => state.routing.receive());
+    }
+  }
   return {
     version: '4.3.5',
-    capability: { ipc: true, curve: false, draft: false },
-    context,
-    Context,
-    Socket: OwnSocket,
-    Observer: OwnObserver,
-    curveKeyPair: () => refuse('ZeroMQ encryption'),
-    Proxy: function Proxy(): never {
-      return refuse('a ZeroMQ proxy');
+    // With `curve`, the package defines the options for encryption, which are then refused by name.
+    capability: {
+      ipc: true,
+      pgm: false,
+      tipc: false,
+      norm: false,
+      curve: true,
+      gssapi: false,
+      draft: false,
     },
+    context: defaultContext,
+    Context,
+    Socket,
+    Observer,
+    Proxy: class Proxy extends BaseProxy {},
+    curveKeyPair: () => refuse('ZeroMQ encryption (curveKeyPair)'),
   };
 }

@@ -41,7 +41,7 @@ describe('a failing node', () => {
 
   it('is an error in the definition if it cannot start', async () => {
     await expect(agents({ args: ['no port'] }).start('sim')).rejects.toThrow(
-      /node \d exited[^]*RangeError: Port should be/,
+      /node \d exited[^]*RangeError.*port should be/,
     );
   });
 });
