@@ -114,7 +114,7 @@ async function checkRecovery(
   return runProbes(driver, progressWritesFor(operations), options);
 }
 
-function describeFailedRead(
+function explainRead(
   { node, note }: ProbeFailure,
   cluster: Cluster,
   { faults, progressWithinMs }: Scenario,
@@ -221,8 +221,7 @@ export async function runScenario(
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided =
-    hostProblem ?? (failed && describeFailedRead(failed, cluster, scenario, driver));
+  const undecided = hostProblem ?? (failed && explainRead(failed, cluster, scenario, driver));
   const outcome = outcomeSoFar();
   const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
   const failures = [...outcome.failures, ...stall];
