@@ -186,7 +186,8 @@ function callbackFormOf(name: string, start = starterOf(name)): Replacement {
       };
     const at = given.findLastIndex((argument) => typeof argument === 'function');
     const [args, done] = [at < 1 ? given : given.slice(0, at), given[at] as Done];
-    // Node.js throws for a missing callback, or an earlier mistake, before it starts any I/O.
+    if (at < 1 && name.endsWith('sync')) throw argumentError('cb', 'function', given[1]);
+    // The other functions throw for a missing callback, or an earlier mistake, before they start any I/O.
     if (at < 1) return ORIGINAL;
     // `read` may omit its buffer, or pass it in an object.
     if (name === 'read' && args.length <= 2 && !ArrayBuffer.isView(args[1])) {
@@ -194,6 +195,10 @@ function callbackFormOf(name: string, start = starterOf(name)): Replacement {
       const { buffer = Buffer.alloc(2 ** 14) } = optionsOf(args[1]);
       args.splice(1, 0, buffer);
     }
+    // Unlike `readSync`, it accepts a null offset.
+    if (name === 'read' && args.length > 3) args[2] ??= 0;
+    else if (name === 'read' && optionsOf(args[2]).offset === null)
+      args[2] = { ...optionsOf(args[2]), offset: 0 };
     return start(caller, args, (error, result) => {
       if (isTransfer) done(error, result ?? 0, args[1]);
       else if (result === undefined) done(error);
