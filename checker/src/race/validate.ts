@@ -3,12 +3,13 @@
  * validation, a test that calls no methods, or a method that does not exist, would pass.
  */
 
+import type { HistoryEvent } from '../index.ts';
 import { formatValue } from './format-value.ts';
 import type { MethodArbitraries } from './generate.ts';
 import { FINAL_CLIENT, clientLetter } from './plan.ts';
 import type { Call, Plan, PlannedCall } from './plan.ts';
+import type { Reference } from './references.ts';
 import { formatReference, referencesIn } from './references.ts';
-import type { Run } from './run.ts';
 
 interface UncheckedOptions {
   readonly object: unknown;
@@ -130,7 +131,13 @@ function validateSetup(setup: unknown): void {
 }
 
 /** Throws unless every call of `setup` has returned in a run without clients. */
-export function validateSetupRun({ history, skipped }: Run): void {
+export function validateSetupRun({
+  history,
+  skipped,
+}: {
+  readonly history: readonly HistoryEvent<{ readonly plannedCall: PlannedCall }, unknown>[];
+  readonly skipped: ReadonlyMap<string, Reference>;
+}): void {
   for (const [index, { input }] of history.entries()) {
     const { note } = history[index + 1] ?? { note: 'it never returns' };
     if (input !== undefined && note !== undefined)

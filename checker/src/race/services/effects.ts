@@ -1,7 +1,16 @@
 /** Infers from the text of a request what it writes, and whether it depends on the server's clock. */
 
-import type { Message } from './host.ts';
-import type { Server } from './server.ts';
+import type { Content, Monitor, Protocol } from './protocols/protocol.ts';
+
+export interface RequestText {
+  readonly label: string;
+  readonly content?: Content | undefined;
+}
+
+interface Database {
+  readonly monitor: Monitor | null;
+  readonly settings: { readonly protocol: Protocol };
+}
 
 export interface Effects {
   readonly isWrite: boolean;
@@ -124,7 +133,7 @@ export class EffectReader {
   readonly #byText = new Map<string, Effects>();
   #isLoaded = false;
 
-  async load(servers: readonly Server[]): Promise<void> {
+  async load(servers: readonly Database[]): Promise<void> {
     if (this.#isLoaded) return;
     this.#isLoaded = true;
     for (const { monitor, settings } of servers) {
@@ -137,7 +146,7 @@ export class EffectReader {
     }
   }
 
-  of({ content, label }: Message): Effects {
+  of({ content, label }: RequestText): Effects {
     if (content === undefined)
       return { ...NONE, isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label) };
     if ('commands' in content) return redisEffects(content.commands);

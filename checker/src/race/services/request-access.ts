@@ -2,9 +2,8 @@
 
 import { UNKNOWN_ACCESS } from '../access.ts';
 import type { Access } from '../pending-event.ts';
-import type { Effects } from './effects.ts';
+import type { Effects, RequestText } from './effects.ts';
 import { bareName, sqlEffects } from './effects.ts';
-import type { Message } from './host.ts';
 
 const NO_DATA = /^\s*(begin|start|set|savepoint|release|rollback\s+to)\b/i;
 const TRANSACTION_END = /(^|;)\s*(commit|end|rollback(?!\s+to))\b/i;
@@ -25,7 +24,7 @@ export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(
   return { reads, writes, inserts: isInsert ? writes : [], ends };
 }
 
-export function requestAccess({ content, label }: Message, effects: Effects): Access {
+export function requestAccess({ content, label }: RequestText, effects: Effects): Access {
   if (content !== undefined && 'sql' in content) return sqlAccess(content.sql, effects);
   if (content === undefined && /^(get|head)/.test(label)) return { reads: ['*'], writes: [] };
   if (/^((commit|abort)Transaction|autocommit)/.test(label))

@@ -105,13 +105,13 @@ describe.skipIf(missing('mongodb'))('race with MongoDB', () => {
     ).toEqual({ _id: 1, n: 0 });
   });
 
-  it('leaves an older transaction open, even if the calls use it', () =>
+  it('leaves an older transaction open, even if `reset` and the calls use it', () =>
     client.withSession(async (session) => {
       await reset();
       session.startTransaction();
       await add(2, { session });
       const op = () => items.findOne({ _id: 2 }, { session });
-      expect(await search(op, { replay: ONE_CALL, reset() {} })).toBe(PASSED);
+      expect(await search(op, { replay: ONE_CALL, reset: op })).toBe(PASSED);
       await session.commitTransaction();
       expect(await counts()).toEqual([0, 1]);
     }));
