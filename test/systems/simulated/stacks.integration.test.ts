@@ -42,9 +42,9 @@ it.each(['undici', 'got', 'opentelemetry', 'pino', 'webcrypto', 'pglite', 'unuse
   async (stack) => void (await expectPass('server.mjs', stack)),
 );
 
-it.runIf('WebSocket' in globalThis)('a server with the global WebSocket passes', () =>
-  expectPass('server.mjs', 'websocket'),
-);
+// Node.js 20 has no global WebSocket. CI also runs this file on the newest version.
+if ('WebSocket' in globalThis)
+  it('a server with the global WebSocket passes', () => expectPass('server.mjs', 'websocket'));
 
 it('a package falls back from its addon, and the pass says so', async () => {
   const evidence = await expectPass('server.mjs', 'msgpackr');
