@@ -22,6 +22,7 @@ it.each([
     'brackets in comments, strings and characters',
     `; "{[\n#_[{:a 1}]${LINES.join('').replaceAll('{', '{:error ["}\\";" \\} \\"] ')}`,
   ],
+  ['a brace in a string', LINES.join('').replaceAll('{', '{:error "}" ')],
   ['reversed lines', LINES.toReversed().join('')],
   ['indented JSON', JSON.stringify(EVENTS, null, 2)],
   ['JSON in an object', JSON.stringify({ history: EVENTS })],
