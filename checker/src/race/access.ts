@@ -38,8 +38,10 @@ export function accessesOf(trace: readonly { readonly turn: PendingEvent }[]): (
 export const updatesOf = ({ writes, inserts }: Access): readonly string[] =>
   inserts === undefined ? writes : writes.filter((name) => !inserts.includes(name));
 
+const covers = (name: string, other: string): boolean => name === '*' && !other.startsWith(LOCK);
+
 const intersects = (a: readonly string[], b: readonly string[]): boolean =>
-  a.some((x) => b.some((y) => x === y || x === '*' || y === '*'));
+  a.some((x) => b.some((y) => x === y || covers(x, y) || covers(y, x)));
 
 /** Returns whether `writer` may change what `other` finds. */
 export const affects = (writer: Access, other: Access): boolean =>

@@ -55,6 +55,7 @@ const SHORT_SKIP_MS = 1_000;
 export async function shrink(context: ShrinkContext, original: FailedRun): Promise<FailedRun> {
   const shrinker = new Shrinker(context, original);
   await shrinker.removeSkippedTime();
+  if (original.run.isReal) await shrinker.keepFirstCalls();
   for (let size = Infinity; shrinker.size < size && !shrinker.isBudgetExhausted;) {
     size = shrinker.size;
     await shrinker.removeCalls();
@@ -130,6 +131,13 @@ class Shrinker {
     const { run, fault } = await this.#try({ ...this.#plan, order });
     if (fault?.kind === this.best.fault.kind && run.skippedMs < skippedMs)
       this.best = { run, fault };
+  }
+
+  /** A slow application has time for few attempts, and most races need one call of each client. */
+  async keepFirstCalls(): Promise<void> {
+    const { calls, last } = this.#plan;
+    const kept = calls.filter((call) => isSetup(call) || call.id === `${call.client}1`);
+    if (kept.length < calls.length) await this.#acceptIfSmaller(this.#planWithCalls([...kept, ...last]));
   }
 
   async removeCalls(): Promise<void> {

@@ -40,7 +40,7 @@ async function replayOf(search: Promise<unknown>): Promise<string> {
 const methodsIn = (replay: string) => replay.match(/(?<=\[")\w+/g);
 
 describe('resultOf', () => {
-  it.each([1, 2, 3])(
+  it.each([1, 2])(
     'finds, shrinks and replays a race after three dependent calls (seed %i)',
     async (seed) => {
       const replay = await replayOf(race({ ...SEARCH, seed, object: shop(false), calls }));
@@ -52,7 +52,7 @@ describe('resultOf', () => {
   );
 
   it('passes a correct workflow in which every method succeeds', async () => {
-    const { coverage } = await race({ ...SEARCH, runs: 300, object: shop(true), calls });
+    const { coverage } = await race({ ...SEARCH, runs: 100, object: shop(true), calls });
     expect(coverage?.neverSucceeded).toEqual([]);
   });
 

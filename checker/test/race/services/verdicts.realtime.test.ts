@@ -9,6 +9,7 @@ import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import { resultOf } from '../../../src/race/index.ts';
 import type { RaceError } from '../../../src/race/index.ts';
 import { PASSED, sleep } from './search.ts';
 import { startMariadb, startPostgres } from './servers.ts';
@@ -165,6 +166,21 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
       invariant: () => true,
     });
     expect([runs, checks]).toEqual([60, 60]);
+  });
+
+  it.each([
+    ['id', '', /^not linearizable[^]*replay: 'setup \[\["create"\]/],
+    ['id', 'and n = 0', PASSED],
+    ['token', 'and n = 0', PASSED],
+  ])('passes a generated %s to later calls (guard: "%s")', async (column, guard, verdict) => {
+    const object = () => ({
+      create: () => row(`insert into orders (n) values (0) returning ${column}`),
+      pay: async (key: unknown) =>
+        (await row(`select n from orders where ${column} = $1 and n = 0`, key)) &&
+        row(`update orders set n = 1 where ${column} = $1 ${guard} returning ${column}`, key),
+    });
+    const calls = { create: [], pay: [resultOf('create', column)] };
+    expect(await search(add, { object, calls } as object)).toMatch(verdict);
   });
 
   it('ignores a field of a result', async () => {
