@@ -338,6 +338,7 @@ class Search {
           methods.every((method) => runner.silentWriters.includes(method))
         ),
       run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
+      record: (failure) => this.#record(failure, this.#runCount),
       runBlind: () => this.#runBlind(),
     });
   }

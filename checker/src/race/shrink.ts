@@ -137,7 +137,8 @@ class Shrinker {
   async keepFirstCalls(): Promise<void> {
     const { calls, last } = this.#plan;
     const kept = calls.filter((call) => isSetup(call) || call.id === `${call.client}1`);
-    if (kept.length < calls.length) await this.#acceptIfSmaller(this.#planWithCalls([...kept, ...last]));
+    if (kept.length < calls.length)
+      await this.#acceptIfSmaller(this.#planWithCalls([...kept, ...last]));
   }
 
   async removeCalls(): Promise<void> {

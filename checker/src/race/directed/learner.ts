@@ -141,7 +141,8 @@ export class Learner {
     const followers = calls.filter((next) => next[0] !== path.method && isAffected(next));
     // A rule such as "keep one admin" applies only once a second entity has reached the same state.
     const twin = state.map((each) => args.shift(each, (at) => Number(at === 0)));
-    if (setup.length > 0 && !this.isRejection(path)) this.#add(RANKS.repetition, [...state, ...twin], followers);
+    if (setup.length > 0 && !this.isRejection(path))
+      this.#add(RANKS.repetition, [...state, ...twin], followers);
     for (let changed = -1; changed < call.length - 1; changed++) {
       const repeated = Array.from({ length: REPETITIONS }, (_, count) =>
         args.shift(call, (at) => (at === changed ? count : 0)),

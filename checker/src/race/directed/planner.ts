@@ -162,7 +162,12 @@ export class Planner {
       const isSpent = merged.slice(x.setup.length).some(([method]) => method === x.method);
       add(merged, isSpent ? COSTS.otherSetup : 0, aligned);
       add(x.setup, isSpent ? 0 : COSTS.otherArguments, aligned);
-      if (isSpent) add(merged.filter(([method], at) => at < x.setup.length || method !== x.method), 0, aligned);
+      if (isSpent)
+        add(
+          merged.filter(([method], at) => at < x.setup.length || method !== x.method),
+          0,
+          aligned,
+        );
       add(merged, COSTS.otherSetup, y.call);
       if (isRejection(x) || isRejection(y)) return;
       for (const call of args.variants(aligned)) {

@@ -9,6 +9,7 @@ import type { Rng } from '../rng.ts';
 import { createRng, pick } from '../rng.ts';
 import type { Run } from '../run.ts';
 import type { Runner } from '../runner.ts';
+import type { FailedRun } from '../shrink.ts';
 import type { CallLists } from '../workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
@@ -49,6 +50,7 @@ export interface SearchContext {
   needsReaders(methods: readonly string[]): boolean;
   /** Executes, checks and counts a run. Returns false if it was discarded or left its schedule. */
   run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean>;
+  record(failure: FailedRun): Promise<void>;
   runBlind(): Promise<unknown>;
 }
 
@@ -166,9 +168,13 @@ export class DirectedSearch {
     const { runner } = this.#context;
     const run = await runner.executeSequence(this.#plan({ setup: calls, clients: [] }));
     this.#hasFaults ||= run.faults.size > 0;
-    // The invariant may hold only after the final calls.
-    if (!(await runner.acceptSequence(run)))
-      await this.#context.run(this.#plan({ clients: [calls], last: this.#finalCalls(calls) }));
+    if (await runner.acceptSequence(run)) return run;
+    const last = this.#finalCalls(calls);
+    const hasPassed = await this.#context.run(this.#plan({ clients: [calls], last }));
+    const fault = hasPassed && run.limitsReached.size === 0 ? await runner.recheck(run, 0) : null;
+    // A failure that does not recur still counts, but an invariant may need the final calls.
+    if (fault !== null && (fault.kind !== 'invariant' || last.length === 0))
+      await this.#context.record({ run, fault });
     return run;
   }
 

@@ -36,7 +36,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('race with files', () => {
   it('finds a lost update, and shows the operations with their source lines', async () => {
     expect(await search(increment, pathToFileURL(directory))).toMatch(
-      /^not linearizable[^]*write(File)? counter[^]*files\.realtime\.test\.ts:\d+/,
+      /^not linearizable[^]*(write(File)?|open) counter[^]*files\.realtime\.test\.ts:\d+/,
     );
   });
 
