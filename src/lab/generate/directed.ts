@@ -126,7 +126,7 @@ function allRecipes({ survey }: Workload, stage: Stage, seed: number): Recipe[] 
     added: finalRestart(stage, stage.targets.at(-1) ?? 0),
   }));
   const others = interleave(recipesFor(stage, survey?.idleMs ?? [REAL_IDLE_MS]));
-  return interleave([interleave(points), [...others, ...repeated]]);
+  return interleave([points.flat(), [...others, ...repeated]]);
 }
 
 /**
