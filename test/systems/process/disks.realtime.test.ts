@@ -93,10 +93,10 @@ describe.skipIf(missing('namespaces'))('the disk-full fault', () => {
     expect([history[1]?.type, history[3]?.type]).toEqual(['ok', 'info']);
   });
 
-  it('rejects a fault that requests disk I/O errors, which process systems do not support', async () => {
+  it('rejects a fault that requests disk I/O errors, and names the fault for them', async () => {
     running = await processSystem(STORE).start('live');
     const failing = scenario([[get()]], [{ ...DISK_FULL, io: true }]);
-    await expect(running.execute(failing)).rejects.toThrow('do not support disk I/O errors');
+    await expect(running.execute(failing)).rejects.toThrow('Use the fault io-error');
   });
 });
 
