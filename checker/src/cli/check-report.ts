@@ -3,8 +3,9 @@
  * thread so that the main thread can respond to interrupts.
  */
 
-import { checkable, nilWarnings, positionAt, readSources } from '../formats/index.ts';
+import { checkable, nilWarnings, readSources } from '../formats/index.ts';
 import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
+import { headOf, positionIn } from '../formats/streamed-source.ts';
 import {
   checkOperations,
   evidenceOfOperations,
@@ -268,7 +269,7 @@ function reportEventual(
 }
 
 function rejectRaceFiles(sources: readonly Source[]): void {
-  const race = sources.find(({ text }) => isRaceFile(text));
+  const race = sources.find((source) => isRaceFile(headOf(source)));
   if (race !== undefined) {
     const message = `${race.name} is a race failure file, not a history. To view it, run: porcupine-ts page ${race.name}`;
     throw new Refusal('file', message, race.name);
@@ -373,7 +374,6 @@ function toCoreItem(
     output: output === UNKNOWN ? null : output,
     call,
     return: operation.return,
-    line:
-      offset === undefined || source === undefined ? null : positionAt(source.text, offset).line,
+    line: offset === undefined || source === undefined ? null : positionIn(source, offset).line,
   };
 }

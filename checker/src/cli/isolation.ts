@@ -61,7 +61,7 @@ export async function isolationCommand(
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
-      const [file] = (await entry.open(true)).files as [LoadedFile];
+      const [file] = (await entry.open()).files as [LoadedFile];
       const outcome = await runTask(io, {
         file,
         options: { ...args.readOptions, ...args.limits, isolation, initial },

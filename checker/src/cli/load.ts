@@ -6,6 +6,7 @@
 import { statSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Source } from '../formats/index.ts';
+import { openSource } from '../formats/streamed-source.ts';
 import type { Content } from '../text/content.ts';
 import { openContent, textChunks, wholeText } from '../text/content.ts';
 import { TextError } from '../text/index.ts';
@@ -28,8 +29,8 @@ export interface LoadedFile {
 /** A history that has not been loaded yet. */
 export interface HistoryInput {
   readonly name: string;
-  /** Throws `Refusal` if a file cannot be read. With `isStreamed`, it may be too large for `decodeFiles`. */
-  open(isStreamed?: boolean): Promise<LoadedHistory>;
+  /** Throws `Refusal` if a file cannot be read. */
+  open(): Promise<LoadedHistory>;
 }
 
 /**
@@ -40,10 +41,7 @@ export function resolveInputs(io: Io, names: readonly string[]): HistoryInput[] 
   const clients = names.filter((name) => CLIENT_FILE.test(name));
   const others = names
     .filter((name) => !clients.includes(name))
-    .map((name): HistoryInput => ({
-      name,
-      open: (isStreamed = false) => loadPath(io, name, isStreamed),
-    }));
+    .map((name): HistoryInput => ({ name, open: () => loadPath(io, name) }));
   if (clients.length === 0) return others;
   return [...others, { name: clients.join(' '), open: () => loadClients(clients) }];
 }
@@ -54,7 +52,7 @@ async function loadClients(clients: readonly string[]): Promise<LoadedHistory> {
       'a single client file of an etcd report is an incomplete history; pass the report directory instead';
     throw new Refusal('file', message, clients[0] ?? '');
   }
-  return { name: clients.join(' '), files: await loadFiles(clients, false) };
+  return { name: clients.join(' '), files: await loadFiles(clients) };
 }
 
 function isDirectory(name: string): boolean {
@@ -65,30 +63,26 @@ function isDirectory(name: string): boolean {
   }
 }
 
-async function loadPath(io: Io, name: string, isStreamed: boolean): Promise<LoadedHistory> {
+async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
   if (name === '-')
-    return {
-      name: 'standard input',
-      files: await loadFiles(['<stdin>'], isStreamed, io.readStdin()),
-    };
-  if (!isDirectory(name)) return { name, files: await loadFiles([name], isStreamed) };
+    return { name: 'standard input', files: await loadFiles(['<stdin>'], io.readStdin()) };
+  if (!isDirectory(name)) return { name, files: await loadFiles([name]) };
   const files = await findHistoryFiles(name);
   const [first = name] = files;
   if (files.length === 1 && relative(name, dirname(first)) !== '') {
     io.stderr.write(`porcupine-ts: ${name}: reading the test in ${dirname(first)}\n`);
   }
-  return { name, files: await loadFiles(files, isStreamed) };
+  return { name, files: await loadFiles(files) };
 }
 
 function loadFiles(
   names: readonly string[],
-  isStreamed: boolean,
   stream?: ReturnType<Io['readStdin']>,
 ): Promise<LoadedFile[]> {
   return Promise.all(
     names.map(async (name) => {
       try {
-        return { name, content: await openContent(stream ?? name, isStreamed) };
+        return { name, content: await openContent(stream ?? name) };
       } catch (error) {
         throw toReadError(name, error);
       }
@@ -115,13 +109,21 @@ export function* streamFile({ name, content }: LoadedFile): Generator<string> {
   }
 }
 
-/** Returns the text of each file. Throws `Refusal` if one cannot be decoded. */
+function readFile({ name, content }: LoadedFile): string {
+  try {
+    return wholeText(content);
+  } catch (error) {
+    throw toReadError(name, error);
+  }
+}
+
+/** Returns a source for each file. Opening or reading one throws `Refusal` if it cannot be decoded. */
 export function decodeFiles({ files }: LoadedHistory): Source[] {
-  return files.map(({ name, content }) => {
-    try {
-      return { name, text: wholeText(content) };
-    } catch (error) {
-      throw toReadError(name, error);
-    }
-  });
+  return files.map((file) =>
+    openSource(
+      file.name,
+      () => streamFile(file),
+      () => readFile(file),
+    ),
+  );
 }

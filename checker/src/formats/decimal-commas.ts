@@ -4,6 +4,7 @@ import type { Source } from './format-error.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Tally } from './history-file.ts';
 import type { Row } from './table-rows.ts';
+import { headOf } from './streamed-source.ts';
 
 const NOTATIONS = [
   {
@@ -43,7 +44,7 @@ export function normalizeNumbers(
   // Spreadsheets that separate cells with semicolons write 999 and then 1.000.
   const mayGroupWithPoints =
     other !== undefined &&
-    /^[^\r\n]*;/.test(source.text.slice(rows[0]?.at)) &&
+    /^[^\r\n]*;/.test(headOf(source).slice(rows[0]?.at)) &&
     rows.some((row) => fields.some((field) => /^[1-9]\d{0,2}$/.test(String(row[field]))));
   const formatted = cells.find(({ text }) => mayGroupWithPoints || Number.isNaN(Number(text)));
   if (formatted === undefined) {

@@ -7,10 +7,12 @@
  */
 
 import type { Edn, EdnMap, Keyword } from './edn.ts';
-import { isList } from './edn.ts';
+import { formatEdn, isList } from './edn.ts';
 import { parseEdnNumber } from './edn-number.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
+import type { TextWindow } from './text-window.ts';
+import { detach } from './text-window.ts';
 
 const DEPTH_MAX = 200;
 const FORM = 'an EDN value';
@@ -61,23 +63,63 @@ export function readFirstForm(
   return { form, end: cursor.offset };
 }
 
-/**
- * Yields the items of a top-level list or vector, or else the top-level forms. Parsing is lazy, so
- * the full syntax tree of a large history is never in memory. Throws `FormatError` for invalid EDN.
- */
-export function* streamForms(source: Source): Generator<Edn> {
-  const cursor: Cursor = {
-    source,
-    text: source.text,
-    end: source.text.length,
-    offset: 0,
-    depth: 0,
-  };
+/** Runs `parse` at the cursor of the window, and again with more text if it reaches the end. */
+function parseNext<T>(
+  window: TextWindow,
+  depth: number,
+  parse: (cursor: Cursor) => T,
+  isEvent = false,
+): T {
+  let result: T | undefined;
+  let failure: unknown;
+  window.cursor = window.reach((text, offset) => {
+    const cursor: Cursor = { source: window.part, text, end: text.length, offset, depth };
+    try {
+      result = parse(cursor);
+      failure = undefined;
+    } catch (error) {
+      failure = error;
+    }
+    return cursor.offset;
+  }, isEvent);
+  if (failure !== undefined) throw failure;
+  return result as T;
+}
+
+function peek(cursor: Cursor): string {
   skipBlank(cursor);
-  const open = cursor.text.charCodeAt(cursor.offset);
-  if (open === 91) yield* eachItem(cursor, 93);
-  else if (open === 40) yield* eachItem(cursor, 41);
-  for (skipBlank(cursor); cursor.offset < cursor.end; skipBlank(cursor)) yield readForm(cursor);
+  return cursor.text.charAt(cursor.offset);
+}
+
+/**
+ * Yields the maps of a top-level list or vector, and the top-level maps. Their offsets refer to the
+ * current part of the window. Throws `FormatError` for invalid EDN, and with `expected` for another form.
+ */
+export function* streamMaps(
+  window: TextWindow,
+  expected: string,
+  allowsManyLists = false,
+): Generator<EdnMap> {
+  let [part, at, hasEvents] = [window.part, 0, false];
+  let list: { part: Source; at: number; open: string; close: string } | undefined;
+  for (
+    let isFirst = true, next;
+    (next = parseNext(window, list ? 1 : 0, peek)) !== '';
+    isFirst = false
+  ) {
+    if (list ? next === list.close : '[('.includes(next) && (isFirst || allowsManyLists)) {
+      const close: string = next === '[' ? ']' : ')';
+      list = list ? undefined : { part: window.part, at: window.cursor, open: next, close };
+      window.cursor++;
+      continue;
+    }
+    const form: Edn = parseNext(window, list ? 1 : 0, readForm, hasEvents);
+    if (form === null || typeof form !== 'object' || isList(form) || form.kind !== 'map')
+      throw errorAt(part, at, `${formatEdn(form).slice(0, 40)} after this position`, expected);
+    [part, at, hasEvents] = [window.part, form.at, true];
+    yield form;
+  }
+  if (list) throw errorAt(list.part, list.at, `unclosed "${list.open}"`, `"${list.close}"`);
 }
 
 /** Returns the interned keyword that the parser produces for `name`. */
@@ -180,11 +222,6 @@ function readItems(cursor: Cursor, close: number): Edn[] {
   return items;
 }
 
-function* eachItem(cursor: Cursor, close: number): Generator<Edn> {
-  const from = openCollection(cursor);
-  while (!tryCloseCollection(cursor, from, close)) yield readForm(cursor);
-}
-
 /** Consumes an opening delimiter and returns its offset. */
 function openCollection(cursor: Cursor): number {
   const from = cursor.offset++;
@@ -203,6 +240,7 @@ function tryCloseCollection(cursor: Cursor, from: number, close: number): boolea
 }
 
 function unclosedError(cursor: Cursor, from: number, close: number): FormatError {
+  cursor.offset = cursor.end;
   const open = previewValue(cursor.text.charAt(from));
   return syntaxError(cursor, from, `unclosed ${open}`, JSON.stringify(String.fromCharCode(close)));
 }
@@ -257,7 +295,7 @@ function takeToken(cursor: Cursor): string {
   let offset = from;
   while (offset < end && (flagsOf(text.charCodeAt(offset)) & ENDS_TOKEN) === 0) offset++;
   cursor.offset = offset;
-  return text.slice(from, offset);
+  return detach(text.slice(from, offset));
 }
 
 function readKeyword(cursor: Cursor): Keyword {
@@ -281,12 +319,12 @@ function internKeyword(text: string, from: number, to: number, hash: number): Ke
     const slot = (hash + probe) & (KEYWORD_TABLE_SIZE - 1);
     const cachedKeyword = keywords[slot];
     if (cachedKeyword === undefined) {
-      return (keywords[slot] = { kind: 'keyword', name: text.slice(from, to) });
+      return (keywords[slot] = { kind: 'keyword', name: detach(text.slice(from, to)) });
     }
     if (cachedKeyword.name.length === to - from && text.startsWith(cachedKeyword.name, from))
       return cachedKeyword;
   }
-  return { kind: 'keyword', name: text.slice(from, to) };
+  return { kind: 'keyword', name: detach(text.slice(from, to)) };
 }
 
 /** Parses a number, nil, a boolean or a symbol. */
@@ -360,7 +398,7 @@ function readString(cursor: Cursor): string {
   if (close < 0 || close >= end) throw unclosedError(cursor, from, 34);
   cursor.offset = close + 1;
   const rawText = text.slice(from + 1, close);
-  return rawText.includes('\\') ? readEscaped(cursor, from) : rawText;
+  return detach(rawText.includes('\\') ? readEscaped(cursor, from) : rawText);
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -386,6 +424,7 @@ function readEscaped(cursor: Cursor, from: number): string {
     const hex = /^u([0-9a-fA-F]{4})/.exec(text.slice(offset + 1, offset + 6))?.[1];
     const character = hex === undefined ? ESCAPES[text.charAt(offset + 1)] : undefined;
     if (hex === undefined && character === undefined) {
+      cursor.offset = offset;
       throw syntaxError(
         cursor,
         offset,

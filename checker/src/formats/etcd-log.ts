@@ -15,6 +15,7 @@ import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import { nonBlankLines } from './lines.ts';
+import type { SourceLine } from './lines.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { RawEvent } from './pairing.ts';
 
@@ -25,13 +26,12 @@ const LINE = /^(\d+)(\s+:(\w+)\s+:([\w-]+)\s+)(\S.*)$/;
 export function readEtcdLog(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
   const events: RawEvent[] = [];
-  const { text } = source;
-  for (const [from, line] of nonBlankLines(text)) {
-    const event = parseLine(source, from, line);
+  for (const line of nonBlankLines(source)) {
+    const event = parseLine(line);
     if (event !== null) events.push(event);
     else tally.count('lines without a client operation');
   }
-  if (events.length === 0 && text.trim() !== '') {
+  if (events.length === 0 && tally.notes().length > 0) {
     throw errorAt(source, 0, 'no line with an operation', `lines with "${ETCD_LOG_MARKER}"`);
   }
   const defaults = { model: 'cas-register', failures: 'observed' } as const;
@@ -45,7 +45,7 @@ export function readEtcdLog(source: Source, options: ReadOptions): HistoryFile {
   );
 }
 
-function parseLine(source: Source, from: number, line: string): RawEvent | null {
+function parseLine({ line, at, part: source, from }: SourceLine): RawEvent | null {
   const markerIndex = line.indexOf(ETCD_LOG_MARKER);
   if (markerIndex < 0) return null;
   const offset = from + markerIndex + ETCD_LOG_MARKER.length;
@@ -64,7 +64,7 @@ function parseLine(source: Source, from: number, line: string): RawEvent | null 
     f,
     key: undefined,
     ...toValueOrError(forms[0] ?? null),
-    at: offset,
+    at: at + offset - from,
   };
 }
 

@@ -17,6 +17,16 @@ export interface Source {
   readonly start?: TextPosition;
 }
 
+/** A large file. Reading its `text` loads all of it. */
+export interface StreamedSource extends Source {
+  readonly head: string;
+  chunks(): Iterable<string>;
+  /** Returns the position of an offset that has been read. */
+  locate(offset: number): TextPosition;
+}
+
+export const isStreamed = (source: Source): source is StreamedSource => 'locate' in source;
+
 /**
  * Thrown when a history cannot be parsed, or cannot be represented in the requested output format.
  * This error says nothing about linearizability.
@@ -52,7 +62,9 @@ export function positionAt(text: string, offset: number): TextPosition {
 }
 
 /** Converts an offset in the text of `source` to a position in its file. */
-export function positionIn({ text, start }: Source, offset: number): TextPosition {
+export function positionIn(source: Source, offset: number): TextPosition {
+  if (isStreamed(source)) return source.locate(offset);
+  const { text, start } = source;
   const { line, column } = positionAt(text, offset);
   if (start === undefined) return { line, column };
   return { line: start.line + line - 1, column: line === 1 ? start.column + column - 1 : column };

@@ -14,10 +14,20 @@ import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
 import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
-import { countFields, endOfValue, offsetOf, offsetsOfItems, parseJson } from './json-offsets.ts';
+import {
+  countFields,
+  endOfItem,
+  endOfValue,
+  offsetOf,
+  offsetsOfItems,
+  parseJson,
+  syntaxErrorAt,
+} from './json-offsets.ts';
 import { orderEvents } from './order.ts';
 import { pairRawEvents } from './pairing.ts';
 import type { RawEvent } from './pairing.ts';
+import { windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -31,7 +41,7 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   const tally = newTally();
   const events: RawEvent[] = [];
   const nemesisEvents: NemesisEvent[] = [];
-  for (const [offset, value] of streamEvents(source)) {
+  for (const [offset, value] of windowOf(source).read(streamEvents)) {
     if (!isMap(value))
       throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
     const { process, type, f, key, error, time, index } = value;
@@ -71,39 +81,59 @@ function rejectRepeatedField(source: Source, offset: number, value: unknown): vo
     throw errorAt(source, offset, 'a duplicate field', 'each field at most once');
 }
 
-/** Yields each event with its offset in the source text. */
-export function* streamEvents(source: Source): Generator<readonly [at: number, value: unknown]> {
-  const { text } = source;
-  for (
-    let offset = skipSeparators(text, 0);
-    offset < text.length;
-    offset = skipSeparators(text, endOfValue(text, offset))
-  ) {
-    const end = endOfValue(text, offset);
-    const value = parseJson(source, offset, end < 0 ? text.length : end);
-    rejectRepeatedField(source, offset, value);
-    const [name, list] = findEventList(value);
-    if (list === undefined) yield [offset, value];
+const BLANK = ' \t\r\n';
+
+type Located = readonly [at: number, value: unknown];
+
+function parseUntil(window: TextWindow, end: number): Located {
+  const { part, cursor, offset } = window;
+  const value = parseJson(part, cursor, end);
+  rejectRepeatedField(part, cursor, value);
+  window.cursor = end;
+  return [offset + cursor, value];
+}
+
+function* streamArray(window: TextWindow): Generator<Located> {
+  window.cursor++;
+  for (let isFirst = true, next; (next = window.skip(BLANK)) !== ']'; isFirst = false) {
+    if (!isFirst) {
+      const { part, cursor } = window;
+      if (next !== ',') throw syntaxErrorAt(part, cursor, part.text.length, '"," or "]"');
+      window.cursor++;
+      window.skip(BLANK);
+    }
+    const item = parseUntil(window, window.reach(endOfItem, !isFirst));
+    // A field outside an object is no event. The next iteration reports its colon.
+    if (window.part.text[window.cursor] !== ':') yield item;
+  }
+  window.cursor++;
+}
+
+/** Yields each event with its offset in the whole text. */
+export function* streamEvents(window: TextWindow): Generator<Located> {
+  // Commas are allowed because users often copy a fragment out of an array.
+  for (let hasEvents = false, next; (next = window.skip(`${BLANK},`)) !== '';) {
+    if (next === '[') {
+      yield* streamArray(window);
+      continue;
+    }
+    const [at, value] = parseUntil(window, window.reach(endOfValue, hasEvents));
+    const [name = '', list] = findEventList(value);
+    hasEvents = list === undefined;
+    if (list === undefined) yield [at, value];
     else {
-      const from = name === undefined ? offset : offsetOf(text, [name], offset);
-      const offsets = offsetsOfItems(text, from, list.length);
-      for (const [index, item] of list.entries()) {
-        rejectRepeatedField(source, offsets[index] ?? offset, item);
-        yield [offsets[index] ?? offset, item];
+      const { part, offset } = window;
+      const start = offsetOf(part.text, [name], at - offset);
+      for (const [index, from] of offsetsOfItems(part.text, start, list.length).entries()) {
+        rejectRepeatedField(part, from, list[index]);
+        yield [offset + from, list[index]];
       }
     }
-    if (end < 0) return;
   }
 }
 
-/**
- * Returns `value` if it is an array. For a wrapper object, returns its only array of objects and
- * that property's name.
- */
-function findEventList(
-  value: unknown,
-): readonly [name?: string | undefined, list?: readonly unknown[]] {
-  if (Array.isArray(value)) return [undefined, value];
+/** For a wrapper object, returns its only array of objects and that property's name. */
+function findEventList(value: unknown): readonly [name?: string, list?: readonly unknown[]] {
   if (!isMap(value) || 'process' in value || [value, ...Object.values(value)].some(isEvent))
     return [];
   const lists = Object.entries(value).filter(
@@ -111,16 +141,6 @@ function findEventList(
   );
   const [only] = lists;
   return only === undefined || lists.length > 1 ? [] : [only[0], only[1] as readonly unknown[]];
-}
-
-/**
- * Skips whitespace and commas. Commas are allowed because users often copy a fragment out of an
- * array.
- */
-function skipSeparators(text: string, from: number): number {
-  let offset = from;
-  while (offset < text.length && ' \t\r\n,'.includes(text.charAt(offset))) offset++;
-  return offset;
 }
 
 /**

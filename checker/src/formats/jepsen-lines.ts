@@ -17,6 +17,8 @@ import { buildJepsenHistory } from './jepsen-operations.ts';
 import { nonBlankLines } from './lines.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent } from './pairing.ts';
+import { headOf } from './streamed-source.ts';
+import { detach } from './text-window.ts';
 
 /**
  * Matches the process, type and function at the start of a line or after the name of a Jepsen
@@ -38,29 +40,28 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
   const tally = newTally();
   const events: RawEvent[] = [];
   const nemesisEvents: NemesisEvent[] = [];
-  const isLog = LOG_LINE.test(source.text);
+  const isLog = LOG_LINE.test(headOf(source));
   let hasError = false;
-  for (const [from, line] of nonBlankLines(source.text)) {
+  for (const { line, at, part, from } of nonBlankLines(source)) {
     const match = OPERATION.exec(line);
     if (match === null) {
       // Other lines are allowed anywhere in a log, and after an error because errors can span
       // several lines.
-      if (!isLog && (!hasError || EVENT_START.test(line)))
-        throw invalidLineError(source, from, line);
+      if (!isLog && (!hasError || EVENT_START.test(line))) throw invalidLineError(part, from, line);
       tally.count('lines without an operation');
       continue;
     }
-    const [prefix, , process = '', type, f = ''] = match;
+    const [prefix, , process = '', type, name = ''] = match;
+    const f = detach(name);
     if (process.startsWith(':')) {
-      if (isNamedClient(process, type))
-        throw errorAt(source, from, process, 'an integer client ID');
+      if (isNamedClient(process, type)) throw errorAt(part, from, process, 'an integer client ID');
       tally.count(`events of the non-client process ${process}`);
       nemesisEvents.push({ f, eventsBefore: events.length });
       hasError = true;
       continue;
     }
     const valueOffset = from + match.index + prefix.length;
-    const { value, error } = parseValueAndError(source, valueOffset, from + line.length);
+    const { value, error } = parseValueAndError(part, valueOffset, from + line.length);
     hasError = error !== null;
     const kind = type as EventKind;
     events.push({
@@ -70,10 +71,10 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
       key: undefined,
       value,
       error,
-      at: from,
+      at,
     });
   }
-  if (events.length === 0 && source.text.trim() !== '') {
+  if (events.length === 0 && tally.notes().length > 0) {
     throw errorAt(source, 0, 'no client operations', EXPECTED_LINE);
   }
   const operations = pairRawEvents(source, events, options.rename);
@@ -101,7 +102,7 @@ function parseValueAndError(source: Source, from: number, to: number): { value: 
   try {
     return { value, error: readForms({ name: source.name, text: rest })[0] ?? null };
   } catch (error) {
-    if (error instanceof FormatError) return { value, error: rest };
+    if (error instanceof FormatError) return { value, error: detach(rest) };
     throw error;
   }
 }

@@ -6,7 +6,7 @@
  * Source: Jepsen's history format, and knossos.model for the meaning of a nil result.
  */
 
-import { keyword, streamForms } from './edn-reader.ts';
+import { keyword, streamMaps } from './edn-reader.ts';
 import { formatEdn, isList } from './edn.ts';
 import type { Edn, EdnMap, Keyword } from './edn.ts';
 import { isNamedClient, toNemesisEvent, withFaults } from './faults.ts';
@@ -19,6 +19,7 @@ import { buildJepsenHistory } from './jepsen-operations.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent, RawOperation } from './pairing.ts';
+import { windowOf } from './streamed-source.ts';
 
 const FIELDS = [
   'process',
@@ -48,9 +49,10 @@ export function readJepsen(
   // extra memory.
   const events: RawEvent[] = [];
   const nemesisEvents: NemesisEvent[] = [];
-  for (const map of streamEventMaps(source)) {
-    const fields = extractFields(source, map);
-    const event = parseJepsenEvent(source, map.at, fields, tally);
+  const window = windowOf(source);
+  for (const map of window.read(() => streamMaps(window, 'an event map'))) {
+    const fields = extractFields(window.part, map);
+    const event = parseJepsenEvent(source, window.offset + map.at, fields, tally);
     if (event !== null) events.push(event);
     else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
   }
@@ -88,18 +90,6 @@ export function hasKeys(text: string): boolean {
   const first = text.indexOf('{');
   const end = text.indexOf('}', first);
   return first >= 0 && /:key[\s,]/.test(text.slice(first, end < 0 ? undefined : end));
-}
-
-function* streamEventMaps(source: Source): Generator<EdnMap> {
-  let previousOffset = 0;
-  for (const form of streamForms(source)) {
-    if (form === null || typeof form !== 'object' || isList(form) || form.kind !== 'map') {
-      const found = `${formatEdn(form).slice(0, 40)} after this position`;
-      throw errorAt(source, previousOffset, found, 'an event map');
-    }
-    previousOffset = form.at;
-    yield form;
-  }
 }
 
 type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & { 'final?'?: Edn | undefined };

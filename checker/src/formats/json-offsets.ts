@@ -76,6 +76,16 @@ export function endOfValue(text: string, from: number): number {
   return -1;
 }
 
+const SCALAR = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|[^]/y;
+
+/** Like `endOfValue`, but for a value of any type. */
+export function endOfItem(text: string, from: number): number {
+  if (text[from] === '{' || text[from] === '[') return endOfValue(text, from);
+  if (text[from] === '"') return endOfString(text, from);
+  SCALAR.lastIndex = from;
+  return SCALAR.test(text) ? SCALAR.lastIndex : -1;
+}
+
 /** Counts the fields of the valid object that starts at `from`, including those with a repeated name. */
 export function countFields(text: string, from: number): number {
   let count = 0;
@@ -149,7 +159,15 @@ function skipValue(cursor: Cursor): void {
 function findSyntaxError(source: Source, from: number, to: number): FormatError {
   const result = readJson(source.text.slice(from, to), { isCheckOnly: true });
   const { offset, expected } = 'expected' in result ? result : { offset: 0, expected: 'JSON' };
-  const at = from + offset;
+  return syntaxErrorAt(source, from + offset, to, expected);
+}
+
+export function syntaxErrorAt(
+  source: Source,
+  at: number,
+  to: number,
+  expected: string,
+): FormatError {
   const found = at >= to ? 'unexpected end of input' : previewValue(source.text.slice(at, at + 12));
   return errorAt(source, at, found, expected);
 }

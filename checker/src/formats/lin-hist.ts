@@ -17,14 +17,16 @@ import { MODEL_NAMES, newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { parseJson } from './json-offsets.ts';
 import { renameOperation } from './rename.ts';
+import { windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
 
 const ROW = '[process, operation, key, input, output, call, return]';
 export const EXPECTED_HEADER = 'a header line such as {"format":"lin-hist/1","model":"kv"}';
 
 /** Parses a lin-hist file. Throws `FormatError` for invalid input. */
 export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
-  const end = lineEnd(source.text, 0);
-  const header = parseHeader(source, parseJson(source, 0, end));
+  const [first] = windowOf(source).read(parseLines);
+  const header = parseHeader(source, first?.[1]);
   const model = options.model ?? header.model;
   const { initial = header.initial } = options;
   const tally = newTally();
@@ -37,17 +39,14 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   };
   return buildHistory(
     model,
-    parseRows(
-      {
-        source,
-        isKeyed: metadata.isKeyed,
-        ignoresKeys: !metadata.isKeyed && model !== 'kv' && model !== 'set',
-        clock: newClock(tally),
-        tally,
-        rename: options.rename,
-      },
-      end + 1,
-    ),
+    parseRows({
+      source,
+      isKeyed: metadata.isKeyed,
+      ignoresKeys: !metadata.isKeyed && model !== 'kv' && model !== 'set',
+      clock: newClock(tally),
+      tally,
+      rename: options.rename,
+    }),
     metadata,
   );
 }
@@ -84,9 +83,21 @@ function parseHeader(source: Source, value: unknown): Header {
   return { model: modelName, initial: initial as PlainValue | undefined, isKeyed: keyed === true };
 }
 
-function lineEnd(text: string, from: number): number {
-  const end = text.indexOf('\n', from);
-  return end < 0 ? text.length : end;
+const lineEnd = (text: string, from: number): number => text.indexOf('\n', from);
+
+/** Parses the first line, and every other line that is not blank. */
+function* parseLines(window: TextWindow): Generator<readonly [at: number, value: unknown]> {
+  let scanned: Source | undefined;
+  let parse: ((text: string) => unknown) | undefined;
+  do {
+    const end = window.reach(lineEnd);
+    const { part, cursor, offset } = window;
+    const at = offset + cursor;
+    if (at > 0 && part !== scanned) parse = selectJsonParser((scanned = part).text);
+    if (at === 0 || part.text[cursor] === '[' || part.text.slice(cursor, end).trim() !== '')
+      yield [at, parseJson(part, cursor, end, parse)];
+    window.cursor = end + 1;
+  } while (window.cursor < window.part.text.length);
 }
 
 interface RowContext {
@@ -98,16 +109,9 @@ interface RowContext {
   readonly rename: ReadOptions['rename'];
 }
 
-function* parseRows(context: RowContext, from: number): Generator<ParsedOperation> {
-  const { text } = context.source;
-  const parse = selectJsonParser(text);
-  for (let offset = from; offset < text.length;) {
-    const end = lineEnd(text, offset);
-    if (text.charCodeAt(offset) === 91 || text.slice(offset, end).trim() !== '') {
-      yield parseRow(context, offset, parseJson(context.source, offset, end, parse));
-    }
-    offset = end + 1;
-  }
+function* parseRows(context: RowContext): Generator<ParsedOperation> {
+  for (const [at, row] of windowOf(context.source).read(parseLines))
+    if (at > 0) yield parseRow(context, at, row);
 }
 
 function parseRow(

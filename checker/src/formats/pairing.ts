@@ -4,7 +4,7 @@
  */
 
 import type { Edn } from './edn.ts';
-import { errorAt, positionAt } from './format-error.ts';
+import { errorAt, positionIn } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { ReadOptions } from './history-file.ts';
 import { renameOperation } from './rename.ts';
@@ -92,7 +92,7 @@ function overlapError(
   const circumstance =
     operation === undefined
       ? 'after its previous operation ended with info'
-      : `while its operation from line ${positionAt(source.text, operation.invocation.at).line} is still pending`;
+      : `while its operation from line ${positionIn(source, operation.invocation.at).line} is still pending`;
   const found = `process ${event.process} invokes an operation ${circumstance}`;
   return errorAt(source, event.at, found, 'at most one pending operation per process');
 }

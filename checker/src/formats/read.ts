@@ -15,6 +15,7 @@ import { unusedOptionWarnings, validateOptions } from './options.ts';
 import { checkSums } from './sums.ts';
 import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
 import { readTable } from './table.ts';
+import { headOf } from './streamed-source.ts';
 
 /** The number of leading characters examined to detect the format. */
 const DETECTION_LENGTH = 1 << 16;
@@ -54,7 +55,7 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
 
 function readFormat(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
   const second = sources[1];
-  const format = options.format ?? detectFormat(source.text, source.name);
+  const format = options.format ?? detectFormat(headOf(source), source.name);
   if (second !== undefined && format !== 'etcd-report') {
     throw errorAt(
       second,
@@ -75,7 +76,7 @@ function readFormat(source: Source, sources: readonly Source[], options: ReadOpt
     case 'etcd-log':
       return readEtcdLog(source, options);
     case 'lin-hist':
-      return isTable(source.text) ? readTable(source, options) : readLinHist(source, options);
+      return isTable(headOf(source)) ? readTable(source, options) : readLinHist(source, options);
     case 'linlab':
       return readLinlab(source, options);
     case 'etcd-report':

@@ -9,6 +9,9 @@ import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
 import { streamEvents } from './jepsen-json.ts';
 import { nonBlankLines } from './lines.ts';
+import { headOf, windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
+import { detach } from './text-window.ts';
 
 /** The names of each field, in lowercase and without punctuation. */
 const NAMES = {
@@ -103,7 +106,7 @@ interface Line {
 function splitFirstLines(text: string): Line[] {
   const lines: Line[] = [];
   let delimiters = [';', '\t', ',', '|'];
-  for (const [at, line] of nonBlankLines(text)) {
+  for (const { at, line } of nonBlankLines({ name: '', text })) {
     const [, declared] = /^\ufeff?"?sep=([,;:|\t])/i.exec(text.slice(at, at + 8)) ?? [];
     if (declared !== undefined) {
       delimiters = [declared];
@@ -140,11 +143,50 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
 export const looksLikeCsv = (head: string): boolean =>
   !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
 
+function* splitRows(
+  window: TextWindow,
+  start: number,
+  delimiter: string,
+): Generator<readonly [at: number, cells: string[]]> {
+  const [quoted, unquoted] = [' *"([^"]*(?:""[^"]*)*)"', `(?! *")[^${delimiter}\\r\\n]*`];
+  const cell = new RegExp(`(?:${quoted} *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`, 'y');
+  let cells: string[] = [];
+  let malformedAt = -1;
+  const splitRow = (text: string, from: number): number => {
+    [cells, malformedAt, cell.lastIndex] = [[], -1, from];
+    for (let end = delimiter; end === delimiter;) {
+      const offset = cell.lastIndex;
+      const match = cell.exec(text);
+      if (match === null) {
+        malformedAt = offset;
+        // More text can only help if the quote is still open.
+        return new RegExp(`^${quoted}[^"]`).test(text.slice(offset)) ? offset : -1;
+      }
+      cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
+      end = match[3] ?? '';
+    }
+    return cell.lastIndex;
+  };
+  window.cursor = window.reach(() => start);
+  while (window.cursor < window.part.text.length) {
+    const end = window.reach(splitRow);
+    if (malformedAt >= 0)
+      throw errorAt(
+        window.part,
+        malformedAt,
+        'a malformed quoted field',
+        'a closing quote at the end of the field, and "" for a quote inside it',
+      );
+    yield [window.offset + window.cursor, cells.map(detach)];
+    window.cursor = end;
+  }
+}
+
 function* splitCsv(
   source: Source,
   tally: Tally,
 ): Generator<readonly [at: number, cells: string[]]> {
-  const { text } = source;
+  const text = headOf(source);
   const table = findTable(text);
   if (table === undefined)
     throw errorAt(source, 0, 'no table', 'a header row such as process,op,key,value,start,end');
@@ -164,28 +206,8 @@ function* splitCsv(
       );
     tally.count(SKIPPED_ROWS);
   }
-  const unquoted = `(?! *")[^${delimiter}\\r\\n]*`;
-  const cell = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`,
-    'y',
-  );
-  cell.lastIndex = start + Number(text.startsWith('\ufeff', start));
-  while (cell.lastIndex < text.length) {
-    const at = cell.lastIndex;
-    const cells: string[] = [];
-    for (let end = delimiter; end === delimiter;) {
-      const offset = cell.lastIndex;
-      const match = cell.exec(text);
-      if (match === null)
-        throw errorAt(
-          source,
-          offset,
-          'a malformed quoted field',
-          'a closing quote at the end of the field, and "" for a quote inside it',
-        );
-      cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
-      end = match[3] ?? '';
-    }
+  const from = start + Number(text.startsWith('\ufeff', start));
+  for (const [at, cells] of windowOf(source).read((window) => splitRows(window, from, delimiter))) {
     if (
       at > start + 1 &&
       COMMENT.test(cells[0] ?? '') &&
@@ -249,8 +271,9 @@ function flatten([column, value]: Cells[number]): Cells {
 }
 
 function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
-  // A space keeps the offsets that removing the byte order mark would shift.
-  for (const [at, row] of streamEvents({ ...source, text: source.text.replace(/^\ufeff/, ' ') })) {
+  const window = windowOf(source);
+  window.skip('\ufeff');
+  for (const [at, row] of window.read(streamEvents)) {
     if (!isObject(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
     yield [at, Object.entries(row).flatMap(flatten)];

@@ -7,7 +7,7 @@ import { newClock, parseTime } from './clock.ts';
 import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from './decoders.ts';
 import type { PlainValue } from './edn.ts';
-import { errorAt, positionAt, previewValue } from './format-error.ts';
+import { errorAt, positionIn, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
@@ -21,6 +21,7 @@ import { looksLikeJsonRows, readRows } from './table-rows.ts';
 import type { Row } from './table-rows.ts';
 import { isTransaction, parseTransaction } from './transaction.ts';
 import { WRITE_OPERATIONS } from './written-values.ts';
+import { headOf } from './streamed-source.ts';
 
 type Outcome = ParsedOperation['outcome'];
 
@@ -58,7 +59,7 @@ const outcomeNamed = (cell: unknown): Outcome | undefined =>
 /** Parses a table. Throws `FormatError` for invalid input. */
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
-  const isJson = looksLikeJsonRows(source.text.slice(0, 1 << 16));
+  const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
   const rows = readRows(source, isJson, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
@@ -145,7 +146,7 @@ function describeOverlap(
     )
       continue;
     const [first, second] = [previous, operation].map(
-      ({ callOffset }) => positionAt(source.text, callOffset).line,
+      ({ callOffset }) => positionIn(source, callOffset).line,
     );
     return `the operations at lines ${first} and ${second} overlap, although they have the same client. Check that start and end times use one unit and one clock.`;
   }

@@ -1,16 +1,15 @@
 /** Reads Jepsen's list-append and rw-register histories, in EDN or JSON, for `checkTransactions`. */
 
 import type { TransactionEvent } from '../index.ts';
-import { streamForms } from './edn-reader.ts';
+import { streamMaps } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
 import { ednToScalar, formatEdn, isList } from './edn.ts';
-import { splitEvents } from './event-parts.ts';
-import type { Source } from './format-error.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
 import { jsonToEdn, streamEvents } from './jepsen-json.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
+import { TextWindow } from './text-window.ts';
 
 /** An event with the fields that determine its order. */
 export interface RecordedTransactionEvent extends TransactionEvent {
@@ -41,12 +40,6 @@ function nameOf(value: Edn | undefined): string | undefined {
 
 const isNumber = (value: Edn | undefined): value is number => typeof value === 'number';
 
-/** Copies a string, because V8 keeps the whole text in memory for as long as a slice of it lives. */
-function toScalar(value: Edn): unknown {
-  const scalar = ednToScalar(value);
-  return typeof scalar === 'string' ? ` ${scalar}`.slice(1) : scalar;
-}
-
 function itemsOf(value: Edn): readonly Edn[] {
   if (typeof value !== 'object' || value === null) return [];
   if (isList(value)) return value;
@@ -64,23 +57,23 @@ function toProcess(client: Edn = null): TransactionEvent['process'] {
 
 /** Converts what is recognizable. `checkTransactions` reports anything else with its line. */
 function toStep(step: Edn): unknown {
-  if (!isList(step)) return toScalar(step);
+  if (!isList(step)) return ednToScalar(step);
   const [action, key = null, value] = step;
-  const name = ACTIONS.get(nameOf(action) ?? '') ?? toScalar(action ?? null);
-  if (value === undefined) return [name, toScalar(key)];
-  if (step.length > 3) return step.map(toScalar);
-  if (name !== 'r' || !isList(value)) return [name, toScalar(key), toScalar(value)];
-  return [name, toScalar(key), value.every(isNumber) ? value : value.map(toScalar)];
+  const name = ACTIONS.get(nameOf(action) ?? '') ?? ednToScalar(action ?? null);
+  if (value === undefined) return [name, ednToScalar(key)];
+  if (step.length > 3) return step.map(ednToScalar);
+  if (name !== 'r' || !isList(value)) return [name, ednToScalar(key), ednToScalar(value)];
+  return [name, ednToScalar(key), value.every(isNumber) ? value : value.map(ednToScalar)];
 }
 
-function* readFields(
-  source: Source,
-  isJson: boolean,
-): Generator<readonly [offset: number, fields: Fields]> {
-  if (isJson) {
-    for (const [offset, event] of streamEvents(source)) {
+/** Yields each event with its offset in the current part of the window. */
+function* readFields(window: TextWindow): Generator<readonly [offset: number, fields: Fields]> {
+  window.reach((text) => text.search(/[^\s[{]/));
+  if (/^[\s[]*\{\s*"/.test(window.part.text)) {
+    for (const [at, event] of streamEvents(window)) {
+      const offset = at - window.offset;
       if (typeof event !== 'object' || event === null)
-        throw errorAt(source, offset, previewValue(event), 'an event with type and value');
+        throw errorAt(window.part, offset, previewValue(event), 'an event with type and value');
       yield [
         offset,
         Object.fromEntries(Object.entries(event).map(([name, value]) => [name, jsonToEdn(value)])),
@@ -88,25 +81,24 @@ function* readFields(
     }
     return;
   }
-  let offset = 0;
-  for (const form of streamForms(source)) {
-    if (typeof form !== 'object' || form === null || isList(form) || form.kind !== 'map')
-      throw errorAt(
-        source,
-        offset,
-        `${formatEdn(form).slice(0, 40)} after this position`,
-        'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.',
-      );
+  const expected =
+    'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.';
+  for (const form of streamMaps(window, expected, true)) {
     const values: (Edn | undefined)[] = FIELDS.map(() => undefined);
     for (let entry = 0; entry < form.entries.length; entry += 2) {
       const field = (FIELDS as readonly unknown[]).indexOf(nameOf(form.entries[entry]));
       if (field < 0) continue;
       if (values[field] !== undefined)
-        throw errorAt(source, form.at, `duplicate :${FIELDS[field]}`, 'each field at most once');
+        throw errorAt(
+          window.part,
+          form.at,
+          `duplicate :${FIELDS[field]}`,
+          'each field at most once',
+        );
       values[field] = form.entries[entry + 1];
     }
     const [process, type, f, value, time, index] = values;
-    yield [(offset = form.at), { process, type, f, value, time, index }];
+    yield [form.at, { process, type, f, value, time, index }];
   }
 }
 
@@ -118,54 +110,53 @@ export function* parseTransactions(
 ): Generator<RecordedTransactionEvent> {
   /** For each process, the argument of its pending operation that is no transaction. */
   const skipped = new Map<unknown, Edn>();
-  let isJson: boolean | undefined;
-  let partOffset = 0;
-  for (const part of splitEvents(chunks, name)) {
-    const { text } = part;
-    let [line, lineEnd] = [part.start?.line ?? 1, text.indexOf('\n')];
-    for (const [at, fields] of readFields(part, (isJson ??= /^[\s[]*\{\s*"/.test(text)))) {
-      const [process, value] = [toProcess(fields.process), fields.value ?? null];
-      const [type, f] = [nameOf(fields.type), nameOf(fields.f) ?? 'txn'];
-      const isRead = f !== 'txn' && READ_NAME.test(f);
-      if (process === 'nemesis' && !(type !== 'info' && (isRead || hasSteps(value)))) {
-        tally.count('events of the non-client process :nemesis');
-        continue;
-      }
-      if (isRead && type === 'ok' && isList(value) && value.length === 0)
-        throw errorAt(part, at, 'a read of no keys', '[:r key nil] for each absent key');
-      const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
-      const other = type === 'invoke' ? (isOther ? value : undefined) : skipped.get(process);
-      skipped.delete(process);
-      if (other !== undefined) {
-        const isData =
-          type === 'ok' && itemsOf(value).length > 0 && formatEdn(value) !== formatEdn(other);
-        if (isData || hasSteps(value))
-          throw errorAt(
-            part,
-            at,
-            `data in the result of ${previewValue(f)}, whose invocation has no steps`,
-            ':f :read with the result as steps. Remove the operation if it reads no keys.',
-          );
-        if (type === 'invoke') skipped.set(process, other);
-        tally.count(
-          `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
-        );
-        continue;
-      }
-      for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = text.indexOf('\n', lineEnd + 1);
-      // A read of all keys does not know its steps in advance.
-      const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);
-      yield {
-        process,
-        type,
-        value: isOpenRead ? [] : isList(value) ? value.map(toStep) : null,
-        line,
-        time: parseTimestamp(fields.time, 'time', tally),
-        index: parseTimestamp(fields.index, 'index', tally),
-        at: partOffset + at,
-      } as RecordedTransactionEvent;
+  const window = new TextWindow(name, chunks);
+  let [part, line, lineEnd] = [window.part, 1, -1];
+  for (const [at, fields] of window.read(readFields)) {
+    if (part !== window.part) {
+      part = window.part;
+      [line, lineEnd] = [part.start?.line ?? 1, part.text.indexOf('\n')];
     }
-    partOffset += text.length;
+    const [process, value] = [toProcess(fields.process), fields.value ?? null];
+    const [type, f] = [nameOf(fields.type), nameOf(fields.f) ?? 'txn'];
+    const isRead = f !== 'txn' && READ_NAME.test(f);
+    if (process === 'nemesis' && !(type !== 'info' && (isRead || hasSteps(value)))) {
+      tally.count('events of the non-client process :nemesis');
+      continue;
+    }
+    if (isRead && type === 'ok' && isList(value) && value.length === 0)
+      throw errorAt(part, at, 'a read of no keys', '[:r key nil] for each absent key');
+    const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
+    const other = type === 'invoke' ? (isOther ? value : undefined) : skipped.get(process);
+    skipped.delete(process);
+    if (other !== undefined) {
+      const isData =
+        type === 'ok' && itemsOf(value).length > 0 && formatEdn(value) !== formatEdn(other);
+      if (isData || hasSteps(value))
+        throw errorAt(
+          part,
+          at,
+          `data in the result of ${previewValue(f)}, whose invocation has no steps`,
+          ':f :read with the result as steps. Remove the operation if it reads no keys.',
+        );
+      if (type === 'invoke') skipped.set(process, other);
+      tally.count(
+        `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
+      );
+      continue;
+    }
+    for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = part.text.indexOf('\n', lineEnd + 1);
+    // A read of all keys does not know its steps in advance.
+    const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);
+    yield {
+      process,
+      type,
+      value: isOpenRead ? [] : isList(value) ? value.map(toStep) : null,
+      line,
+      time: parseTimestamp(fields.time, 'time', tally),
+      index: parseTimestamp(fields.index, 'index', tally),
+      at: window.offset + at,
+    } as RecordedTransactionEvent;
   }
 }
 

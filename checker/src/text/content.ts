@@ -15,13 +15,14 @@ import { bytesOfFile } from './read-bytes.ts';
 export interface Content {
   readonly size: number;
   readonly data: string | Uint8Array[];
+  readonly wasCompressed?: boolean;
 }
 
 const CHUNK_BYTES = 1 << 18;
 /** Later chunks are compressed one by one, because zlib cannot read a stream synchronously. */
 const PLAIN_CHUNKS = 64;
 
-function* readChunks(data: Content['data']): Generator<Uint8Array> {
+function* readChunks({ data, size }: Content): Generator<Uint8Array> {
   if (typeof data !== 'string') {
     for (const [index, chunk] of data.entries())
       yield index < PLAIN_CHUNKS ? chunk : inflateRawSync(chunk);
@@ -29,17 +30,19 @@ function* readChunks(data: Content['data']): Generator<Uint8Array> {
   }
   const [file, buffer] = [openSync(data, 'r'), Buffer.allocUnsafe(CHUNK_BYTES)];
   try {
-    for (let length; (length = readSync(file, buffer)) > 0;) yield buffer.subarray(0, length);
+    // Every pass ends at the same byte, even if the file grows.
+    for (
+      let at = 0, length;
+      (length = readSync(file, buffer, 0, Math.min(CHUNK_BYTES, size - at), at)) > 0;
+      at += length
+    )
+      yield buffer.subarray(0, length);
   } finally {
     closeSync(file);
   }
 }
 
-async function collect(
-  stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  sizeMax: number,
-  prefix = '',
-): Promise<Content> {
+async function collect(stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Content> {
   const [data, pending] = [[] as Uint8Array[], [] as Uint8Array[]];
   let [size, stored] = [0, 0];
   const store = (): void => {
@@ -48,7 +51,7 @@ async function collect(
     stored = size;
   };
   for await (const bytes of stream) {
-    if ((size += bytes.length) > sizeMax) throw tooLargeError(prefix);
+    size += bytes.length;
     pending.push(bytes);
     if (size - stored >= CHUNK_BYTES) store();
   }
@@ -57,52 +60,58 @@ async function collect(
 }
 
 /** zlib stops silently at a zero byte after a gzip member, so only padding may follow. */
-function rejectUnreadData(data: Content['data'], consumed: number): void {
+function rejectUnreadData(content: Content, consumed: number): void {
   let offset = 0;
-  for (const chunk of readChunks(data)) {
+  for (const chunk of readChunks(content)) {
     if (chunk.subarray(Math.max(0, consumed - offset)).some((byte) => byte !== 0))
       throw corruptGzipError(new Error(`more data follows its end at byte ${consumed}`));
     offset += chunk.length;
   }
 }
 
-async function gunzip({ data }: Content, sizeMax: number): Promise<Content> {
-  const input = typeof data === 'string' ? createReadStream(data) : Readable.from(readChunks(data));
+async function gunzip(content: Content): Promise<Content> {
+  const { data } = content;
+  const input =
+    typeof data === 'string' ? createReadStream(data) : Readable.from(readChunks(content));
   try {
     // The iteration receives every error of the pipeline.
     const output = pipeline(input, createGunzip(), () => undefined);
-    const content = await collect(output, sizeMax, 'after decompression, ');
-    rejectUnreadData(data, output.bytesWritten);
-    return content;
+    const plain = await collect(output);
+    rejectUnreadData(content, output.bytesWritten);
+    return { ...plain, wasCompressed: true };
   } catch (error) {
     throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? corruptGzipError(error) : error;
   }
 }
 
-function headOf({ data }: Content): Uint8Array {
-  const [head = new Uint8Array()] = readChunks(data);
+function headOf(content: Content): Uint8Array {
+  const [head = new Uint8Array()] = readChunks(content);
   return head;
 }
 
-/** Opens a path or consumes a stream. With `isStreamed`, the content may be too large for `wholeText`. */
+/** Opens a path or consumes a stream. */
 export async function openContent(
   input: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  isStreamed: boolean,
 ): Promise<Content> {
-  const sizeMax = isStreamed ? Infinity : TEXT_MAX;
   let content: Content;
   if (typeof input === 'string') {
     const stats = statSync(input);
-    content = stats.isFile()
-      ? { size: stats.size, data: input }
-      : await collect(createReadStream(input), sizeMax);
-  } else content = await collect(input, sizeMax);
-  if (isGzip(headOf(content))) content = await gunzip(content, sizeMax);
+    content =
+      stats.isFile() && stats.size > 0
+        ? { size: stats.size, data: input }
+        : await collect(createReadStream(input));
+  } else content = await collect(input);
+  if (isGzip(headOf(content))) content = await gunzip(content);
   rejectBinary(headOf(content));
   return content;
 }
 
-export const textChunks = ({ data }: Content): Iterable<string> => decodeChunks(readChunks(data));
+export const textChunks = (content: Content): Iterable<string> => decodeChunks(readChunks(content));
 
-export const wholeText = ({ data }: Content): string =>
-  decodeText(typeof data === 'string' ? bytesOfFile(data) : Buffer.concat([...readChunks(data)]));
+export function wholeText(content: Content): string {
+  const { data, size, wasCompressed } = content;
+  if (size > TEXT_MAX) throw tooLargeError(wasCompressed ? 'after decompression, ' : '');
+  return decodeText(
+    typeof data === 'string' ? bytesOfFile(data) : Buffer.concat([...readChunks(content)]),
+  );
+}

@@ -36,25 +36,26 @@ export function decodeText(bytes: Uint8Array): string {
 /** Decodes consecutive chunks, which may end inside a character. Throws a TextError for invalid bytes. */
 export function* decodeChunks(chunks: Iterable<Uint8Array>): Generator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let line = 1;
+  let [line, column, tail] = [1, 1, ''];
   const decode = (chunk: Uint8Array, stream: boolean): string => {
-    const isFirst = decoder === undefined;
     decoder ??= new TextDecoder(detectEncoding(chunk), { fatal: true });
     try {
       return decoder.decode(chunk, { stream });
     } catch {
       if (decoder.encoding !== 'utf-8') throw invalidUtf16Error(decoder.encoding);
-      const rest = chunk.subarray(isFirst ? 0 : chunk.findIndex((byte) => byte >> 6 !== 2));
-      if (!isUtf8(rest)) throw invalidUtf8Error(rest, line);
-      throw new TextError('a UTF-8 character is incomplete; the line may be cut off', {
+      const [unfinished = ''] = /(?:[\xc0-\xff]|[\xe0-\xff].|[\xf0-\xff]..)$/.exec(tail) ?? [];
+      throw invalidUtf8Error(
+        Buffer.concat([Buffer.from(unfinished, 'latin1'), chunk]),
         line,
-        column: 1,
-      });
+        column,
+      );
     }
   };
   for (const chunk of chunks) {
     const text = decode(chunk, true);
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) line++;
+    column = text.length + (text.includes('\n') ? -text.lastIndexOf('\n') : column);
+    tail = (tail + String.fromCharCode(...chunk.subarray(-3))).slice(-3);
     yield text;
   }
   yield decode(new Uint8Array(), false);
@@ -100,7 +101,7 @@ function detectEncodingFromZeros(head: Uint8Array): Encoding {
  * Creates an error that points to the first invalid UTF-8 byte. The search goes line by line,
  * because TextDecoder does not report a position.
  */
-function invalidUtf8Error(bytes: Uint8Array, firstLine = 1): TextError {
+function invalidUtf8Error(bytes: Uint8Array, firstLine = 1, firstColumn = 1): TextError {
   let line = firstLine;
   let from = 0;
   for (let end = lineEnd(bytes, from); end < bytes.length; end = lineEnd(bytes, from)) {
@@ -112,7 +113,10 @@ function invalidUtf8Error(bytes: Uint8Array, firstLine = 1): TextError {
   const hex = `0x${byte.toString(16).padStart(2, '0')}`;
   const remedy = 'Save it as UTF-8, or convert it with: iconv -f WINDOWS-1252 -t UTF-8';
   const problem = `the byte ${hex} is not valid UTF-8. The file may be in Latin-1 or Windows-1252.`;
-  return new TextError(`${problem} ${remedy}`, { line, column });
+  return new TextError(`${problem} ${remedy}`, {
+    line,
+    column: from === 0 ? firstColumn + column - 1 : column,
+  });
 }
 
 function lineEnd(bytes: Uint8Array, from: number): number {

@@ -31,7 +31,7 @@ it('keeps the verdict of a small file, and reports an interrupt during its expla
       isEventual: false,
       wantsPage: false,
     },
-    { name, files: [{ name, content: await openContent(name, false) }] },
+    { name, files: [{ name, content: await openContent(name) }] },
     () => listeners.forEach((listener) => setImmediate(listener)),
   );
   await worker.terminate();

@@ -23,6 +23,7 @@ it.each([
     `; "{[\n#_[{:a 1}]${LINES.join('').replaceAll('{', '{:error ["}\\";" \\} \\"] ')}`,
   ],
   ['a brace in a string', LINES.join('').replaceAll('{', '{:error "}" ')],
+  ['several vectors', LINES.map((line) => `[${line}]`).join('')],
   ['reversed lines', LINES.toReversed().join('')],
   ['indented JSON', JSON.stringify(EVENTS, null, 2)],
   ['JSON in an object', JSON.stringify({ history: EVENTS })],
@@ -34,7 +35,7 @@ it.each([
 
 it('locates the end of a file that is cut off', () => {
   expect(() => check(`${LINES.join('')}  {:type :ok`, 50)).toThrow('h:25:3: unclosed "{"');
-  expect(() => check(`[${LINES.join('')}`, 50)).toThrow(/h:24:\d+: unexpected end of input/);
+  expect(() => check(`[${LINES.join('')}`, 50)).toThrow('h:1:1: unclosed "["');
 });
 
 it('stops reading soon after an event that is never closed', () => {
@@ -53,4 +54,11 @@ it('decodes a character that spans chunks, and names the line of an invalid one'
   expect(decode(Buffer.from('\ufeffabé', 'utf16le'))).toBe('abé');
   for (const text of ['a\nbcd\né!', 'a\nbcd\né'])
     expect(() => decode(Buffer.from(text, 'latin1'))).toThrow(expect.objectContaining({ line: 3 }));
+  for (const text of ['a\nbcé!', 'a\nbcdeé!'])
+    expect(() => decode(Buffer.from(text, 'latin1'))).toThrow(
+      expect.objectContaining({
+        column: text.indexOf('é') - 1,
+        message: expect.stringContaining('0xe9'),
+      }),
+    );
 });

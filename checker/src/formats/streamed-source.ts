@@ -1,0 +1,66 @@
+/** Presents a large file to the readers as a `Source` whose text stays out of memory. */
+
+import type { Source, StreamedSource, TextPosition } from './format-error.ts';
+import { isStreamed, positionAt } from './format-error.ts';
+import { endOfValue } from './json-offsets.ts';
+import { TextWindow } from './text-window.ts';
+
+export { positionIn } from './format-error.ts';
+
+const HEAD_LENGTH = 1 << 20;
+
+/** Returns enough of the start of a text to detect its format. */
+export const headOf = (source: Source): string => (isStreamed(source) ? source.head : source.text);
+
+export const windowOf = (source: Source): TextWindow =>
+  new TextWindow(source.name, isStreamed(source) ? source.chunks() : [source.text], source.start);
+
+/** Records where lines start, outside the JavaScript heap. */
+class LineIndex {
+  #starts = new Float64Array(1024);
+  #count = 1;
+
+  *record(chunks: Iterable<string>): Generator<string> {
+    let [offset, line] = [0, 1];
+    for (const chunk of chunks) {
+      for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', end + 1)) {
+        const starts = this.#starts;
+        if (line === starts.length) (this.#starts = new Float64Array(2 * line)).set(starts);
+        this.#starts[line++] = offset + end + 1;
+      }
+      this.#count = Math.max(this.#count, line);
+      offset += chunk.length;
+      yield chunk;
+    }
+  }
+
+  locate(offset: number): TextPosition {
+    let line = 1;
+    while (line < this.#count && (this.#starts[line] ?? 0) <= offset) line++;
+    return { line, column: offset - (this.#starts[line - 1] ?? 0) + 1 };
+  }
+}
+
+/** `open` returns the text in chunks, and `readAll` returns it as a whole. */
+export function openSource(
+  name: string,
+  open: () => Iterable<string>,
+  readAll: () => string,
+): Source | StreamedSource {
+  let head = '';
+  for (const chunk of open()) if ((head += chunk).length > HEAD_LENGTH) break;
+  if (head.length <= HEAD_LENGTH) return { name, text: head };
+  // One large JSON object is parsed as a whole, and its last field may name the format.
+  if (/^\s*\{\s*"/.test(head) && endOfValue(head, 0) < 0) return { name, text: readAll() };
+  const lines = new LineIndex();
+  let text: string | undefined;
+  return {
+    name,
+    head,
+    get text(): string {
+      return (text ??= readAll());
+    },
+    chunks: () => lines.record(open()),
+    locate: (offset) => (text === undefined ? lines.locate(offset) : positionAt(text, offset)),
+  };
+}

@@ -1,0 +1,80 @@
+/** Tests `check` and `convert` on files that are larger than the heap. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, expect, it } from 'vitest';
+import { parseJsonOutput, run } from './run.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'large-input-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const FILE = join(directory, 'large');
+const HEAP = { heapMegabytes: 24 };
+const PADDING = ' '.repeat(20_000);
+
+/** Returns 40 MB of writes, and then a read of a value that nobody wrote. */
+const operations = (format: (f: string, value: string, time: number) => string): string[] =>
+  Array.from({ length: 2000 }, (_, id) =>
+    format(id < 1999 ? 'write' : 'read', `"a value that is a slice ${id}"`, 2 * id),
+  );
+const events = (
+  format: (type: string, f: string, value: string) => string,
+  separator = '\n',
+): string =>
+  operations(
+    (f, value) => format('invoke', f, value) + PADDING + separator + format('ok', f, value),
+  ).join(separator);
+const toJson = (type: string, f: string, value: string): string =>
+  `{"process":0,"type":"${type}","f":"${f}","value":${value}}`;
+const edn = (): string =>
+  events((type, f, value) => `{:process 0 :type :${type} :f :${f} :value ${value}}`);
+
+async function expectViolation(
+  name: string,
+  line: number,
+  input: string | Uint8Array = '',
+): Promise<void> {
+  expect(parseJsonOutput(await run(['check', name, '--json'], { ...HEAP, input }))).toMatchObject({
+    verdict: 'violation',
+    operations: 2000,
+    core: [{ line }],
+  });
+}
+
+it.each([
+  ['EDN', 3999, edn],
+  ['JSON Lines', 3999, () => events(toJson)],
+  ['a JSON array on one line', 1, () => `[${events(toJson, ',')}]`],
+  ['a log', 3999, () => events((type, f, value) => `0 :${type} :${f} ${value}`)],
+  [
+    'CSV',
+    2001,
+    () =>
+      `op,start,end,log,value${operations((f, value, time) => `\n${f},${time},${time + 1},x${PADDING},${value}`).join('')}`,
+  ],
+  [
+    'lin-hist',
+    2001,
+    () =>
+      `{"format":"lin-hist/1","model":"register"}${operations((f, value, time) => `\n[0,"${f}","",${value},${value},${PADDING}${time},${time + 1}]`).join('')}`,
+  ],
+])('checks %s, and names the last line if it is cut off', async (_, line, generate) => {
+  const text = generate();
+  writeFileSync(FILE, text);
+  await expectViolation(FILE, line);
+  writeFileSync(FILE, text.slice(0, -4));
+  expect(await run(['check', FILE], HEAP)).toMatchObject({
+    code: 254,
+    stderr: expect.stringContaining(`large:${text.split('\n').length}:`),
+  });
+});
+
+it('checks and converts gzip data', async () => {
+  const compressed = gzipSync(edn(), { level: 1 });
+  await expectViolation('-', 3999, compressed);
+  writeFileSync(FILE, compressed);
+  const { code, stdout } = await run(['convert', FILE, '--to', 'lin-hist'], HEAP);
+  expect([code, stdout.trimEnd().split('\n').length]).toEqual([0, 2001]);
+});

@@ -1,0 +1,67 @@
+/** Tests that chunk boundaries change neither a history nor an error. */
+
+import { expect, it } from 'vitest';
+import type { Source } from '../../src/formats/index.ts';
+import { positionAt, readSources } from '../../src/formats/index.ts';
+import { openSource } from '../../src/formats/streamed-source.ts';
+
+const VALUE = String.raw`"a \"}] long enough to span chunks \u00e9"`;
+const events = (format: (type: string) => string): string[] => ['invoke', 'ok'].map(format);
+const EDN = events(
+  (type) => `{:process 0 :type :${type} :f :write :value ${VALUE}} ; {\n#_[1]`,
+).join('');
+const JSONS = events((type) => `{"process":0,"type":"${type}","f":"write","value":${VALUE}}`);
+
+function outcomeOf(source: Source): unknown {
+  try {
+    return readSources([source]);
+  } catch (error) {
+    return String(error);
+  }
+}
+
+it.each([
+  ['EDN', EDN],
+  ['an EDN vector', `[${EDN}]`],
+  ['JSON Lines', JSONS.join('\n')],
+  ['a JSON array', `[${JSONS.join(' ,\n')}]`],
+  ['history.txt', events((type) => `0 :${type} :write ${VALUE}\r\n`).join('')],
+  ['an etcd log', events((type) => `INFO jepsen.util - 0 :${type} :write 1\n`).join('')],
+  [
+    'lin-hist',
+    `{"format":"lin-hist/1","model":"register"}\n\n[0,"write","",9007199254740993,null,0,1]`,
+  ],
+  ['CSV', 'Run 7\r\nop,value,start,end\r\nwrite,"a ""quoted"" cell that has\ntwo lines",0,1\r\n'],
+])('reads every prefix of %s in chunks as it does in one piece', (_, whole) => {
+  expect(outcomeOf({ name: 'h', text: whole })).toMatchObject({ operations: [{ call: 0 }] });
+  for (let length = 0; length <= whole.length; length++) {
+    const text = whole.slice(0, length);
+    const streamed = {
+      name: 'h',
+      text: '',
+      head: text,
+      chunks: () => text.match(new RegExp(`[^]{1,${1 + (length % 7)}}`, 'g')) ?? [],
+      locate: (offset: number) => positionAt(text, offset),
+    };
+    expect(outcomeOf(streamed)).toEqual(outcomeOf({ name: 'h', text }));
+  }
+});
+
+it('closes a large file after an error, and locates an event of an earlier chunk', () => {
+  for (const [first, message] of [
+    ['{:process 0 :type :ok :f :read}', 'h:2:3: ok event of process 0 without'],
+    ['{:process 0 :type}', 'h:2:3: a map with a key'],
+  ]) {
+    let openFiles = 0;
+    function* open(): Generator<string> {
+      openFiles++;
+      try {
+        yield* [`\n  ${first}`, '\n'.repeat(2 ** 20), EDN];
+      } finally {
+        openFiles--;
+      }
+    }
+    expect(outcomeOf(openSource('h', open, () => ''))).toContain(message);
+    expect(openFiles).toBe(0);
+  }
+});
