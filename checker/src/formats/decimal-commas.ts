@@ -21,6 +21,8 @@ const NOTATIONS = [
 const TIMES = ['start', 'end'] as const;
 const VALUES = ['value', 'input', 'output', 'from', 'to'] as const;
 
+const withoutPoints = (cell: unknown): number => Number(String(cell).replaceAll('.', '') || NaN);
+
 /** `1,234` fits both notations, so the other numbers of the table decide. Throws `FormatError` if they do not. */
 export function normalizeNumbers(
   source: Source,
@@ -45,6 +47,7 @@ export function normalizeNumbers(
   const mayGroupWithPoints =
     other !== undefined &&
     /^[^\r\n]*;/.test(headOf(source).slice(rows[0]?.at)) &&
+    !rows.some(({ start, end }) => withoutPoints(end) < withoutPoints(start)) &&
     rows.some((row) => fields.some((field) => /^[1-9]\d{0,2}$/.test(String(row[field]))));
   const formatted = cells.find(({ text }) => mayGroupWithPoints || Number.isNaN(Number(text)));
   if (formatted === undefined) {

@@ -196,9 +196,9 @@ function readForm(cursor: Cursor): Edn {
     case 58:
       return readKeyword(cursor);
     case 91:
-      return readList(cursor, 93);
+      return readItems(cursor, 93);
     case 40:
-      return readList(cursor, 41);
+      return readItems(cursor, 41);
     case 123:
       return readMap(cursor);
     case 35:
@@ -243,10 +243,6 @@ function unclosedError(cursor: Cursor, from: number, close: number): FormatError
   cursor.offset = cursor.end;
   const open = previewValue(cursor.text.charAt(from));
   return syntaxError(cursor, from, `unclosed ${open}`, JSON.stringify(String.fromCharCode(close)));
-}
-
-function readList(cursor: Cursor, close: number): readonly Edn[] {
-  return readItems(cursor, close);
 }
 
 function readMap(cursor: Cursor): EdnMap {

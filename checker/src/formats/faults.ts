@@ -15,16 +15,30 @@ export interface NemesisEvent {
   readonly f: string;
   /** The number of client events that precede this event in the file. */
   readonly eventsBefore: number;
+  /** The name of the process, if the event is an `:ok`. */
+  readonly completedBy: string | undefined;
+}
+
+function nameOf(value: Edn | undefined): string {
+  if (typeof value === 'string') return value;
+  const isKeyword =
+    value !== null && typeof value === 'object' && !isList(value) && value.kind === 'keyword';
+  return isKeyword ? value.name : '';
 }
 
 /**
  * Creates the event of a non-client process. The action name is empty unless `f` is a string or a
  * keyword.
  */
-export function toNemesisEvent(f: Edn | undefined, eventsBefore: number): NemesisEvent {
-  if (typeof f === 'string') return { f, eventsBefore };
-  const isKeyword = f !== null && typeof f === 'object' && !isList(f) && f.kind === 'keyword';
-  return { f: isKeyword ? f.name : '', eventsBefore };
+export function toNemesisEvent(
+  { process, type, f }: Record<'process' | 'type' | 'f', Edn | undefined>,
+  eventsBefore: number,
+): NemesisEvent {
+  return {
+    f: nameOf(f),
+    eventsBefore,
+    completedBy: nameOf(type) === 'ok' ? nameOf(process) : undefined,
+  };
 }
 
 /**
@@ -46,7 +60,7 @@ const faultName = (f: string): string => (f === 'start' ? 'nemesis' : f.replace(
 
 /**
  * Adds the fault intervals to a history. `events` lists the client events in file order, and
- * `ordered` lists them in real-time order.
+ * `ordered` lists them in real-time order. Warns if a skipped process may be a client.
  */
 export function withFaults(
   history: HistoryFile,
@@ -55,7 +69,15 @@ export function withFaults(
   ordered: readonly RawEvent[] = events,
 ): HistoryFile {
   const faults = buildFaults(nemesisEvents, events, ordered);
-  return faults.length === 0 ? history : { ...history, faults };
+  const result = faults.length === 0 ? history : { ...history, faults };
+  const skipped = new Set(
+    nemesisEvents.flatMap(({ completedBy: name }) =>
+      name === undefined || /nemesis/i.test(name) ? [] : `:${name}`,
+    ),
+  );
+  if (skipped.size === 0) return result;
+  const warning = `the completed operations of ${[...skipped].join(', ').slice(0, 200)} were not checked. If they access the data, the verdict may be wrong: give each client an integer :process.`;
+  return { ...result, warnings: [...(history.warnings ?? []), warning] };
 }
 
 /** Returns the faults in the order in which they started. */
@@ -100,7 +122,3 @@ function buildFaults(
   });
   return faults;
 }
-
-/** Whether a process with a name completes an operation as a client does, so that it must not be skipped. */
-export const isNamedClient = (process: string, type: string | undefined): boolean =>
-  type === 'ok' && !/nemesis/i.test(process);

@@ -11,7 +11,7 @@ import type { NemesisEvent } from './faults.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
-import type { HistoryFile, ReadOptions } from './history-file.ts';
+import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
 import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import {
@@ -41,7 +41,7 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   const tally = newTally();
   const events: RawEvent[] = [];
   const nemesisEvents: NemesisEvent[] = [];
-  for (const [offset, value] of windowOf(source).read(streamEvents)) {
+  for (const [offset, value] of windowOf(source).read((window) => streamEvents(window, tally))) {
     if (!isMap(value))
       throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
     const { process, type, f, key, error, time, index } = value;
@@ -58,7 +58,7 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
     };
     const event = parseJepsenEvent(source, offset, fields, tally);
     if (event !== null) events.push(event);
-    else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
+    else nemesisEvents.push(toNemesisEvent(fields, events.length));
   }
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
@@ -75,25 +75,31 @@ const isEvent = (value: unknown): boolean =>
   typeof value['type'] === 'string' &&
   /^:?(?:invoke|ok|fail|info)$/.test(value['type']);
 
-/** `JSON.parse` would silently keep only the last value of the field. */
-function rejectRepeatedField(source: Source, offset: number, value: unknown): void {
-  if (isMap(value) && countFields(source.text, offset) > Object.keys(value).length)
-    throw errorAt(source, offset, 'a duplicate field', 'each field at most once');
+const hasInvocation = (list: unknown): boolean =>
+  Array.isArray(list) &&
+  list.some((item) => isMap(item) && ['invoke', ':invoke'].includes(item['type'] as string));
+
+export const DUPLICATE_FIELD =
+  'records with a duplicate field, of which only the last value was used';
+
+function countRepeatedField({ text }: Source, offset: number, value: unknown, tally: Tally): void {
+  if (isMap(value) && countFields(text, offset) > Object.keys(value).length)
+    tally.count(DUPLICATE_FIELD);
 }
 
 const BLANK = ' \t\r\n';
 
 type Located = readonly [at: number, value: unknown];
 
-function parseUntil(window: TextWindow, end: number): Located {
+function parseUntil(window: TextWindow, tally: Tally, end: number): Located {
   const { part, cursor, offset } = window;
   const value = parseJson(part, cursor, end);
-  rejectRepeatedField(part, cursor, value);
+  countRepeatedField(part, cursor, value, tally);
   window.cursor = end;
   return [offset + cursor, value];
 }
 
-function* streamArray(window: TextWindow): Generator<Located> {
+function* streamArray(window: TextWindow, tally: Tally): Generator<Located> {
   window.cursor++;
   for (let isFirst = true, next; (next = window.skip(BLANK)) !== ']'; isFirst = false) {
     if (!isFirst) {
@@ -102,7 +108,7 @@ function* streamArray(window: TextWindow): Generator<Located> {
       window.cursor++;
       window.skip(BLANK);
     }
-    const item = parseUntil(window, window.reach(endOfItem, !isFirst));
+    const item = parseUntil(window, tally, window.reach(endOfItem, !isFirst));
     // A field outside an object is no event. The next iteration reports its colon.
     if (window.part.text[window.cursor] !== ':') yield item;
   }
@@ -110,22 +116,25 @@ function* streamArray(window: TextWindow): Generator<Located> {
 }
 
 /** Yields each event with its offset in the whole text. */
-export function* streamEvents(window: TextWindow): Generator<Located> {
+export function* streamEvents(window: TextWindow, tally: Tally): Generator<Located> {
   // Commas are allowed because users often copy a fragment out of an array.
   for (let hasEvents = false, next; (next = window.skip(`${BLANK},`)) !== '';) {
     if (next === '[') {
-      yield* streamArray(window);
+      yield* streamArray(window, tally);
       continue;
     }
-    const [at, value] = parseUntil(window, window.reach(endOfValue, hasEvents));
+    const [at, value] = parseUntil(window, tally, window.reach(endOfValue, hasEvents));
     const [name = '', list] = findEventList(value);
     hasEvents = list === undefined;
     if (list === undefined) yield [at, value];
     else {
+      for (const field of Object.values(value as Fields))
+        if (isEvent(field))
+          tally.count(`events outside the list ${previewValue(name)}, not checked`);
       const { part, offset } = window;
       const start = offsetOf(part.text, [name], at - offset);
       for (const [index, from] of offsetsOfItems(part.text, start, list.length).entries()) {
-        rejectRepeatedField(part, from, list[index]);
+        countRepeatedField(part, from, list[index], tally);
         yield [offset + from, list[index]];
       }
     }
@@ -134,7 +143,11 @@ export function* streamEvents(window: TextWindow): Generator<Located> {
 
 /** For a wrapper object, returns its only array of objects and that property's name. */
 function findEventList(value: unknown): readonly [name?: string, list?: readonly unknown[]] {
-  if (!isMap(value) || 'process' in value || [value, ...Object.values(value)].some(isEvent))
+  if (
+    !isMap(value) ||
+    'process' in value ||
+    (isEvent(value) && ('value' in value || !Object.values(value).some(hasInvocation)))
+  )
     return [];
   const lists = Object.entries(value).filter(
     ([, fieldValue]) => Array.isArray(fieldValue) && fieldValue.some(isMap),

@@ -7,7 +7,7 @@
 
 import { readFirstForm, readForms } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
-import { isNamedClient, withFaults } from './faults.ts';
+import { toNemesisEvent, withFaults } from './faults.ts';
 import type { NemesisEvent } from './faults.ts';
 import { errorAt, FormatError, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
@@ -27,7 +27,7 @@ import { detach } from './text-window.ts';
 const OPERATION =
   /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/;
 const ANY_OPERATION = new RegExp(OPERATION, 'm');
-const EVENT_START = /^\s*\d+\s+:\w/;
+const EVENT_START = /^\d+\s+:\w|^\s+\d+\s+:(?:invoke|ok|fail|info)/;
 const LOG_LINE = /^(?:\d{4}-\d\d-\d\d[ T][\d:,.]+\S*\s+)?(?:INFO|WARN|ERROR|DEBUG)\s+\[/;
 
 /** Whether the start of a file looks like `history.txt` or `jepsen.log`. */
@@ -54,9 +54,10 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
     const [prefix, , process = '', type, name = ''] = match;
     const f = detach(name);
     if (process.startsWith(':')) {
-      if (isNamedClient(process, type)) throw errorAt(part, from, process, 'an integer client ID');
       tally.count(`events of the non-client process ${process}`);
-      nemesisEvents.push({ f, eventsBefore: events.length });
+      nemesisEvents.push(
+        toNemesisEvent({ process: detach(process.slice(1)), type, f }, events.length),
+      );
       hasError = true;
       continue;
     }

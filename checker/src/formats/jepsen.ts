@@ -8,8 +8,8 @@
 
 import { keyword, streamMaps } from './edn-reader.ts';
 import { formatEdn, isList } from './edn.ts';
-import type { Edn, EdnMap, Keyword } from './edn.ts';
-import { isNamedClient, toNemesisEvent, withFaults } from './faults.ts';
+import type { Edn, EdnMap } from './edn.ts';
+import { toNemesisEvent, withFaults } from './faults.ts';
 import type { NemesisEvent } from './faults.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
@@ -54,7 +54,7 @@ export function readJepsen(
     const fields = extractFields(window.part, map);
     const event = parseJepsenEvent(source, window.offset + map.at, fields, tally);
     if (event !== null) events.push(event);
-    else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
+    else nemesisEvents.push(toNemesisEvent(fields, events.length));
   }
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
@@ -146,12 +146,12 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields 
 function parseProcess(
   source: Source,
   offset: number,
-  { process, type }: Fields,
+  { process }: Fields,
   tally: Tally,
 ): number | null {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   if (process !== null && typeof process === 'object' && !isList(process)) {
-    if (process.kind === 'keyword' && !isNamedClient(process.name, KINDS.get(type as Keyword))) {
+    if (process.kind === 'keyword') {
       tally.count(`events of the non-client process :${process.name}`);
       return null;
     }

@@ -95,6 +95,8 @@ const mayBeOperation = (cells: readonly string[]): boolean =>
 const COMMENT = /^[\s"]*(?:#(?!\d)|\/\/)/;
 const SKIPPED_ROWS = 'rows with a title or a comment, skipped';
 const TITLE_ROWS_MAX = 100;
+/** The fewest columns of a table without a header. */
+const COLUMNS_MIN = 5;
 
 interface Line {
   readonly at: number;
@@ -105,7 +107,7 @@ interface Line {
 /** Splits the first lines, each at the delimiter that a `sep=` line names or that gives the most cells. */
 function splitFirstLines(text: string): Line[] {
   const lines: Line[] = [];
-  let delimiters = [';', '\t', ',', '|'];
+  let delimiters = [',', ';', '\t', '|'];
   for (const { at, line } of nonBlankLines({ name: '', text })) {
     const [, declared] = /^\ufeff?"?sep=([,;:|\t])/i.exec(text.slice(at, at + 8)) ?? [];
     if (declared !== undefined) {
@@ -114,12 +116,14 @@ function splitFirstLines(text: string): Line[] {
     }
     const bare = line.replace(/"[^"]*"/g, (cell) => cell.replace(/[,;|\t"]/g, ''));
     const splits = delimiters.map((delimiter) => ({ at, delimiter, cells: bare.split(delimiter) }));
-    if (
-      lines.push(
-        splits.reduce((best, next) => (next.cells.length > best.cells.length ? next : best)),
-      ) > TITLE_ROWS_MAX
-    )
-      break;
+    // In a line that another delimiter splits into a whole row, `|` belongs to a value.
+    const widest = splits.reduce((best, next) =>
+      next.cells.length > best.cells.length &&
+      (next.delimiter !== '|' || best.cells.length < COLUMNS_MIN)
+        ? next
+        : best,
+    );
+    if (lines.push(widest) > TITLE_ROWS_MAX) break;
   }
   return lines;
 }
@@ -130,7 +134,12 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
   const score = ({ cells }: Line): number =>
     new Set(cells.map(fieldOf).filter(Boolean)).size - (COMMENT.test(cells[0] ?? '') ? 0.5 : 0);
   const [header] = lines.filter(({ cells }) => isHeader(cells)).sort((a, b) => score(b) - score(a));
-  const first = header ?? lines.find(({ cells }) => !COMMENT.test(cells[0] ?? ''));
+  const first =
+    header ??
+    lines.find(
+      ({ cells }) =>
+        !COMMENT.test(cells[0] ?? '') || (cells.length >= COLUMNS_MIN && mayBeOperation(cells)),
+    );
   if (
     first === undefined ||
     (!header && (first.cells.length < 4 || !first.cells.slice(-2).some(isNumeric)))
@@ -270,10 +279,10 @@ function flatten([column, value]: Cells[number]): Cells {
     : [...lifted, ['output', null]];
 }
 
-function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
+function* jsonCells(source: Source, tally: Tally): Generator<readonly [at: number, cells: Cells]> {
   const window = windowOf(source);
   window.skip('\ufeff');
-  for (const [at, row] of window.read(streamEvents)) {
+  for (const [at, row] of window.read(() => streamEvents(window, tally))) {
     if (!isObject(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
     yield [at, Object.entries(row).flatMap(flatten)];
@@ -283,24 +292,27 @@ function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cell
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
   const fields = new Map<string, Field | undefined>();
-  const rows = Array.from(isJson ? jsonCells(source) : csvCells(source, tally), ([at, cells]) => {
-    const row: Row = { at };
-    for (const [column, value] of cells) {
-      if (!fields.has(column)) fields.set(column, fieldOf(column));
-      const field = fields.get(column);
-      if (field === undefined)
-        tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
-      else if (field in row)
-        throw errorAt(
-          source,
-          at,
-          `a second column for the ${field}, "${column.slice(0, 40)}"`,
-          'only one. Rename or remove the other.',
-        );
-      else row[field] = value;
-    }
-    return row;
-  });
+  const rows = Array.from(
+    isJson ? jsonCells(source, tally) : csvCells(source, tally),
+    ([at, cells]) => {
+      const row: Row = { at };
+      for (const [column, value] of cells) {
+        if (!fields.has(column)) fields.set(column, fieldOf(column));
+        const field = fields.get(column);
+        if (field === undefined)
+          tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+        else if (field in row)
+          throw errorAt(
+            source,
+            at,
+            `a second column for the ${field}, "${column.slice(0, 40)}"`,
+            'only one. Rename or remove the other.',
+          );
+        else row[field] = value;
+      }
+      return row;
+    },
+  );
   rejectMixedUnits(source, fields.keys());
   return rows;
 }

@@ -7,7 +7,7 @@ import { ednToScalar, formatEdn, isList } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
-import { jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { DUPLICATE_FIELD, jsonToEdn, streamEvents } from './jepsen-json.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { TextWindow } from './text-window.ts';
 
@@ -23,7 +23,8 @@ const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
 type Fields = Partial<Record<(typeof FIELDS)[number], Edn | undefined>>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
-const READ_NAME = /^(?:r|get|scan|select)$|(?:^|[-_])reads?(?:$|[-_](?:all|final|keys?)$)/i;
+const READ_NAME =
+  /^(?:r|get|scan|select|(?:final[-_])?reads)$|(?:^|[-_])read(?:s?[-_](?:all|final|keys?))?$/i;
 const UPDATE_NAME = /^(?:txn|w|write|append|put|cas|delete)$/i;
 
 const ACTIONS = new Map(
@@ -46,8 +47,12 @@ function itemsOf(value: Edn): readonly Edn[] {
   return value.kind === 'map' ? value.entries : value.kind === 'set' ? value.items : [];
 }
 
+const startsWithAction = (value: Edn): value is readonly Edn[] =>
+  isList(value) && ACTIONS.has(nameOf(value[0]) ?? '');
+const isStep = (value: Edn): boolean => startsWithAction(value) && value.length === 3;
+const containsStep = (value: Edn): boolean => isStep(value) || itemsOf(value).some(containsStep);
 const hasSteps = (value: Edn): boolean =>
-  (isList(value) && ACTIONS.has(nameOf(value[0]) ?? '')) || itemsOf(value).some(hasSteps);
+  (isList(value) && value.some(startsWithAction)) || containsStep(value);
 
 function toProcess(client: Edn = null): TransactionEvent['process'] {
   if (client === null || isNumber(client)) return client ?? undefined;
@@ -67,10 +72,13 @@ function toStep(step: Edn): unknown {
 }
 
 /** Yields each event with its offset in the current part of the window. */
-function* readFields(window: TextWindow): Generator<readonly [offset: number, fields: Fields]> {
+function* readFields(
+  window: TextWindow,
+  tally: Tally,
+): Generator<readonly [offset: number, fields: Fields]> {
   window.reach((text) => text.search(/[^\s[{]/));
   if (/^[\s[]*\{\s*"/.test(window.part.text)) {
-    for (const [at, event] of streamEvents(window)) {
+    for (const [at, event] of streamEvents(window, tally)) {
       const offset = at - window.offset;
       if (typeof event !== 'object' || event === null)
         throw errorAt(window.part, offset, previewValue(event), 'an event with type and value');
@@ -85,18 +93,14 @@ function* readFields(window: TextWindow): Generator<readonly [offset: number, fi
     'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.';
   for (const form of streamMaps(window, expected, true)) {
     const values: (Edn | undefined)[] = FIELDS.map(() => undefined);
+    let hasDuplicate = false;
     for (let entry = 0; entry < form.entries.length; entry += 2) {
       const field = (FIELDS as readonly unknown[]).indexOf(nameOf(form.entries[entry]));
       if (field < 0) continue;
-      if (values[field] !== undefined)
-        throw errorAt(
-          window.part,
-          form.at,
-          `duplicate :${FIELDS[field]}`,
-          'each field at most once',
-        );
+      hasDuplicate ||= values[field] !== undefined;
       values[field] = form.entries[entry + 1];
     }
+    if (hasDuplicate) tally.count(DUPLICATE_FIELD);
     const [process, type, f, value, time, index] = values;
     yield [form.at, { process, type, f, value, time, index }];
   }
@@ -108,38 +112,46 @@ export function* parseTransactions(
   name: string,
   tally: Tally,
 ): Generator<RecordedTransactionEvent> {
-  /** For each process, the argument of its pending operation that is no transaction. */
-  const skipped = new Map<unknown, Edn>();
+  /** The processes whose pending operation is no transaction. */
+  const skipped = new Set<unknown>();
+  /** The name of the transaction that the nemesis has invoked. */
+  let nemesisCall: string | undefined;
   const window = new TextWindow(name, chunks);
   let [part, line, lineEnd] = [window.part, 1, -1];
-  for (const [at, fields] of window.read(readFields)) {
+  for (const [at, fields] of window.read(() => readFields(window, tally))) {
     if (part !== window.part) {
       part = window.part;
       [line, lineEnd] = [part.start?.line ?? 1, part.text.indexOf('\n')];
     }
     const [process, value] = [toProcess(fields.process), fields.value ?? null];
-    const [type, f] = [nameOf(fields.type), nameOf(fields.f) ?? 'txn'];
+    const f = nameOf(fields.f) ?? 'txn';
+    let type = nameOf(fields.type);
     const isRead = f !== 'txn' && READ_NAME.test(f);
-    if (process === 'nemesis' && !(type !== 'info' && (isRead || hasSteps(value)))) {
-      tally.count('events of the non-client process :nemesis');
-      continue;
+    if (process === 'nemesis') {
+      const isData = isList(value) && value.length > 0 && value.every(isStep);
+      const isReply = type !== 'invoke' && nemesisCall === f;
+      const isCall = type === 'invoke' && nemesisCall === undefined && (isData || isRead);
+      if (isCall || isReply) nemesisCall = isCall ? f : undefined;
+      if (!isCall && !(type === 'ok' && isData)) {
+        tally.count('events of the non-client process :nemesis');
+        if (!isReply) continue;
+        // The reply has no result to check, but it must end the invocation.
+        if (type === 'ok') type = 'info';
+      }
     }
     if (isRead && type === 'ok' && isList(value) && value.length === 0)
       throw errorAt(part, at, 'a read of no keys', '[:r key nil] for each absent key');
     const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
-    const other = type === 'invoke' ? (isOther ? value : undefined) : skipped.get(process);
-    skipped.delete(process);
-    if (other !== undefined) {
-      const isData =
-        type === 'ok' && itemsOf(value).length > 0 && formatEdn(value) !== formatEdn(other);
-      if (isData || hasSteps(value))
+    const wasSkipped = skipped.delete(process);
+    if (type === 'invoke' ? isOther : wasSkipped) {
+      if (hasSteps(value))
         throw errorAt(
           part,
           at,
           `data in the result of ${previewValue(f)}, whose invocation has no steps`,
           ':f :read with the result as steps. Remove the operation if it reads no keys.',
         );
-      if (type === 'invoke') skipped.set(process, other);
+      if (type === 'invoke') skipped.add(process);
       tally.count(
         `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
       );

@@ -34,25 +34,36 @@ describe('a history of transactions', () => {
     [call('final-read', 'nil', '{1 []}'), 'line 4: the value is not a list of steps'],
     [call('read', 'nil', '[[:append 1 6]]'), 'line 4: the steps differ'],
     [call('audit', 'nil', '[[:r 1 []]]'), 'h:4:1: data in the result of "audit"'],
-    [call('audit', 'nil', '{1 []}'), 'h:4:1: data in the result'],
     [call('op', '{:steps [[:r 1 nil]]}'), 'line 3: the value is not a list of steps'],
+    [call('quorum-read', 'nil', '{1 []}'), 'line 4: the value is not a list of steps'],
     [call('read', '[1]', '[]'), 'h:4:1: a read of no keys'],
     [call('append', '[1 6]'), 'line 3: 1 is not a step'],
-    ['{:type :ok :value [[:r 1 []]] :value []}', 'h:3:1: duplicate :value'],
   ])('refuses %j', (text, message) => {
     expect(() => check(text)).toThrow(message);
   });
 
-  it('loses no event and no field in JSON', () => {
+  it.each([
+    [call('slow-reads', '"n1"', '"n1"', 'ok', ':nemesis'), ':nemesis'],
+    [call('break-disk', '[[:write "n1"]]', undefined, 'ok', ':nemesis'), ':nemesis'],
+    [call('read', 'nil', '{:clock 3}', 'ok', ':nemesis'), ':nemesis'],
+    [call('read', 'nil', 'nil', 'info', ':nemesis').repeat(2), ':nemesis'],
+    [call('create-tables', 'nil', '["t1"]', 'ok', ':setup'), ':create-tables'],
+    [call('enable-follower-reads', 'nil'), ':enable-follower-reads'],
+    [call('grant', '[:read :write]'), ':grant'],
+    [call('txn', '[] :time 1 :time 2'), 'duplicate field'],
+  ])('accepts %j with a note', (text, note) => {
+    expect(check(text + call('txn', '[[:r 1 [5]]]'))).toMatchObject({
+      verdict: 'valid',
+      notes: [{ text: expect.stringContaining(note) }],
+    });
+  });
+
+  it('does not mistake a JSON event for a wrapper', () => {
     const read = (text: string) => readTransactions(text, 'h');
     const event = '{"type":"ok","value":[]}';
-    expect(() => read('{"type":"ok","value":[["r",1,2]],"value":[]}')).toThrow('a duplicate field');
     expect(
       read(`{"type":"fail","process":"1","value":[]} {"type":"info","retries":[${event}]}`),
     ).toMatchObject([{ process: 1 }, { type: 'info' }]);
-    expect(() => checkTransactions(read(`{"history":[${event}],"last":${event}}`))).toThrow(
-      'line 1',
-    );
   });
 
   it('refuses ISO times that contradict the lines', () => {
@@ -82,15 +93,30 @@ describe('a history of transactions', () => {
 describe('a history of operations', () => {
   const HEADER = '{"format":"lin-hist/1","model":"register"}\n';
 
-  it.each([
-    [call('write', '1') + call('read', 'nil', '2', 'ok', ':final'), /h:4:.*integer client ID/],
-    ['0 :invoke :read nil\n:final :ok :read 2', /h:2:.*integer client ID/],
-    ['0 :invoke :read nil\n:nemesis :info :kill nil\n0 :okay :read 2', /h:3:/],
-  ])('refuses %j', (text, message) => {
-    expect(() => readHistory(text, 'h')).toThrow(message);
+  const INVOKE = '{"process":0,"type":"invoke","f":"write","value":1}';
+
+  it('refuses a malformed event after a fault', () => {
+    expect(() =>
+      readHistory('0 :invoke :write 1\n:nemesis :info :kill nil\n0 :okay :read 2', 'h'),
+    ).toThrow('h:3:');
   });
 
   it.each([
+    call('write', '1') + call('read', 'nil', '2', 'ok', ':final'),
+    '0 :invoke :write 1\n:final :ok :read 2',
+    `${INVOKE}{"process":"final","type":"ok","f":"read"}`,
+  ])('warns about a named process other than the nemesis in %j', (text) => {
+    expect(readHistory(text, 'h').warnings).toEqual([
+      expect.stringContaining('of :final were not checked'),
+    ]);
+    expect(readHistory(text.replaceAll('final', 'nemesis'), 'h').warnings).toBeUndefined();
+  });
+
+  it.each([
+    [INVOKE.replace('{', '{"node":1,"node":2,'), 'duplicate field'],
+    ['[{"op":"write","value":1,"value":1,"start":0,"end":1}]', 'duplicate field'],
+    [`{"type":"info","history":[${INVOKE}],"last":${INVOKE}}`, 'outside the list "history"'],
+    ['0 :invoke :write 1\n:nemesis :info :kill {1 :dead\n  2 :dead}', 'without an operation'],
     [`${HEADER}[0,"read","",null,7,0,null]`, 'without a return time'],
     [`${HEADER}[0,"write","x",1,null,0,1]`, 'keys that the model ignores'],
     ['op,value,start,end\nwrite,1,0,1\nread,7,2,', 'reads with an unknown outcome'],

@@ -25,6 +25,15 @@ it('counts the skipped rows, and keeps a client whose name looks like a comment'
   expect(operations).toHaveLength(3);
 });
 
+it.each([
+  ['0,write,a|b|c|d|e|f,1,2', 1],
+  ['0,write,a;b;c;d;e,1,2', 1],
+  ['#a,write,7,1,2', 1],
+  ['op;value;start;end\nwrite;7;1.125;2', 1.125],
+])('does not mistake %j for spreadsheet notation', (text, call) => {
+  expect(read(text).operations).toMatchObject([{ call, return: 2 }]);
+});
+
 it('keeps the commas in the values of a register or a set', () => {
   expect(
     read('op;value;output;start;end\nadd;1,10;true;0;1\ncontains;1,1;true;2;3').operations[0]
