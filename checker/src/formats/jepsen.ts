@@ -6,10 +6,10 @@
  * Source: Jepsen's history format, and knossos.model for the meaning of a nil result.
  */
 
-import { keyword, streamForms } from './edn-reader.ts';
+import { keyword, streamMaps } from './edn-reader.ts';
 import { formatEdn, isList } from './edn.ts';
-import type { Edn, EdnMap, Keyword } from './edn.ts';
-import { isNamedClient, toNemesisEvent, withFaults } from './faults.ts';
+import type { Edn, EdnMap } from './edn.ts';
+import { toNemesisEvent, withFaults } from './faults.ts';
 import type { NemesisEvent } from './faults.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
@@ -19,6 +19,7 @@ import { buildJepsenHistory } from './jepsen-operations.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent, RawOperation } from './pairing.ts';
+import { windowOf } from './streamed-source.ts';
 
 const FIELDS = [
   'process',
@@ -48,11 +49,12 @@ export function readJepsen(
   // extra memory.
   const events: RawEvent[] = [];
   const nemesisEvents: NemesisEvent[] = [];
-  for (const map of streamEventMaps(source)) {
-    const fields = extractFields(source, map);
-    const event = parseJepsenEvent(source, map.at, fields, tally);
+  const window = windowOf(source);
+  for (const map of window.read(() => streamMaps(window, 'an event map'))) {
+    const fields = extractFields(window.part, map);
+    const event = parseJepsenEvent(source, window.offset + map.at, fields, tally);
     if (event !== null) events.push(event);
-    else nemesisEvents.push(toNemesisEvent(fields.f, events.length));
+    else nemesisEvents.push(toNemesisEvent(fields, events.length));
   }
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
@@ -88,18 +90,6 @@ export function hasKeys(text: string): boolean {
   const first = text.indexOf('{');
   const end = text.indexOf('}', first);
   return first >= 0 && /:key[\s,]/.test(text.slice(first, end < 0 ? undefined : end));
-}
-
-function* streamEventMaps(source: Source): Generator<EdnMap> {
-  let previousOffset = 0;
-  for (const form of streamForms(source)) {
-    if (form === null || typeof form !== 'object' || isList(form) || form.kind !== 'map') {
-      const found = `${formatEdn(form).slice(0, 40)} after this position`;
-      throw errorAt(source, previousOffset, found, 'an event map');
-    }
-    previousOffset = form.at;
-    yield form;
-  }
 }
 
 type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & { 'final?'?: Edn | undefined };
@@ -156,12 +146,12 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields 
 function parseProcess(
   source: Source,
   offset: number,
-  { process, type }: Fields,
+  { process }: Fields,
   tally: Tally,
 ): number | null {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   if (process !== null && typeof process === 'object' && !isList(process)) {
-    if (process.kind === 'keyword' && !isNamedClient(process.name, KINDS.get(type as Keyword))) {
+    if (process.kind === 'keyword') {
       tally.count(`events of the non-client process :${process.name}`);
       return null;
     }

@@ -9,6 +9,9 @@ import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
 import { streamEvents } from './jepsen-json.ts';
 import { nonBlankLines } from './lines.ts';
+import { headOf, windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
+import { detach } from './text-window.ts';
 
 /** The names of each field, in lowercase and without punctuation. */
 const NAMES = {
@@ -92,6 +95,8 @@ const mayBeOperation = (cells: readonly string[]): boolean =>
 const COMMENT = /^[\s"]*(?:#(?!\d)|\/\/)/;
 const SKIPPED_ROWS = 'rows with a title or a comment, skipped';
 const TITLE_ROWS_MAX = 100;
+/** The fewest columns of a table without a header. */
+const COLUMNS_MIN = 5;
 
 interface Line {
   readonly at: number;
@@ -102,8 +107,8 @@ interface Line {
 /** Splits the first lines, each at the delimiter that a `sep=` line names or that gives the most cells. */
 function splitFirstLines(text: string): Line[] {
   const lines: Line[] = [];
-  let delimiters = [';', '\t', ',', '|'];
-  for (const [at, line] of nonBlankLines(text)) {
+  let delimiters = [',', ';', '\t', '|'];
+  for (const { at, line } of nonBlankLines({ name: '', text })) {
     const [, declared] = /^\ufeff?"?sep=([,;:|\t])/i.exec(text.slice(at, at + 8)) ?? [];
     if (declared !== undefined) {
       delimiters = [declared];
@@ -111,12 +116,14 @@ function splitFirstLines(text: string): Line[] {
     }
     const bare = line.replace(/"[^"]*"/g, (cell) => cell.replace(/[,;|\t"]/g, ''));
     const splits = delimiters.map((delimiter) => ({ at, delimiter, cells: bare.split(delimiter) }));
-    if (
-      lines.push(
-        splits.reduce((best, next) => (next.cells.length > best.cells.length ? next : best)),
-      ) > TITLE_ROWS_MAX
-    )
-      break;
+    // In a line that another delimiter splits into a whole row, `|` belongs to a value.
+    const widest = splits.reduce((best, next) =>
+      next.cells.length > best.cells.length &&
+      (next.delimiter !== '|' || best.cells.length < COLUMNS_MIN)
+        ? next
+        : best,
+    );
+    if (lines.push(widest) > TITLE_ROWS_MAX) break;
   }
   return lines;
 }
@@ -127,7 +134,12 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
   const score = ({ cells }: Line): number =>
     new Set(cells.map(fieldOf).filter(Boolean)).size - (COMMENT.test(cells[0] ?? '') ? 0.5 : 0);
   const [header] = lines.filter(({ cells }) => isHeader(cells)).sort((a, b) => score(b) - score(a));
-  const first = header ?? lines.find(({ cells }) => !COMMENT.test(cells[0] ?? ''));
+  const first =
+    header ??
+    lines.find(
+      ({ cells }) =>
+        !COMMENT.test(cells[0] ?? '') || (cells.length >= COLUMNS_MIN && mayBeOperation(cells)),
+    );
   if (
     first === undefined ||
     (!header && (first.cells.length < 4 || !first.cells.slice(-2).some(isNumeric)))
@@ -140,11 +152,50 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
 export const looksLikeCsv = (head: string): boolean =>
   !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
 
+function* splitRows(
+  window: TextWindow,
+  start: number,
+  delimiter: string,
+): Generator<readonly [at: number, cells: string[]]> {
+  const [quoted, unquoted] = [' *"([^"]*(?:""[^"]*)*)"', `(?! *")[^${delimiter}\\r\\n]*`];
+  const cell = new RegExp(`(?:${quoted} *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`, 'y');
+  let cells: string[] = [];
+  let malformedAt = -1;
+  const splitRow = (text: string, from: number): number => {
+    [cells, malformedAt, cell.lastIndex] = [[], -1, from];
+    for (let end = delimiter; end === delimiter;) {
+      const offset = cell.lastIndex;
+      const match = cell.exec(text);
+      if (match === null) {
+        malformedAt = offset;
+        // More text can only help if the quote is still open.
+        return new RegExp(`^${quoted}[^"]`).test(text.slice(offset)) ? offset : -1;
+      }
+      cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
+      end = match[3] ?? '';
+    }
+    return cell.lastIndex;
+  };
+  window.cursor = window.reach(() => start);
+  while (window.cursor < window.part.text.length) {
+    const end = window.reach(splitRow);
+    if (malformedAt >= 0)
+      throw errorAt(
+        window.part,
+        malformedAt,
+        'a malformed quoted field',
+        'a closing quote at the end of the field, and "" for a quote inside it',
+      );
+    yield [window.offset + window.cursor, cells.map(detach)];
+    window.cursor = end;
+  }
+}
+
 function* splitCsv(
   source: Source,
   tally: Tally,
 ): Generator<readonly [at: number, cells: string[]]> {
-  const { text } = source;
+  const text = headOf(source);
   const table = findTable(text);
   if (table === undefined)
     throw errorAt(source, 0, 'no table', 'a header row such as process,op,key,value,start,end');
@@ -164,28 +215,8 @@ function* splitCsv(
       );
     tally.count(SKIPPED_ROWS);
   }
-  const unquoted = `(?! *")[^${delimiter}\\r\\n]*`;
-  const cell = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`,
-    'y',
-  );
-  cell.lastIndex = start + Number(text.startsWith('\ufeff', start));
-  while (cell.lastIndex < text.length) {
-    const at = cell.lastIndex;
-    const cells: string[] = [];
-    for (let end = delimiter; end === delimiter;) {
-      const offset = cell.lastIndex;
-      const match = cell.exec(text);
-      if (match === null)
-        throw errorAt(
-          source,
-          offset,
-          'a malformed quoted field',
-          'a closing quote at the end of the field, and "" for a quote inside it',
-        );
-      cells.push(match[1]?.replaceAll('""', '"') ?? match[2]?.trim() ?? '');
-      end = match[3] ?? '';
-    }
+  const from = start + Number(text.startsWith('\ufeff', start));
+  for (const [at, cells] of windowOf(source).read((window) => splitRows(window, from, delimiter))) {
     if (
       at > start + 1 &&
       COMMENT.test(cells[0] ?? '') &&
@@ -248,9 +279,10 @@ function flatten([column, value]: Cells[number]): Cells {
     : [...lifted, ['output', null]];
 }
 
-function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cells]> {
-  // A space keeps the offsets that removing the byte order mark would shift.
-  for (const [at, row] of streamEvents({ ...source, text: source.text.replace(/^\ufeff/, ' ') })) {
+function* jsonCells(source: Source, tally: Tally): Generator<readonly [at: number, cells: Cells]> {
+  const window = windowOf(source);
+  window.skip('\ufeff');
+  for (const [at, row] of window.read(() => streamEvents(window, tally))) {
     if (!isObject(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
     yield [at, Object.entries(row).flatMap(flatten)];
@@ -260,24 +292,27 @@ function* jsonCells(source: Source): Generator<readonly [at: number, cells: Cell
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
   const fields = new Map<string, Field | undefined>();
-  const rows = Array.from(isJson ? jsonCells(source) : csvCells(source, tally), ([at, cells]) => {
-    const row: Row = { at };
-    for (const [column, value] of cells) {
-      if (!fields.has(column)) fields.set(column, fieldOf(column));
-      const field = fields.get(column);
-      if (field === undefined)
-        tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
-      else if (field in row)
-        throw errorAt(
-          source,
-          at,
-          `a second column for the ${field}, "${column.slice(0, 40)}"`,
-          'only one. Rename or remove the other.',
-        );
-      else row[field] = value;
-    }
-    return row;
-  });
+  const rows = Array.from(
+    isJson ? jsonCells(source, tally) : csvCells(source, tally),
+    ([at, cells]) => {
+      const row: Row = { at };
+      for (const [column, value] of cells) {
+        if (!fields.has(column)) fields.set(column, fieldOf(column));
+        const field = fields.get(column);
+        if (field === undefined)
+          tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+        else if (field in row)
+          throw errorAt(
+            source,
+            at,
+            `a second column for the ${field}, "${column.slice(0, 40)}"`,
+            'only one. Rename or remove the other.',
+          );
+        else row[field] = value;
+      }
+      return row;
+    },
+  );
   rejectMixedUnits(source, fields.keys());
   return rows;
 }
