@@ -65,6 +65,7 @@ export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
   const limits = [...observations.rejections, ...dataLimits(runner)];
   const untraced = [...(generatedValues?.untracedPaths ?? [])].join(', ');
   if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
+  if (test.crashes === true) limits.push('crashes did not clear the variables of modules');
   if (observations.hasLedServer)
     limits.push('timers skipped time that did not pass on the servers');
   const subject = observations.hasVaried ? ` of ${runner.silentWriters.join(', ')}` : '';

@@ -13,7 +13,12 @@ export const CRASH = 'crash' as string as RequestFault;
 /** Fenced code with more timers and requests is retrying forever. */
 const RETRIES_MAX = 12;
 
-export const instanceStorage = new AsyncLocalStorage<Instance | undefined>();
+/** The type avoids Node's own, because the public declarations must compile without them. */
+export const instanceStorage: {
+  run<T>(instance: Instance | undefined, work: () => T): T;
+  getStore(): Instance | undefined;
+  disable(): void;
+} = new AsyncLocalStorage<Instance | undefined>();
 
 export const currentInstance = (): Instance | undefined => instanceStorage.getStore();
 

@@ -65,6 +65,8 @@ export class Connection {
   /** False while the program has more unread data than it wants. */
   isReading = true;
   keepAlive = (): KeepAlive | null => null;
+  /** The connection breaks if a partition holds its data for this long. Zero means no limit. */
+  retransmitMsMax = 0;
   hasUnread = (): boolean => false;
   readonly #network: SimulatedNetwork;
   readonly #describer = new StreamDescriber();
@@ -237,6 +239,12 @@ export class Connection {
     }
     if (this.#network.cutOf(from, to) === 'hold' || clientCut === 'hold') {
       this.#isHeld = true;
+      if (this.retransmitMsMax > 0)
+        this.process.world.schedule(packet.atMs + this.retransmitMsMax, null, () => {
+          if (this.#packets[0] !== packet) return;
+          [this.#packets.length, this.#isHeld] = [0, false];
+          this.#receive('timeout');
+        });
       for (const held of this.#packets) for (const record of held.onArrival) record?.('partition');
       return;
     }

@@ -84,6 +84,7 @@ const SIMULATED = {
   heartbeatTimeout: [77, -1, 0],
   verboser: [78, 0],
   connectTimeout: [79, 0],
+  tcpMaxRetransmitTimeout: [80, 0],
   threadSafe: [81, 0],
 } satisfies Record<string, Option>;
 
@@ -118,7 +119,6 @@ const REFUSED: Readonly<Record<string, Option>> = {
   socksProxy: [68, EMPTY],
   manual: [71, 0],
   welcomeMessage: [72, EMPTY],
-  tcpMaxRetransmitTimeout: [80, 0],
   vmciBufferSize: [85, 0],
   vmciBufferMinSize: [86, 0],
   vmciBufferMaxSize: [87, 0],

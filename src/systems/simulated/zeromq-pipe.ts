@@ -196,6 +196,11 @@ export class Pipe {
     [this.connection, this.#counts.failedDials] = [connection, 0];
     this.#setDeadline(this.settings.handshakeInterval);
     connection.send(greeting);
+    connection.retransmitMsMax = this.settings.tcpMaxRetransmitTimeout;
+    if (this.settings.heartbeatInterval > 0)
+      connection.process.machine.calls?.unobserved.add(
+        'ZeroMQ heartbeats that expire during a pause',
+      );
     connection.keepAlive = () => this.#keepAlive();
     connection.onSegment = (segment) => this.#onSegment(segment);
   }

@@ -187,3 +187,23 @@ describe('silent faults', () => {
     expect(freeMs).toBeLessThan(10);
   });
 });
+
+it('ZeroMQ drops a connection whose data outlasts tcpMaxRetransmitTimeout', async () => {
+  const faults = [
+    {
+      kind: 'partition',
+      shape: { kind: 'isolate', target: 1 },
+      connections: 'hold',
+      atMs: 200,
+      forMs: 5000,
+    },
+  ];
+  const { results } = await runAgents(
+    [
+      [0, 'pull', 1],
+      [0, 'disconnectMs'],
+    ],
+    { faults },
+  );
+  expect(results[1]).toBeCloseTo(700, -1);
+});

@@ -235,6 +235,7 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       );
       const { limits } = await raceOn(withWorker(twoSteps), options);
       expect(limits?.join()).toContain('`stalledInterval`');
+      expect(limits).toContain('crashes did not clear the variables of modules');
     });
   });
 });
