@@ -27,7 +27,7 @@ const linlab = (before: string[], ...args: string[]) =>
   promisify(execFile)(process.execPath, [
     ...before,
     ...[...program.flags, program.file, ...args, '--json'],
-    ...['--system', join(import.meta.dirname, 'fixtures/debuggee-system.mjs')],
+    ...['--system', join(import.meta.dirname, 'fixtures/debuggee-system.ts')],
   ]);
 
 it('a breakpoint stops on its TypeScript line, and the pause changes nothing', async () => {
