@@ -50,7 +50,7 @@ const REFUSED: Readonly<Record<string, RegExp | null>> = {
   'fetch options': null,
   'zeromq.Socket': /^(?:join|leave|unbindSync)/,
   'zeromq options':
-    /^(?:plain|curve|zap|vmci|socks|tcpAccept|tcpMax|probe|conflate|manual|welcome|interface)/,
+    /^(?:plain|curve|zap|vmci|socks|tcpAccept|probe|conflate|manual|welcome|interface)/,
 };
 
 it.each(Object.entries(REFUSED))(
