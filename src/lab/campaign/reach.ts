@@ -12,7 +12,7 @@ export interface Reach {
   readonly timers: Counts;
   /** The longest idle period. */
   readonly idleMs: number;
-  /** What the host could not observe. */
+  /** Gaps in the host's coverage. */
   readonly unobserved: readonly string[];
 }
 

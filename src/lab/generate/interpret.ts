@@ -67,7 +67,7 @@ export interface WorkloadSettings {
   readonly roleNodes?: readonly number[] | undefined;
   /** Whether the host has crash points and the other faults of servers. Default: `false`. */
   readonly hasServerFaults?: boolean | undefined;
-  /** What simulated runs have shown about the programs. Default: nothing. */
+  /** The crash points and timers found in simulated runs. Default: none. */
   readonly survey?: Survey | undefined;
 }
 

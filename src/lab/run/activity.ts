@@ -26,7 +26,7 @@ export interface SeenTimer {
 export interface Activity {
   readonly calls: readonly SeenCall[];
   readonly timers: readonly SeenTimer[];
-  /** What the host could not observe, as noun phrases. */
+  /** Gaps in the host's coverage, as noun phrases. */
   readonly unobserved: readonly string[];
 }
 

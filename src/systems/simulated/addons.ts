@@ -1,4 +1,4 @@
-// Decides what a simulated program gets for a native addon, which could reach the real machine.
+// Replaces or refuses the native addons of a simulated program, because they could reach the real machine.
 
 import { basename } from 'node:path';
 import { inspect } from 'node:util';

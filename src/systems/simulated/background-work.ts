@@ -57,7 +57,7 @@ function copyOf(value: unknown): unknown {
     : value;
 }
 
-/** WebCrypto has no synchronous form, so the world stands still until the real call has finished. */
+/** WebCrypto has no synchronous form, so the simulation pauses until the real call has finished. */
 function replaceWebCrypto(): void {
   const prototype = Object.getPrototypeOf(crypto.subtle) as Record<
     string,
