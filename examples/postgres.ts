@@ -69,6 +69,7 @@ const server = {
   command: `
     PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)"  # Debian's location
     test -f {dir}/data/PG_VERSION || ${asNonRoot} initdb -U lab -A trust {dir}/data || exit
+    test -s {dir}/data/postmaster.pid || rm -f {dir}/data/postmaster.pid  # emptied by a crash
     exec ${asNonRoot} postgres -D {dir}/data -h {host} -p {port} -k "" -c deadlock_timeout=100ms \\
       -c dynamic_shared_memory_type=mmap  # so that shared memory is deleted with the data`,
   // initdb writes and syncs about a thousand files.

@@ -21,9 +21,7 @@ let importSimulated: ((specifier: string, parent: string | URL) => Promise<unkno
 export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   const live = processSystem(definition);
   if (nodeRolesOf(definition).some(({ node }) => node === undefined)) return live;
-  const faults = definition.faults ?? [
-    ...new Set<FaultKind>([...live.faults, 'power-loss', 'silent-crash', 'slow-reader']),
-  ];
+  const faults = definition.faults ?? [...new Set<FaultKind>([...live.faults, 'silent-crash'])];
   let needsNamespaces = false;
   return {
     ...live,

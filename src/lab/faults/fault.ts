@@ -127,6 +127,8 @@ export interface CrashPoint {
   readonly stack?: readonly string[];
   /** Which matching call to select, counted from 1 at `atMs`. Default: `1`. */
   readonly nth?: number;
+  /** Count only the first call from each call site. */
+  readonly distinct?: true;
   /** Count the calls of the node's first start, before the run. The node restarts at once. */
   readonly firstStart?: true;
 }

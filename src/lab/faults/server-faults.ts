@@ -21,6 +21,9 @@ export const crashPointSchema = z.strictObject({
     .exactOptional(z.array(z.string()))
     .describe("The program's innermost stack frames, each as file:line. Default: any."),
   nth: optionalCount('Which matching call to select, counted from `atMs`. Default: 1.'),
+  distinct: z
+    .exactOptional(z.literal(true))
+    .describe('Count only the first call from each call site.'),
   firstStart: z
     .exactOptional(z.literal(true))
     .describe("Count the calls of the node's first start, before the run."),

@@ -2,7 +2,7 @@
 // produce. After the first round, they repeat with random variations.
 
 import { COMMON_FAULTS } from '../faults/common.ts';
-import type { Fault, FaultKind } from '../faults/fault.ts';
+import type { Fault, FaultKind, CrashPoint } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -13,6 +13,7 @@ import type { CrashKind, Recipe, Script, Stage } from './scripts.ts';
 import { crashKindsOf, crashOf, DOWN_MS, finalRestart, recipesFor } from './scripts.ts';
 import { steadyClients, WARM_MS } from './steady-load.ts';
 import type { SurveyedPoint, Survey } from './survey.ts';
+import { MANY_WRITES } from './survey.ts';
 
 interface Workload {
   readonly operations: Operations;
@@ -76,27 +77,36 @@ const pointRecipe =
     };
   };
 
-/** Without a survey, a fault waits for the next call of a kind, wherever the program makes it. */
+/** The first round tries this many distinct call sites of a real server, and later rounds four times as many. */
+const SITES_PER_ROUND = 8;
+
+/**
+ * Real processes have no survey, because it would differ between workers. A fault waits for the next
+ * call of a kind, or for the nth distinct call site that its own run reaches.
+ */
 function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
-  const occurrencesOf = (fields: object, nths: readonly number[]): SurveyedPoint['occurrences'] =>
-    nths.map((nth) => ({ atMs: WARM_MS + 2, point: { ...fields, nth } }));
-  const inFirstStart = targets.map((target) => ({
-    target,
-    isInRecovery: false,
-    script: { faults: [] },
-    occurrences: occurrencesOf({ firstStart: true }, [2, 3, 1, 4, 5]),
-  }));
-  const later = (
-    ['open', 'write', null, 'rename', 'unlink', 'send', 'truncate', 'fsync'] as const
-  ).flatMap((call) =>
+  const onEach = (
+    point: CrashPoint,
+    { isInRecovery = false, nths = [2, 3, 1, 4, 5] } = {},
+  ): SurveyedPoint[] =>
     targets.map((target) => ({
       target,
-      isInRecovery: call === null,
-      script: { faults: call === null ? [crashOf(kind, target, WARM_MS, DOWN_MS)] : [] },
-      occurrences: occurrencesOf(call === null ? {} : { call }, [2, 3, 1, 4, 5]),
-    })),
+      isInRecovery,
+      script: isInRecovery
+        ? { faults: [crashOf(kind, target, WARM_MS, DOWN_MS)] }
+        : { faults: [], ...(point.distinct && { writes: MANY_WRITES }) },
+      occurrences: nths.map((nth) => ({ atMs: WARM_MS + 2, point: { ...point, nth } })),
+    }));
+  const byKind = (
+    ['open', 'write', null, 'truncate', 'rename', 'unlink', 'send', 'fsync'] as const
+  ).flatMap((call) => onEach(call === null ? {} : { call }, { isInRecovery: call === null }));
+  const bySite = [false, true].flatMap((isInRecovery) =>
+    Array.from({ length: SITES_PER_ROUND }).flatMap((_, site) => {
+      const nths = [1, 2, 0, 3].map((round) => round * SITES_PER_ROUND + site + 1);
+      return onEach({ distinct: true }, { isInRecovery, nths });
+    }),
   );
-  return [...later, ...inFirstStart];
+  return [...byKind, ...onEach({ firstStart: true }), ...bySite];
 }
 
 const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>

@@ -27,7 +27,7 @@ export interface Survey {
 }
 
 /** This many writes make many stores compact their log or take a snapshot. */
-const MANY_WRITES = 130;
+export const MANY_WRITES = 130;
 
 /** A first idle period measures how many steps an idle cluster takes. The others get about `IDLE_STEPS`. */
 const [FIRST_IDLE_MS, IDLE_STEPS] = [2500, 40_000];

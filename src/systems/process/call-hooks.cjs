@@ -7,9 +7,9 @@ const fs = require('node:fs');
 const { Socket } = require('node:net');
 const { join, relative } = require('node:path');
 const { fileURLToPath } = require('node:url');
+const { countCall } = require('./call-points.cjs');
 
 const { folder, cwd, framesMax } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
-const seen = new Set();
 /** Node.js implements some of these functions with the others, and so does this file. */
 let isNested = false;
 
@@ -27,25 +27,6 @@ function programStack() {
     );
 }
 
-/** The simulator loads modules differently, so only the frames that both stacks have are compared. */
-const isSameStack = (wanted, stack) =>
-  wanted[0] === stack[0] && wanted.every((frame, depth) => frame === (stack[depth] ?? frame));
-
-/** Counts a call. Returns the IDs of the faults that it triggers. */
-function count(call, stack) {
-  const site = JSON.stringify({ call, stack });
-  if (!seen.has(site)) fs.appendFileSync(join(folder, 'seen'), `${site}\n`);
-  seen.add(site);
-  return fs.readdirSync(join(folder, 'armed')).flatMap((name) => {
-    const [id, left] = name.split('.');
-    const wanted = JSON.parse(fs.readFileSync(join(folder, 'armed', name), 'utf8'));
-    if ((wanted.call ?? call) !== call || !isSameStack(wanted.stack ?? stack, stack)) return [];
-    if (left === '1') return id;
-    fs.renameSync(join(folder, 'armed', name), join(folder, 'armed', `${id}.${left - 1}`));
-    return [];
-  });
-}
-
 /** Ignores errors, because linlab may withdraw a fault at any moment. */
 function attempt(action) {
   try {
@@ -59,12 +40,8 @@ function attempt(action) {
 function stopIfWanted(steps) {
   const stack = steps.length > 0 ? programStack() : [];
   for (const [call, perform] of steps) {
-    const [id] = count(call, stack);
-    if (id === undefined) continue;
-    fs.unlinkSync(join(folder, 'armed', `${id}.1`));
-    attempt(perform);
-    fs.writeFileSync(join(folder, `stopped.${id}`), `${JSON.stringify({ call, stack })}\n`);
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    if (countCall(folder, { call, stack }, () => attempt(perform)))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
   }
 }
 
@@ -149,9 +126,29 @@ function hookFileHandles() {
   };
 }
 
+function isBlocked({ destroyed, remoteAddress, remotePort }) {
+  if (destroyed || remotePort === undefined) return false;
+  const own = [remoteAddress?.replace('::ffff:', ''), remotePort];
+  return fs
+    .readdirSync(join(folder, 'blocked'))
+    .flatMap((name) => JSON.parse(fs.readFileSync(join(folder, 'blocked', name), 'utf8')))
+    .some((peer) => own.includes(peer));
+}
+
+/** A write to a slow reader completes only when the fault ends, as if the kernel's buffers were full. */
+function hookBackPressure() {
+  const write = Socket.prototype._writeGeneric;
+  Socket.prototype._writeGeneric = function (isVector, data, encoding, callback) {
+    const complete = (error) =>
+      !error && attempt(() => isBlocked(this)) ? setTimeout(complete, 3) : callback(error);
+    return write.call(this, isVector, data, encoding, complete);
+  };
+}
+
 if (folder !== undefined) {
   attempt(() => fs.appendFileSync(join(folder, 'seen'), ''));
   hookFileHandles();
+  hookBackPressure();
   forEachFunction((call, name) => {
     for (const [owner, form] of [
       [fs, name],

@@ -7,13 +7,13 @@ import type { NodeAddress } from './definition.ts';
 
 /** An active `client-link` fault. */
 export class ClientLink {
-  readonly fault: Faults['client-link'];
+  readonly fault: Pick<Faults['client-link'], 'direction' | 'connections' | 'most'>;
   readonly address: NodeAddress;
   readonly affected = new Set<object>();
   /** The clients of a supporting node are the other nodes. */
   readonly #includesNodes: boolean;
 
-  constructor(fault: Faults['client-link'], address: NodeAddress, includesNodes: boolean) {
+  constructor(fault: ClientLink['fault'], address: NodeAddress, includesNodes: boolean) {
     [this.fault, this.address, this.#includesNodes] = [fault, address, includesNodes];
   }
 

@@ -296,8 +296,8 @@ export interface ProcessDefinition<
    */
   readonly progressWithinMs?: number;
   /**
-   * The faults that the system should tolerate. Default: `crash`, `pause`, `client-link` and `idle`
-   * and, where the host has them, `partition`, `drop`, `delay`, `silent-crash` and `slow-reader`.
+   * The faults that the system should tolerate. Default: `crash`, `pause`, `client-link`, `slow-reader`
+   * and `idle` and, where the host has them, `power-loss`, `partition`, `drop`, `delay` and `silent-crash`.
    */
   readonly faults?: readonly ProcessFault[];
 }

@@ -6,7 +6,7 @@ import type { IneffectiveFault } from '../../lab/run/outcome.ts';
 import { ClientLink } from './client-link.ts';
 import type { Cluster } from './cluster.ts';
 import { hasFiles, wipe } from './data-directory.ts';
-import type { ProcessFault } from './definition.ts';
+import type { NodeAddress, ProcessFault } from './definition.ts';
 import { bypassesFaketime } from './faketime.ts';
 import { NodeFaultState, NO_EFFECT } from './node-faults.ts';
 import type { RunningNode } from './platform.ts';
@@ -155,6 +155,23 @@ export class FaultEffects {
     return () => stopped.then(() => state.restart()).finally(onReady);
   }
 
+  #stopReading(index: number, address: NodeAddress): Heal | Promise<Heal> {
+    const { network, nodes } = this.#cluster;
+    const held = network.stopReading(index, address.id);
+    if (held === undefined) return () => network.heal(index);
+    return held.then((peers) => {
+      const link = new ClientLink({ direction: 'in', connections: 'hold' }, address, false);
+      const ends = [
+        network.disturbClients(link),
+        ...nodes.map(({ calls }) => calls.blockWrites?.(peers)),
+      ];
+      return () => {
+        for (const end of ends) end?.();
+        return network.heal(index);
+      };
+    });
+  }
+
   async #disturbNetwork(
     fault: Extract<Fault, { kind: 'partition' | 'drop' | 'delay' | 'client-link' | 'slow-reader' }>,
     index: number,
@@ -177,8 +194,7 @@ export class FaultEffects {
         };
       }
       case 'slow-reader':
-        network.stopReading?.(index, address.id);
-        return () => network.heal(index);
+        return this.#stopReading(index, address);
       case 'partition':
         await network.partition(index, {
           isCut: createPartitionFilter(fault.shape, targetIndex, nodes.length),

@@ -13,7 +13,6 @@ import type { Cluster } from './cluster.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
 import { FaultEffects } from './fault-effects.ts';
-import type { Network } from './network.ts';
 import type { Sequencer } from './sequencer.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
@@ -25,16 +24,11 @@ const isSupported = (fault: Fault): fault is SupportedFault =>
  * Returns the faults unchanged, or throws a HostError if any cannot be injected into external
  * processes.
  */
-export function requireSupportedFaults(
-  faults: readonly Fault[],
-  network: Network,
-): readonly SupportedFault[] {
+export function requireSupportedFaults(faults: readonly Fault[]): readonly SupportedFault[] {
   return faults.map((fault) => {
     if (!isSupported(fault)) {
       throw new HostError('unsupported', `process systems do not support the fault ${fault.kind}`);
     }
-    if (fault.kind === 'slow-reader' && network.stopReading === undefined)
-      throw new HostError('unsupported', 'the fault slow-reader needs the simulator');
     requireTriggers([fault], ['answers', 'leads', 'marks']);
     if (fault.kind === 'disk-full' && fault.io === true) {
       throw new HostError(

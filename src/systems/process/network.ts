@@ -19,6 +19,9 @@ export interface NetworkPartition {
 
 export type DropOrDelayFault = Extract<LinkFault, { readonly kind: 'drop' | 'delay' }>;
 
+/** The remote hosts and ports that identify connections to a slow reader. */
+export type SlowPeers = readonly (string | number)[];
+
 /** The network of a cluster. Faults are identified by their index in the scenario. */
 export interface Network {
   /** The addresses that nodes listen on and clients connect to. */
@@ -53,8 +56,11 @@ export interface Network {
   silence(fault: number, node: number): Promise<void>;
   /** Starts a `client-link` fault, and returns a function that ends it. */
   disturbClients(link: ClientLink): () => void;
-  /** Makes a node stop reading, as if the buffers of its connections were full. */
-  stopReading?(fault: number, node: number): void;
+  /**
+   * Makes a node stop reading. A real network has buffers, so it only holds the data of other nodes, and
+   * returns the addresses at which their writes should wait.
+   */
+  stopReading(fault: number, node: number): Promise<SlowPeers> | void;
   /** Returns whether nodes have used the network under an active fault. Call it before `heal`. */
   sawTraffic(fault: number): boolean;
   heal(fault: number): Promise<void> | void;

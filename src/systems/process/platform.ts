@@ -4,7 +4,7 @@ import type { Faults, CrashPoint } from '../../lab/faults/fault.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { ClusterNode, NodeAddress } from './definition.ts';
 import type { Disks } from './disks.ts';
-import type { ClusterLayout, Network } from './network.ts';
+import type { ClusterLayout, Network, SlowPeers } from './network.ts';
 import type { Program } from './program.ts';
 import type { NodeRole } from './roles.ts';
 import type { NodeProcesses } from './socket-owners.ts';
@@ -26,6 +26,8 @@ export interface CallWatcher {
    * to null if `signal` aborts first.
    */
   stopAt(point: CrashPoint, signal: AbortSignal): Promise<CallSite | null>;
+  /** Makes the program's writes to these peers wait, until the returned function is called. */
+  blockWrites?(peers: SlowPeers): () => void;
   /** `replica` is the node's index in the scenario. */
   activity(replica: number): Activity;
 }

@@ -11,7 +11,13 @@ import { resetWhenNoticed } from './half-open.ts';
 import type { NodeProcesses } from './socket-owners.ts';
 import { connectionKey, findConnectionOwners } from './socket-owners.ts';
 import type { NodeAddress } from './definition.ts';
-import type { NetworkPartition, DropOrDelayFault, ClusterLayout, Network } from './network.ts';
+import type {
+  NetworkPartition,
+  SlowPeers,
+  DropOrDelayFault,
+  ClusterLayout,
+  Network,
+} from './network.ts';
 import { addressesOf, affectsLink } from './network.ts';
 import { acceptsConnections, HOST } from '../../platform/ports.ts';
 import type { FlowPolicy } from '../shared/relay.ts';
@@ -282,6 +288,15 @@ export class ProxyNetwork implements Network {
       })),
       new Promise((resolve) => this.#silences.set(fault, resolve)),
     );
+  }
+
+  async stopReading(fault: number, node: number): Promise<SlowPeers> {
+    const index = this.#layout.scenarioIndexOf(node);
+    await this.partition(fault, { isCut: (_, to) => to === index, resetsConnections: false });
+    const opened = [...this.#connections].flatMap(({ caller, relay }) =>
+      caller === node ? (relay.outbound.localPort ?? []) : [],
+    );
+    return [...Object.values(this.peerAddresses[node]?.ports ?? {}), ...opened];
   }
 
   readonly disturbClients = disturbSockets;

@@ -1,9 +1,12 @@
-// Watches the system calls of a real Node.js server through `call-hooks.cjs`. The two share a folder,
-// which outlives the server's restarts:
+// Watches the system calls of a real server, through `call-hooks.cjs` if it runs on Node.js and otherwise
+// through its disk. Both sides share a folder, which outlives the server's restarts:
 //
 //   seen          One line for each distinct call.
 //   armed/ID.N    A crash point that is N matching calls away. Whoever removes it decides its outcome.
 //   stopped.ID    The call at which the server has stopped.
+//   counted.ID    The calls that a point with `distinct` has counted.
+//   blocked/ID    The hosts and ports of a slow reader.
+//   on-disk       Tells the disk to report the calls.
 
 import {
   existsSync,
@@ -21,6 +24,7 @@ import { SITE_FRAMES } from '../../lab/run/activity.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { CallWatcher } from './platform.ts';
 import { sleep } from './timeouts.ts';
+import type { SlowPeers } from './network.ts';
 
 /** The script is not built, so it stays in the source directory. */
 const HOOKS = fileURLToPath(
@@ -39,10 +43,29 @@ export class RealCalls implements CallWatcher {
   readonly #folder: string;
   readonly #cwd: string;
   #points = 0;
+  #isOnDisk = false;
 
   constructor(folder: string, cwd: string | URL = '.') {
     [this.#folder, this.#cwd] = [folder, cwd instanceof URL ? fileURLToPath(cwd) : resolve(cwd)];
-    mkdirSync(join(folder, 'armed'), { recursive: true });
+    for (const name of ['armed', 'blocked']) mkdirSync(join(folder, name), { recursive: true });
+  }
+
+  /** Lets a FUSE disk report the calls of a server that has started without the hooks. */
+  watchDisk(): void {
+    if (this.isWatching) return;
+    this.#isOnDisk = true;
+    for (const name of ['seen', 'on-disk']) writeFileSync(join(this.#folder, name), '');
+  }
+
+  #publish(name: string, value: unknown): void {
+    writeFileSync(join(this.#folder, 'next'), JSON.stringify(value));
+    renameSync(join(this.#folder, 'next'), join(this.#folder, name));
+  }
+
+  blockWrites(peers: SlowPeers): () => void {
+    const name = `blocked/${String(this.#points++)}`;
+    this.#publish(name, peers);
+    return () => unlinkSync(join(this.#folder, name));
   }
 
   /** Returns the variables that load the hooks, if the command starts Node.js. */
@@ -82,8 +105,7 @@ export class RealCalls implements CallWatcher {
 
   async stopAt({ nth = 1, ...site }: CrashPoint, signal: AbortSignal): Promise<CallSite | null> {
     const id = String(this.#points++);
-    writeFileSync(join(this.#folder, 'next'), JSON.stringify(site));
-    renameSync(join(this.#folder, 'next'), join(this.#folder, 'armed', `${id}.${String(nth)}`));
+    this.#publish(`armed/${id}.${String(nth)}`, site);
     for (let waitedMs = 0; waitedMs < REPORT_WITHIN_MS; waitedMs += signal.aborted ? POLL_MS : 0) {
       const [stopped] = this.#sitesIn(`stopped.${id}`);
       if (stopped !== undefined) return stopped;
@@ -99,7 +121,9 @@ export class RealCalls implements CallWatcher {
       timers: [],
       unobserved: [
         'timers of real processes that outlast a case',
-        'crash points outside JavaScript code that runs on Node.js',
+        this.#isOnDisk
+          ? 'crash points at sends and in the first start of programs other than Node.js'
+          : 'crash points outside JavaScript code that runs on Node.js',
       ],
     };
   }

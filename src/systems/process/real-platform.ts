@@ -40,6 +40,7 @@ export async function openRealPlatform(
     },
   );
   const [tags, clocks] = [[] as number[], [] as (Clock | null)[]];
+  const watchers: RealCalls[] = [];
   return {
     ports: claimed.ports,
     disks,
@@ -66,10 +67,12 @@ export async function openRealPlatform(
         onChange,
         onLine,
       });
-      [tags[id], clocks[id]] = [program.tag, clock];
+      [tags[id], clocks[id], watchers[id]] = [program.tag, clock, calls];
       return { dir, program, clock, calls };
     },
     async verify(nodes, context) {
+      // A first start often runs an installer, such as initdb, that is not meant to survive a crash.
+      if (disks?.cutPower !== undefined) for (const calls of watchers) calls.watchDisk();
       await Promise.all(
         nodes.map((node, id) =>
           verifyClockIsRead(definition, context, { ...node, clock: clocks[id] ?? null }),

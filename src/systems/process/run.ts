@@ -15,6 +15,7 @@ import { Triggers } from '../shared/triggers.ts';
 import { ProcessClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { Connections } from './connections.ts';
+import { hasFiles } from './data-directory.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { ClusterObserver } from './observer.ts';
@@ -143,10 +144,15 @@ function livenessFailure(
 
 function describeNodes(cluster: Cluster): Pick<RunOutcome, 'nodeNames' | 'activity'> {
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
-  return {
-    nodeNames: nodes.map(({ name }) => name),
-    activity: mergeActivities(nodes.map(({ calls }, index) => calls.activity(index))),
-  };
+  const activities = nodes.map(({ calls }, index) => calls.activity(index));
+  // The simulator notices such writes itself.
+  if (!cluster.isSimulated && cluster.disks !== null && !nodes.some(({ dir }) => hasFiles(dir)))
+    activities.push({
+      calls: [],
+      timers: [],
+      unobserved: ["disk faults for files outside the node's `dir`"],
+    });
+  return { nodeNames: nodes.map(({ name }) => name), activity: mergeActivities(activities) };
 }
 
 /** A run in progress, for a host that may end it early. */
@@ -163,11 +169,10 @@ export async function runScenario(
   prefix: string,
   onStart?: (run: StartedRun) => void,
 ): Promise<RunOutcome> {
-  const plannedFaults = requireSupportedFaults(scenario.faults, cluster.network);
+  const plannedFaults = requireSupportedFaults(scenario.faults);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
-  cluster.clearLog();
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
   const clients = new ProcessClients({
@@ -197,7 +202,7 @@ export async function runScenario(
     faultsBegun: faults.periods.length,
     faultPeriods: faults.periods,
     ineffectiveFaults: faults.effects.ineffective(),
-    ...cluster.log((ms) => clock.msAt(ms)),
+    ...cluster.log((ms) => Math.max(0, clock.msAt(ms))),
     trace: null,
     deviations: null,
   });

@@ -2,6 +2,7 @@
 // time. Consecutive runs share the same processes and use separate keys.
 
 import type { FaultKind } from '../../lab/faults/fault.ts';
+import { crashPointOf } from '../../lab/faults/fault.ts';
 import type { UnavailableFault, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
@@ -38,6 +39,8 @@ class RunningProcesses implements RunningSystem {
   #prepared: ReadonlySet<PreparedFault>;
   #cluster: Cluster | null;
   #runs = 0;
+  /** Whether a node's calls cannot be observed, and no remedy has been tried yet. */
+  #hidesCalls: boolean;
   /** The tail of the promise chain that serializes runs. */
   #lastRun: Promise<unknown> = Promise.resolve();
   /** The operation kinds that have succeeded at least once. */
@@ -51,6 +54,7 @@ class RunningProcesses implements RunningSystem {
     this.#definition = definition;
     this.#prepared = prepared;
     this.#cluster = cluster;
+    this.#hidesCalls = cluster.nodes.some(({ calls }) => !calls.isWatching);
   }
 
   execute(scenario: Scenario): Promise<RunOutcome> {
@@ -81,8 +85,11 @@ class RunningProcesses implements RunningSystem {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
     const hasKeys = [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
-    const needed = faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind));
     try {
+      const needed = [
+        ...faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind)),
+        ...(await this.#disksForPoints(scenario)),
+      ];
       if (
         needed.some((kind) => !this.#prepared.has(kind)) ||
         scenario.faults.some(isInFirstStart)
@@ -112,6 +119,14 @@ class RunningProcesses implements RunningSystem {
     }
   }
 
+  /** The calls of a server that does not run on Node.js are visible only on the disks of `power-loss`. */
+  async #disksForPoints({ faults }: Scenario): Promise<readonly PreparedFault[]> {
+    if (!this.#hidesCalls || faults.every((fault) => crashPointOf(fault) === undefined)) return [];
+    this.#hidesCalls = false;
+    const obstacles = await findUnsupportedFaults(this.#definition, ['power-loss']);
+    return obstacles.length === 0 ? ['power-loss'] : [];
+  }
+
   /** Returns a cluster that holds no earlier state that the next run could observe. */
   async #clusterFor(hasKeys: boolean, { untilReady }: FirstStart): Promise<Cluster> {
     const { reset } = this.#definition;
@@ -126,6 +141,7 @@ class RunningProcesses implements RunningSystem {
       await this.#cluster.renumberFromLeader();
     }
     if (reset !== undefined && this.#runs > 0) await reset(this.#cluster.targets(RESET_WITHIN_MS));
+    if (this.#runs > 0) this.#cluster.clearLog();
     this.#runs++;
     return this.#cluster;
   }
@@ -171,18 +187,29 @@ const faultsNeedingPreparation = (kinds: readonly FaultKind[]): readonly Prepare
 function supportedFaultsOf(definition: ProcessDefinition): readonly ProcessFault[] {
   const canPartition = nodeRolesOf(definition).length > 1 && process.platform === 'linux';
   if (!canPartition)
-    return ['crash', 'wipe', 'pause', 'client-link', 'idle', 'restart', ...PREPARED_FAULTS];
+    return [
+      'crash',
+      'wipe',
+      'pause',
+      'client-link',
+      'slow-reader',
+      'idle',
+      'restart',
+      ...PREPARED_FAULTS,
+    ];
   // Delaying packets between namespaces would require netem, which many kernels lack.
-  return PROCESS_FAULTS.filter(
-    (kind) => kind !== 'slow-reader' && (kind !== 'delay' || definition.network !== 'namespaces'),
-  );
+  return PROCESS_FAULTS.filter((kind) => kind !== 'delay' || definition.network !== 'namespaces');
 }
 
-/**
- * The default faults are those that every system should tolerate and that need no special setup.
- */
-const isDefaultFault = (kind: ProcessFault): boolean =>
-  kind !== 'wipe' && kind !== 'restart' && faultsNeedingPreparation([kind]).length === 0;
+/** A correct system need not tolerate these faults, so a definition has to list them. */
+const OPTIONAL_FAULTS: readonly ProcessFault[] = [
+  'wipe',
+  'restart',
+  'clock',
+  'disk-full',
+  'tear',
+  'io-error',
+];
 
 /**
  * Returns the requested faults that cannot be injected, with reasons. Faults that need preparation
@@ -202,7 +229,7 @@ async function findUnsupportedFaults(
       : 'Linux and `nodes` of 2 or more';
     impossible.push({
       fault,
-      why: `the fault ${fault} needs ${fault === 'slow-reader' ? 'the simulator' : requirement}`,
+      why: `the fault ${fault} needs ${requirement}`,
     });
   }
   for (const fault of faultsNeedingPreparation(kinds)) {
@@ -257,7 +284,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     ),
     triggers: triggersFor(definition.sometimes, definition.leader !== undefined),
     failoverMs: definition.failoverMs ?? (hasLeader ? FAILOVER_MS : 0),
-    faults: definition.faults ?? supportedFaults.filter(isDefaultFault),
+    faults: definition.faults ?? supportedFaults.filter((kind) => !OPTIONAL_FAULTS.includes(kind)),
     otherFaults: supportedFaults,
     async impossible(kinds) {
       const impossible = await findUnsupportedFaults(definition, kinds);

@@ -22,11 +22,12 @@ const inOrder = (operations: object[], faults: object[], replicas = 1) =>
     ],
   } as object);
 
+const APPENDS = ['1.', '2.'].map((value) => ({ kind: 'append', key: 'x', value }));
+
 /** Appends at 0 ms and at 200 ms, and reads at 400 ms. */
 async function resultOf(bug: string, ...faults: object[]) {
-  const appends = ['1.', '2.'].map((value) => ({ kind: 'append', key: 'x', value }));
   const scenario = inOrder(
-    [...appends, { kind: 'get', key: 'x' }],
+    [...APPENDS, { kind: 'get', key: 'x' }],
     faults.map((fault) => ({ target: 0, atMs: 100, forMs: 200, ...fault })),
   );
   const outcome = await withSystem(
@@ -86,4 +87,45 @@ it.runIf(process.platform === 'linux').each([
   const scenario = inOrder(calls, [{ kind, target: 0, atMs: 250, forMs: 50 }], 2);
   const { history } = await withSystem(agents(), 'live', (running) => running.execute(scenario));
   expect(history[5]?.output).toBe(isOpen);
+});
+
+it.skipIf(missing('fuse') || missing('python')).each([
+  ['in-place', { call: 'truncate' }, 'truncate', '{dir}/data.json', 'violation'],
+  ['atomic', { distinct: true, nth: 3 }, 'fsync', '{dir}/data.json.*', 'linearizable'],
+])('a Python server that saves %s crashes at %j', async (mode, point, call, file, verdict) => {
+  const command = `python3 "${import.meta.dirname}/fixtures/overwrite.py" {port} {dir} ${mode}`;
+  const system = durable('none', undefined, { node: undefined, command, timeoutMs: 20_000 });
+  const scenario = inOrder(APPENDS, [{ kind: 'crash', target: 0, atMs: 100, forMs: 50, point }]);
+  const outcome = await withSystem(system, 'live', (running) => running.execute(scenario));
+  expect(outcome.faultPeriods).toMatchObject([{ point: { call, stack: [file] } }]);
+  expect(checkRun(outcome).verdict).toBe(verdict);
+});
+
+it.each(['live'] as const)('`distinct` counts each call site once on %s', async (host) => {
+  const crashesAt = async (point: object) => {
+    const scenario = inOrder(
+      [{ kind: 'get', key: 'x' }, ...APPENDS],
+      [{ kind: 'crash', target: 0, atMs: 1, forMs: 50, point }],
+    );
+    scenario.clients[0]?.operations.forEach((step) => Object.assign(step, { afterMs: 20 }));
+    const system = durable('none', undefined, { timeoutMs: 20_000 });
+    return (await withSystem(system, host, (running) => running.execute(scenario))).faultsBegun;
+  };
+  expect(await crashesAt({ call: 'rename', nth: 2 })).toBe(1);
+  expect(await crashesAt({ call: 'rename', nth: 2, distinct: true })).toBe(0);
+});
+
+it.runIf(process.platform === 'linux')('a write to a slow reader waits for the fault', async () => {
+  const calls = ['connect', 'drainMs'].map((path) => ({ kind: 'call', path, node: 1 }));
+  const scenario = inOrder(calls, [{ kind: 'slow-reader', target: 0, atMs: 100, forMs: 900 }], 2);
+  Object.assign(scenario.clients[0]?.operations[1] ?? {}, { span: { fromMs: 200, toMs: 1100 } });
+  const { history } = await withSystem(agents(), 'live', (running) => running.execute(scenario));
+  expect(history[3]).toMatchObject({ type: 'ok', time: expect.toSatisfy((ms) => ms > 990) });
+});
+
+it('real processes get power loss and slow readers, unless they list their faults', () => {
+  expect(durable('none').faultsOn?.('live')).toEqual(
+    expect.arrayContaining(['power-loss', 'slow-reader']),
+  );
+  expect(durable('none', ['crash']).faultsOn?.('live')).toEqual(['crash']);
 });

@@ -23,6 +23,7 @@ it('--logs prints more lines of a passing run than its record keeps', async () =
   const { code, stdout, stderr } = await replay('log', '--logs');
   expect([code, stderr]).toEqual([0, '']);
   expect(stdout.match(/(?<= ms {2}n0 {2}line )\d+/g)?.map(Number)).toEqual([...Array(150).keys()]);
+  expect(stdout).toContain('0.0 ms  n0  started');
   expect((await replay('log')).stdout).not.toContain('line 149');
 });
 

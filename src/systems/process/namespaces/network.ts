@@ -10,6 +10,7 @@ import { disturbSockets } from '../client-link.ts';
 import type { NodeAddress } from '../definition.ts';
 import type {
   NetworkPartition,
+  SlowPeers,
   DropOrDelayFault,
   LinkPredicate,
   ClusterLayout,
@@ -94,6 +95,12 @@ export class NamespaceNetwork implements Network {
   silence(fault: number, node: number): Promise<void> {
     const index = this.#layout.scenarioIndexOf(node);
     return this.#addRules(fault, (from, to) => from === index || to === index, ['drop']);
+  }
+
+  async stopReading(fault: number, node: number): Promise<SlowPeers> {
+    const index = this.#layout.scenarioIndexOf(node);
+    await this.partition(fault, { isCut: (_, to) => to === index, resetsConnections: false });
+    return [hostOf(node)];
   }
 
   readonly disturbClients = disturbSockets;

@@ -1,6 +1,7 @@
 // The FUSE server for the disks of all nodes. Each disk has a thread that handles kernel requests
 // sequentially. The process runs in its own mount namespace and exits when stdin closes. Its
-// arguments are the parent directory, the number of disks and their size in bytes.
+// arguments are the parent directory, the path of `call-points.cjs`, the number of disks and their
+// size in bytes.
 
 import { spawnSync } from 'node:child_process';
 import { openSync, readSync, writeSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import { createRandom } from './content.ts';
 import { MemoryFileSystem, WRITE_MAX } from './file-system.ts';
 import { decodeFuseRequest } from './fuse-protocol.ts';
+import { DiskCalls } from './disk-calls.ts';
 
 /** The size of the largest write, plus space for the request headers. */
 const REQUEST_BYTES_MAX = WRITE_MAX + 4096;
@@ -28,15 +30,16 @@ function mount(path: string): number {
   return disk;
 }
 
-function serve(disk: number, size: number): void {
+function serve(disk: number, size: number, calls: DiskCalls): void {
   const fileSystem = new MemoryFileSystem(size, createRandom);
   const bytes = Buffer.alloc(REQUEST_BYTES_MAX);
   for (;;) {
     try {
-      const response = fileSystem.handle(
-        decodeFuseRequest(bytes.subarray(0, readSync(disk, bytes))),
-      );
-      if (response !== null) writeSync(disk, response);
+      const request = decodeFuseRequest(bytes.subarray(0, readSync(disk, bytes)));
+      const response = fileSystem.handle(request);
+      if (response === null) continue;
+      calls.observe(request, response);
+      writeSync(disk, response);
     } catch (error) {
       // If the calling process was killed, the kernel cancels its request and the read or write
       // fails. Such errors are ignored.
@@ -54,11 +57,11 @@ function terminate(reason: unknown): void {
 }
 
 if (isMainThread) {
-  const [, file = '', directory = '', count = '0', size = '0'] = process.argv;
+  const [, file = '', directory = '', script = '', count = '0', size = '0'] = process.argv;
   let mounted = 0;
   for (let id = 0; id < Number(count); id++) {
     const thread = new Worker(file, {
-      workerData: { path: join(directory, `disk${String(id)}`), size: Number(size) },
+      workerData: [directory, String(id), script, size],
     });
     thread.once('error', terminate).once('message', () => {
       if (++mounted === Number(count)) writeSync(1, 'mounted\n');
@@ -66,8 +69,9 @@ if (isMainThread) {
   }
   process.stdin.resume().once('end', () => terminate(''));
 } else {
-  const { path, size } = workerData as { path: string; size: number };
-  const disk = mount(path);
+  const [directory = '', id = '', script = '', size] = workerData as string[];
+  const calls = new DiskCalls(join(directory, `calls${id}`), script);
+  const disk = mount(join(directory, `disk${id}`));
   parentPort?.postMessage('mounted');
-  serve(disk, size);
+  serve(disk, Number(size), calls);
 }

@@ -30,6 +30,11 @@ async function bundle(outfile: string): Promise<void> {
   });
 }
 
+/** The script is not built, so it stays in the source directory. */
+const CALL_POINTS = fileURLToPath(
+  new URL('../../../../src/systems/process/call-points.cjs', MODULE_URL),
+);
+
 /** The capacity of each disk. Unused space takes no memory. */
 const DISK_BYTES = 2 ** 30;
 
@@ -37,7 +42,7 @@ function spawnDisks(program: string, directory: string, ...sizes: readonly numbe
   const namespaceFlags = ['--user', '--map-root-user', '--mount'];
   return spawn(
     'unshare',
-    [...namespaceFlags, process.execPath, program, directory, ...sizes.map(String)],
+    [...namespaceFlags, process.execPath, program, directory, CALL_POINTS, ...sizes.map(String)],
     {
       stdio: ['pipe', 'pipe', 'pipe'],
       // Use a separate process group, so that Ctrl-C does not kill the FUSE server. The server exits

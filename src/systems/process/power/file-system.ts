@@ -5,6 +5,7 @@
 import {
   encodeFuseResponse,
   OPCODE,
+  SET,
   encodeAttrOut,
   encodeEntryOut,
   MAJOR,
@@ -36,9 +37,6 @@ const NAME_MAX = 255;
 
 /** The FUSE_INIT flags FUSE_ASYNC_READ and FUSE_BIG_WRITES. */
 const INIT_FLAGS = 1 | (1 << 5);
-
-/** The bits of `fuse_setattr_in.valid`. */
-const SET = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32, now: 128 | 256 } as const;
 
 /** Flags of renameat2(2). */
 const NO_REPLACE = 1;

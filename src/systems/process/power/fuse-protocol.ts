@@ -45,8 +45,19 @@ export const OPCODE = {
   tmpfile: 51,
 } as const;
 
+/** The bits of `fuse_setattr_in.valid`. */
+export const SET = {
+  mode: 1,
+  uid: 2,
+  gid: 4,
+  size: 8,
+  atime: 16,
+  mtime: 32,
+  now: 128 | 256,
+} as const;
+
 const REQUEST_HEADER_BYTES = 40;
-const RESPONSE_HEADER_BYTES = 16;
+export const RESPONSE_HEADER_BYTES = 16;
 
 export const EMPTY_BODY = Buffer.alloc(0);
 
@@ -66,6 +77,8 @@ export interface FuseRequest {
   readonly inode: number;
   readonly uid: number;
   readonly gid: number;
+  /** The calling thread, or 0 for the kernel. */
+  readonly pid: number;
   readonly body: Buffer;
 }
 
@@ -76,6 +89,7 @@ export function decodeFuseRequest(bytes: Buffer): FuseRequest {
     inode: readUint64(bytes, 16),
     uid: bytes.readUInt32LE(24),
     gid: bytes.readUInt32LE(28),
+    pid: bytes.readUInt32LE(32),
     body: bytes.subarray(REQUEST_HEADER_BYTES),
   };
 }
