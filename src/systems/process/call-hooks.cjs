@@ -15,16 +15,22 @@ let isNested = false;
 
 function programStack() {
   const [holder, limit] = [{}, Error.stackTraceLimit];
-  Error.stackTraceLimit = 30;
+  Error.stackTraceLimit = 100;
   Error.captureStackTrace(holder);
   Error.stackTraceLimit = limit;
-  return [...String(holder.stack).matchAll(/^ +at (?!async )(?:.*? \()?(.+):(\d+):\d+\)?$/gm)]
-    .filter(([, file]) => !file.startsWith('node:') && file !== __filename)
-    .slice(0, framesMax)
-    .map(
-      ([, file, line]) =>
-        `${relative(cwd, file.startsWith('file:') ? fileURLToPath(file) : file)}:${line}`,
-    );
+  const frames = [
+    ...String(holder.stack).matchAll(/^ +at (async )?(?:.*? \()?(.+):(\d+):\d+\)?$/gm),
+  ]
+    .filter(([, , file]) => !file.startsWith('node:') && file !== __filename)
+    .map(([, isAsync, file, line]) => ({
+      isAsync,
+      place: `${relative(cwd, file.startsWith('file:') ? fileURLToPath(file) : file).replaceAll('\\', '/')}:${line}`,
+    }));
+  const inner = frames.filter(({ isAsync }) => !isAsync).slice(0, framesMax);
+  // As in the simulator, a call inside a package also names the user's innermost frame.
+  const user = frames.find(({ place }) => !place.includes('node_modules'));
+  if (user && inner.length > 0 && !inner.includes(user)) inner.push(user);
+  return inner.map(({ place }) => place);
 }
 
 /** Ignores errors, because linlab may withdraw a fault at any moment. */

@@ -10,8 +10,8 @@ import { isCompiled, sourcePosition } from './source-maps.ts';
 import { currentProcess } from './process.ts';
 import type { CallRecorder, Environment } from './process.ts';
 
-/** Sending an HTTP response passes through about 15 frames of Node.js and linlab. */
-const DEPTH = { call: 30, timer: 10 } as const;
+/** Node.js, linlab and a library such as an ORM each put 10 to 20 frames above the user's. */
+const DEPTH = { call: 100, timer: 10 } as const;
 const TIMES_MAX = 200;
 /** Shorter timers fire in ordinary cases, and are too frequent to look at their stacks. */
 const TIMER_MS_MIN = 500;
@@ -31,26 +31,40 @@ function captureFrames(depth: number): NodeJS.CallSite[] {
 
 const places = new Map<string, string>();
 
-/** Returns the `file:line` of each of the program's innermost frames. */
+function placeOf(frame: NodeJS.CallSite, file: string, cwd: string): string {
+  const [line, column] = [frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0];
+  const key = `${cwd},${file},${String(line)},${String(column)}`;
+  const known = places.get(key);
+  if (known !== undefined) return known;
+  const place = `${relative(cwd, file).replaceAll(sep, '/')}:${String(sourcePosition(file, line, column)[0])}`;
+  places.set(key, place);
+  return place;
+}
+
+/**
+ * Returns the `file:line` of each of the program's innermost frames. If all are in packages, it adds
+ * the user's innermost frame, which may be waiting in an `await`.
+ */
 function placesOf(frames: readonly NodeJS.CallSite[], cwd: string): string[] {
-  const own = frames.filter((frame) => isCompiled(frame.getFileName() ?? '') && !frame.isAsync());
-  return own.slice(0, SITE_FRAMES).map((frame) => {
-    const [file, line, column] = [
-      frame.getFileName() ?? '',
-      frame.getLineNumber() ?? 0,
-      frame.getColumnNumber() ?? 0,
-    ];
-    const key = [cwd, file, line, column].join();
-    const place =
-      places.get(key) ??
-      `${relative(cwd, file).replaceAll(sep, '/')}:${String(sourcePosition(file, line, column)[0])}`;
-    places.set(key, place);
-    return place;
-  });
+  const found: string[] = [];
+  let hasUser = false;
+  for (const frame of frames) {
+    const file = frame.getFileName() ?? '';
+    if (!isCompiled(file) || file.endsWith('undici.cjs')) continue;
+    const isInner = found.length < SITE_FRAMES && !frame.isAsync();
+    if (!isInner && (hasUser || found.length === 0)) break;
+    const place = placeOf(frame, file, cwd);
+    const isUser = !place.includes('node_modules');
+    if (isInner || isUser) found.push(place);
+    hasUser ||= isUser;
+  }
+  return found;
 }
 
 interface Trap extends CrashPoint {
   left: number;
+  /** The sites that have been counted. */
+  readonly sites: Set<string>;
   readonly onStop: (site: CallSite) => void;
 }
 
@@ -81,8 +95,10 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
       (wanted) =>
         (wanted.call ?? call) === call &&
         (wanted.stack?.join() ?? place) === place &&
+        !(wanted.distinct && wanted.sites.has(call + place)) &&
         --wanted.left <= 0,
     );
+    for (const { sites } of this.#traps) sites.add(call + place);
     trap?.onStop({ call, stack });
     return trap !== undefined;
   }
@@ -107,7 +123,7 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
         // The code that awaits the result must not run as the node that has stopped.
         if (this.#traps.delete(trap)) caller?.after(0, () => resolve(site));
       };
-      const trap = { ...point, left: point.nth ?? 1, onStop };
+      const trap = { ...point, left: point.nth ?? 1, sites: new Set<string>(), onStop };
       this.#traps.add(trap);
       signal.addEventListener('abort', () => onStop(null));
     });

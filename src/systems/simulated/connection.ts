@@ -18,11 +18,16 @@ export interface KeepAlive {
   readonly isHeartbeat?: boolean;
 }
 
+export type ConnectError = 'ECONNREFUSED' | 'ETIMEDOUT';
+
 /** The handler of a listening socket. It runs in the process that listens. */
 export type Accept = (connection: Connection) => void;
 
 /** Linux retransmits after this timeout. Its backoff is left out, so that a link recovers with the fault. */
 const RETRANSMIT_MS = 200;
+
+/** The times that follow from Linux's defaults for `tcp_syn_retries` and `tcp_retries2`. */
+const GIVE_UP_MS = { connect: 127_000, data: 924_600 } as const;
 
 /** The shares of writes that are split in two, and that are merged with the previous one. */
 const SPLIT_SHARE = 0.1;
@@ -39,6 +44,11 @@ export const DEFAULT_KEEP_ALIVE_MS = 7_200_000;
 
 const sizeOf = (data: Buffer | readonly Buffer[]): number =>
   Buffer.isBuffer(data) ? data.length : data.reduce((sum, { length }) => sum + length, 0);
+
+function cancel(event: Event | null): null {
+  if (event !== null) event.run = null;
+  return null;
+}
 
 interface Packet {
   /** A function is a step of the handshake, which runs when the packet arrives. */
@@ -57,16 +67,17 @@ export class Connection {
   /** Called in this end's process. Segments that arrive after `close` are discarded. */
   onSegment: (segment: Segment) => void = () => undefined;
   isClosed = false;
-  /** Whether the connection was opened to the loopback address, and not to a node's own address. */
-  isLoopback = true;
-  isIpv6 = false;
+  /** The addresses that a client tries. It connects to the first one that has a listener. */
+  destinations: readonly string[] = [];
+  localIp = LOOPBACK;
+  remoteIp = LOOPBACK;
   /** Whether the connection keeps its process running. */
   hasRef = true;
   /** False while the program has more unread data than it wants. */
   isReading = true;
   keepAlive = (): KeepAlive | null => null;
-  /** The connection breaks if a partition holds its data for this long. Zero means no limit. */
-  retransmitMsMax = 0;
+  /** The connection breaks if its data does not get through for this long. */
+  retransmitMsMax: number = GIVE_UP_MS.data;
   hasUnread = (): boolean => false;
   readonly #network: SimulatedNetwork;
   readonly #describer = new StreamDescriber();
@@ -77,6 +88,10 @@ export class Connection {
   #isServer = false;
   /** During a partition, the event in which the keep-alive probes give up. */
   #expiry: Event | null = null;
+  /** The event in which the retransmission of the oldest packet gives up. */
+  #lastAttempt: Event | null = null;
+  #connectTimeout: Event | null = null;
+  #hasGivenUp = false;
   /** Whether this end disappeared without telling its peer. */
   #hasVanished = false;
   /** The segments that arrived during a `slow-reader` fault. */
@@ -101,50 +116,59 @@ export class Connection {
     process: SimulatedProcess,
     host: string,
     address: Address,
-    onResult: (isAccepted: boolean) => void,
-    localPort = 0,
+    onResult: (error: ConnectError | null) => void,
+    local: { readonly ip?: string; readonly port?: number } = {},
   ): Connection {
     const [network, { world }] = [networkOf(process), process];
     const machine = network.route(process, host, address);
     network.count('connect', process.machine.id, machine);
     const client = new Connection(
       process,
-      localPort || network.ephemeralPort(),
+      local.port || network.ephemeralPort(),
       machine,
       address.port,
     );
-    client.isLoopback = network.resolveHost(host) === LOOPBACK;
-    const report = (isAccepted: boolean, afterMs: number): void =>
-      void world.schedule(world.nowMs + afterMs, process, () => {
+    const aimAt = (ip: string): void =>
+      void ([client.localIp, client.remoteIp] = [
+        network.sourceOf(process.machine.id, ip, local.ip),
+        ip,
+      ]);
+    aimAt(network.destinationOf(host));
+    client.destinations = [client.remoteIp];
+    const report = (error: ConnectError | null, afterMs: number): Event =>
+      world.schedule(world.nowMs + afterMs, process, () => {
         if (client.isClosed) return;
-        if (!isAccepted) client.close();
-        onResult(isAccepted);
+        if (error !== null) client.close();
+        onResult(error);
       });
+    client.#connectTimeout = report('ETIMEDOUT', GIVE_UP_MS.connect);
     client.#enqueue(() => {
-      const listener = network.listenerAt<Accept>(machine, address);
+      const ip = client.destinations.find((one) => network.listenerFor(machine, address, one));
+      const listener = ip === undefined ? ip : network.listenerAt<Accept>(machine, address);
       const isReset = [
         network.cutOf(process.machine.id, machine),
         network.cutOf(machine, process.machine.id),
       ].includes('reset');
       if (client.isClosed) return;
       if (listener === undefined || isReset)
-        return report(false, network.travel(machine, process.machine.id).ms);
+        return report('ECONNREFUSED', network.travel(machine, process.machine.id).ms);
       const server = new Connection(
         listener.process,
         address.port,
         process.machine.id,
         client.localPort,
       );
-      [client.#peer, server.#peer, server.isLoopback] = [server, client, client.isLoopback];
-      [server.#isServer, server.isIpv6] = [true, client.isIpv6];
-      server.#enqueue(() => report(true, 0));
+      aimAt(ip ?? client.remoteIp);
+      [client.#peer, server.#peer, server.#isServer] = [server, client, true];
+      [server.localIp, server.remoteIp] = [client.remoteIp, client.localIp];
+      server.#enqueue(() => (cancel(client.#connectTimeout), report(null, 0)));
       world.schedule(world.nowMs, listener.process, () => listener.handler(server));
     });
     return client;
   }
 
   send(segment: Segment): void {
-    if (this.isClosed || this.#peer === null || this.process.isDead) return;
+    if (this.isClosed || this.#hasGivenUp || this.#peer === null || this.process.isDead) return;
     if (typeof segment === 'string') return this.#enqueue(segment);
     this.#sendData(segment);
     this.process.afterCall('send');
@@ -221,9 +245,18 @@ export class Connection {
     else if (this.isClosed) this.#network.watchers.delete(this.#onFaultChange);
   }
 
+  #limitAttempts(): void {
+    const { world } = this.process;
+    this.#lastAttempt ??= world.schedule(world.nowMs + this.retransmitMsMax, null, () => {
+      [this.#packets.length, this.#isHeld, this.#hasGivenUp] = [0, false, true];
+      this.#receive('timeout');
+    });
+  }
+
   #arrive(packet: Packet): void {
     if (this.#packets[0] !== packet) return;
     if (packet.isDropped) {
+      this.#limitAttempts();
       Object.assign(packet, this.#transmit());
       return this.#scheduleNext();
     }
@@ -237,14 +270,11 @@ export class Connection {
       if (peer !== null) peer.#reset();
       return this.#reset();
     }
-    if (this.#network.cutOf(from, to) === 'hold' || clientCut === 'hold') {
+    const isCut = this.#network.cutOf(from, to) === 'hold';
+    if (isCut) this.#limitAttempts();
+    else this.#lastAttempt = cancel(this.#lastAttempt);
+    if (isCut || clientCut === 'hold') {
       this.#isHeld = true;
-      if (this.retransmitMsMax > 0)
-        this.process.world.schedule(packet.atMs + this.retransmitMsMax, null, () => {
-          if (this.#packets[0] !== packet) return;
-          [this.#packets.length, this.#isHeld] = [0, false];
-          this.#receive('timeout');
-        });
       for (const held of this.#packets) for (const record of held.onArrival) record?.('partition');
       return;
     }
@@ -273,7 +303,8 @@ export class Connection {
     });
   }
 
-  readonly #onFaultChange = (): void => {
+  readonly #onFaultChange = (isPause = false): void => {
+    if (isPause && this.keepAlive()?.isHeartbeat !== true) return;
     const [own, remote] = [this.process.machine.id, this.remoteMachine];
     const cuts = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)];
     const isReset = cuts.includes('reset');
@@ -287,9 +318,15 @@ export class Connection {
   };
 
   #probe(isCut: boolean): void {
-    if (!isCut && this.#expiry !== null) [this.#expiry.run, this.#expiry] = [null, null];
     const [{ world }, keepAlive] = [this.process, this.keepAlive()];
-    if (!isCut || keepAlive === null || this.isClosed) return;
+    // The kernel answers a TCP probe for a paused process, but nothing answers a heartbeat.
+    const isPaused =
+      keepAlive?.isHeartbeat &&
+      !world.isLegacy &&
+      this.#peer?.process.deferred &&
+      !this.process.deferred;
+    if (!(isCut || isPaused) || keepAlive === null || this.isClosed)
+      return void (this.#expiry = cancel(this.#expiry));
     this.#expiry ??= world.schedule(
       world.nowMs + keepAlive.idleMs + keepAlive.probesMs,
       null,
@@ -302,7 +339,7 @@ export class Connection {
   #reset(): void {
     for (const { onArrival } of this.#packets.splice(0))
       for (const record of onArrival) record?.('partition');
-    [this.#peer, this.#isHeld] = [null, false];
+    [this.#peer, this.#isHeld, this.#lastAttempt] = [null, false, cancel(this.#lastAttempt)];
     this.#receive('reset');
     this.#scheduleNext();
   }
@@ -317,6 +354,7 @@ export class Connection {
     if (last !== null && !this.isClosed && this.#peer !== null) this.#enqueue(last);
     this.isClosed = true;
     this.#probe(false);
+    cancel(this.#connectTimeout);
     this.process.resources.delete(this);
     if (this.#packets.length === 0) this.#network.watchers.delete(this.#onFaultChange);
     this.#wakeWriter();

@@ -3,7 +3,7 @@
 import type http from 'node:http';
 import type { Readable, Transform } from 'node:stream';
 import zlib from 'node:zlib';
-import { refuse } from './process.ts';
+import { currentProcess, refuse } from './process.ts';
 
 /** The built-in `fetch` accepts a compressed body that is cut short. */
 const unzip = (): Transform => zlib.createUnzip({ finishFlush: zlib.constants.Z_SYNC_FLUSH });
@@ -22,7 +22,9 @@ export const toCause = (error: NodeJS.ErrnoException): Error =>
     ? Object.assign(new Error('other side closed'), { name: 'SocketError', code: 'UND_ERR_SOCKET' })
     : error;
 
-/** The body of a response. It arrives and frees its connection even if the program never reads it. */
+const UNREAD_BYTES_MAX = 65_536;
+
+/** The body of a response. A short one arrives and frees its connection even if the program never reads it. */
 export class IncomingBody {
   readonly complete: Promise<Buffer>;
   readonly message: http.IncomingMessage;
@@ -32,6 +34,8 @@ export class IncomingBody {
   readers = 0;
   readonly #decoded: Readable;
   readonly #chunks: Buffer[] = [];
+  /** The bytes that may still arrive before the program has to read. */
+  #room = currentProcess()?.world.isLegacy ? Infinity : UNREAD_BYTES_MAX;
 
   constructor(message: http.IncomingMessage, method: string, signal: AbortSignal | null) {
     [this.message, this.signal] = [message, signal];
@@ -47,7 +51,10 @@ export class IncomingBody {
     this.#decoded = decoders.reduceRight<Readable>((from, to) => from.pipe(to), message);
     const { socket } = message;
     this.complete = new Promise((resolve, reject) => {
-      this.#decoded.on('data', (chunk: Buffer) => this.#chunks.push(chunk));
+      this.#decoded.on('data', (chunk: Buffer) => {
+        this.#chunks.push(chunk);
+        if ((this.#room -= chunk.length) < 0) this.#decoded.pause();
+      });
       this.#decoded.on('end', () => resolve(Buffer.concat(this.#chunks)));
       for (const stream of [message, ...decoders])
         stream.on('error', (error: Error) =>
@@ -59,6 +66,11 @@ export class IncomingBody {
         );
     });
     this.complete.catch(() => undefined);
+  }
+
+  admit(bytes: number): void {
+    this.#room = Math.max(this.#room, bytes);
+    this.#decoded.resume();
   }
 
   stream(): ReadableStream<Uint8Array> {
@@ -75,6 +87,7 @@ export class IncomingBody {
           (error: unknown) => controller.error(error),
         );
       },
+      pull: () => this.admit(UNREAD_BYTES_MAX),
       cancel: () => {
         isCanceled = true;
         if (--this.readers === 0) this.message.destroy();
@@ -162,6 +175,7 @@ class FetchedResponse extends (Builtin as new () => object) {
     if (this.#body.isNull) return Buffer.alloc(0);
     this.#isUsed = true;
     this.#streamed?.body?.getReader();
+    this.#body.admit(Infinity);
     return this.#body.complete;
   }
 

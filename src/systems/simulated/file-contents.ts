@@ -7,8 +7,9 @@ import { isDirectory, typeOf } from './disk.ts';
 import type { ErrorCode } from './errors.ts';
 import { fileError } from './errors.ts';
 import type { Caller, Path } from './file-paths.ts';
-import { UMASK, afterChange, create, hasSlash, locate, textOf } from './file-paths.ts';
+import { afterChange, create, hasSlash, locate, textOf } from './file-paths.ts';
 import { refuse } from './process.ts';
+import { PERMISSION, requirePermission } from './file-permissions.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC = 0, O_SYNC } = fs.constants;
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_NOCTTY, O_NOATIME } = fs.constants;
@@ -138,7 +139,12 @@ export function open(caller: Caller, path: Path, flags: number, mode = 0o666): n
   if (place.inode !== undefined && isExclusive) fail('EEXIST');
   const {
     disk,
-    inode = create(caller, place.path, 'open', FILE_TYPE.file | (mode & 0o7777 & ~UMASK)),
+    inode = create(
+      caller,
+      place.path,
+      'open',
+      FILE_TYPE.file | (mode & 0o7777 & ~caller.main.umask),
+    ),
   } = place;
   if (isDirectory(inode)) {
     if (has(WRITES | O_CREAT | O_TRUNC)) fail('EISDIR');
@@ -146,6 +152,9 @@ export function open(caller: Caller, path: Path, flags: number, mode = 0o666): n
   else if (typeOf(inode) === FILE_TYPE.link) fail('ELOOP');
   else if (typeOf(inode) !== FILE_TYPE.file && place.path !== '/dev/null')
     refuse(`the special file ${shown}`);
+  const needs =
+    (has(O_WRONLY) ? 0 : PERMISSION.read) | (has(WRITES | O_TRUNC) ? PERMISSION.write : 0);
+  if (place.inode !== undefined) requirePermission(caller, place, inode, needs);
   disk.load(inode);
   const file = { disk, inode, flags, position: 0 };
   if (has(O_TRUNC)) resize(file, 0);

@@ -10,15 +10,17 @@ import { fileError } from './errors.ts';
 import { fileOf, readRest, withFile, write } from './file-contents.ts';
 import type { Caller, Existing, Path } from './file-paths.ts';
 import {
-  UMASK,
   afterChange,
   create,
   encode,
   existing,
   hasSlash,
+  isInRemovedDir,
   locate,
   textOf,
 } from './file-paths.ts';
+import { PERMISSION, requireChangeableEntry, requirePermission } from './file-permissions.ts';
+import { refuse } from './process.ts';
 
 const { S_IFIFO, S_IFSOCK, S_IFCHR, S_IFBLK, O_WRONLY, O_CREAT, O_TRUNC, O_EXCL } = fs.constants;
 
@@ -72,7 +74,7 @@ function entryAt(caller: Caller, path: Path): Existing {
 function mkdir(caller: Caller, path: Path, mode: number, isRecursive = false): string | undefined {
   const text = textOf(path);
   try {
-    create(caller, path, '', FILE_TYPE.directory | (mode & 0o1777 & ~UMASK));
+    create(caller, path, '', FILE_TYPE.directory | (mode & 0o1777 & ~caller.main.umask));
   } catch (error) {
     const [{ code }, parent] = [error as NodeJS.ErrnoException, posix.dirname(text)];
     if (!isRecursive) throw error;
@@ -87,8 +89,10 @@ function mkdir(caller: Caller, path: Path, mode: number, isRecursive = false): s
 }
 
 function list(caller: Caller, path: Path): [names: string[], types: number[]] {
-  const { disk, inode } = existing(caller, path, '');
+  const place = existing(caller, path, '');
+  const { disk, inode } = place;
   if (!isDirectory(inode)) fail('ENOTDIR');
+  requirePermission(caller, place, inode, PERMISSION.read);
   const names = disk.list(inode);
   return [
     names,
@@ -121,9 +125,11 @@ function readdirRecursive(
   return hasTypes ? [names, types, counts, directories] : names;
 }
 
-function remove(caller: Caller, { disk, directory, name, inode }: Existing): void {
-  // A data directory is a mount point, so it stays.
+function remove(caller: Caller, place: Existing): void {
+  const { disk, directory, name, inode } = place;
+  requireChangeableEntry(caller, place);
   if (inode !== disk.tree.root) disk.tree.setEntry(directory, name, null);
+  else if (disk === caller.machine.disk) caller.main.hasRemovedDir = true;
   afterChange(caller, 'unlink');
 }
 
@@ -145,7 +151,11 @@ function rename(caller: Caller, from: Path, to: Path): void {
   if (source.inode === target.inode) return;
   if (target.inode !== undefined && isDirectory(source.inode) !== isDirectory(target.inode))
     fail(isDirectory(source.inode) ? 'ENOTDIR' : 'EISDIR');
-  if ([source, target].some(({ disk, inode }) => inode === disk.tree.root)) fail('EBUSY');
+  for (const place of [source, target]) {
+    if (place.inode === place.disk.tree.root || isInRemovedDir(caller, place))
+      refuse("fs.rename on a node's `dir` itself");
+    requireChangeableEntry(caller, place);
+  }
   if (target.inode !== undefined && target.disk.list(target.inode).length > 0) fail('ENOTEMPTY');
   if (source.disk === target.disk)
     source.disk.tree.move(source.directory, source.name, target.directory, target.name);

@@ -11,6 +11,7 @@ import { isDirectory } from './disk.ts';
 import { fileError } from './errors.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
+import { PERMISSION, requireChangeableEntry, requirePermission } from './file-permissions.ts';
 
 export type Path = fs.PathLike;
 export type Caller = SimulatedProcess;
@@ -18,8 +19,6 @@ export type Existing = Place & { readonly inode: Inode };
 
 export const optionsOf = (options: unknown): Readonly<Record<string, unknown>> =>
   typeof options === 'string' ? { encoding: options } : Object(options);
-
-export const UMASK = 0o022;
 
 export function textOf(path: Path): string {
   if (typeof path === 'string') return path;
@@ -35,20 +34,23 @@ export const encode = (name: string, encoding: unknown): string | Buffer =>
     ? Buffer.from(name)
     : Buffer.from(name).toString((encoding || 'utf8') as BufferEncoding);
 
-export function locate(
-  { cwd, environment }: Caller,
-  path: Path,
-  syscall: string,
-  follows = true,
-): Place {
-  const text = textOf(path);
+export const isInRemovedDir = ({ main, machine }: Caller, { disk }: Place): boolean =>
+  main.hasRemovedDir && disk === machine.disk;
+
+export function locate(caller: Caller, path: Path, syscall: string, follows = true): Place {
+  const [text, { cwd, environment }] = [textOf(path), caller];
   if (text === '') throw fileError('ENOENT', syscall, text);
-  return environment.sharedDisk.locate(
+  const place = environment.sharedDisk.locate(
     text.startsWith('/') ? text : `${cwd}/${text}`,
     syscall,
     text,
     follows,
   );
+  for (let above: Inode | null = place.directory; above !== null; above = above.parent)
+    requirePermission(caller, place, above, PERMISSION.search);
+  if (!isInRemovedDir(caller, place)) return place;
+  if (place.inode !== place.disk.tree.root) throw fileError('ENOENT', syscall, text);
+  return { ...place, inode: undefined };
 }
 
 export function existing(caller: Caller, path: Path, syscall: string, follows = true): Existing {
@@ -66,11 +68,18 @@ export function create(
   mode: number,
   linked?: Inode,
 ): Inode {
-  const { disk, directory, name, inode: previous } = locate(caller, path, syscall, false);
+  const place = locate(caller, path, syscall, false);
+  const { disk, directory, name, inode: previous } = place;
   if (previous !== undefined) throw fileError('EEXIST', syscall, textOf(path));
   if (hasSlash(path) && (mode & FILE_TYPE.mask) !== FILE_TYPE.directory)
     throw fileError('ENOENT', syscall, textOf(path));
   if (linked !== undefined && isDirectory(linked)) throw fileError('EPERM', syscall, textOf(path));
+  if (isInRemovedDir(caller, place)) {
+    if ((mode & FILE_TYPE.mask) !== FILE_TYPE.directory) refuse('a file in the place of its `dir`');
+    caller.main.hasRemovedDir = false;
+    return Object.assign(disk.tree.root, { mode });
+  }
+  requireChangeableEntry(caller, place);
   disk.requireSpace(syscall, textOf(path));
   const inode =
     linked ?? disk.tree.createInode(mode, process.getuid?.() ?? 0, process.getgid?.() ?? 0);

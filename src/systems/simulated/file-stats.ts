@@ -4,6 +4,8 @@ import type { Inode } from '../process/power/tree.ts';
 import { isDirectory, typeOf } from './disk.ts';
 import type { Caller, Path } from './file-paths.ts';
 import { existing } from './file-paths.ts';
+import { userId } from './file-permissions.ts';
+import { refuse } from './process.ts';
 
 const PAGE = 4096;
 const DISK_BLOCKS = 2 ** 24;
@@ -56,6 +58,8 @@ export const setMode: Setter = (_, inode, mode) =>
   void (inode.mode = typeOf(inode) | (mode & 0o7777));
 
 export const setOwner: Setter = (_, inode, uid, gid) => {
+  if (userId() !== 0 && ![-1, inode.uid, userId()].includes(uid | 0))
+    refuse('fs.chown to another user without being root');
   if ((uid | 0) !== -1) inode.uid = uid;
   if ((gid | 0) !== -1) inode.gid = gid;
 };

@@ -13,6 +13,8 @@ import { refuse } from './process.ts';
 import fs from 'node:fs';
 import { parseEnv } from 'node:util';
 import { outside } from './world.ts';
+import { bindingOf } from './bindings.ts';
+import { watchObject } from './shared-objects.ts';
 
 export interface Globals {
   readonly process: NodeJS.Process;
@@ -66,7 +68,6 @@ let report: object | undefined;
 
 /** The members that describe a machine without load. */
 const MEASUREMENTS = {
-  umask: () => 0o022,
   memoryUsage,
   cpuUsage: () => ({ user: 0, system: 0 }),
   resourceUsage: () =>
@@ -85,11 +86,21 @@ function getReport(): object {
   Object.assign(process.report, { excludeNetwork: true });
   report ??= outside(() => process.report.getReport());
   Object.assign(process.report, { excludeNetwork });
-  return report;
+  return structuredClone(report);
+}
+
+function sharedBinding(name: string): object {
+  const binding = bindingOf<object>(name);
+  watchObject(`process.binding('${name}')`, () => binding);
+  return binding;
 }
 
 /** Returns the members of `process` that do not depend on the program. Any other function is refused. */
 function commonMembers(): object {
+  watchObject('process', () =>
+    Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
+  );
+  watchObject('process measurements', () => MEASUREMENTS);
   const functions = Object.keys(process).filter(
     (name) =>
       typeof Object.getOwnPropertyDescriptor(process, name)?.value === 'function' &&
@@ -103,7 +114,7 @@ function commonMembers(): object {
     report: { getReport, writeReport: () => refuse('process.report.writeReport') },
     binding: (name: string): unknown =>
       /^(?:buffer|config|constants|natives|util|uv)$/.test(name)
-        ? outside(() => Object(process).binding(name))
+        ? outside(() => sharedBinding(name))
         : refusingExports((member) => `process.binding('${name}').${member}`),
   };
 }
@@ -164,6 +175,11 @@ export function createGlobals(
     exit,
     reallyExit: exit,
     abort: () => exit(134),
+    umask(mask: number | string = owner.main.umask): number {
+      const previous = owner.main.umask;
+      owner.main.umask = (typeof mask === 'string' ? Number.parseInt(mask, 8) : mask) & 0o777;
+      return previous;
+    },
     cwd: () => owner.cwd,
     chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, path)),
     loadEnvFile: (path = '.env') =>

@@ -79,6 +79,7 @@ class SimulatedRun {
   /** The journal of the run's world, if it has one. */
   readonly journal: string[] = [];
   carriesUdp = false;
+  isLegacy = false;
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
   readonly #options: RunOptions;
@@ -91,6 +92,7 @@ class SimulatedRun {
   }
 
   async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
+    environment.world.isLegacy = this.isLegacy;
     this.#platform = new SimulatedPlatform(environment, this.#definition, this.#scenario);
     const cluster = await Cluster.startOn(this.#definition, this.#platform, untilReady);
     await cluster.renumberFromLeader();
@@ -212,6 +214,14 @@ export async function startSimulated(
       const first = new SimulatedRun(definition, scenario, options);
       const outcome = await first.execute(isFirstCase ? 'audit' : 'case');
       if (first.carriesUdp) onUdp();
+      const savedHash = scenario.expected?.traceHash;
+      if (savedHash && savedHash !== outcome.traceHash) {
+        // A file does not say which release saved it, but an equal hash proves it.
+        const legacy = new SimulatedRun(definition, scenario, options);
+        legacy.isLegacy = true;
+        const replayed = await legacy.execute('case').catch(() => null);
+        if (replayed?.traceHash === savedHash) return replayed;
+      }
       if (!isFirstCase) return outcome;
       isFirstCase = false;
       const second = new SimulatedRun(definition, scenario, options);

@@ -1,5 +1,6 @@
 // Redirects Node's APIs for simulated processes, and refuses those that cannot be simulated.
 
+import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import tls from 'node:tls';
@@ -15,6 +16,7 @@ import { interfacesOf, replaceSockets } from './sockets.ts';
 import net from 'node:net';
 import tty from 'node:tty';
 import { replaceWebClients } from './web-clients.ts';
+import { refuseFreezing } from './shared-objects.ts';
 
 /** Replaces Node.js state that would outlive a run or differ between runs. */
 function replaceSharedState(): void {
@@ -31,6 +33,10 @@ function replaceSharedState(): void {
       return controller.signal;
     },
   });
+  patch(
+    crypto,
+    forEachName('setFips setEngine', (name) => () => refuse(`crypto.${name}`)),
+  );
   patch(tty, { isatty: () => false });
   patch(os, {
     hostname: ({ machine }) => machine.name,
@@ -82,6 +88,7 @@ export function installReplacements(): void {
   replaceInternalTimers();
   replaceBackgroundWork();
   replaceSharedState();
+  refuseFreezing();
   syncBuiltinESMExports();
 }
 

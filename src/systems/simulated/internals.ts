@@ -8,15 +8,35 @@ import { argumentError } from './errors.ts';
 import { ORIGINAL, patch } from './patch.ts';
 import { refuse } from './process.ts';
 import { TcpHandle } from './tcp-handle.ts';
+import { symbolOf } from './bindings.ts';
+import type { SimulatedProcess } from './process.ts';
 
 type Done = (error?: Error | null) => void;
 
 const idleTimers = new WeakMap<net.Socket, NodeJS.Timeout>();
 
+/** Looking for the program in the stack of each of Node's own timers would be slow. */
+function asInternalTimer<T>(caller: SimulatedProcess, start: () => T): T {
+  caller.setsInternalTimer = true;
+  const timer = start();
+  caller.setsInternalTimer = false;
+  return timer;
+}
+
+/** Converts each form of the headers of `writeHead`, or those that `setHeader` stored. Null if invalid. */
+function pairsOf(headers: object | null, areStored: boolean): unknown[][] | null {
+  if (!Array.isArray(headers))
+    return areStored ? Object.values(headers ?? {}) : Object.entries(headers ?? {});
+  if (Array.isArray(headers[0])) return headers;
+  return headers.length % 2 === 0
+    ? headers.flatMap((name, at) => (at % 2 === 0 ? [[name, headers[at + 1]]] : []))
+    : null;
+}
+
 /** Replaces the timers that Node.js starts without the public timer functions. */
 export function replaceInternalTimers(): void {
   patch(net.Socket.prototype, {
-    setTimeout(this: net.Socket, _, ms: number, listener?: () => void) {
+    setTimeout(this: net.Socket, caller, ms: number, listener?: () => void) {
       const handle: unknown = Reflect.get(this, '_handle');
       const isValid = Number.isFinite(ms) && ms >= 0;
       if (!isValid || this.destroyed || (handle && !(handle instanceof TcpHandle))) return ORIGINAL;
@@ -25,16 +45,15 @@ export function replaceInternalTimers(): void {
       clearTimeout(idleTimers.get(this));
       idleTimers.delete(this);
       Reflect.set(this, 'timeout', ms);
-      if (ms > 0)
-        idleTimers.set(
-          this,
-          setTimeout(() => this.emit('timeout'), Math.min(ms, 2 ** 31 - 1)).unref(),
-        );
+      const start = (): NodeJS.Timeout =>
+        setTimeout(() => this.emit('timeout'), Math.min(ms, 2 ** 31 - 1)).unref();
+      const isHttp = Reflect.get(this, 'parser') || Reflect.get(this, '_httpMessage');
+      if (ms > 0) idleTimers.set(this, isHttp ? asInternalTimer(caller, start) : start());
       if (listener !== undefined) this[ms > 0 ? 'once' : 'off']('timeout', listener);
       return this;
     },
-    _unrefTimer(this: net.Socket) {
-      return idleTimers.get(this)?.refresh() ?? ORIGINAL;
+    _unrefTimer(this: net.Socket, caller) {
+      return asInternalTimer(caller, () => idleTimers.get(this)?.refresh()) ?? ORIGINAL;
     },
     _destroy(this: net.Socket) {
       clearTimeout(idleTimers.get(this));
@@ -48,17 +67,16 @@ export function replaceInternalTimers(): void {
     string,
     (...args: unknown[]) => void
   >;
+  const outHeaders = symbolOf(new http.OutgoingMessage(), 'kOutHeaders');
   patch(http.OutgoingMessage.prototype, {
-    _storeHeader(this: http.OutgoingMessage, _, firstLine: string, headers: object | null) {
-      if (!this.sendDate) return ORIGINAL;
+    _storeHeader(this: http.OutgoingMessage, { world }, firstLine: string, headers: object | null) {
+      const pairs = this.sendDate
+        ? pairsOf(headers, headers === Reflect.get(this, outHeaders))
+        : null;
+      if (pairs === null || pairs.some(([name]) => /^date$/i.test(String(name)))) return ORIGINAL;
       this.sendDate = false;
-      const names: unknown[] = Array.isArray(headers) ? headers.flat() : Object.keys(headers ?? {});
-      const hasDate = names.some((name) => /^date$/i.test(String(name)));
-      storeHeader?.call(
-        this,
-        hasDate ? firstLine : `${firstLine}Date: ${new Date().toUTCString()}\r\n`,
-        headers,
-      );
+      const date = ['Date', new Date().toUTCString()];
+      storeHeader?.call(this, firstLine, world.isLegacy ? [date, ...pairs] : [...pairs, date]);
       return void (this.sendDate = true);
     },
   });

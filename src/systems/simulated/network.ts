@@ -64,6 +64,8 @@ export const toAddressInfo = (address: string, port: number, isIpv6: boolean): A
 export const traceCall = (process: SimulatedProcess): void =>
   void process.after(0, () => undefined);
 
+const unmapped = (host: string): string => host.replace(/^\[|\]$/g, '').replace(/^::ffff:/i, '');
+
 const keyOf = (machine: number, { protocol, port }: Address): string =>
   `${String(machine)} ${protocol} ${String(port)}`;
 
@@ -79,8 +81,8 @@ export class SimulatedNetwork implements Network {
   messages: RecordedMessage[] | null = null;
   /** Whether the bytes of TCP connections are split and merged at random. */
   readonly splitsChunks: boolean;
-  /** Functions that are called whenever a fault that holds or resets connections begins or heals. */
-  readonly watchers = new Set<() => void>();
+  /** Functions that are called whenever a pause, or a fault that holds or resets connections, begins or heals. */
+  readonly watchers = new Set<(isPause?: boolean) => void>();
   /** Whether a node has sent a datagram to another node. */
   carriesUdp = false;
   /** The virtual time at which the clients started. */
@@ -128,7 +130,7 @@ export class SimulatedNetwork implements Network {
 
   accepts(node: number): Promise<boolean> {
     const address = { protocol: 'tcp', port: this.addresses[node]?.port ?? 0 } as const;
-    return Promise.resolve(this.listenerAt(node, address) !== undefined);
+    return Promise.resolve(this.listenerFor(node, address, LOOPBACK) !== undefined);
   }
 
   partition(fault: number, partition: NetworkPartition): Promise<void> {
@@ -201,6 +203,7 @@ export class SimulatedNetwork implements Network {
     { host = '::', hasRef = (): boolean => true } = {},
   ): (() => void) | null {
     const key = keyOf(process.machine.id, address);
+    host = unmapped(host);
     const hosts = [host, this.#listeners.get(key)?.host ?? host];
     const overlap = hosts.includes('::') || (hosts.includes('0.0.0.0') && !hosts.includes('::1'));
     if (host !== hosts[1] && !overlap) refuse(`one port on two addresses (${hosts.join(' and ')})`);
@@ -223,10 +226,40 @@ export class SimulatedNetwork implements Network {
     return this.#listeners.get(keyOf(machine, address)) as Listener<Handler> | undefined;
   }
 
+  /** Returns the listener only if it is bound to an address that receives the traffic for `ip`. */
+  listenerFor<Handler>(
+    machine: number,
+    address: Address,
+    ip: string,
+  ): Listener<Handler> | undefined {
+    const listener = this.listenerAt<Handler>(machine, address);
+    if (typeof address.port === 'string' || this.#environment.world.isLegacy) return listener;
+    const host = listener?.host;
+    return host === ip || host === '::' || (host === '0.0.0.0' && ip !== '::1')
+      ? listener
+      : undefined;
+  }
+
+  /** Returns the destination address of the packets for a host. */
+  destinationOf(host: string): string {
+    const [ip, plain] = [this.resolveHost(host), unmapped(host)];
+    return plain.includes(':') ? '::1' : plain.startsWith('127.') ? plain : ip;
+  }
+
+  /** Returns the source address of the packets from a socket that is bound to `bound`. */
+  sourceOf(machine: number, destination: string, bound = '::'): string {
+    const [own, isLoopback] = [addressOf(machine), this.resolveHost(destination) === LOOPBACK];
+    if (bound === '::' || bound === '0.0.0.0' || this.#environment.world.isLegacy)
+      return destination === '::1' ? destination : isLoopback ? LOOPBACK : own;
+    if (!isLoopback && destination !== own && unmapped(bound) !== own)
+      refuse(`a socket that is bound to ${bound} to reach ${destination}`);
+    return unmapped(bound);
+  }
+
   /** Returns the IP address of a host name. Ends the run if the host is outside the cluster. */
-  resolveHost(host: string): string {
-    if (/^(?:localhost\.?|127\..*|0\.0\.0\.0|\[?::(?:1|ffff:127\..*)?\]?|\*|)$/i.test(host))
-      return LOOPBACK;
+  resolveHost(given: string): string {
+    const host = unmapped(given);
+    if (/^(?:localhost\.?|127\..*|0\.0\.0\.0|::1?|\*|)$/i.test(host)) return LOOPBACK;
     const { machines } = this.#environment;
     const id = machines.findIndex(({ name, id: own }) => host === name || host === addressOf(own));
     if (id >= 0 || host === addressOf(CLIENT_MACHINE)) return addressOf(id);

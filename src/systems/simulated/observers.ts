@@ -7,6 +7,7 @@ import { ORIGINAL, patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
 import { currentProcess, refuse } from './process.ts';
 import { outside } from './world.ts';
+import { confineTimeline } from './timeline.ts';
 
 type Listener = (...args: never[]) => unknown;
 
@@ -49,10 +50,17 @@ function confineAsyncHooks(): void {
 
 function confineDiagnostics(): void {
   const confined = new WeakMap<Listener, diagnostics.ChannelListener>();
+  /** The process of each subscriber and store of a channel. */
+  const owners = new WeakMap<object, Map<object, SimulatedProcess>>();
+  const register = (channel: object, key: object, owner: SimulatedProcess): void => {
+    owners.set(channel, (owners.get(channel) ?? new Map()).set(key, owner));
+    owner.world.cleanups.push(() => owners.delete(channel));
+  };
   const replacements = {
     subscribe(this: diagnostics.Channel, owner: SimulatedProcess, listener: Listener) {
       const own = confined.get(listener) ?? onlyIn(owner, listener);
       confined.set(listener, own);
+      register(this, listener, owner);
       outside(() => this.subscribe(own));
       owner.world.cleanups.push(
         () => confined.delete(listener),
@@ -61,6 +69,7 @@ function confineDiagnostics(): void {
     },
     unsubscribe(this: diagnostics.Channel, _: SimulatedProcess, listener: Listener) {
       const own = confined.get(listener);
+      owners.get(this)?.delete(listener);
       return own !== undefined && outside(() => this.unsubscribe(own));
     },
     bindStore(
@@ -69,6 +78,7 @@ function confineDiagnostics(): void {
       store: asyncHooks.AsyncLocalStorage<unknown>,
       transform: Listener = (data) => data,
     ) {
+      register(this, store, owner);
       outside(() => this.bindStore(store, onlyIn(owner, transform)));
       owner.world.cleanups.push(() => this.unbindStore(store));
     },
@@ -78,6 +88,12 @@ function confineDiagnostics(): void {
   patch(Object.getPrototypeOf(channel) as object, replacements);
   channel.subscribe(() => undefined);
   patch(Object.getPrototypeOf(channel) as object, replacements);
+  Object.defineProperty(Object.getPrototypeOf(channel), 'hasSubscribers', {
+    get(this: object): boolean {
+      const caller = currentProcess();
+      return caller === null || [...(owners.get(this)?.values() ?? [])].includes(caller);
+    },
+  });
 }
 
 /** A simulated process never collects garbage, and its event loop is never late. */
@@ -118,5 +134,6 @@ function silenceRuntime(): void {
 export function confineObservers(): void {
   confineAsyncHooks();
   confineDiagnostics();
+  confineTimeline();
   silenceRuntime();
 }

@@ -91,6 +91,11 @@ export class SimulatedProcess implements Actor, VirtualClock {
   callerStack: readonly string[] | undefined;
   readonly files = new Map<number, OpenFile>();
   openedFiles = 0;
+  umask = 0o022;
+  /** The node's `dir` is a mount point, so its removal only hides it until the next start. */
+  hasRemovedDir = false;
+  /** Whether the timers that are being set belong to Node.js, and not to the program. */
+  setsInternalTimer = false;
   /** Writes to stdout or stderr. */
   print: (descriptor: number, text: string) => void = () => undefined;
   /** Ends the process because of an error that it cannot handle. */
@@ -175,7 +180,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
     hasRef,
   }: Parameters<VirtualClock['schedule']>[0]): () => void {
     const length = this.#chainLength + 1;
-    const timer = this.machine.calls?.recordTimer(delayMs);
+    const timer = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
     const event =
       kind === 'immediate'
         ? this.world.schedule(

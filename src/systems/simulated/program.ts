@@ -13,6 +13,7 @@ import { ModuleLoader } from './modules.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
 import { sleep } from '../process/timeouts.ts';
+import { networkOf } from './network.ts';
 
 /** A process takes up to this long to start, so that the nodes' timers are not in step. */
 const STARTUP_MS = 20;
@@ -135,11 +136,18 @@ export class SimulatedProgram implements NodeProgram {
 
   pause(): Promise<void> {
     if (this.#process !== null) this.#process.deferred ??= [];
+    this.#announcePause();
     return Promise.resolve();
   }
 
   resume(): void {
     if (this.#process !== null) this.#environment.world.resume(this.#process);
+    this.#announcePause();
+  }
+
+  #announcePause(): void {
+    if (this.#process !== null)
+      for (const watcher of networkOf(this.#process).watchers) watcher(true);
   }
 
   lastLines(): string {

@@ -4,6 +4,7 @@
 // a program changes. The run is then repeated, and those properties are exchanged whenever another
 // process gets the thread.
 
+import buffer from 'node:buffer';
 import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
 import net from 'node:net';
@@ -11,6 +12,9 @@ import stream from 'node:stream';
 import { isProcessVariable } from './global-object.ts';
 import type { Actor } from './world.ts';
 import { runningActor } from './world.ts';
+import { tryOr } from './disk.ts';
+import { ORIGINAL, forEachName, patch } from './patch.ts';
+import { refuse } from './process.ts';
 
 type Property = PropertyDescriptor | undefined;
 
@@ -21,7 +25,14 @@ interface Slot {
   write(property: Property): boolean;
 }
 
-const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
+const {
+  defineProperty,
+  deleteProperty,
+  getOwnPropertyDescriptor,
+  ownKeys,
+  getPrototypeOf,
+  setPrototypeOf,
+} = Reflect;
 
 const isSame = (left: Property, right: Property): boolean =>
   left === undefined || right === undefined
@@ -51,6 +62,16 @@ const SETTINGS: readonly Slot[] = [
   ),
   setting('result order', dns.getDefaultResultOrder, dns.setDefaultResultOrder),
   setting('autoSelectFamily', net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily),
+  setting(
+    'attempt timeout',
+    net.getDefaultAutoSelectFamilyAttemptTimeout,
+    net.setDefaultAutoSelectFamilyAttemptTimeout,
+  ),
+  setting(
+    'INSPECT_MAX_BYTES',
+    () => buffer.INSPECT_MAX_BYTES,
+    (count) => Reflect.set(buffer, 'INSPECT_MAX_BYTES', count),
+  ),
   ...[false, true].map((objectMode) =>
     setting(
       `highWaterMark ${String(objectMode)}`,
@@ -66,50 +87,111 @@ const finders = new Map<string, () => unknown>();
 const objects = new Map<string, object>();
 /** The slots that any run has changed. */
 const changedSlots = new Map<string, Slot>();
-let snapshot: Map<object, { name: string; properties: Map<PropertyKey, Property> }> | null = null;
+
+interface Snapshot {
+  readonly name: string;
+  readonly keys: readonly PropertyKey[];
+  readonly properties: readonly Property[];
+}
+
+let snapshot: Map<object, Snapshot> | null = null;
+
+/** Stands for an object's prototype among its keys. */
+const PROTOTYPE = Symbol('[[Prototype]]');
+
+const keysOf = (object: object): PropertyKey[] => {
+  const keys = ownKeys(object);
+  keys.push(PROTOTYPE);
+  return keys;
+};
+
+const propertyOf = (object: object, key: PropertyKey): Property =>
+  key === PROTOTYPE ? { value: getPrototypeOf(object) } : getOwnPropertyDescriptor(object, key);
 
 function remember(name: string): void {
   const object = finders.get(name)?.() as object;
   if (Object(object) !== object) return;
   objects.set(name, object);
   if (snapshot === null || snapshot.has(object)) return;
-  const properties = new Map<PropertyKey, Property>();
-  for (const key of ownKeys(object)) properties.set(key, getOwnPropertyDescriptor(object, key));
-  snapshot.set(object, { name, properties });
+  const keys = keysOf(object);
+  snapshot.set(object, { name, keys, properties: keys.map((key) => propertyOf(object, key)) });
 }
 
-const WATCHED_MEMBER =
-  /^(?:[A-Z](?![A-Z_\d]{4,}$)|(?:promises|prototype|inspect|crypto|performance)$)/;
+/** The getters that are safe to call. */
+const WATCHED_GETTER =
+  /^(?:[A-Z](?![A-Z_\d]{4,}$)|(?:promises|constants|defaultOptions|crypto|subtle|performance)$)/;
 
-/** Watches an object, its classes and their prototypes, from now on. */
-export function watchObject(name: string, find: () => unknown, depth = 2): void {
-  if (finders.has(name)) return;
-  const object = find() as Record<string, unknown>;
-  if (Object(object) !== object) return;
-  finders.set(name, find);
+/** Node.js itself keeps changing the pool of HTTP parsers, and each process has its own HTTP agent. */
+const UNWATCHED =
+  /^(?:_http_common\.parsers|_http_agent\.globalAgent|globalThis\.(?:console|process|_.*))$/;
+
+/** Returns a function that reads a member, or null if the member must not be watched. */
+function readerOf(
+  name: string,
+  object: object,
+  key: PropertyKey,
+): ((owner: object) => unknown) | null {
+  const { value, get, enumerable } = propertyOf(object, key) ?? {};
+  const isGlobal = object === globalThis;
+  if (typeof key === 'symbol' ? key !== PROTOTYPE : UNWATCHED.test(`${name}.${key}`)) return null;
+  if (get === undefined)
+    // The enumerable global objects are those of linlab's caller.
+    return isGlobal &&
+      enumerable &&
+      typeof value !== 'function' &&
+      !/^(?:crypto|performance)$/.test(String(key))
+      ? null
+      : (owner) => propertyOf(owner, key)?.value;
   // Hidden members of a module are deprecated, and reading them prints a warning.
-  const keys =
-    depth === 0
-      ? []
-      : name === 'globalThis'
-        ? Object.getOwnPropertyNames(object)
-        : [...Object.keys(object), 'prototype'];
-  for (const key of keys.filter((member) => WATCHED_MEMBER.test(member)))
-    watchObject(`${name}.${key}`, () => Object(find())[key], key === 'prototype' ? 0 : depth - 1);
-  // This comes last, because Node.js defines many members when they are first read.
-  remember(name);
+  const isPublic = isGlobal ? !isProcessVariable(key) : enumerable || key === 'defaultOptions';
+  return isPublic && WATCHED_GETTER.test(String(key))
+    ? (owner) => tryOr(null, () => Reflect.get(owner, key))
+    : null;
+}
+
+/** Watches an object and everything that it contains, from now on. */
+export function watchObject(root: string, findRoot: () => unknown): void {
+  if (finders.has(root)) return;
+  const queue = [[root, findRoot] as const];
+  for (const [name, find] of queue) {
+    const object = find() as object;
+    if (Object(object) !== object || (name !== root && snapshot?.has(object) !== false)) continue;
+    finders.set(name, find);
+    for (const key of keysOf(object)) {
+      const read = readerOf(name, object, key);
+      if (read?.(object))
+        queue.push([`${name}.${String(key)}`, () => read(objects.get(name) ?? {})]);
+    }
+    // This comes last, because Node.js defines many members when they are first read.
+    remember(name);
+  }
 }
 
 const propertySlot = (owner: string, key: PropertyKey): Slot => ({
   name: `${owner}.${String(key)}`,
-  read: () => getOwnPropertyDescriptor(objects.get(owner) ?? {}, key),
+  read: () => propertyOf(objects.get(owner) ?? {}, key),
   write(property) {
     const object = objects.get(owner) ?? {};
+    if (key === PROTOTYPE) return setPrototypeOf(object, property?.value);
     return property === undefined
       ? deleteProperty(object, key)
       : defineProperty(object, key, property);
   },
 });
+
+/** Nothing can undo these calls, so they would affect every node and linlab itself. */
+export function refuseFreezing(): void {
+  for (const owner of [Object, Reflect])
+    patch(
+      owner,
+      forEachName('freeze seal preventExtensions', (call) => (_, object: object) => {
+        const name = snapshot?.get(object)?.name;
+        return name === undefined || Object.isFrozen(object)
+          ? ORIGINAL
+          : refuse(`Object.${call} on ${name}`);
+      }),
+    );
+}
 
 /** Keeps the properties that programs add removable. Returns a function that undoes this. */
 function keepRemovable(): () => void {
@@ -155,9 +237,9 @@ export class SharedObjects {
   #owner: Actor | null = null;
 
   constructor() {
-    watchObject('globalThis', () => globalThis);
     snapshot = new Map();
     for (const name of finders.keys()) remember(name);
+    watchObject('globalThis', () => globalThis);
     this.#initial = this.#slots.map((slot) => slot.read());
   }
 
@@ -177,14 +259,14 @@ export class SharedObjects {
       slot,
       this.#settings[index],
     ]).filter(([slot, before]) => !isSame(before, slot.read()));
-    for (const [object, { name, properties }] of snapshot ?? []) {
-      const keys = ownKeys(object);
-      const isIntact = (key: PropertyKey): boolean =>
-        isSame(properties.get(key), getOwnPropertyDescriptor(object, key));
-      if (keys.length === properties.size && keys.every(isIntact)) continue;
-      for (const key of new Set([...keys, ...properties.keys()]))
-        if (!isIntact(key) && !(object === globalThis && isProcessVariable(key)))
-          changes.push([propertySlot(name, key), properties.get(key)]);
+    for (const [object, { name, keys, properties }] of snapshot ?? []) {
+      const current = keysOf(object);
+      const isIntact = (key: PropertyKey, at: number): boolean =>
+        isSame(properties[at], propertyOf(object, key));
+      if (current.length === keys.length && keys.every(isIntact)) continue;
+      for (const [at, key] of [...new Set([...keys, ...current])].entries())
+        if (!isIntact(key, at) && !(object === globalThis && isProcessVariable(key)))
+          changes.push([propertySlot(name, key), properties[at]]);
     }
     return changes;
   }

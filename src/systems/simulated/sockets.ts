@@ -38,12 +38,17 @@ function normalize<Options>(args: unknown[]): [Options] {
 
 /** Node.js would try further addresses with real handles and timers. */
 const withOneAddress =
-  (process: SimulatedProcess, lookup: net.LookupFunction): net.LookupFunction =>
+  (
+    process: SimulatedProcess,
+    handle: TcpHandle | null,
+    lookup: net.LookupFunction,
+  ): net.LookupFunction =>
   (host, options, done) =>
     lookup(host, options, (error, found, family) => {
       if (!Array.isArray(found) || found.length < 2) return done(error, found, family);
       if (new Set(found.map(({ address }) => networkOf(process).resolveHost(address))).size > 1)
         refuse('a `lookup` option that returns several machines');
+      if (handle !== null) handle.candidates = found.map(({ address }) => address);
       done(error, found.slice(0, 1));
     });
 
@@ -60,9 +65,16 @@ function replaceConnect(): void {
       if (handle !== null) {
         (Reflect.get(this, setHandle) as (handle: object) => void).call(this, handle);
         releaseParserAfterRun(process, this);
+        const { family, autoSelectFamily = net.getDefaultAutoSelectFamily() } = normalized[0];
+        if (
+          (host || 'localhost') === 'localhost' &&
+          autoSelectFamily &&
+          !(lookup || family || localAddress)
+        )
+          handle.candidates = [LOOPBACK, '::1'];
       }
       if (typeof lookup === 'function')
-        normalized[0] = { ...normalized[0], lookup: withOneAddress(process, lookup) };
+        normalized[0] = { ...normalized[0], lookup: withOneAddress(process, handle, lookup) };
       withInstantLookups(() => Reflect.apply(connect, this, [normalized]));
       // Node.js connects in the next tick, when a refusal could no longer name the caller.
       if (!(path || lookup || localPort || localAddress || blockList))
@@ -83,7 +95,7 @@ function replaceConnect(): void {
 /** Creates the file of a Unix socket, which a crash leaves behind. Returns an error number or 0. */
 function createSocketFile(process: SimulatedProcess, path: string): number {
   try {
-    create(process, path, 'bind', fs.constants.S_IFSOCK | 0o755);
+    create(process, path, 'bind', fs.constants.S_IFSOCK | (0o777 & ~process.main.umask));
     return 0;
   } catch (error) {
     const { code, errno = -1 } = error as NodeJS.ErrnoException;
@@ -190,14 +202,6 @@ export function replaceSockets(): void {
   replaceListen();
   replaceDns();
   replaceUdp();
-  // A host has one address, so the nodes can share this setting. It must not outlive the run.
-  patch(net, {
-    setDefaultAutoSelectFamilyAttemptTimeout({ world }) {
-      const ms = net.getDefaultAutoSelectFamilyAttemptTimeout();
-      world.cleanups.unshift(() => net.setDefaultAutoSelectFamilyAttemptTimeout(ms));
-      return ORIGINAL;
-    },
-  });
 }
 
 /** Returns the result of `os.networkInterfaces()`. */

@@ -14,6 +14,7 @@ import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 import type { World } from './world.ts';
 import { outside } from './world.ts';
+import { PERMISSION, requirePermission } from './file-permissions.ts';
 
 /** SQLite rebuilds the `-shm` file from the write-ahead log. */
 const SUFFIXES = ['', '-wal', '-journal'] as const;
@@ -182,6 +183,12 @@ export class WorkingCopy {
       disk.tree.setEntry(directory, name, null);
       return true;
     }
+    requirePermission(
+      process,
+      this.#placeOf(process, suffix),
+      existing ?? directory,
+      PERMISSION.write,
+    );
     const inode = existing ?? disk.tree.createInode(FILE_TYPE.file | 0o644, 0, 0);
     if (existing === undefined) disk.tree.setEntry(directory, name, inode);
     const header = after.subarray(0, WAL_HEADER_BYTES);

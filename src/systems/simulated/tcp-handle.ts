@@ -4,13 +4,13 @@ import { AsyncResource } from 'node:async_hooks';
 import type net from 'node:net';
 import type { NativeRequest } from './bindings.ts';
 import { bindingOf, symbolOf } from './bindings.ts';
-import type { Segment } from './connection.ts';
+import type { ConnectError, Segment } from './connection.ts';
 import { Connection, DEFAULT_KEEP_ALIVE_MS } from './connection.ts';
 import { tryOr } from './disk.ts';
 import type { ErrorCode } from './errors.ts';
 import { errnoOf } from './errors.ts';
 import { existing } from './file-paths.ts';
-import { LOOPBACK, addressOf, networkOf, toAddressInfo } from './network.ts';
+import { LOOPBACK, networkOf, toAddressInfo } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
 
 /** Native streams pass their results to JavaScript in one array. */
@@ -44,12 +44,14 @@ export class TcpHandle {
   onread: (data?: ArrayBufferLike) => Uint8Array | undefined = () => undefined;
   /** Called after each read, and when the handle closes. */
   onActivity: (() => void) | null = null;
+  /** All addresses of the host, if Node.js would try them in turn. */
+  candidates: readonly string[] | null = null;
   readonly isPipe: boolean;
   readonly #process: SimulatedProcess;
   readonly #context = new AsyncResource('SimulatedSocket');
   #connection: Connection | null = null;
   #connectRequest: NativeRequest | null = null;
-  #localPort = 0;
+  #local: { ip?: string; port?: number } = {};
   #isIpv6 = false;
   /** The data that has arrived, and that the program has not read. */
   readonly #unread: Buffer[] = [];
@@ -89,17 +91,17 @@ export class TcpHandle {
   /** Starts the handshake, unless it has started. */
   dial(host: string, port: number | string): void {
     if (this.#connection !== null) return;
-    const onResult = (isAccepted: boolean): void =>
+    const onResult = (error: ConnectError | null): void =>
       this.#context.runInAsyncScope(() => {
         const isMissing =
           typeof port === 'string' &&
           !port.startsWith('\0') &&
           tryOr(null, () => existing(this.#process, port, '')) === null;
-        const status = isAccepted ? 0 : errnoOf(isMissing ? 'ENOENT' : 'ECONNREFUSED');
+        const status = error === null ? 0 : errnoOf(isMissing ? 'ENOENT' : error);
         this.#connectRequest?.oncomplete(status, this, this.#connectRequest, true, true);
       });
     const address = { protocol: 'tcp', port } as const;
-    this.attach(Connection.dial(this.#process, host, address, onResult, this.#localPort), false);
+    this.attach(Connection.dial(this.#process, host, address, onResult, this.#local), false);
   }
 
   connect(request: NativeRequest, address: string, port = 0): number {
@@ -111,13 +113,16 @@ export class TcpHandle {
         tryOr(address, () => existing(this.#process, address, '').path),
       );
     else this.dial(address, port);
+    if (!this.isPipe && this.#connection !== null)
+      this.#connection.destinations = (this.candidates ?? [address]).map((host) =>
+        networkOf(this.#process).destinationOf(host),
+      );
     return 0;
   }
 
   connect6(request: NativeRequest, address: string, port: number): number {
     const status = this.connect(request, address, port);
-    this.#isIpv6 = true;
-    if (this.#connection !== null) this.#connection.isIpv6 = !address.includes('.');
+    this.#isIpv6 = this.candidates === null;
     return status;
   }
 
@@ -126,7 +131,7 @@ export class TcpHandle {
     if (!network.isLocal(id, address)) return errnoOf('EADDRNOTAVAIL');
     if (network.listenerAt(id, { protocol: 'tcp', port }) !== undefined)
       return errnoOf('EADDRINUSE');
-    this.#localPort = port;
+    this.#local = { ip: address, port };
     return 0;
   }
 
@@ -134,24 +139,22 @@ export class TcpHandle {
     return this.bind(address, port);
   }
 
-  #describe(target: object, machine: number, port: number | string): number {
-    const { isLoopback = true, isIpv6 = false } = this.#connection ?? {};
-    const address = isIpv6 && this.#isIpv6 ? '::1' : isLoopback ? LOOPBACK : addressOf(machine);
-    Object.assign(target, toAddressInfo(address, Number(port), this.#isIpv6));
+  #describe(target: object, ip: string, port: number | string): number {
+    Object.assign(target, toAddressInfo(ip, Number(port), this.#isIpv6 || ip === '::1'));
     return 0;
   }
 
   getsockname(target: object): number {
     return this.#describe(
       target,
-      this.#process.machine.id,
-      this.#connection?.localPort ?? this.#localPort,
+      this.#connection?.localIp ?? this.#local.ip ?? LOOPBACK,
+      this.#connection?.localPort ?? this.#local.port ?? 0,
     );
   }
 
   getpeername(target: object): number {
     if (this.#connection?.isClosed !== false) return errnoOf('ENOTCONN');
-    return this.#describe(target, this.#connection.remoteMachine, this.#connection.remotePort);
+    return this.#describe(target, this.#connection.remoteIp, this.#connection.remotePort);
   }
 
   #onSegment(segment: Segment): void {

@@ -11,7 +11,7 @@ import { describeMessage } from './describe-message.ts';
 import { withInstantLookups } from './dns.ts';
 import { errnoOf } from './errors.ts';
 import { bytesOf } from './file-contents.ts';
-import { LOOPBACK, addressOf, networkOf, toAddressInfo, traceCall } from './network.ts';
+import { networkOf, toAddressInfo, traceCall } from './network.ts';
 import { patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
 import { CLIENT_MACHINE, refuse } from './process.ts';
@@ -85,7 +85,11 @@ class UdpHandle {
     if (!network.isLocal(process.machine.id, address)) return errnoOf('EADDRNOTAVAIL');
     const port = Number(wanted) & 0xffff || network.ephemeralPort();
     const receive: Receive = (bytes, from, fromPort) => {
-      if ((this.#remote?.port ?? fromPort) === fromPort)
+      const remote = this.#remote;
+      if (
+        remote === null ||
+        (remote.port === fromPort && network.destinationOf(remote.address) === from)
+      )
         this.#deliver(bytes.length, bytes, toAddressInfo(from, fromPort, this.#isIpv6));
     };
     this.#stopListening = network.listen(process, { protocol: 'udp', port }, receive, {
@@ -146,12 +150,8 @@ class UdpHandle {
     const [network, { world, machine }] = [networkOf(this.#process), this.#process];
     const [address, ownPort] = [{ protocol: 'udp', port } as const, this.#local?.port ?? 0];
     const target = network.route(this.#process, host, address);
-    const source =
-      host === '::1'
-        ? host
-        : network.resolveHost(host) === LOOPBACK
-          ? LOOPBACK
-          : addressOf(machine.id);
+    const destination = network.destinationOf(host);
+    const source = network.sourceOf(machine.id, destination, this.#local?.address);
     world.traceBytes(bytes);
     network.carriesUdp ||=
       target !== machine.id && machine.id !== CLIENT_MACHINE && target !== CLIENT_MACHINE;
@@ -159,7 +159,7 @@ class UdpHandle {
     const { ms, isDropped } = network.travel(machine.id, target);
     if (isDropped) return null;
     return world.schedule(world.nowMs + ms, null, () => {
-      const listener = network.listenerAt<Receive>(target, address);
+      const listener = network.listenerFor<Receive>(target, address, destination);
       if (network.cutOf(machine.id, target) !== null) return onArrival?.('partition');
       onArrival?.(listener === undefined ? 'crash' : undefined);
       if (listener !== undefined)

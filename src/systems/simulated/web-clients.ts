@@ -2,7 +2,8 @@
 // and connections, so each process that needs it gets a copy.
 
 import { isUtf8 } from 'node:buffer';
-import { hasStream, isOrdinaryFetch, simulatedFetch } from './fetch.ts';
+import { hasSubscribers } from 'node:diagnostics_channel';
+import { hasStream, inCallersOrder, isOrdinaryFetch, namesIn, simulatedFetch } from './fetch.ts';
 import { variablesOf } from './global-object.ts';
 import { loaderOf } from './modules.ts';
 import { patch } from './patch.ts';
@@ -11,6 +12,9 @@ import { currentProcess, refuse } from './process.ts';
 import { outside } from './world.ts';
 
 const DISPATCHERS = ['1', '2'].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+
+/** A subscriber to one of these channels could tell `fetch` from a request of `node:http`. */
+const CHANNELS = ['undici:request:create', 'undici:request:headers', 'http.client.request.start'];
 
 const REQUEST_OPTIONS =
   'method redirect signal cache credentials mode integrity referrer referrerPolicy duplex'.split(
@@ -41,7 +45,7 @@ async function fetchWithDispatcher(
   const response = await undiciOf(owner).fetch(request.url, {
     ...Object.fromEntries(REQUEST_OPTIONS.map((name) => [name, Reflect.get(request, name)])),
     ...init,
-    headers: [...request.headers],
+    headers: inCallersOrder(Object.fromEntries(request.headers), namesIn(request.headers)),
     body,
   });
   // This makes the response an instance of the global class. The copy's members hide the inherited ones.
@@ -56,9 +60,10 @@ export function replaceWebClients(): void {
     fetch: (owner, input: string, init?: RequestInit) =>
       init?.dispatcher !== undefined ||
       DISPATCHERS.some((key) => variablesOf(owner)?.has(key)) ||
+      (!owner.world.isLegacy && CHANNELS.some((name) => hasSubscribers(name))) ||
       !isOrdinaryFetch(input, init)
         ? fetchWithDispatcher(owner, input, init)
-        : simulatedFetch(input, init),
+        : simulatedFetch(owner, input, init),
   });
   for (const name of ['WebSocket', 'EventSource'].filter((known) => known in globalThis)) {
     let real: unknown = Reflect.get(globalThis, name);

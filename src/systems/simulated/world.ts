@@ -66,6 +66,8 @@ export class World {
   /** Describes the first thing that a program did which cannot be simulated. */
   refusal: Error | null = null;
   isOver = false;
+  /** Whether sockets and HTTP follow the simpler rules of linlab 0.3.0, to replay a failure that it saved. */
+  isLegacy = false;
   /** Whether the run is invalid, because the simulator learned something during it that the programs need. */
   mustRepeat = false;
   /** Whether messages may contain keys or signatures that differ between runs. */

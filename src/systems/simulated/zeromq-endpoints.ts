@@ -49,12 +49,19 @@ export class Endpoints {
         wanted === 'ipc://*' ? `ipc://tmp${String(network.ephemeralPort())}/socket` : wanted;
       return { endpoint, port: endpoint };
     }
+    const { ipv6 } = this.#routing.settings;
+    if (!ipv6 && host.includes(':')) throw zeromqError('ENODEV', { address });
     const name =
-      { '*': '0.0.0.0', lo: LOOPBACK, eth0: addressOf(process.machine.id) }[host] ?? host;
+      {
+        '*': ipv6 ? '[::]' : '0.0.0.0',
+        lo: ipv6 ? '[::1]' : LOOPBACK,
+        eth0: addressOf(process.machine.id),
+      }[host] ?? host;
     const ip = isIP(name.replace(/^\[|\]$/g, '')) === 0 ? network.resolveHost(name) : name;
     if (!network.isLocal(process.machine.id, ip)) throw zeromqError('EADDRNOTAVAIL', { address });
     const port = wanted || network.ephemeralPort();
-    return { endpoint: `tcp://${ip}:${String(port)}`, port };
+    const shown = ipv6 && !ip.includes(':') ? `[::ffff:${ip}]` : ip;
+    return { endpoint: `tcp://${shown}:${String(port)}`, port };
   }
 
   bind(address: string): void {
@@ -94,6 +101,7 @@ export class Endpoints {
       routing.process,
       { protocol: 'tcp', port },
       accept,
+      { host: parse(endpoint).host },
     );
     if (stop === null) {
       if (typeof port === 'string') refuse(`a second ZeroMQ socket that binds to ${endpoint}`);
@@ -141,9 +149,11 @@ export class Endpoints {
 
   /** As in libzmq, one function serves `unbind` and `disconnect`. */
   remove(address: string): void {
+    const { ipv6 } = this.#routing.settings;
     const endpoint = address
-      .replace('tcp://*', 'tcp://0.0.0.0')
-      .replace('tcp://localhost', `tcp://${LOOPBACK}`);
+      .replace('tcp://*', ipv6 ? 'tcp://[::]' : 'tcp://0.0.0.0')
+      .replace('tcp://localhost', `tcp://${LOOPBACK}`)
+      .replace(/(?<=^tcp:..)[\d.]+(?=:)/, ipv6 ? '[::ffff:$&]' : '$&');
     const pipes = this.#pipesTo(address);
     this.#bound.get(endpoint)?.();
     for (const pipe of pipes) this.#routing.disconnect(pipe);

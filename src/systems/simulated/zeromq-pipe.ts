@@ -9,6 +9,16 @@ import type { Settings } from './zeromq-options.ts';
 
 export type Frames = readonly Buffer[];
 
+const COPIED_BYTES_MAX = 128;
+
+export const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
+
+/** As in the addon, a small frame has its own memory, and a large one shares that of the sender. */
+export const frameOf = (bytes: Uint8Array): Buffer =>
+  bytes.length > COPIED_BYTES_MAX
+    ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    : copyOf(bytes);
+
 /** The valid peers of each socket type. The types are in the order of their numbers in libzmq. */
 export const PEER_TYPES = {
   pair: ['pair'],
@@ -40,6 +50,8 @@ export interface PipeOwner {
 
 /** The sender of each greeting, whose only frame is the routing ID. */
 const greeters = new WeakMap<object, Pipe>();
+/** The frames from which each message on the network was copied. */
+const sources = new WeakMap<Frames, Frames>();
 const unwanted = new WeakSet<Frames>();
 
 /** Linux's defaults. */
@@ -56,7 +68,7 @@ export class Pipe {
   peer: Pipe | null = null;
   connection: Connection | null = null;
   routingId: Buffer | null = null;
-  /** The subscriptions that an XPUB socket has received. */
+  /** The subscriptions that a PUB or XPUB socket has received. */
   readonly topics = new Set<string>();
   state: 'open' | 'lingering' | 'closed' = 'open';
   isReady = false;
@@ -97,7 +109,7 @@ export class Pipe {
     this.#flush();
   }
 
-  /** Sends a publication that the peer will discard. The trace hashes of saved failures include these. */
+  /** Sends a publication that the peer will discard, as linlab 0.3.0 did. */
   writeUnwanted(frames: Frames): void {
     unwanted.add(frames);
     if (this.isReady && this.connection?.isBlocked === false) this.connection.send(frames);
@@ -109,13 +121,20 @@ export class Pipe {
         return this.connection.whenWritable(() => (this.#flush(), this.owner.onChange()));
       const frames = this.#outbox.shift() ?? [];
       if (this.connection === null) this.peer.#receive(frames);
-      else this.connection.send(frames);
+      else {
+        const copies = frames.map(copyOf);
+        sources.set(copies, frames);
+        this.connection.send(copies);
+      }
     }
     if (this.state === 'lingering' && this.#outbox.length === 0) this.terminate();
   }
 
   #receive(frames: Frames): void {
     if (this.state !== 'open' || unwanted.has(frames)) return;
+    // libzmq's thread may read a shared buffer later than the simulator did.
+    if (sources.get(frames)?.some((source, at) => !frames[at]?.equals(source)))
+      this.#note('changes to a buffer that ZeroMQ may still be sending');
     this.#counts.received++;
     this.#regulate();
     this.owner.onMessage(this, frames);
@@ -134,7 +153,17 @@ export class Pipe {
     const { received, read } = this.#counts;
     if (received - read < (this.owner.settings.receiveHighWaterMark || Infinity))
       this.connection?.resumeReading();
-    else if (this.connection !== null) this.connection.isReading = false;
+    else if (this.connection !== null) {
+      this.connection.isReading = false;
+      if (this.settings.heartbeatInterval || this.peer?.settings.heartbeatInterval)
+        this.#note('ZeroMQ heartbeats that expire behind a full queue');
+    }
+  }
+
+  #note(gap: string): void {
+    (this.owner.process.machine.calls ?? this.peer?.owner.process.machine.calls)?.unobserved.add(
+      gap,
+    );
   }
 
   #notify(): void {
@@ -163,12 +192,13 @@ export class Pipe {
 
   dial(host: string, address: Address): void {
     this.#redial = () => void (this.state !== 'closed' && this.dial(host, address));
-    const connection = Connection.dial(this.owner.process, host, address, (isAccepted) => {
-      this.owner.report(isAccepted ? 'connect' : 'close', this.endpoint);
-      if (isAccepted) this.open(connection);
+    const connection = Connection.dial(this.owner.process, host, address, (error) => {
+      this.owner.report(error === null ? 'connect' : 'close', this.endpoint);
+      if (error === null) this.open(connection);
       else this.#retry();
     });
     this.connection = connection;
+    if (!this.settings.ipv6 && host.includes(':')) connection.destinations = [];
     this.#setDeadline(this.settings.connectTimeout);
     if (typeof address.port === 'number') this.owner.report('connect:delay', this.endpoint);
   }
@@ -196,11 +226,8 @@ export class Pipe {
     [this.connection, this.#counts.failedDials] = [connection, 0];
     this.#setDeadline(this.settings.handshakeInterval);
     connection.send(greeting);
-    connection.retransmitMsMax = this.settings.tcpMaxRetransmitTimeout;
-    if (this.settings.heartbeatInterval > 0)
-      connection.process.machine.calls?.unobserved.add(
-        'ZeroMQ heartbeats that expire during a pause',
-      );
+    connection.retransmitMsMax =
+      this.settings.tcpMaxRetransmitTimeout || connection.retransmitMsMax;
     connection.keepAlive = () => this.#keepAlive();
     connection.onSegment = (segment) => this.#onSegment(segment);
   }

@@ -5,11 +5,17 @@ import type { SimulatedProcess } from './process.ts';
 import type { Settings } from './zeromq-options.ts';
 import { DEFAULTS, EMPTY, zeromqError } from './zeromq-options.ts';
 import type { Frames, Pipe, PipeOwner } from './zeromq-pipe.ts';
+import { copyOf, frameOf } from './zeromq-pipe.ts';
+import { FairQueue } from './zeromq-queue.ts';
 
 const [UNSUBSCRIBE, SUBSCRIBE] = [0, 1];
 
-/** As in the addon, each frame has its own memory. */
-export const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
+interface Message {
+  readonly frames: Frames;
+  readonly pipe: Pipe | null;
+  /** Whether the message has passed the subscriptions, which may change before it is read. */
+  isAccepted?: boolean;
+}
 
 const subscription = (action: number, topic: string): Frames => [
   Buffer.from(String.fromCharCode(action) + topic, 'latin1'),
@@ -23,8 +29,9 @@ export class Routing implements PipeOwner {
   pipes: Pipe[] = [];
   onChange = (): void => undefined;
   report: PipeOwner['report'] = () => undefined;
-  /** The messages of all peers, in the order of their arrival. */
-  #inbox: { readonly frames: Frames; readonly pipe: Pipe | null; isTaken?: boolean }[] = [];
+  readonly #inbox = new FairQueue<Pipe | null, Message>();
+  /** The message that `isReadable` has taken out of its pipe. */
+  #prefetched: Message | undefined;
   #turn = 0;
   #requests = 0;
   readonly #generatedIds = new Set<string>();
@@ -42,8 +49,9 @@ export class Routing implements PipeOwner {
   onHandshake(pipe: Pipe, peer: Pipe): void {
     if (this.#is('pair') && this.pipes.find(({ isAttached }) => isAttached) !== pipe)
       pipe.terminate();
-    if (peer.owner.type === 'xpub')
+    if (this.#needsSubscriptions(peer.owner))
       for (const topic of new Set(this.topics)) pipe.write(subscription(SUBSCRIBE, topic));
+    this.#inbox.add(pipe);
     if (!this.#is('router', 'rep') || pipe.routingId !== null) return;
     const name = peer.settings.routingId;
     const previous = this.#pipeNamed(name);
@@ -69,7 +77,7 @@ export class Routing implements PipeOwner {
 
   /** Closes a pipe and discards the messages that it has delivered. */
   disconnect(pipe: Pipe): void {
-    this.#inbox = this.#inbox.filter((message) => message.pipe !== pipe);
+    this.#inbox.discard(pipe);
     pipe.close();
   }
 
@@ -80,12 +88,13 @@ export class Routing implements PipeOwner {
   }
 
   onMessage(pipe: Pipe, frames: Frames): void {
-    if (this.#is('xpub')) {
+    const queue = this.process.world.isLegacy ? null : pipe;
+    if (this.#is('pub', 'xpub')) {
       pipe.markRead();
       this.#onSubscription(pipe, frames);
-    } else if (!this.#is('router', 'rep')) this.#inbox.push({ frames, pipe });
+    } else if (!this.#is('router', 'rep')) this.#inbox.add(queue, { frames, pipe });
     else if (pipe.routingId !== null)
-      this.#inbox.push({
+      this.#inbox.add(queue, {
         frames: this.#is('rep') ? frames : [copyOf(pipe.routingId), ...frames],
         pipe,
       });
@@ -100,14 +109,18 @@ export class Routing implements PipeOwner {
         ? isShared() && !verbose
         : first[0] === UNSUBSCRIBE && pipe.topics.delete(topic) && isShared();
     if (first[0] === SUBSCRIBE) pipe.topics.add(topic);
-    if (!isHidden || verboser) this.#inbox.push({ frames, pipe: null });
+    if (this.#is('xpub') && (!isHidden || verboser)) this.#inbox.add(null, { frames, pipe: null });
   }
 
   subscribe(topic: Buffer, isOn: boolean): void {
     this.#sendUpstream(subscription(Number(isOn), topic.toString('latin1')));
   }
 
-  /** A PUB socket reads its peers' subscriptions directly, so only XPUB needs a message. */
+  /** In linlab 0.3.0, a PUB socket read its peers' subscriptions directly. */
+  #needsSubscriptions(socket: PipeOwner | undefined): boolean {
+    return socket?.type === 'xpub' || (socket?.type === 'pub' && !this.process.world.isLegacy);
+  }
+
   #sendUpstream(frames: Frames): void {
     const [first = EMPTY] = frames;
     const topic = first.toString('latin1', 1);
@@ -118,7 +131,8 @@ export class Routing implements PipeOwner {
       if (this.topics.includes(topic)) return;
     }
     for (const pipe of this.#writablePipes())
-      if (pipe.isReady && pipe.peer?.owner.type === 'xpub') pipe.write(frames.map(copyOf));
+      if (pipe.isReady && this.#needsSubscriptions(pipe.peer?.owner))
+        pipe.write(frames.map(frameOf));
   }
 
   #matches(topics: Iterable<string>, [first = EMPTY]: Frames): boolean {
@@ -144,22 +158,30 @@ export class Routing implements PipeOwner {
   /** To answer, SUB, ROUTER and REP sockets take the next frame out of its pipe. */
   get isReadable(): boolean {
     if (this.#mustSend) return false;
-    while (this.#is('sub', 'xsub', 'router', 'rep') && this.#inbox[0] && !this.#inbox[0].isTaken) {
-      const [next] = this.#inbox;
-      const isUnwanted = this.#is('sub') && !this.#matches(this.topics, next.frames);
-      next.isTaken = true;
-      if (isUnwanted) this.#inbox.shift();
-      if (isUnwanted || this.#isOneFrame(next.frames)) next.pipe?.markRead();
+    while (this.#prefetched === undefined) {
+      const next = this.#inbox.peek();
+      if (next === undefined) return false;
+      if (!this.#is('sub', 'xsub', 'router', 'rep')) break;
+      next.isAccepted ||= !this.#is('sub') || this.#matches(this.topics, next.frames);
+      if (!next.isAccepted) this.#take();
+      else if (this.#isOneFrame(next.frames)) this.#prefetched = this.#take();
+      else break;
     }
-    return this.#inbox.length > 0;
+    return true;
+  }
+
+  #take(): Message | undefined {
+    const message = this.#inbox.shift();
+    message?.pipe?.markRead();
+    return message;
   }
 
   receive(): Frames {
     if (this.#is('pub', 'push')) throw zeromqError('ENOTSUP');
     if (this.#mustSend) throw zeromqError('EFSM');
     while (this.isReadable) {
-      const { frames = [], pipe = null, isTaken } = this.#inbox.shift() ?? {};
-      if (!isTaken || !this.#isOneFrame(frames)) pipe?.markRead();
+      const { frames = [], pipe = null } = this.#prefetched ?? this.#take() ?? {};
+      this.#prefetched = undefined;
       if (!this.#is('req', 'rep')) return [...frames];
       const envelope = frames.slice(0, frames.findIndex(({ length }) => length === 0) + 1);
       if (envelope.length === 0 || envelope.length === frames.length) continue;
@@ -213,7 +235,7 @@ export class Routing implements PipeOwner {
     const pipe = pipes[this.#turn++ % pipes.length];
     if (pipe === undefined) throw zeromqError('EAGAIN');
     if (!this.#is('req')) return pipe.write(frames);
-    for (const stale of this.#inbox.splice(0)) stale.pipe?.markRead();
+    while (this.#take() !== undefined);
     const id = this.settings.correlate
       ? [Buffer.from(Uint32Array.of(++this.#requests).buffer)]
       : [];
@@ -231,12 +253,13 @@ export class Routing implements PipeOwner {
 
   #publish(frames: Frames): void {
     const isWanted = ({ isAttached, peer, topics }: Pipe): boolean =>
-      isAttached && this.#matches(this.#is('pub') ? (peer?.owner.topics ?? []) : topics, frames);
+      isAttached &&
+      this.#matches(this.#needsSubscriptions(this) ? topics : (peer?.owner.topics ?? []), frames);
     if (this.settings.noDrop && this.pipes.some((pipe) => isWanted(pipe) && !pipe.hasRoom))
       throw zeromqError('EAGAIN');
     for (const pipe of this.#writablePipes()) {
-      if (isWanted(pipe)) pipe.write(frames.map(copyOf));
-      else if (this.#is('pub')) pipe.writeUnwanted([...frames]);
+      if (isWanted(pipe)) pipe.write(frames.map(frameOf));
+      else if (!this.#needsSubscriptions(this)) pipe.writeUnwanted([...frames]);
     }
   }
 }

@@ -15,8 +15,8 @@ import {
   writeOption,
   zeromqError,
 } from './zeromq-options.ts';
-import { PEER_TYPES } from './zeromq-pipe.ts';
-import { Routing, copyOf } from './zeromq-routing.ts';
+import { PEER_TYPES, copyOf, frameOf } from './zeromq-pipe.ts';
+import { Routing } from './zeromq-routing.ts';
 
 const TYPES = Object.keys(PEER_TYPES) as Routing['type'][];
 const REFUSED_TYPES = 'Stream Server Client Radio Dish Gather Scatter Datagram'.split(' ');
@@ -54,11 +54,9 @@ function stateOf<State>(states: WeakMap<object, State>, owner: unknown): State {
 }
 
 const toFrame = (part: unknown): Buffer =>
-  copyOf(
-    part instanceof ArrayBuffer
-      ? new Uint8Array(part)
-      : bytesOf(ArrayBuffer.isView(part) ? part : part === null ? '' : String(part)),
-  );
+  part instanceof ArrayBuffer || ArrayBuffer.isView(part)
+    ? frameOf(ArrayBuffer.isView(part) ? bytesOf(part) : new Uint8Array(part))
+    : copyOf(bytesOf(part === null ? '' : String(part)));
 
 /** The state behind a socket object, which is sealed. */
 class SocketState {

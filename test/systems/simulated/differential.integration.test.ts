@@ -1,5 +1,6 @@
 // Makes the same calls in a real process and in the simulator, and compares every outcome.
 
+import { networkInterfaces } from 'node:os';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
@@ -76,3 +77,17 @@ it.each(Object.entries(SEQUENCES))(
     expectSame(title.split(' ')[0] ?? '', fc.sample(sequence, { seed: 1, numRuns: runs(400) })),
   600_000,
 );
+
+it('a socket receives only the traffic for the address that it is bound to', () => {
+  const hasIpv6 = Object.values(networkInterfaces())
+    .flat()
+    .some((entry) => entry?.address === '::1');
+  const ips = ['0.0.0.0', '127.0.0.1', '127.0.0.2', ...(hasIpv6 ? ['::', '::1'] : [])];
+  const routes = ips.flatMap((bound) =>
+    ips.map((target) => ({ bound, target, source: bound === target ? '127.0.0.3' : null })),
+  );
+  return expectSame(
+    'addresses',
+    ['tcp', 'udp'].flatMap((protocol) => routes.map((route) => ({ protocol, ...route }))),
+  );
+});

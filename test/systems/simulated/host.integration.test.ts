@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
-import { constants, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
@@ -82,6 +82,8 @@ describe('an escape from the simulation', () => {
     ['unlisted', 'v8.getHeapSnapshot'],
     ['unlistedModule', 'WASI of node:wasi'],
     ['unlistedProcess', 'process.setUncaughtExceptionCaptureCallback'],
+    ['moveDir', "fs.rename on a node's `dir` itself"],
+    ['freeze', 'Object.freeze on globalThis.Array.prototype'],
     ['realIo', 'real I/O (TCPWRAP)'],
   ])(
     'is refused by name after the action "%s", although the program catches the error',
@@ -138,7 +140,7 @@ describe('an escape from the simulation', () => {
       'original',
     ]);
     // The node leaves a callback behind, as an unknown asynchronous API would.
-    const { escapes } = Object.assign(constants, { escapes: [] as (() => void)[] });
+    const { escapes } = Object.assign(process, { escapes: [] as (() => void)[] });
     await runAction(`escape/${encodeURIComponent(join(folder, 'file'))}`);
     for (const escaped of escapes) escaped();
     expect([escapes.length, readFileSync(join(folder, 'file'), 'utf8')]).toEqual([2, 'original']);

@@ -35,6 +35,7 @@ it('a change to a built-in object affects neither other nodes, later runs nor th
     ['patches', 1],
   );
   expect([http.get, 'patches' in Math, 'undeclared' in globalThis]).toEqual([get, false, false]);
+  expect(http.METHODS).not.toContain('PROBE');
 });
 
 it('the adapter keeps its own change to a built-in object', async () => {

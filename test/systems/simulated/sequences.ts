@@ -59,6 +59,7 @@ const fileCall = fc.oneof(
   call('truncate', path, of(0, 3, 20)),
   call('access', path, of(0, 1, 6)),
   call('chmod', path, mode),
+  call('umask', of(0, 0o027, '077')),
   call('read write', file, bytes, of(0, 1), of(0, 2, 5), position),
   call('write', file, words('ab cdef'), position, words('utf8 hex')),
   call('ftruncate', file, of(0, 3, 20)),
@@ -74,7 +75,7 @@ const socketCall = fc.oneof(
 const ordinaryOptions = some({
   method: words('GET HEAD POST put DELETE PATCH OPTIONS'),
   redirect: words('follow follow manual error'),
-  headers: some({ authorization: of('a'), 'Content-Type': of('a/b'), accept: of('c/d') }),
+  headers: some({ authorization: of('a'), 'Content-Type': of('a/b'), Accept: of('c/d') }),
 });
 
 const rareOptions = of(
@@ -104,6 +105,10 @@ const TOPOLOGIES = [
   'Pair Pair',
   'Pull Push',
   'Pull Push Push',
+  'Pull Push Push Push',
+  'Dealer Dealer Dealer Dealer',
+  'Reply Request Request',
+  'Subscriber Publisher Publisher',
   'Reply Request',
   'Reply Dealer',
   'Router Request',
