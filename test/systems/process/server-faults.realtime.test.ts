@@ -101,7 +101,7 @@ it.skipIf(missing('fuse') || missing('python')).each([
   expect(checkRun(outcome).verdict).toBe(verdict);
 });
 
-it.each(['live'] as const)('`distinct` counts each call site once on %s', async (host) => {
+it.each(['live', 'sim'] as const)('`distinct` counts each call site once on %s', async (host) => {
   const crashesAt = async (point: object) => {
     const scenario = inOrder(
       [{ kind: 'get', key: 'x' }, ...APPENDS],
