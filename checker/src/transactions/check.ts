@@ -162,7 +162,8 @@ export function checkTransactions(
     const claims = findVisibilityCycle(inference, 'monotonic-atomic-view');
     if (claims !== null) found.push(describeVisibilityCycle(log, 'monotonic-atomic-view', claims));
   }
-  const orders = log.isList ? null : decideOrders(inference, graph, isViolated, options);
+  const isOrdered = log.isList && !inference.hasUnorderedWrites;
+  const orders = isOrdered ? null : decideOrders(inference, graph, isViolated, options);
   found.push(...(orders?.anomalies ?? []));
   const causeOf = (level: IsolationLevel): IsolationResult['cause'] => {
     const outcome = orders?.outcomes.get(level);

@@ -125,11 +125,9 @@ describe('checkTransactions', () => {
     );
   });
 
-  it('claims no proof for unordered appends, or without invocations', () => {
+  it('claims no proof without invocations', () => {
     expect(strictly(history('wx1', 'rx:1')).verdict).toBe('no-anomaly-found');
-    expect(
-      checkTransactions(history('rx= ay1 az1', 'ry= ax1 az2')).levels['snapshot-isolation'],
-    ).toBe('no-anomaly-found');
+
     expect(strictly(history('ax1', 'rx=1')).levels).toMatchObject({
       serializable: 'valid',
       'strict-serializable': 'no-anomaly-found',

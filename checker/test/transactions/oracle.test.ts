@@ -38,7 +38,7 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
       const [verdict, holds] = [levels[level], satisfies(events, level)];
       if (verdict === (holds ? 'violation' : 'valid'))
         expect.fail(`${level} is ${verdict} for seed ${seed}: ${JSON.stringify(events)}`);
-      if (action === 'w' && hasReads && (!holds || !/committed|atomic|causal/.test(level)))
+      if (hasReads && ((action === 'w' && !holds) || !/committed|atomic|causal/.test(level)))
         expect(verdict, `${level}, seed ${seed}`).toBe(holds ? 'valid' : 'violation');
       counts[verdict === 'violation' ? verdict : holds ? 'valid' : 'missed']++;
     }
@@ -58,6 +58,37 @@ it.each(['append', 'w'] as const)('agrees with the oracle on histories of %s', (
       'OTV',
     ]),
   );
+});
+
+it('orders unread appends under snapshot isolation', () => {
+  const check = (sharedKey: string) =>
+    checkTransactions(
+      [
+        { type: 'ok', value: [['append', 'x', 0]] },
+        {
+          type: 'ok',
+          value: [
+            ['r', 'x', [0]],
+            ['append', 'y', 1],
+            ['append', 'z', 1],
+          ],
+        },
+        {
+          type: 'ok',
+          value: [
+            ['r', 'y', []],
+            ['append', 'x', 1],
+            ['append', sharedKey, 2],
+          ],
+        },
+        { type: 'ok', value: [['append', 'z', 3]] },
+      ],
+      { isolation: 'snapshot-isolation' },
+    );
+  expect(check('other').verdict).toBe('valid');
+  expect(check('z').anomalies).toMatchObject([
+    { name: 'no-snapshot-order', transactions: [{ completeIndex: 1 }, { completeIndex: 2 }] },
+  ]);
 });
 
 it.each(['append', 'w'] as const)('verifies every cycle in corrupt histories of %s', (action) => {

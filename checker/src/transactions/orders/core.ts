@@ -4,9 +4,10 @@ import { at, item } from '../../base/ints.ts';
 import { ORDER } from '../graph.ts';
 import { Inference } from '../inference.ts';
 import type { IsolationLevel } from '../levels.ts';
+import { inferLists } from '../lists.ts';
 import { NONE, STEP, TransactionLog } from '../log.ts';
 import { inferRegisters } from '../registers.ts';
-import type { TransactionAnomaly } from '../types.ts';
+import type { MicroOperation, TransactionAnomaly } from '../types.ts';
 import type { Rules } from './polygraph.ts';
 import { Polygraph } from './polygraph.ts';
 import type { Case } from './solver.ts';
@@ -23,24 +24,28 @@ const STEPS_PER_COPY = 30;
 const CASES_SHOWN = 8;
 
 /**
- * Keeps the steps that satisfy `isKept`, except reads whose write is left out. Every execution of the
- * history is also one of the result.
+ * Keeps the steps that satisfy `isKept`, except reads and list elements whose write is left out.
+ * Every execution of the history is also one of the result.
  */
 function restrict(
   { log, source }: Inference,
   isKept: (id: number, key: number) => boolean,
 ): TransactionLog {
   const part = new TransactionLog(log.initial);
+  part.isList = log.isList;
   for (let id = 0; id < log.count; id++) {
-    const steps = [];
+    const steps: MicroOperation[] = [];
     for (let step = log.firstStep.get(id); step < log.firstStep.get(id + 1); step++) {
       const [key, writer] = [log.stepKey.get(step), at(source, step)];
-      if (
-        isKept(id, key) &&
-        (writer < 0 || isKept(writer, key)) &&
-        log.stepKind.get(step) !== STEP.unknownRead
-      )
-        steps.push(log.step(step));
+      if (!isKept(id, key) || log.stepKind.get(step) === STEP.unknownRead) continue;
+      const operation = log.step(step);
+      const [, name, value] = operation;
+      if (typeof value === 'object' && value !== null) {
+        const elements = value.filter((each) =>
+          isKept(log.stepOwner.get(log.findWrite(key, log.values.idOf(each))), key),
+        );
+        steps.push(['r', name, elements]);
+      } else if (writer < 0 || isKept(writer, key)) steps.push(operation);
     }
     if (steps.length === 0) continue;
     part.add(
@@ -80,7 +85,7 @@ export function reduce(refutation: Refutation, rules: Rules, isLate: () => boole
   let [best, stepsLeft] = [refutation, REDUCTION_STEPS];
   const keep = (isKept: (id: number, key: number) => boolean): boolean => {
     const inference = new Inference(restrict(best.polygraph.inference, isKept));
-    inferRegisters(inference);
+    (inference.log.isList ? inferLists : inferRegisters)(inference);
     const polygraph = new Polygraph(inference, inference.buildGraph(), rules);
     const solution = solve(polygraph, () => polygraph.graph.steps > stepsLeft / 2);
     stepsLeft -= polygraph.graph.steps + STEPS_PER_COPY * inference.source.length;

@@ -1,4 +1,4 @@
-/** Decides serializability and snapshot isolation of a register history by ordering its writes. */
+/** Decides serializability and snapshot isolation of a history by ordering its writes. */
 
 import { nowMs } from '../../base/clock.ts';
 import type { Graph } from '../graph.ts';
@@ -66,6 +66,11 @@ export function decideOrders(
   const requested = isolation === 'repeatable-read' ? 'serializable' : isolation;
   for (const [level, rules] of RULES) {
     if (isViolated(level) || isProven(level)) continue;
+    // Any serial order of the dependencies also orders the appends that no read returned.
+    if (inference.log.isList && !rules.hasSnapshots) {
+      outcomes.set(level, 'ordered');
+      continue;
+    }
     const canProve =
       RULES.has(requested) && includesLevel(level, requested) && !isProven(requested);
     const limit =

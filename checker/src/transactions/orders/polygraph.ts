@@ -1,5 +1,5 @@
 /**
- * States a register history as known edges and open choices, as Cobra and PolySI do. Under snapshot
+ * States a history as known edges and open choices, as Cobra and PolySI do. Under snapshot
  * isolation, a transaction has one node for its snapshot and one for its commit. Under serializability
  * they are the same node. The level holds if the chains of each key can be ordered without a cycle.
  */
@@ -24,7 +24,8 @@ export type Requirement = readonly [sources: readonly number[], target: number];
 /**
  * A version is a write step, or the number of steps plus a key for that key's initial version. A chain
  * is a run of versions in which each writer read the previous one, so that no other write can come
- * between them. Its first version identifies it. The commit node of a transaction is its ID.
+ * between them. The appends that a list shows form one chain. Its first version identifies it.
+ * The commit node of a transaction is its ID.
  */
 export class Polygraph {
   readonly inference: Inference;
@@ -132,23 +133,46 @@ export class Polygraph {
       const [key, id] = [log.stepKey.get(step), log.stepOwner.get(step)];
       if (source[step] !== NO_SOURCE) {
         const version =
-          source[step] === NONE ? source.length + key : log.findWrite(key, log.stepValue.get(step));
+          source[step] === NONE
+            ? source.length + key
+            : log.isList
+              ? this.#versionBefore(step)
+              : log.findWrite(key, log.stepValue.get(step));
         this.#nextRead[step] = at(this.#nextRead, version);
         this.#nextRead[version] = step;
         lastReader[key] = id;
         versionRead[key] = version;
       } else if (log.stepKind.get(step) === STEP.write && isCommitted[id] && !isOverwritten[step]) {
-        if (lastReader[key] === id) this.#nextVersion[at(versionRead, key)] = step;
+        const previous = log.isList ? this.#versionBefore(step) : NONE;
+        if (previous !== NONE) this.#nextVersion[previous] = step;
+        else if (lastReader[key] === id) this.#nextVersion[at(versionRead, key)] = step;
         else item(this.chains, key).push(step);
       }
     }
   }
 
+  /** Returns the version of a list that the transaction of `step` found, or NONE if no read shows it. */
+  #versionBefore(step: number): number {
+    const { log, source, position, previousWrite } = this.inference;
+    let first = step;
+    while (previousWrite[first] !== NONE) first = at(previousWrite, first);
+    const key = log.stepKey.get(step);
+    const length =
+      log.stepKind.get(first) === STEP.write ? at(position, first) : log.stepValue.get(first);
+    if (length === NONE) return NONE;
+    if (length === 0) return source.length + key;
+    return log.findWrite(key, log.values.idOf(item(item(log.longest, key), length - 1)));
+  }
+
   #addChain(chain: number): void {
     let version = chain;
-    for (let next; (next = at(this.#nextVersion, version)) !== NONE; version = next)
+    for (let next; (next = at(this.#nextVersion, version)) !== NONE; version = next) {
+      // In a register, the read of the previous version has added this edge.
+      if (this.inference.log.isList && version < this.inference.source.length)
+        this.graph.add(this.writerOf(version), this.snapshotOf(this.writerOf(next)));
       for (const reader of this.#readersOf(version))
         if (reader !== this.writerOf(next)) this.graph.add(reader, this.writerOf(next));
+    }
     this.#lastVersion[chain] = version;
   }
 }

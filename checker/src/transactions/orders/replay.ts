@@ -13,6 +13,17 @@ export interface History {
   transaction(id: number): Transaction;
 }
 
+/** A list is stored as its last element and the list before it, so that an append copies nothing. */
+type Link = readonly [last: unknown, rest: Link] | undefined;
+
+function isResult(result: unknown, stored: unknown, initial: unknown): boolean {
+  if (!Array.isArray(result)) return result === (stored ?? initial);
+  let link = stored as Link;
+  for (let index = result.length - 1; index >= 0; index--, link = link?.[1])
+    if (link?.[0] !== result[index]) return false;
+  return link === undefined;
+}
+
 /** A store in which a transaction reads when it begins, and locks the keys that it writes until it commits. */
 class Store {
   readonly values: Map<unknown, unknown>;
@@ -27,12 +38,9 @@ class Store {
   begin({ steps, status }: Transaction, initial: unknown): boolean {
     const own = new Map<unknown, unknown>();
     for (const [action, key, value] of steps) {
-      if (action !== 'r') own.set(key, value);
-      else if (
-        status === 'committed' &&
-        value !== (own.get(key) ?? this.values.get(key) ?? initial)
-      )
-        return false;
+      const stored = own.get(key) ?? this.values.get(key);
+      if (action !== 'r') own.set(key, action === 'append' ? [value, stored] : value);
+      else if (status === 'committed' && !isResult(value, stored, initial)) return false;
     }
     return (
       status !== 'aborted' &&
@@ -43,7 +51,7 @@ class Store {
   commit({ steps }: Transaction): void {
     for (const [action, key, value] of steps) {
       if (action === 'r') continue;
-      this.values.set(key, value);
+      this.values.set(key, action === 'append' ? [value, this.values.get(key)] : value);
       this.#locks.delete(key);
     }
   }
