@@ -7,6 +7,7 @@ import { compareSchema } from '../schemas/compare.ts';
 import { countsFileSchema } from '../schemas/counts.ts';
 import { historySchema } from '../systems/kvpaxos/schemas/history.ts';
 import { kvpaxosConfigSchema } from '../systems/kvpaxos/schemas/config.ts';
+import { isolationSchema } from '../schemas/isolation.ts';
 import { liveSchema, servingSchema, watchSchema } from '../schemas/live.ts';
 import {
   bisectSchema,
@@ -43,6 +44,7 @@ const SCHEMAS = {
   live: liveSchema,
   watch: watchSchema,
   serving: servingSchema,
+  isolation: isolationSchema,
   error: errorSchema,
   'kvpaxos-config': kvpaxosConfigSchema,
 };

@@ -2,6 +2,7 @@
 
 import { CliError } from '../../runner/errors.ts';
 import { EXIT, exitCodeOf } from '../../runner/exit-codes.ts';
+import type { IsolationOutput } from '../../schemas/isolation.ts';
 import type { Database } from '../../systems/transactions/database.ts';
 import { databaseAt, isLocalHost } from '../../systems/transactions/database.ts';
 import { COLUMNS } from '../../systems/transactions/probes.ts';
@@ -93,7 +94,8 @@ export async function isolationCommand(
       EXIT.internal,
     );
   });
-  if (flags.json) printJson(io, { format: 'linlab/isolation@1', ...survey });
+  if (flags.json)
+    printJson(io, { format: 'linlab/isolation@1', ...survey } satisfies IsolationOutput);
   else printSurvey(io, survey);
   const { cells } = survey;
   setExitCode(

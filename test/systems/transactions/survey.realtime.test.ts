@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TestServer } from '../../../checker/test/race/services/servers.ts';
 import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
+import { isolationSchema } from '../../../src/schemas/isolation.ts';
 import { databaseAt } from '../../../src/systems/transactions/database.ts';
 import { surveyIsolation } from '../../../src/systems/transactions/survey.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
@@ -77,7 +78,10 @@ for (const [name, start] of [
         '--allow-remote',
         '--json',
       );
-      expect([code, JSON.parse(stdout).cells[0].result]).toEqual([130, 'unknown']);
+      expect([code, isolationSchema.parse(JSON.parse(stdout)).cells[0]?.result]).toEqual([
+        130,
+        'unknown',
+      ]);
       await expectOnlyUserTable();
     });
 
