@@ -46,10 +46,16 @@ for (const count of counts.length > 0 ? counts : [100_000, 1_000_000]) {
       'strict-serializable',
     ];
     const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr) as NodeJS.ResourceUsage;
-    const seconds = ((userCPUTime + systemCPUTime) / 1e6).toFixed(1);
+    // The command and its child process each print a line.
+    const usages = stderr
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as NodeJS.ResourceUsage);
+    const total = (field: keyof NodeJS.ResourceUsage): number =>
+      usages.reduce((sum, usage) => sum + usage[field], 0);
+    const seconds = ((total('userCPUTime') + total('systemCPUTime')) / 1e6).toFixed(1);
     console.log(
-      `${count} transactions, ${name}: ${seconds} CPU s, ${Math.round(maxRSS / 1024)} MB; ${stdout.split('\n')[0]}`,
+      `${count} transactions, ${name}: ${seconds} CPU s, ${Math.round(total('maxRSS') / 1024)} MB; ${stdout.split('\n')[0]}`,
     );
   }
 }

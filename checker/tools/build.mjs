@@ -23,7 +23,7 @@ async function toCommonJs(source) {
 resetToDeclarations(root, 'tsconfig.json');
 // Loading dominates a small check. The command therefore has its own minified copy of what it needs.
 const command = await bundle(root, [], {
-  entryPoints: ['src/cli/porcupine-ts.ts', 'src/cli/check-thread.ts'],
+  entryPoints: ['src/cli/porcupine-ts.ts', 'src/cli/check-process.ts', 'src/cli/check-thread.ts'],
   chunkNames: 'cli/[name]-[hash]',
   minify: true,
 });

@@ -76,6 +76,26 @@ describe('check', () => {
     expect([code, stderr]).toEqual([254, expect.stringContaining('Use "porcupine-ts check"')]);
   });
 
+  it('counts the events that the reader skipped', async () => {
+    const name = cli.write('n.txt', '0 :invoke :write 1\n:nemesis :info :kill nil\n');
+    const { stdout } = await cli.run('check', name, '--spec', 'register');
+    expect(stdout).toContain('note: events of the non-client process :nemesis: 1');
+  });
+
+  it('warns that a weaker guarantee ignores the comparison of a cas to null', async () => {
+    const cas = event(0, 'invoke', 0, { input: { kind: 'cas', from: 7, to: null } });
+    const name = cli.write('c.json', historyJson(cas, event(0, 'ok', 1, { output: true })));
+    const { stdout } = await cli.run(
+      'check',
+      name,
+      '--spec',
+      'cas-register',
+      '--guarantee',
+      'sequential',
+    );
+    expect(stdout).toContain('without its comparison');
+  });
+
   it('reads a history from standard input', async () => {
     const readStdin = (): Promise<Buffer> =>
       Promise.resolve(Buffer.from(historyJson(...writeEvents, ...readEvents(2))));

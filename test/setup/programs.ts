@@ -38,6 +38,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
     entryPoints: {
       linlab: join(SOURCES, 'linlab.ts'),
       kvpaxos: join(SOURCES, 'kvpaxos.ts'),
+      'check-main': join(SOURCES, 'check-main.ts'),
       'workers/worker-main': join(ROOT, 'src/runner/workers/worker-main.ts'),
       // The entry points that systems under test import.
       'src/index': join(ROOT, 'src/index.ts'),

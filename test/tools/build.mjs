@@ -20,6 +20,7 @@ const manifest = manifestOf(root);
 const ENTRIES = [
   'cli/linlab',
   'cli/kvpaxos',
+  'cli/check-main',
   'runner/workers/worker-main',
   'systems/kvpaxos/testing/registry',
   'systems/kvpaxos/testing/live/process-main',

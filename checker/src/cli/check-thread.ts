@@ -8,8 +8,8 @@ import { toErrorOutput } from './errors.ts';
 import type { ErrorOutput } from './errors.ts';
 import { checkSources } from './check-report.ts';
 import type { CheckReport, CheckRequest, Phase } from './check-report.ts';
-import { checkIsolation } from './isolation-report.ts';
-import type { IsolationReport, IsolationTask } from './isolation-report.ts';
+import { executeJob } from './jobs.ts';
+import type { Job } from './jobs.ts';
 import { decodeFiles } from './load.ts';
 import type { LoadedHistory } from './load.ts';
 
@@ -19,25 +19,23 @@ export interface ThreadData {
 }
 
 /** A history for the worker to check, with its options. */
-export interface ThreadTask {
+export interface CheckTask {
   readonly request: CheckRequest;
   readonly history: LoadedHistory;
 }
 
+export type ThreadTask = CheckTask | Job;
+
 export type ThreadMessage =
+  | { readonly kind: 'progress'; readonly length: number }
   | { readonly kind: 'phase'; readonly phase: Phase }
   /** An early result that has the verdict but no explanation yet. */
   | { readonly kind: 'verdict'; readonly report: CheckReport }
-  | { readonly kind: 'result'; readonly report: CheckReport }
-  | { readonly kind: 'error'; readonly error: ErrorOutput };
-
-export type IsolationMessage =
-  | { readonly kind: 'progress'; readonly length: number }
-  | { readonly kind: 'result'; readonly report: IsolationReport }
+  | { readonly kind: 'result'; readonly report: unknown }
   | { readonly kind: 'error'; readonly error: ErrorOutput };
 
 const stopFlag = new Int32Array((workerData as ThreadData).stop);
-const post = (message: ThreadMessage | IsolationMessage): void => parentPort?.postMessage(message);
+const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 const onPhase = (phase: Phase): void => post({ kind: 'phase', phase });
 const onVerdict = (report: CheckReport): void => post({ kind: 'verdict', report });
 const signal = {
@@ -46,19 +44,22 @@ const signal = {
   },
 };
 
-async function runTask(task: ThreadTask | IsolationTask): Promise<void> {
+async function runTask(task: ThreadTask): Promise<void> {
   try {
-    if ('file' in task)
+    if ('job' in task)
       return post({
         kind: 'result',
-        report: checkIsolation(task, (length) => post({ kind: 'progress', length })),
+        report: await executeJob(task, (length) => post({ kind: 'progress', length })),
       });
     const { request, history } = task;
     const observer = { signal, onPhase, onVerdict };
     post({ kind: 'result', report: await checkSources(request, decodeFiles(history), observer) });
   } catch (error) {
+    // The parent reports a failed allocation outside the heap like an exhausted heap.
+    if (error instanceof RangeError && /allocation failed|out of memory/i.test(error.message))
+      throw error;
     post({ kind: 'error', error: toErrorOutput(error) });
   }
 }
 
-parentPort?.on('message', (task: ThreadTask | IsolationTask) => void runTask(task));
+parentPort?.on('message', (task: ThreadTask) => void runTask(task));

@@ -1,18 +1,18 @@
 /**
- * Runs checks that are not quick in a worker thread.
- * The first interrupt requests that the check stop and report a
- * partial result. A second interrupt or a timeout terminates the thread. A verdict received before
- * termination is still reported.
+ * Runs checks that are not quick in a child process. The first interrupt requests that the check
+ * stop and report a partial result. A second interrupt or a timeout kills the process. A verdict
+ * received before that is still reported.
  */
 
-import { Worker } from 'node:worker_threads';
 import type { Io, StatusLine } from './io.ts';
 import type { CheckReport, CheckRequest, Phase } from './check-report.ts';
-import type { ThreadData, ThreadMessage, ThreadTask } from './check-thread.ts';
+import type { CheckTask } from './check-thread.ts';
 import { checkSources } from './check-report.ts';
 import { decodeFiles } from './load.ts';
 import type { LoadedHistory } from './load.ts';
 import type { ErrorOutput } from './errors.ts';
+import type { Lost, Subprocess } from './subprocess.ts';
+import { isSmall, startSubprocess } from './subprocess.ts';
 
 export type CheckOutcome =
   | {
@@ -23,29 +23,25 @@ export type CheckOutcome =
       readonly unwrittenPage?: string;
     }
   | { readonly kind: 'error'; readonly error: ErrorOutput }
-  /** The thread ran out of memory or was terminated before reaching a verdict. */
-  | { readonly kind: 'lost'; readonly cause: 'memory' | 'aborted' };
+  | Lost;
 
-/** How long a check has to stop after an interrupt before its thread is terminated. */
+/** How long a check has to stop after an interrupt before its process is killed. */
 const GRACE_MS = 2000;
 /** Checks that finish within this time show no progress line. */
 const PROGRESS_DELAY_MS = 1000;
 
-/** Starting a thread costs more than a small check. The main thread checks files up to this size. */
-export const INLINE_BYTES = 2 ** 20;
-/** The main thread cannot react to signals during a check, so after this much CPU time it starts over in a thread. */
+/** The main thread cannot react to signals during a check, so after this much CPU time it starts over in a child process. */
 const INLINE_MS = 1000;
 
 const cpuMs = (): number => process.cpuUsage().user / 1000;
 
 /** Returns null for a large history. With `isLate`, the deadline cut the report short. */
 async function checkInline(
-  { request, history }: ThreadTask,
+  { request, history }: CheckTask,
   deadline: number,
   onVerdict: (report: CheckReport) => void,
 ): Promise<{ report: CheckReport; isLate: boolean } | null> {
-  const size = history.files.reduce((sum, { content }) => sum + content.size, 0);
-  if (size > INLINE_BYTES || cpuMs() > deadline) return null;
+  if (!isSmall(history) || cpuMs() > deadline) return null;
   let isLate = false;
   const report = await checkSources(request, decodeFiles(history), {
     signal: {
@@ -75,7 +71,7 @@ export interface CheckWorker {
 }
 
 export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
-  let thread: Thread | undefined;
+  let subprocess: Subprocess | undefined;
   let inlineDeadline: number | undefined;
   return {
     async check(request, history, onVerdict) {
@@ -91,9 +87,10 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
         const inline = await checkInline({ request, history }, inlineDeadline, recordVerdict);
         if (inline && (!inline.isLate || isInterrupted))
           return { kind: 'result', report: inline.report, isInterrupted };
-        thread ??= startThread();
+        subprocess ??= await startSubprocess(io);
+        if (isInterrupted) return { kind: 'lost', cause: 'aborted' };
         isAlive = false;
-        const outcome = await runTask(io, status, thread, { request, history }, recordVerdict);
+        const outcome = await runTask(io, status, subprocess, { request, history }, recordVerdict);
         isAlive = outcome.kind !== 'lost';
         if (
           outcome.kind === 'result' &&
@@ -106,78 +103,44 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
         return { kind: 'result', report: verdict, isInterrupted: outcome.cause === 'aborted' };
       } finally {
         removeInterruptListener();
-        if (!isAlive) thread = undefined;
+        if (!isAlive) subprocess = undefined;
       }
     },
-    terminate: async () => thread?.worker.terminate(),
+    terminate: async () => subprocess?.close(),
   };
 }
 
-interface Thread {
-  readonly worker: Worker;
-  /** Shared memory that is set to 1 to stop the check. */
-  readonly stopFlag: Int32Array;
-}
-
-function runTask(
+async function runTask(
   io: Io,
   status: StatusLine,
-  { worker, stopFlag }: Thread,
-  task: ThreadTask,
+  subprocess: Subprocess,
+  task: CheckTask,
   onVerdict: (report: CheckReport) => void,
 ): Promise<CheckOutcome> {
   const startTime = Date.now();
   let graceTimer: NodeJS.Timeout | undefined;
-  const isInterrupted = (): boolean => Atomics.load(stopFlag, 0) === 1;
   const removeInterruptListener = io.onInterrupt(() => {
-    if (isInterrupted()) void worker.terminate();
-    Atomics.store(stopFlag, 0, 1);
-    graceTimer ??= setTimeout(() => void worker.terminate(), GRACE_MS);
+    if (graceTimer !== undefined) return subprocess.kill();
+    subprocess.interrupt();
+    graceTimer = setTimeout(() => subprocess.kill(), GRACE_MS);
   });
-  let removeWorkerListeners = (): void => undefined;
-  const outcome = new Promise<CheckOutcome>((resolve, reject) => {
-    const onMessage = (message: ThreadMessage): void => {
-      if (message.kind === 'phase') {
-        if (Date.now() - startTime >= PROGRESS_DELAY_MS) status.show(describePhase(message.phase));
-      } else if (message.kind === 'verdict') onVerdict(message.report);
-      else if (message.kind === 'error') resolve(message);
-      else resolve({ ...message, isInterrupted: isInterrupted() });
+  try {
+    const outcome = await subprocess.run(task, (update) => {
+      if (update.kind === 'verdict') onVerdict(update.report);
+      else if (update.kind === 'phase' && Date.now() - startTime >= PROGRESS_DELAY_MS)
+        status.show(describePhase(update.phase));
+    });
+    if (outcome.kind !== 'result') return outcome;
+    return {
+      kind: 'result',
+      report: outcome.report as CheckReport,
+      isInterrupted: graceTimer !== undefined,
     };
-    const onError = (error: NodeJS.ErrnoException): void => {
-      const isOutOfMemory = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      if (isOutOfMemory) resolve({ kind: 'lost', cause: 'memory' });
-      else reject(error);
-    };
-    // Node delivers all of a worker's messages before its exit event, so no result is lost here.
-    const onExit = (): void => resolve({ kind: 'lost', cause: 'aborted' });
-    worker.on('message', onMessage).on('error', onError).on('exit', onExit);
-    removeWorkerListeners = (): void =>
-      void worker.off('message', onMessage).off('error', onError).off('exit', onExit);
-    worker.postMessage(task);
-  });
-  return outcome.finally(() => {
+  } finally {
     clearTimeout(graceTimer);
     removeInterruptListener();
-    removeWorkerListeners();
     status.end();
-  });
-}
-
-/**
- * Starts the worker. The published package loads compiled JavaScript. When running from source, the
- * worker must register tsx itself to load TypeScript.
- */
-export function startThread(): Thread {
-  const stop = new SharedArrayBuffer(4);
-  const workerData: ThreadData = { stop };
-  const stopFlag = new Int32Array(stop);
-  if (!import.meta.url.endsWith('.ts')) {
-    const file = new URL('./check-thread.js', import.meta.url);
-    return { worker: new Worker(file, { workerData }), stopFlag };
   }
-  const [tsx, file] = ['tsx/esm/api', './check-thread.ts'].map((name) => import.meta.resolve(name));
-  const code = `import('${tsx}').then((tsx) => { tsx.register(); return import('${file}'); })`;
-  return { worker: new Worker(code, { eval: true, workerData }), stopFlag };
 }
 
 function describePhase(phase: Phase): string {

@@ -2,15 +2,17 @@
  * Implements `porcupine-ts convert`, which reads a history in one format and writes it in another.
  */
 
-import { readSources, OUTPUT_FORMATS, writeHistory } from '../formats/index.ts';
+import { OUTPUT_FORMATS } from '../formats/index.ts';
+import { textChunks } from '../text/index.ts';
 import type { Arguments } from './arguments.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { printData, warn } from './io.ts';
 import type { Io } from './io.ts';
-import { resolveInputs, decodeFiles } from './load.ts';
+import { resolveInputs } from './load.ts';
 import { Refusal } from './errors.ts';
 import { formatNote } from './reporter.ts';
+import { runJob } from './run-job.ts';
 import { saveFile } from './save.ts';
 
 /**
@@ -31,14 +33,14 @@ export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode>
       '',
     );
   }
-  const history = readSources(decodeFiles(await entry.open()), readOptions);
-  const text = writeHistory(history, to);
-  warn(io, history.warnings ?? []);
-  warn(io, history.notes.map(formatNote));
-  if (history.nil === 'anything')
-    warn(io, ['reads of nil were omitted; use --nil absent to keep them']);
+  const { content, warnings, notes } = await runJob(io, {
+    job: 'convert',
+    history: await entry.open(),
+    options: { to, readOptions },
+  });
+  warn(io, [...warnings, ...notes.map(formatNote)]);
   if (args.isJson) warn(io, ['--json has no effect on the output of convert, only on errors']);
-  if (out === null) printData(io, text);
-  else await saveFile(out, text);
+  if (out === null) await printData(io, textChunks(content));
+  else await saveFile(out, textChunks(content));
   return EXIT.linearizable;
 }

@@ -13,7 +13,7 @@ export class Refusal extends Error {
   readonly code: string;
   readonly where: string;
 
-  constructor(code: 'arguments' | 'file', message: string, where: string) {
+  constructor(code: string, message: string, where: string) {
     super(message);
     this.name = 'Refusal';
     this.code = code;
@@ -56,5 +56,5 @@ export function toErrorOutput(error: unknown): ErrorOutput {
 }
 
 export function exitCodeOf({ code }: ErrorOutput): ExitCode {
-  return code === 'internal' ? EXIT.internal : EXIT.refused;
+  return code === 'internal' || code === 'memory' ? EXIT.internal : EXIT.refused;
 }

@@ -15,6 +15,8 @@ export interface Io {
   readonly stdout: OutputStream;
   /** Receives progress and error messages. */
   readonly stderr: OutputStream;
+  /** Resolves when standard output has passed on everything written to it. */
+  readonly flush?: () => Promise<unknown>;
   readonly readStdin: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Registers an interrupt listener and returns a function that removes it. */
@@ -52,8 +54,11 @@ export function printStderr(io: Io, text: string): void {
  * Writes file content to standard output. Control characters are sanitized only if the output is a
  * terminal.
  */
-export function printData({ stdout }: Io, text: string): void {
-  stdout.write(stdout.isTTY === true ? printable(text) : text);
+export async function printData({ stdout, flush }: Io, chunks: Iterable<string>): Promise<void> {
+  for (const text of chunks) {
+    stdout.write(stdout.isTTY === true ? printable(text) : text);
+    await flush?.();
+  }
 }
 
 /** Colors `text` if standard output is a terminal, unless `NO_COLOR` is set or `TERM` is `dumb`. */

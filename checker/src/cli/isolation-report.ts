@@ -3,21 +3,18 @@
 import { checkTransactionText } from '../formats/check-stream.ts';
 import { HistoryError } from '../index.ts';
 import { Refusal } from './errors.ts';
-import type { LoadedFile } from './load.ts';
+import type { LoadedFile, LoadedHistory } from './load.ts';
 import { streamFile } from './load.ts';
-
-export interface IsolationTask {
-  readonly file: LoadedFile;
-  readonly options: Parameters<typeof checkTransactionText>[2];
-}
 
 export type IsolationReport = ReturnType<typeof checkTransactionText>;
 
 /** Throws `Refusal` or `FormatError` for invalid input. `onProgress` receives the characters read. */
 export function checkIsolation(
-  { file, options }: IsolationTask,
+  { files }: LoadedHistory,
+  options: Parameters<typeof checkTransactionText>[2],
   onProgress?: (length: number) => void,
 ): IsolationReport {
+  const [file] = files as [LoadedFile];
   function* open(): Generator<string> {
     let length = 0;
     for (const chunk of streamFile(file)) {

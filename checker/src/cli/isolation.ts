@@ -4,19 +4,17 @@ import type { IsolationLevel, IsolationVerdict } from '../index.ts';
 import { ISOLATION_LEVELS, formatTransactionAnomaly } from '../index.ts';
 import { renderIsolationPage } from '../page/index.ts';
 import type { Arguments } from './arguments.ts';
-import type { IsolationMessage } from './check-thread.ts';
-import { INLINE_BYTES, startThread } from './check-worker.ts';
 import { Refusal, toErrorOutput } from './errors.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { EXIT, mostSevereExitCode } from './exit-codes.ts';
 import type { Io } from './io.ts';
-import { colorize, createStatusLine, formatInteger, print, warn } from './io.ts';
-import type { IsolationReport, IsolationTask } from './isolation-report.ts';
-import { checkIsolation } from './isolation-report.ts';
-import type { LoadedFile } from './load.ts';
+import { colorize, formatInteger, print, warn } from './io.ts';
+import type { IsolationReport } from './isolation-report.ts';
 import { resolveInputs } from './load.ts';
 import { formatNote, printError } from './reporter.ts';
+import { runJob } from './run-job.ts';
 import { saveFile } from './save.ts';
+import { MEMORY_HINT } from './subprocess.ts';
 
 const FORMAT = 'porcupine-ts/isolation@1';
 
@@ -25,7 +23,7 @@ const CAUSES = {
   reads: 'no committed transaction read anything',
   states: `the search for an order of the writes reached its step limit. ${SEARCH_HINT}`,
   time: `the search for an order of the writes reached its time limit. ${SEARCH_HINT}`,
-  memory: 'the check ran out of memory. Raise the limit with NODE_OPTIONS=--max-old-space-size=MB.',
+  memory: `the check ran out of memory. ${MEMORY_HINT}`,
 };
 
 const VERDICTS: Readonly<
@@ -61,20 +59,11 @@ export async function isolationCommand(
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
-      const [file] = (await entry.open()).files as [LoadedFile];
-      const outcome = await runTask(io, {
-        file,
+      const result = await runJob(io, {
+        job: 'isolation',
+        history: await entry.open(),
         options: { ...args.readOptions, ...args.limits, isolation, initial },
       });
-      if (outcome.kind !== 'result') {
-        codes.push(
-          outcome.kind === 'error'
-            ? printError(io, outcome.error, args.isJson)
-            : printLost(io, entry.name, args),
-        );
-        continue;
-      }
-      const result = outcome.report;
       if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
       if (args.html !== null) await saveFile(args.html, renderIsolationPage(entry.name, result));
@@ -85,35 +74,15 @@ export async function isolationCommand(
         ]);
       codes.push(lacksEvidence && args.isStrict ? EXIT.unknown : VERDICTS[result.verdict][2]);
     } catch (error) {
-      codes.push(printError(io, toErrorOutput(error), args.isJson));
+      const output = toErrorOutput(error);
+      codes.push(
+        output.code === 'memory'
+          ? printLost(io, entry.name, args)
+          : printError(io, output, args.isJson),
+      );
     }
   }
   return mostSevereExitCode(codes);
-}
-
-type Outcome = Exclude<IsolationMessage, { kind: 'progress' }> | { readonly kind: 'lost' };
-
-/** Checks a large file in a thread, because V8 aborts the process if the main thread runs out of memory. */
-async function runTask(io: Io, task: IsolationTask): Promise<Outcome> {
-  if (task.file.content.size <= INLINE_BYTES)
-    return { kind: 'result', report: checkIsolation(task) };
-  const [{ worker }, status] = [startThread(), createStatusLine(io)];
-  try {
-    return await new Promise<Outcome>((resolve, reject) => {
-      worker.on('message', (message: IsolationMessage) =>
-        message.kind === 'progress'
-          ? status.show(`read ${Math.round(message.length / 2 ** 20)} MB`)
-          : resolve(message),
-      );
-      worker.on('error', (error: NodeJS.ErrnoException) =>
-        error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? resolve({ kind: 'lost' }) : reject(error),
-      );
-      worker.postMessage(task);
-    });
-  } finally {
-    status.end();
-    await worker.terminate();
-  }
 }
 
 function printLost(io: Io, file: string, { isolation, isJson }: Arguments): ExitCode {

@@ -8,7 +8,7 @@ import { dirname, relative } from 'node:path';
 import type { Source } from '../formats/index.ts';
 import { openSource } from '../formats/streamed-source.ts';
 import type { Content } from '../text/content.ts';
-import { openContent, textChunks, wholeText } from '../text/content.ts';
+import { openContent, textChunks } from '../text/content.ts';
 import { TextError } from '../text/index.ts';
 import type { Io } from './io.ts';
 import { Refusal } from './errors.ts';
@@ -109,21 +109,7 @@ export function* streamFile({ name, content }: LoadedFile): Generator<string> {
   }
 }
 
-function readFile({ name, content }: LoadedFile): string {
-  try {
-    return wholeText(content);
-  } catch (error) {
-    throw toReadError(name, error);
-  }
-}
-
 /** Returns a source for each file. Opening or reading one throws `Refusal` if it cannot be decoded. */
 export function decodeFiles({ files }: LoadedHistory): Source[] {
-  return files.map((file) =>
-    openSource(
-      file.name,
-      () => streamFile(file),
-      () => readFile(file),
-    ),
-  );
+  return files.map((file) => openSource(file.name, () => streamFile(file)));
 }

@@ -3,14 +3,15 @@
  * file.
  */
 
-import { isRaceFile, parseRaceFile, renderRace } from '../page/index.ts';
+import { textChunks } from '../text/index.ts';
 import type { Arguments } from './arguments.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Io } from './io.ts';
 import { print } from './io.ts';
-import { resolveInputs, decodeFiles } from './load.ts';
+import { resolveInputs } from './load.ts';
 import { Refusal } from './errors.ts';
+import { runJob } from './run-job.ts';
 import { saveFile } from './save.ts';
 
 /** Writes the page and prints its path. Throws `Refusal` for invalid arguments or file errors. */
@@ -24,22 +25,9 @@ export async function pageCommand(io: Io, { files, out, isJson }: Arguments): Pr
     );
   }
   const { name } = entry;
-  const [source] = decodeFiles(await entry.open());
-  const text = source?.text ?? '';
-  if (!isRaceFile(text)) {
-    const message = `${name} is not a race failure file. To render a history, use check --html.`;
-    throw new Refusal('file', message, name);
-  }
+  const content = await runJob(io, { job: 'page', history: await entry.open(), options: name });
   const page = out ?? (name === '-' ? 'race.html' : name.replace(/(\.json)?$/, '.html'));
-  await saveFile(page, renderRaceFile(text, name));
+  await saveFile(page, textChunks(content));
   print(io, isJson ? JSON.stringify({ format: 'porcupine-ts/page@1', page }) : page);
   return EXIT.linearizable;
-}
-
-function renderRaceFile(text: string, name: string): string {
-  try {
-    return renderRace(parseRaceFile(text, name));
-  } catch (error) {
-    throw new Refusal('file', error instanceof Error ? error.message : String(error), name);
-  }
 }

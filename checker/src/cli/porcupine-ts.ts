@@ -11,6 +11,7 @@ import { main } from './main.ts';
 const io: Io = {
   stdout: process.stdout,
   stderr: process.stderr,
+  flush: () => new Promise((resolve) => process.stdout.write('', resolve)),
   readStdin: () => process.stdin,
   env: process.env,
   onInterrupt(listener) {

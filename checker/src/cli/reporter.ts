@@ -18,6 +18,7 @@ import {
 import type { Io, StatusLine } from './io.ts';
 import type { CheckOutput, CheckReport } from './check-report.ts';
 import { exitCodeOf } from './errors.ts';
+import { MEMORY_HINT } from './subprocess.ts';
 import type { ErrorOutput } from './errors.ts';
 import type { CheckOutcome } from './check-worker.ts';
 
@@ -141,6 +142,7 @@ function finishOutcome(io: Io, outcome: CheckOutcome, name: string): ExitCode {
         io,
         `${colorize(io, 'yellow', `unknown: ${outcome.cause}`)}\n${name}: the check stopped before reaching a verdict`,
       );
+      if (outcome.cause === 'memory') print(io, MEMORY_HINT);
       return outcome.cause === 'aborted' ? EXIT.interrupted : EXIT.unknown;
     case 'result':
       return finishReport(io, outcome, name);

@@ -10,13 +10,14 @@ import { Refusal } from './errors.ts';
  * as /proc.
  */
 async function ensureDirectory(path: string): Promise<void> {
-  if (existsSync(path)) return;
+  // On Windows, the root of a path can be missing too.
+  if (existsSync(path) || dirname(path) === path) return;
   await ensureDirectory(dirname(path));
   await mkdir(path);
 }
 
 /** Writes `text` to `file`. Throws `Refusal` if the write fails. */
-export async function saveFile(file: string, text: string): Promise<void> {
+export async function saveFile(file: string, text: string | Iterable<string>): Promise<void> {
   try {
     await ensureDirectory(dirname(file));
     await writeFile(file, text);

@@ -25,7 +25,9 @@ import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
-import { endOfValue, parseJson } from './json-offsets.ts';
+import { endOfItem } from './json-offsets.ts';
+import { BLANK, isMap, readItem } from './json-stream.ts';
+import { windowOf } from './streamed-source.ts';
 
 /** Parses all files of one report. Throws `FormatError` for invalid input. */
 export function readEtcdReport(sources: readonly Source[], options: ReadOptions): HistoryFile {
@@ -44,20 +46,19 @@ export function readEtcdReport(sources: readonly Source[], options: ReadOptions)
 }
 
 function readAccesses(source: Source, clock: Clock, tally: Tally): KeyAccess[] {
-  const { text } = source;
   const accesses: KeyAccess[] = [];
-  for (let offset = skipWhitespace(text, 0); offset < text.length;) {
-    const end = text.charAt(offset) === '{' ? endOfValue(text, offset) : -1;
-    const value = parseJson(source, offset, end < 0 ? text.length : end);
-    if (end < 0)
+  const values = windowOf(source).read(function* (window) {
+    while (window.skip(BLANK) !== '') yield readItem(window, tally, window.reach(endOfItem, true));
+  });
+  for (const [offset, value] of values) {
+    if (!isMap(value))
       throw errorAt(source, offset, 'a value that is not an object', 'a client operation');
     const operationAccesses = parseAccessesAt(source, offset, value as PlainValue, clock, tally);
     if (operationAccesses === null) {
       const expected = 'an operation with ClientId, Input, Call, Output and Return';
       throw errorAt(source, offset, 'an object with missing or invalid fields', expected);
     }
-    accesses.push(...operationAccesses);
-    offset = skipWhitespace(text, end);
+    for (const access of operationAccesses) accesses.push(access);
   }
   return accesses;
 }
@@ -74,12 +75,6 @@ function parseAccessesAt(
   } catch (error) {
     throw withLocation(error, source, offset);
   }
-}
-
-function skipWhitespace(text: string, from: number): number {
-  let offset = from;
-  while (offset < text.length && ' \t\r\n'.includes(text.charAt(offset))) offset++;
-  return offset;
 }
 
 /** The known values and revisions of one key. */

@@ -42,12 +42,14 @@ export {
 } from './checkable.ts';
 export type { Checkable } from './checkable.ts';
 export { nilWarnings } from './nil-warnings.ts';
+export { openSource } from './streamed-source.ts';
 export { parseRename } from './rename.ts';
 export { detectFormat, readHistory, readSources } from './read.ts';
 export {
   OUTPUT_FORMATS,
   /** @deprecated Use `OUTPUT_FORMATS`. */
   OUTPUT_FORMATS as WRITTEN_FORMATS,
+  streamHistory,
   writeEdn,
   writeHistory,
   writeLinHist,

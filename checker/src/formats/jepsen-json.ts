@@ -14,22 +14,14 @@ import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
 import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
-import {
-  countFields,
-  endOfItem,
-  endOfValue,
-  offsetOf,
-  offsetsOfItems,
-  parseJson,
-  syntaxErrorAt,
-} from './json-offsets.ts';
+import { endOfValue } from './json-offsets.ts';
+import type { Located } from './json-stream.ts';
+import { BLANK, DUPLICATE_FIELD, isMap, readItem, streamArray, streamKeys } from './json-stream.ts';
 import { orderEvents } from './order.ts';
 import { pairRawEvents } from './pairing.ts';
 import type { RawEvent } from './pairing.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Whether the start of a file looks like a Jepsen history in JSON. */
 export function looksLikeJepsenJson(head: string): boolean {
@@ -66,10 +58,6 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   return withFaults(history, nemesisEvents, events, ordered);
 }
 
-function isMap(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 const isEvent = (value: unknown): boolean =>
   isMap(value) &&
   typeof value['type'] === 'string' &&
@@ -79,81 +67,93 @@ const hasInvocation = (list: unknown): boolean =>
   Array.isArray(list) &&
   list.some((item) => isMap(item) && ['invoke', ':invoke'].includes(item['type'] as string));
 
-export const DUPLICATE_FIELD =
-  'records with a duplicate field, of which only the last value was used';
-
-function countRepeatedField({ text }: Source, offset: number, value: unknown, tally: Tally): void {
-  if (isMap(value) && countFields(text, offset) > Object.keys(value).length)
-    tally.count(DUPLICATE_FIELD);
-}
-
-const BLANK = ' \t\r\n';
-
-type Located = readonly [at: number, value: unknown];
-
-function parseUntil(window: TextWindow, tally: Tally, end: number): Located {
-  const { part, cursor, offset } = window;
-  const value = parseJson(part, cursor, end);
-  countRepeatedField(part, cursor, value, tally);
-  window.cursor = end;
-  return [offset + cursor, value];
-}
-
-function* streamArray(window: TextWindow, tally: Tally): Generator<Located> {
-  window.cursor++;
-  for (let isFirst = true, next; (next = window.skip(BLANK)) !== ']'; isFirst = false) {
-    if (!isFirst) {
-      const { part, cursor } = window;
-      if (next !== ',') throw syntaxErrorAt(part, cursor, part.text.length, '"," or "]"');
-      window.cursor++;
-      window.skip(BLANK);
-    }
-    const item = parseUntil(window, tally, window.reach(endOfItem, !isFirst));
-    // A field outside an object is no event. The next iteration reports its colon.
-    if (window.part.text[window.cursor] !== ':') yield item;
-  }
-  window.cursor++;
-}
+/** An object that is longer than this and may wrap the events is never parsed as a whole. */
+const OBJECT_LENGTH_MAX = 1 << 20;
 
 /** Yields each event with its offset in the whole text. */
 export function* streamEvents(window: TextWindow, tally: Tally): Generator<Located> {
   // Commas are allowed because users often copy a fragment out of an array.
   for (let hasEvents = false, next; (next = window.skip(`${BLANK},`)) !== '';) {
-    if (next === '[') {
-      yield* streamArray(window, tally);
-      continue;
-    }
-    const [at, value] = parseUntil(window, tally, window.reach(endOfValue, hasEvents));
-    const [name = '', list] = findEventList(value);
-    hasEvents = list === undefined;
-    if (list === undefined) yield [at, value];
+    if (next === '[') yield* streamArray(window, tally);
+    else if (next === '{' && !hasEvents && isLongObject(window)) yield* streamObject(window, tally);
     else {
-      for (const field of Object.values(value as Fields))
-        if (isEvent(field))
-          tally.count(`events outside the list ${previewValue(name)}, not checked`);
-      const { part, offset } = window;
-      const start = offsetOf(part.text, [name], at - offset);
-      for (const [index, from] of offsetsOfItems(part.text, start, list.length).entries()) {
-        countRepeatedField(part, from, list[index], tally);
-        yield [offset + from, list[index]];
+      const [at, value] = readItem(window, tally, window.reach(endOfValue, hasEvents));
+      const name = findEventList(value);
+      hasEvents = name === undefined;
+      if (hasEvents) yield [at, value];
+      else {
+        window.cursor = at - window.offset;
+        yield* streamObject(window, tally, name);
       }
     }
   }
 }
 
-/** For a wrapper object, returns its only array of objects and that property's name. */
-function findEventList(value: unknown): readonly [name?: string, list?: readonly unknown[]] {
+function isLongObject(window: TextWindow): boolean {
+  const end = window.reach((text, from) => {
+    const length = endOfValue(text.slice(from, from + OBJECT_LENGTH_MAX), 0);
+    return from + (length < 0 ? OBJECT_LENGTH_MAX : length);
+  });
+  return end - window.cursor === OBJECT_LENGTH_MAX && end <= window.part.text.length;
+}
+
+/**
+ * Yields the events that an object wraps, or else the object itself. Without `knownList`, the first
+ * record of a list and the fields before it decide whether the list has the events.
+ */
+function* streamObject(window: TextWindow, tally: Tally, knownList?: string): Generator<Located> {
+  const at = window.offset + window.cursor;
+  const fields = Object.create(null) as Record<string, unknown>;
+  let list: string | undefined;
+  for (const [name, isArray] of streamKeys(window, tally)) {
+    if (name in fields && knownList === undefined) tally.count(DUPLICATE_FIELD);
+    if (list !== undefined && name === 'process')
+      throw errorAt(
+        window.part,
+        window.cursor,
+        `"process" after the list ${previewValue(list)}`,
+        'it only in events, before any long list',
+      );
+    if (!isArray) {
+      fields[name] = readItem(window, tally)[1];
+      continue;
+    }
+    const items: unknown[] = (fields[name] = []);
+    let hasEvents: boolean | undefined;
+    for (const [from, item] of streamArray(window, tally)) {
+      if (hasEvents === undefined && isMap(item)) {
+        if (list !== undefined)
+          throw errorAt(
+            window.part,
+            from - window.offset,
+            'a second list of records',
+            `all events in the list ${previewValue(list)}`,
+          );
+        hasEvents = name === (knownList ?? findEventList({ ...fields, [name]: [item] }));
+        if (hasEvents) list = name;
+        if (hasEvents && items.length > 0) yield [from, items[0]];
+      }
+      if (hasEvents) yield [from, item];
+      else items.push(item);
+    }
+  }
+  if (list === undefined) return yield [at, fields];
+  for (const field of Object.values(fields))
+    if (isEvent(field)) tally.count(`events outside the list ${previewValue(list)}, not checked`);
+}
+
+/** For a wrapper object, returns the name of its only array of objects. */
+function findEventList(value: unknown): string | undefined {
   if (
     !isMap(value) ||
     'process' in value ||
     (isEvent(value) && ('value' in value || !Object.values(value).some(hasInvocation)))
   )
-    return [];
+    return undefined;
   const lists = Object.entries(value).filter(
     ([, fieldValue]) => Array.isArray(fieldValue) && fieldValue.some(isMap),
   );
-  const [only] = lists;
-  return only === undefined || lists.length > 1 ? [] : [only[0], only[1] as readonly unknown[]];
+  return lists.length === 1 ? lists[0]?.[0] : undefined;
 }
 
 /**

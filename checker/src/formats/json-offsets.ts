@@ -43,23 +43,6 @@ export function offsetOf(text: string, path: readonly (string | number)[], from 
 }
 
 /**
- * Returns the offsets of the items of the array that starts at `from`, in one pass. The text must
- * be valid JSON.
- */
-export function offsetsOfItems(text: string, from: number, count: number): Float64Array {
-  const cursor: Cursor = { text, offset: from + 1, end: text.length };
-  const offsets = new Float64Array(count);
-  for (let index = 0; index < count; index++) {
-    skipBlank(cursor);
-    offsets[index] = cursor.offset;
-    skipValue(cursor);
-    skipBlank(cursor);
-    cursor.offset++;
-  }
-  return offsets;
-}
-
-/**
  * Returns the offset just after the object or array that starts at `from`, or -1 if it is
  * unterminated.
  */

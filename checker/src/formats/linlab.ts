@@ -10,12 +10,16 @@ import type { ParsedOperation } from './build.ts';
 import { digitsOf } from '../text/json-token.ts';
 import { describeValue } from './payload.ts';
 import type { PlainValue } from './edn.ts';
-import { errorAt } from './format-error.ts';
+import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
-import { offsetOf, offsetsOfItems, parseJson } from './json-offsets.ts';
+import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
+import { offsetOf } from './json-offsets.ts';
+import type { Located } from './json-stream.ts';
+import { BLANK, readItem, streamArray, streamKeys, unexpectedText } from './json-stream.ts';
 import { EVENT_KINDS } from './pairing.ts';
+import { windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
 
 export const LINLAB_FORMAT = 'linlab/history@1';
 
@@ -24,22 +28,15 @@ type Events = readonly HistoryEvent<Fields, PlainValue>[];
 
 /** Parses a linlab history. Throws `FormatError` for invalid input. */
 export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
-  const root = parseJson(source, 0, source.text.length);
-  const { format, events } = (root ?? {}) as Readonly<Record<string, unknown>>;
-  if (format !== LINLAB_FORMAT) {
-    const offset = offsetOf(source.text, ['format']);
-    throw errorAt(
-      source,
-      offset,
-      `the format ${describeValue(format as PlainValue)}`,
-      JSON.stringify(LINLAB_FORMAT),
-    );
-  }
-  if (!Array.isArray(events))
-    throw errorAtPath(source, ['events'], 'no events', 'a list of events');
-  events.forEach((event, index) => validateEvent(source, event as PlainValue, index));
   const tally = newTally();
-  const operations = pairOperations(source, events as Events);
+  const [events, offsets] = [[] as unknown[], [] as number[]];
+  const window = windowOf(source);
+  for (const [at, event] of window.read(() => streamEvents(source, window, tally))) {
+    validateEvent(window.part, at - window.offset, event as PlainValue);
+    events.push(event);
+    offsets.push(at);
+  }
+  const operations = pairOperations(source, events as Events, offsets);
   const model = options.model ?? inferModel(events as Events);
   const metadata = {
     source,
@@ -51,7 +48,6 @@ export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
   for (const { outcome } of operations) {
     if (outcome === 'fail') tally.count('failed operations, which had no effect');
   }
-  const offsets = offsetsOfItems(source.text, offsetOf(source.text, ['events']), events.length);
   return buildHistory(
     model,
     operations.map((operation) => toParsedOperation(events as Events, operation, offsets)),
@@ -59,49 +55,52 @@ export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
   );
 }
 
-function errorAtPath(
-  source: Source,
-  path: readonly (string | number)[],
-  actual: string,
-  expected: string,
-): FormatError {
-  return errorAt(source, offsetOf(source.text, path), actual, expected);
+function* streamEvents(source: Source, window: TextWindow, tally: Tally): Generator<Located> {
+  const formatError = ([at, format]: Located): FormatError =>
+    errorAt(
+      source,
+      at,
+      `the format ${describeValue(format as PlainValue)}`,
+      JSON.stringify(LINLAB_FORMAT),
+    );
+  if (window.skip(BLANK) !== '{')
+    throw unexpectedText(window, 'an object with "format" and "events"');
+  let [hasFormat, hasEvents] = [false, false];
+  for (const [name, isArray] of streamKeys(window, tally)) {
+    if (name === 'events') {
+      if (hasEvents)
+        throw errorAt(window.part, window.cursor, '"events" a second time', 'one list of events');
+      if (!isArray)
+        throw errorAt(source, readItem(window, tally)[0], 'no events', 'a list of events');
+      hasEvents = true;
+      yield* streamArray(window, tally);
+      continue;
+    }
+    const field = readItem(window, tally);
+    if (name !== 'format') tally.count(`fields named ${previewValue(name)}, ignored`);
+    else if (field[1] === LINLAB_FORMAT) hasFormat = true;
+    else throw formatError(field);
+  }
+  if (window.skip(BLANK) !== '')
+    throw unexpectedText(window, 'no further text after the JSON value');
+  if (!hasFormat) throw formatError([0, undefined]);
+  if (!hasEvents) throw errorAt(source, 0, 'no events', 'a list of events');
 }
 
-function validateEvent(source: Source, event: PlainValue, index: number): void {
-  const path = ['events', index];
-  if (!isRecord(event)) throw errorAtPath(source, path, describeValue(event), 'an event');
+function validateEvent(part: Source, at: number, event: PlainValue): void {
+  if (!isRecord(event)) throw errorAt(part, at, describeValue(event), 'an event');
+  const fieldError = (name: string, expected: string): FormatError =>
+    errorAt(part, offsetOf(part.text, [name], at), describeValue(event[name]), expected);
   const { process, type, time, input, output } = event;
-  if (typeof process !== 'number' || !Number.isSafeInteger(process)) {
-    throw errorAtPath(
-      source,
-      [...path, 'process'],
-      describeValue(process),
-      'an integer process ID below 2^53',
-    );
-  }
-  if (!EVENT_KINDS.some((kind) => kind === type)) {
-    throw errorAtPath(source, [...path, 'type'], describeValue(type), 'invoke, ok, fail or info');
-  }
-  if (parseTime(time) === undefined) {
-    throw errorAtPath(source, [...path, 'time'], describeValue(time), 'a number');
-  }
-  if (type === 'invoke' && (!isRecord(input) || typeof input['kind'] !== 'string')) {
-    throw errorAtPath(
-      source,
-      [...path, 'input'],
-      describeValue(input),
-      'an input object with a "kind" field',
-    );
-  }
-  if (type === 'ok' && output === undefined) {
-    throw errorAtPath(
-      source,
-      path,
-      'an ok event without output',
-      'the result, or null for a write',
-    );
-  }
+  if (!Number.isSafeInteger(process))
+    throw fieldError('process', 'an integer process ID below 2^53');
+  if (!EVENT_KINDS.some((kind) => kind === type))
+    throw fieldError('type', 'invoke, ok, fail or info');
+  if (parseTime(time) === undefined) throw fieldError('time', 'a number');
+  if (type === 'invoke' && (!isRecord(input) || typeof input['kind'] !== 'string'))
+    throw fieldError('input', 'an input object with a "kind" field');
+  if (type === 'ok' && output === undefined)
+    throw errorAt(part, at, 'an ok event without output', 'the result, or null for a write');
 }
 
 /**
@@ -122,15 +121,19 @@ function isRecord(value: PlainValue | undefined): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function pairOperations(source: Source, events: Events): PairedOperation<Fields, PlainValue>[] {
+function pairOperations(
+  source: Source,
+  events: Events,
+  offsets: readonly number[],
+): PairedOperation<Fields, PlainValue>[] {
   try {
     const hasNumericTimes = events.every(({ time }) => typeof time === 'number');
     return pairEvents(hasNumericTimes ? events : events.map(withNumericTime));
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    throw errorAtPath(
+    throw errorAt(
       source,
-      ['events', error.where],
+      offsets[error.where] ?? 0,
       error.message,
       'matching invocations and completions',
     );
@@ -146,7 +149,7 @@ function inferModel(events: Events): ModelName {
 function toParsedOperation(
   events: Events,
   { input, outcome, process, invokeIndex, completeIndex }: PairedOperation<Fields, PlainValue>,
-  offsets: Float64Array,
+  offsets: readonly number[],
 ): ParsedOperation {
   const { kind, key, value, from, to } = input;
   const argument = kind === 'cas' ? [from ?? null, to ?? null] : (value ?? null);

@@ -2,13 +2,14 @@
 
 import { readEtcdLog, ETCD_LOG_MARKER } from './etcd-log.ts';
 import { readEtcdReport } from './etcd-report.ts';
-import { errorAt, previewValue } from './format-error.ts';
+import { errorAt, isStreamed, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { FORMATS } from './history-file.ts';
 import type { FormatName, HistoryFile, ReadOptions } from './history-file.ts';
 import { looksLikeJepsenJson, readJepsenJson } from './jepsen-json.ts';
 import { looksLikeJepsenText, readJepsenLines } from './jepsen-lines.ts';
 import { hasKeys, readJepsen } from './jepsen.ts';
+import { endOfValue } from './json-offsets.ts';
 import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
@@ -19,6 +20,7 @@ import { headOf } from './streamed-source.ts';
 
 /** The number of leading characters examined to detect the format. */
 const DETECTION_LENGTH = 1 << 16;
+const FORMAT_FIELD_LENGTH = 1024;
 const LIN_HIST_HEADER = /"format"\s*:\s*"lin-hist\\?\//;
 
 /**
@@ -55,7 +57,7 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
 
 function readFormat(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
   const second = sources[1];
-  const format = options.format ?? detectFormat(headOf(source), source.name);
+  const format = options.format ?? detectFormat(source, source.name);
   if (second !== undefined && format !== 'etcd-report') {
     throw errorAt(
       second,
@@ -88,9 +90,10 @@ function readFormat(source: Source, sources: readonly Source[], options: ReadOpt
  * Detects the format from the content, or from the extension of `name` if the text is blank. Throws
  * `FormatError` if no format matches.
  */
-export function detectFormat(text: string, name: string): FormatName {
-  const head = text.slice(0, DETECTION_LENGTH);
-  const format = head.trim() === '' ? detectFromExtension(name) : detectFromContent(text, head);
+export function detectFormat(text: string | Source, name: string): FormatName {
+  const source = typeof text === 'string' ? { name, text } : text;
+  const head = headOf(source).slice(0, DETECTION_LENGTH);
+  const format = head.trim() === '' ? detectFromExtension(name) : detectFromContent(source, head);
   if (format !== undefined) return format;
   if (/^\s*\[\s*\d+\s*,\s*"/.test(head))
     throw errorAt({ name, text: head }, 0, 'a lin-hist row without a header', EXPECTED_HEADER);
@@ -103,12 +106,21 @@ export function detectFormat(text: string, name: string): FormatName {
   );
 }
 
-function detectFromContent(text: string, head: string): FormatName | undefined {
-  if (/^\s*\{\s*"/.test(head)) {
-    // JSON keys have no order, so the format may come after all the events.
+/** JSON keys have no order, so the format of a single object may come after all the events. */
+function findDeclaredFormat(source: Source): FormatName | undefined {
+  const isLargeObject = isStreamed(source) && endOfValue(source.head, 0) < 0;
+  let text = '';
+  for (const chunk of isLargeObject ? source.chunks() : [headOf(source)]) {
+    text = text.slice(-FORMAT_FIELD_LENGTH) + chunk;
     if (LIN_HIST_HEADER.test(text)) return 'lin-hist';
     if (/"format"\s*:\s*"linlab\\?\/history@/.test(text)) return 'linlab';
   }
+  return undefined;
+}
+
+function detectFromContent(source: Source, head: string): FormatName | undefined {
+  const declared = /^\s*\{\s*"/.test(head) ? findDeclaredFormat(source) : undefined;
+  if (declared !== undefined) return declared;
   if (looksLikeJsonRows(head)) return 'lin-hist';
   if (/^\s*\{\s*"/.test(head) && /"clientid"\s*:/i.test(head)) return 'etcd-report';
   if (looksLikeJepsenJson(head)) return 'jepsen-json';

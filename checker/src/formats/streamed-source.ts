@@ -1,8 +1,7 @@
 /** Presents a large file to the readers as a `Source` whose text stays out of memory. */
 
 import type { Source, StreamedSource, TextPosition } from './format-error.ts';
-import { isStreamed, positionAt } from './format-error.ts';
-import { endOfValue } from './json-offsets.ts';
+import { errorAt, isStreamed } from './format-error.ts';
 import { TextWindow } from './text-window.ts';
 
 export { positionIn } from './format-error.ts';
@@ -41,26 +40,43 @@ class LineIndex {
   }
 }
 
-/** `open` returns the text in chunks, and `readAll` returns it as a whole. */
-export function openSource(
-  name: string,
-  open: () => Iterable<string>,
-  readAll: () => string,
-): Source | StreamedSource {
+function readAll(name: string, chunks: Iterable<string>): string {
+  const pieces = [...chunks];
+  try {
+    return pieces.join('');
+  } catch {
+    throw errorAt(
+      { name, text: '' },
+      0,
+      'a file that is too long for one string',
+      'a history in a format that is read in parts',
+    );
+  }
+}
+
+/**
+ * Returns a source that the readers parse without holding its text. `open` returns the text in
+ * chunks, and is called once for each pass.
+ *
+ * @example
+ * ```ts
+ * const content = await openContent('history.edn.gz');
+ * const history = readSources([openSource('history.edn.gz', () => textChunks(content))]);
+ * ```
+ */
+export function openSource(name: string, open: () => Iterable<string>): Source {
   let head = '';
   for (const chunk of open()) if ((head += chunk).length > HEAD_LENGTH) break;
   if (head.length <= HEAD_LENGTH) return { name, text: head };
-  // One large JSON object is parsed as a whole, and its last field may name the format.
-  if (/^\s*\{\s*"/.test(head) && endOfValue(head, 0) < 0) return { name, text: readAll() };
   const lines = new LineIndex();
-  let text: string | undefined;
-  return {
+  const source: StreamedSource = {
     name,
     head,
     get text(): string {
-      return (text ??= readAll());
+      return readAll(name, open());
     },
     chunks: () => lines.record(open()),
-    locate: (offset) => (text === undefined ? lines.locate(offset) : positionAt(text, offset)),
+    locate: (offset) => lines.locate(offset),
   };
+  return source;
 }

@@ -7,7 +7,8 @@ import { ednToScalar, formatEdn, isList } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
-import { DUPLICATE_FIELD, jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { DUPLICATE_FIELD } from './json-stream.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { TextWindow } from './text-window.ts';
 

@@ -27,13 +27,18 @@ const SHORT_NAMES: Readonly<Record<string, string>> = { read: 'r', write: 'w' };
  * ```
  */
 export function writeHistory(history: HistoryFile, format: OutputFormat): string {
+  return [...streamHistory(history, format)].join('');
+}
+
+/** Yields the text of `writeHistory` in small pieces. It may throw `FormatError` after some of them. */
+export function streamHistory(history: HistoryFile, format: OutputFormat): Iterable<string> {
   switch (format) {
     case 'lin-hist':
-      return writeLinHist(history);
+      return streamLinHist(history);
     case 'jepsen-edn':
-      return writeEdn(history);
+      return streamEdn(history);
     case 'linlab':
-      return writeLinlab(history);
+      return streamLinlab(history);
   }
 }
 
@@ -42,6 +47,10 @@ export function writeHistory(history: HistoryFile, format: OutputFormat): string
  * order.
  */
 export function writeLinHist(history: HistoryFile): string {
+  return writeHistory(history, 'lin-hist');
+}
+
+function* streamLinHist(history: HistoryFile): Generator<string> {
   const { model, initial, isKeyed } = history;
   const operations = sortByCall(history);
   const header = {
@@ -53,20 +62,13 @@ export function writeLinHist(history: HistoryFile): string {
     ...(initial === undefined && model === 'kv' && { initial: null }),
     ...(isKeyed && { keyed: true }),
   };
-  const lines = operations.map((operation) => {
+  yield `${stringifyExactly(header)}\n`;
+  for (const operation of operations) {
     const { f, key, argument, result } = encodeOperation(model, isKeyed, operation);
     const name = model === 'register' || model === 'cas-register' ? (SHORT_NAMES[f] ?? f) : f;
-    return stringifyExactly([
-      operation.process,
-      name,
-      key,
-      argument,
-      result,
-      operation.call,
-      operation.return,
-    ]);
-  });
-  return `${[stringifyExactly(header), ...lines].join('\n')}\n`;
+    const row = [operation.process, name, key, argument, result, operation.call, operation.return];
+    yield `${stringifyExactly(row)}\n`;
+  }
 }
 
 /**
@@ -85,6 +87,10 @@ function initialOf({ model, initial }: HistoryFile): unknown {
  * To read the output back with the same meaning, use `failures: 'observed'` and `nil: 'absent'`.
  */
 export function writeEdn(history: HistoryFile): string {
+  return writeHistory(history, 'jepsen-edn');
+}
+
+function* streamEdn(history: HistoryFile): Generator<string> {
   const { model, isKeyed, initial } = history;
   if (model === 'kv' ? initial !== '' : initial !== undefined && initial !== null) {
     throw unsupportedError(
@@ -92,9 +98,7 @@ export function writeEdn(history: HistoryFile): string {
       'an initial value other than the EDN default ("" for kv, empty for other models)',
     );
   }
-  return toEvents(history)
-    .map((event) => formatEdnEvent(model, isKeyed, event))
-    .join('');
+  for (const event of toEvents(history)) yield formatEdnEvent(model, isKeyed, event);
 }
 
 function formatEdnEvent(model: ModelName, isKeyed: boolean, event: OutputEvent): string {
@@ -118,6 +122,10 @@ function formatEdnEvent(model: ModelName, isKeyed: boolean, event: OutputEvent):
  * an initial value or independent keys, and throws `FormatError` otherwise.
  */
 export function writeLinlab(history: HistoryFile): string {
+  return writeHistory(history, 'linlab');
+}
+
+function* streamLinlab(history: HistoryFile): Generator<string> {
   const { model, isKeyed, initial } = history;
   const supportedModels: readonly ModelName[] = ['kv', 'register', 'cas-register'];
   if (!supportedModels.includes(model)) throw unsupportedError('linlab', `a history of a ${model}`);
@@ -125,14 +133,15 @@ export function writeLinlab(history: HistoryFile): string {
   if (initial !== undefined && initial !== null) {
     throw unsupportedError('linlab', 'an initial value');
   }
-  const events = toEvents(history).map(({ operation, process, isCall, index }) => {
-    const common = { process, type: isCall ? 'invoke' : 'ok', time: index };
-    if (isCall) return { ...common, input: operation.input };
-    return { ...common, output: operation.return === null ? null : operation.output };
-  });
-  const lines = events.map((event) => `    ${stringifyExactly(event)}`).join(',\n');
-  const list = lines === '' ? '[]' : `[\n${lines}\n  ]`;
-  return `{\n  "format": ${JSON.stringify(LINLAB_FORMAT)},\n  "events": ${list}\n}\n`;
+  yield `{\n  "format": ${JSON.stringify(LINLAB_FORMAT)},\n  "events": [`;
+  for (const { operation, process, isCall, index: time } of toEvents(history)) {
+    const output = operation.return === null ? null : operation.output;
+    const event = isCall
+      ? { process, type: 'invoke', time, input: operation.input }
+      : { process, type: 'ok', time, output };
+    yield `${time === 0 ? '' : ','}\n    ${stringifyExactly(event)}`;
+  }
+  yield `${history.operations.length === 0 ? '' : '\n  '}]\n}\n`;
 }
 
 function unsupportedError(format: OutputFormat, feature: string): FormatError {

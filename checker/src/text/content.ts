@@ -1,22 +1,24 @@
 /**
  * Gives files, pipes and gzip data one form, which can be read in chunks any number of times and sent to
- * another thread. None of it is on the JavaScript heap.
+ * another process. None of it is on the JavaScript heap.
  */
 
 import { closeSync, createReadStream, openSync, readSync, statSync } from 'node:fs';
 import { Readable, pipeline } from 'node:stream';
 import { createGunzip, deflateRawSync, inflateRawSync } from 'node:zlib';
-import { decodeChunks, decodeText } from './decode.ts';
+import { decodeChunks } from './decode.ts';
 import { corruptGzipError, isGzip, rejectBinary } from './decompress.ts';
-import { TEXT_MAX, tooLargeError } from './limit.ts';
-import { bytesOfFile } from './read-bytes.ts';
 
-/** The path of an uncompressed file, or chunks in memory. `size` counts uncompressed bytes. */
+/** Opened input. It survives structured cloning, so that another thread or process can read it. */
 export interface Content {
+  /** The number of bytes after decompression. */
   readonly size: number;
+  /** The path of an uncompressed file, or chunks in an internal encoding. */
   readonly data: string | Uint8Array[];
-  readonly wasCompressed?: boolean;
 }
+
+/** Such a path names a different file in each process. */
+const DESCRIPTOR_PATH = /^\/(?:dev\/(?:stdin|fd\/)|proc\/)/;
 
 const CHUNK_BYTES = 1 << 18;
 /** Later chunks are compressed one by one, because zlib cannot read a stream synchronously. */
@@ -42,7 +44,9 @@ function* readChunks({ data, size }: Content): Generator<Uint8Array> {
   }
 }
 
-async function collect(stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Content> {
+export async function collect(
+  stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): Promise<Content> {
   const [data, pending] = [[] as Uint8Array[], [] as Uint8Array[]];
   let [size, stored] = [0, 0];
   const store = (): void => {
@@ -78,7 +82,7 @@ async function gunzip(content: Content): Promise<Content> {
     const output = pipeline(input, createGunzip(), () => undefined);
     const plain = await collect(output);
     rejectUnreadData(content, output.bytesWritten);
-    return { ...plain, wasCompressed: true };
+    return plain;
   } catch (error) {
     throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? corruptGzipError(error) : error;
   }
@@ -89,7 +93,10 @@ function headOf(content: Content): Uint8Array {
   return head;
 }
 
-/** Opens a path or consumes a stream. */
+/**
+ * Opens a path or consumes a stream, of any size, and decompresses gzip data. Rejects with a TextError
+ * for another binary format. File system errors propagate.
+ */
 export async function openContent(
   input: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): Promise<Content> {
@@ -97,7 +104,7 @@ export async function openContent(
   if (typeof input === 'string') {
     const stats = statSync(input);
     content =
-      stats.isFile() && stats.size > 0
+      stats.isFile() && stats.size > 0 && !DESCRIPTOR_PATH.test(input)
         ? { size: stats.size, data: input }
         : await collect(createReadStream(input));
   } else content = await collect(input);
@@ -106,12 +113,5 @@ export async function openContent(
   return content;
 }
 
+/** Decodes content in chunks, as `decodeText` does in one piece. Each call starts at the beginning. */
 export const textChunks = (content: Content): Iterable<string> => decodeChunks(readChunks(content));
-
-export function wholeText(content: Content): string {
-  const { data, size, wasCompressed } = content;
-  if (size > TEXT_MAX) throw tooLargeError(wasCompressed ? 'after decompression, ' : '');
-  return decodeText(
-    typeof data === 'string' ? bytesOfFile(data) : Buffer.concat([...readChunks(content)]),
-  );
-}

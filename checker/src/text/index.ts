@@ -12,6 +12,8 @@ export {
   stringifyExactly as jsonOf,
   parseExactly,
 } from './json-token.ts';
+export { openContent, textChunks } from './content.ts';
+export type { Content } from './content.ts';
 export { readJson } from './json-parser.ts';
 export { findClosestName } from './nearest.ts';
 export { TEXT_MAX } from './limit.ts';

@@ -25,6 +25,8 @@ interface ParsedJson {
 interface JsonOptions {
   /** Tracking offsets costs more than the rest of parsing. Default: `false`. */
   readonly tracksOffsets?: boolean;
+  /** Keeps only members with these keys or indexes, at every depth. Default: all members. */
+  readonly only?: ReadonlySet<string> | null;
   /** Only checks the syntax: keeps no members, and accepts duplicate keys. Default: `false`. */
   readonly isCheckOnly?: boolean;
   /** The maximum nesting depth. Default: `1000`. */
@@ -34,8 +36,12 @@ interface JsonOptions {
 }
 
 interface Reader extends Required<JsonOptions> {
-  readonly text: string;
+  readonly chunks: Iterator<string>;
+  /** The current part of the text, which starts at `base`. `offset` is relative to it. */
+  text: string;
+  base: number;
   offset: number;
+  isCheckOnly: boolean;
   depth: number;
   readonly offsets: Map<object, MemberOffsets>;
 }
@@ -52,20 +58,42 @@ class JsonSyntaxError extends Error {
   }
 }
 
-function match(reader: Reader, pattern: RegExp): string | null {
-  pattern.lastIndex = reader.offset;
-  return pattern.exec(reader.text)?.[0] ?? null;
+/** No token can be misread if this many characters follow it. */
+const LOOKAHEAD = 8;
+
+const positionOf = ({ base, offset }: Reader): number => base + offset;
+
+/** Doubles the unread text. Returns false at the end of the input. */
+function extend(reader: Reader): boolean {
+  const rest = reader.text.slice(reader.offset);
+  let added = '';
+  for (let next; added.length <= rest.length && !(next = reader.chunks.next()).done;)
+    added += next.value;
+  if (added === '') return false;
+  [reader.text, reader.base, reader.offset] = [rest + added, positionOf(reader), 0];
+  return true;
 }
 
+function match(reader: Reader, pattern: RegExp): string | null {
+  for (;;) {
+    pattern.lastIndex = reader.offset;
+    const token = pattern.exec(reader.text)?.[0] ?? null;
+    if (reader.offset + (token?.length ?? 0) + LOOKAHEAD < reader.text.length || !extend(reader))
+      return token;
+  }
+}
+
+/** Afterward, the current part has the next character, if there is one. */
 function skipSpace(reader: Reader): void {
   if (reader.text.charCodeAt(reader.offset) > 0x20) return;
-  reader.offset += match(reader, SPACE)?.length ?? 0;
+  const length = match(reader, SPACE)?.length ?? 0;
+  reader.offset += length;
 }
 
 function throwSyntaxError(reader: Reader, expected: string): never {
   const word = match(reader, WORD);
   const got = word === null ? 'the end of the file' : JSON.stringify(word.slice(0, 40));
-  throw new JsonSyntaxError({ offset: reader.offset, expected, got });
+  throw new JsonSyntaxError({ offset: positionOf(reader), expected, got });
 }
 
 /** Consumes `character` if it comes next, and returns whether it did. */
@@ -80,9 +108,11 @@ function consume(reader: Reader, character: string): boolean {
  * strings.
  */
 function readString(reader: Reader, expected: string): string {
+  if (reader.text[reader.offset] !== '"') return throwSyntaxError(reader, expected);
+  let end: number;
+  do end = endOfString(reader.text, reader.offset);
+  while (end < 0 && extend(reader));
   const { text, offset } = reader;
-  if (text[offset] !== '"') return throwSyntaxError(reader, expected);
-  const end = endOfString(text, offset);
   try {
     const value = JSON.parse(text.slice(offset, end < 0 ? undefined : end)) as string;
     reader.offset = end;
@@ -106,8 +136,17 @@ function setProperty(object: object, name: string, value: unknown): void {
   }
 }
 
+/** Skips the value of a member that `only` excludes, and returns whether it did. */
+function skipExcluded(reader: Reader, name: string | number): boolean {
+  if (reader.isCheckOnly || (reader.only?.has(String(name)) ?? true)) return false;
+  reader.isCheckOnly = true;
+  readValue(reader);
+  reader.isCheckOnly = false;
+  return true;
+}
+
 function readMember(reader: Reader, object: object, offsets: MutableOffsets | null): void {
-  const key = reader.offset;
+  const key = positionOf(reader);
   const name = readString(reader, 'a key in double quotes');
   if (Object.hasOwn(object, name)) {
     const got = `${JSON.stringify(name)} a second time`;
@@ -116,13 +155,14 @@ function readMember(reader: Reader, object: object, offsets: MutableOffsets | nu
   skipSpace(reader);
   if (!consume(reader, ':')) throwSyntaxError(reader, '":" after a key');
   skipSpace(reader);
-  offsets?.set(name, { key, value: reader.offset });
+  if (skipExcluded(reader, name)) return;
+  offsets?.set(name, { key, value: positionOf(reader) });
   const value = readValue(reader, name);
   if (!reader.isCheckOnly) setProperty(object, name, value);
 }
 
 function trackOffsets(reader: Reader, container: object): MutableOffsets | null {
-  if (!reader.tracksOffsets) return null;
+  if (!reader.tracksOffsets || reader.isCheckOnly) return null;
   const offsets: MutableOffsets = new Map();
   reader.offsets.set(container, offsets);
   return offsets;
@@ -155,10 +195,12 @@ function readObject(reader: Reader): object {
 function readList(reader: Reader): unknown[] {
   const list: unknown[] = [];
   const offsets = trackOffsets(reader, list);
+  let index = -1;
   readMembers(reader, ']', () => {
-    offsets?.set(String(list.length), { key: reader.offset, value: reader.offset });
+    if (skipExcluded(reader, ++index)) return;
+    offsets?.set(String(index), { key: positionOf(reader), value: positionOf(reader) });
     const value = readValue(reader);
-    if (!reader.isCheckOnly) list.push(value);
+    if (!reader.isCheckOnly) list[index] = value;
   });
   return list;
 }
@@ -170,31 +212,47 @@ function readValue(reader: Reader, name = ''): unknown {
   if (reader.text[reader.offset] === '"') return readString(reader, 'a string');
   const scalar = match(reader, SCALAR);
   if (scalar === null) return throwSyntaxError(reader, 'a value');
-  const start = reader.offset;
+  const start = positionOf(reader);
   reader.offset += scalar.length;
   if (scalar.charCodeAt(0) > 0x39) return JSON.parse(scalar);
   return reader.parseNumber(scalar, name, start);
 }
 
-/** Parses the whole text as one JSON value, or returns the first syntax error. */
-export function readJson(text: string, options: JsonOptions = {}): ParsedJson | SyntaxProblem {
+/** Parses a text, or its consecutive chunks, as one JSON value, or returns the first syntax error. */
+export function readJson(
+  text: string | Iterable<string>,
+  options: JsonOptions = {},
+): ParsedJson | SyntaxProblem {
   const defaults = {
     tracksOffsets: false,
+    only: null,
     isCheckOnly: false,
     depthMax: 1000,
     parseNumber: Number,
   };
-  const reader: Reader = { ...defaults, ...options, text, offset: 0, depth: 0, offsets: new Map() };
+  const chunks = (typeof text === 'string' ? [text] : text)[Symbol.iterator]();
+  const reader: Reader = {
+    ...defaults,
+    ...options,
+    chunks,
+    text: '',
+    base: 0,
+    offset: 0,
+    depth: 0,
+    offsets: new Map(),
+  };
   try {
     skipSpace(reader);
-    const start = reader.offset;
+    const start = positionOf(reader);
     const value = readValue(reader);
     skipSpace(reader);
-    if (reader.offset < text.length)
+    if (reader.offset < reader.text.length)
       throwSyntaxError(reader, 'no further text after the JSON value');
     return { value, start, offsets: reader.offsets };
   } catch (error) {
     if (error instanceof JsonSyntaxError) return error.problem;
     throw error;
+  } finally {
+    chunks.return?.();
   }
 }

@@ -47,6 +47,13 @@ it.each([
   ['EDN', 3999, edn],
   ['JSON Lines', 3999, () => events(toJson)],
   ['a JSON array on one line', 1, () => `[${events(toJson, ',')}]`],
+  ['a JSON wrapper', 1, () => `{"nodes":["a"],"history":[${events(toJson, ',')}]}`],
+  [
+    "linlab's format with the format last",
+    1,
+    () =>
+      `{"events":[${events((type, f, value) => `{"process":0,"type":"${type}","time":0,"input":{"kind":"${f}","value":${value}},"output":${value}}`, ',')}],"format":"linlab/history@1"    }`,
+  ],
   ['a log', 3999, () => events((type, f, value) => `0 :${type} :${f} ${value}`)],
   [
     'CSV',
@@ -69,6 +76,26 @@ it.each([
     code: 254,
     stderr: expect.stringContaining(`large:${text.split('\n').length}:`),
   });
+});
+
+it('checks the client file of an etcd report', async () => {
+  const put = (_: string, value: string, time: number): string =>
+    `{"ClientId":0,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"k","Value":{"Value":${value}}}}]}},"Call":${time},"Output":{"Txn":{"Results":[{}]},"Revision":${time + 2}},"Return":${time + 1}}`;
+  writeFileSync(FILE, operations(put).join(PADDING));
+  expect(parseJsonOutput(await run(['check', FILE, '--json'], HEAP))).toMatchObject({
+    verdict: 'linearizable',
+    operations: 2000,
+  });
+});
+
+it.each([
+  [['check'], 2, { verdict: 'unknown', cause: 'memory' }],
+  [['check', '--isolation', 'serializable'], 2, { verdict: 'unknown', cause: 'memory' }],
+  [['convert', '--to', 'lin-hist'], 255, { code: 'memory' }],
+])('reports exhausted memory in %j', async (args, code, output) => {
+  writeFileSync(FILE, `[${toJson('invoke', 'write', `[${'{},'.repeat(2_000_000)}1]`)}]`);
+  const result = await run([...args, FILE, '--json'], HEAP);
+  expect([result.code, result.stderr, parseJsonOutput(result)]).toMatchObject([code, '', output]);
 });
 
 it('checks and converts gzip data', async () => {

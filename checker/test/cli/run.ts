@@ -42,7 +42,7 @@ async function buildBundle(): Promise<string> {
   const outdir = join(directory, 'dist', 'cli');
   copyFileSync(join(SOURCES, '../../package.json'), join(directory, 'package.json'));
   await build({
-    entryPoints: ['porcupine-ts.ts', 'main.ts', 'check-thread.ts'].map((name) =>
+    entryPoints: ['porcupine-ts.ts', 'main.ts', 'check-process.ts', 'check-thread.ts'].map((name) =>
       join(SOURCES, name),
     ),
     outdir,

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { Source } from '../../src/formats/index.ts';
-import { positionAt, readSources } from '../../src/formats/index.ts';
-import { openSource } from '../../src/formats/streamed-source.ts';
+import { openSource, positionAt, readSources } from '../../src/formats/index.ts';
+import { readJson } from '../../src/text/index.ts';
 
 const VALUE = String.raw`"a \"}] long enough to span chunks \u00e9"`;
 const events = (format: (type: string) => string): string[] => ['invoke', 'ok'].map(format);
@@ -25,6 +25,11 @@ it.each([
   ['an EDN vector', `[${EDN}]`],
   ['JSON Lines', JSONS.join('\n')],
   ['a JSON array', `[${JSONS.join(' ,\n')}]`],
+  ['a JSON wrapper', `{"nodes":["a",1], "history" : [${JSONS.join(' ,\n')}],"seed":12}`],
+  [
+    'a linlab history',
+    `{"events":[${events((type) => `{"process":0,"type":"${type}","time":1,"input":{"kind":"write","value":${VALUE}},"output":null}`).join()}],\n"format":"linlab/history@1"}`,
+  ],
   ['history.txt', events((type) => `0 :${type} :write ${VALUE}\r\n`).join('')],
   ['an etcd log', events((type) => `INFO jepsen.util - 0 :${type} :write 1\n`).join('')],
   [
@@ -47,6 +52,27 @@ it.each([
   }
 });
 
+it('parses every prefix of a JSON text in chunks as it does in one piece', () => {
+  const whole = ` {"a" : [-1.25e+10,false,${VALUE},{},[ ]],"b":12345678901234567890} x`;
+  const parse = (text: Iterable<string>): unknown => {
+    const result = readJson(text, { tracksOffsets: true });
+    return 'offsets' in result ? { ...result, offsets: [...result.offsets.values()] } : result;
+  };
+  for (let length = 0; length <= whole.length; length++)
+    expect(parse(whole.slice(0, length).split(''))).toEqual(parse(whole.slice(0, length)));
+});
+
+it('reads a first event of several megabytes as an event, and refuses a second list of events', () => {
+  const notes = JSON.stringify([{ text: 'x'.repeat(2 ** 21) }]);
+  const read = (text: string): unknown => outcomeOf({ name: 'h', text });
+  expect(read(JSONS.join('').replace('"f"', `"notes":${notes},"f"`))).toMatchObject({
+    operations: [{ return: 1 }],
+  });
+  expect(read(`{"a":[${JSONS.join()}],\n"b":${notes}}`)).toContain(
+    'h:2:6: a second list of records',
+  );
+});
+
 it('closes a large file after an error, and locates an event of an earlier chunk', () => {
   for (const [first, message] of [
     ['{:process 0 :type :ok :f :read}', 'h:2:3: ok event of process 0 without'],
@@ -61,7 +87,7 @@ it('closes a large file after an error, and locates an event of an earlier chunk
         openFiles--;
       }
     }
-    expect(outcomeOf(openSource('h', open, () => ''))).toContain(message);
+    expect(outcomeOf(openSource('h', open))).toContain(message);
     expect(openFiles).toBe(0);
   }
 });

@@ -2,7 +2,10 @@
 
 import type { SpecName } from '../../schemas/specs.ts';
 import type { Context } from '../io/context.ts';
-import { readText } from '../../runner/files.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import type { HistoryTask } from '../history/history-input.ts';
+import { checkInput, readChunks } from '../history/history-input.ts';
+import type { Io } from '../io/io.ts';
 import { parseRenameFlag } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {
@@ -22,14 +25,18 @@ export async function checkCommand(
   file: string,
   flags: CheckFlags,
 ): Promise<void> {
+  setExitCode(await checkInput(io, file, { command: 'check', flags }, checkHistory));
+}
+
+export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
+  const { name, flags } = task;
   const { spec, nil, rename } = flags;
-  const name = file === '-' ? 'standard input' : file;
   const result = checkHistoryText(
-    await readText(io, file),
+    () => readChunks(task),
     name,
     spec,
     checkOptionsFromFlags(flags),
     { ...(nil && { nil }), ...(rename !== undefined && { rename: parseRenameFlag(rename) }) },
   );
-  setExitCode(printCheckedHistory(io, result, flags));
+  return printCheckedHistory(io, result, flags);
 }

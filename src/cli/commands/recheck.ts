@@ -6,7 +6,11 @@ import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseHistory, parseRun } from '../../builtin/formats.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { Context } from '../io/context.ts';
-import { readText } from '../../runner/files.ts';
+import { wholeText } from '../../lab/scenario/parse-document.ts';
+import type { ExitCode } from '../../runner/exit-codes.ts';
+import type { HistoryTask } from '../history/history-input.ts';
+import { checkInput, readChunks } from '../history/history-input.ts';
+import type { Io } from '../io/io.ts';
 import { printStderr } from '../io/io.ts';
 import type { HistoryFlags, HistoryCheckOptions } from '../history/history-check.ts';
 import {
@@ -39,10 +43,12 @@ function requireKeyValue({ history, failures }: CheckableOutcome, file: string):
   throw new CliError('input', text, file);
 }
 
-function parseSavedRun(text: string, file: string): SavedRun {
-  switch (detectFileKind(text)) {
+function parseSavedRun(text: () => Iterable<string>, file: string): SavedRun {
+  const [head = ''] = text();
+  const kind = detectFileKind(head);
+  switch (kind === 'history' || kind === 'run' ? kind : detectFileKind(wholeText(text))) {
     case 'run': {
-      const { judgement, scenario, ...savedRun } = parseRun(text, file);
+      const { judgement, scenario, ...savedRun } = parseRun(wholeText(text), file);
       requireKeyValue(savedRun, file);
       const savedGuarantees = judgement.guarantees?.map(({ guarantee }) => guarantee);
       const checkOptions = {
@@ -74,19 +80,24 @@ export async function recheckCommand(
   file: string,
   flags: HistoryFlags,
 ): Promise<void> {
-  const name = file === '-' ? 'standard input' : file;
-  const savedRun = parseSavedRun(await readText(io, file), name);
+  setExitCode(await checkInput(io, file, { command: 'recheck', flags }, recheckHistory));
+}
+
+export function recheckHistory(io: Io, task: HistoryTask<HistoryFlags>): ExitCode {
+  const { name, flags } = task;
+  const savedRun = parseSavedRun(() => readChunks(task), name);
   const { history, originalResult, checkOptions } = savedRun;
   const options = checkOptionsFromFlags(flags, checkOptions);
   const { output } = checkKvHistory(history, 'kv', options, {
     ...savedRun,
     ...keyValueChecks(history, originalResult),
   });
-  setExitCode(printCheckedHistory(io, { output, history }, flags));
-  if (originalResult === null || originalResult.verdict === output.verdict) return;
-  if (flags.guarantee !== undefined || originalResult.gaveUp !== undefined) return;
+  const code = printCheckedHistory(io, { output, history }, flags);
+  if (originalResult === null || originalResult.verdict === output.verdict) return code;
+  if (flags.guarantee !== undefined || originalResult.gaveUp !== undefined) return code;
   printStderr(
     io,
     `the run record has a different verdict (${originalResult.verdict}). It was modified, or written by a different version of the checker`,
   );
+  return code;
 }

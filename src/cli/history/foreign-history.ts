@@ -4,17 +4,17 @@ import {
   detectFormat,
   FormatError,
   parseRename,
-  readHistory,
-  writeLinlab,
+  readSources,
+  streamHistory,
 } from 'linlab/porcupine/formats';
-import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
+import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { CliError } from '../../runner/errors.ts';
 
-/** Returns the history in linlab's format. Throws CliError if that format cannot hold it. */
-export function toLinlabHistory(history: HistoryFile, name: string): string {
+/** Yields the history in linlab's format. Throws CliError if that format cannot hold it. */
+export function* toLinlabHistory(history: HistoryFile, name: string): Generator<string> {
   try {
-    return writeLinlab(history);
+    yield* streamHistory(history, 'linlab');
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
     const message = `${name} has keys or an initial state that linlab's history format cannot represent. Use "porcupine-ts check" to check this file.`;
@@ -31,9 +31,10 @@ export function parseRenameFlag(text: string): Readonly<Record<string, string>> 
   }
 }
 
-export function isForeignHistory(text: string, name: string): boolean {
+export function isForeignHistory(source: Source): boolean {
   try {
-    return text.trim() !== '' && detectFormat(text, name) !== 'linlab';
+    // Without a name, the extension of a blank file does not make it a history.
+    return detectFormat(source, '') !== 'linlab';
   } catch (error) {
     if (error instanceof FormatError) return false;
     throw error;
@@ -41,9 +42,10 @@ export function isForeignHistory(text: string, name: string): boolean {
 }
 
 /** Parses a history in another tool's format. Throws InputError if the text is malformed. */
-export function readForeignHistory(text: string, name: string, options: ReadOptions): HistoryFile {
+export function readForeignHistory(source: Source, options: ReadOptions): HistoryFile {
+  const { name } = source;
   try {
-    return readHistory(text, name, options);
+    return readSources([source], options);
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
     const { line, column, expected, message } = error;

@@ -10,8 +10,8 @@ import {
   pairEvents,
   explain,
 } from 'linlab/porcupine';
-import type { HistoryFile, ReadOptions } from 'linlab/porcupine/formats';
-import { nilWarnings } from 'linlab/porcupine/formats';
+import type { HistoryFile, Note, ReadOptions } from 'linlab/porcupine/formats';
+import { nilWarnings, openSource } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
 import { pluralize } from '../../base/numbers.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
@@ -54,6 +54,8 @@ export interface CheckOutput {
    */
   readonly inconclusive?: boolean;
   readonly warnings?: readonly string[];
+  /** Counts the input that the reader skipped or treated specially. Present if there was any. */
+  readonly notes?: readonly Note[];
 }
 
 /** The result of checking a history against one guarantee. */
@@ -166,22 +168,29 @@ function checkAgainstModel(
 
 /** Parses and checks the text of a history file in any supported format. Throws InputError. */
 export function checkHistoryText(
-  text: string,
+  text: () => Iterable<string>,
   fileName: string,
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
   readOptions: Pick<ReadOptions, 'nil' | 'rename'> = {},
 ): CheckedHistory {
-  if (!isForeignHistory(text, fileName)) {
+  const source = openSource(fileName, text);
+  if (!isForeignHistory(source)) {
     const warnings = Object.keys(readOptions).map(
       (name) => `--${name} has no effect: the linlab format does not use it`,
     );
-    return { ...checkLinlabText(text, fileName, spec, checkOptions), warnings };
+    const checked = checkLinlabText(text, fileName, spec, checkOptions);
+    return { ...checked, warnings: [...warnings, ...(checked.warnings ?? [])] };
   }
   const read = (options: ReadOptions): HistoryFile =>
-    readForeignHistory(text, fileName, { model: spec, ...readOptions, ...options });
+    readForeignHistory(source, { model: spec, ...readOptions, ...options });
   const foreign = read({});
-  const checked = checkLinlabText(toLinlabHistory(foreign, fileName), fileName, spec, checkOptions);
+  const checked = checkLinlabText(
+    () => toLinlabHistory(foreign, fileName),
+    fileName,
+    spec,
+    checkOptions,
+  );
   const { verdict } = checked.output;
   const nilReadWarnings: string[] = [];
   if (isLinearizabilityOnly(checkOptions.guarantees) && verdict !== 'holds') {
@@ -193,30 +202,44 @@ export function checkHistoryText(
       `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
     );
   }
-  return { ...checked, foreign, warnings: [...(foreign.warnings ?? []), ...nilReadWarnings] };
+  return {
+    ...checked,
+    foreign,
+    warnings: [...(foreign.warnings ?? []), ...(checked.warnings ?? []), ...nilReadWarnings],
+  };
 }
 
 function checkLinlabText(
-  text: string,
+  text: () => Iterable<string>,
   fileName: string,
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
 ): CheckedHistory {
   const { guarantees, statesMax } = checkOptions;
-  if (isLinearizabilityOnly(guarantees)) {
-    const events: History<{ readonly kind: string }, unknown> = parseHistory(text, fileName, spec);
-    // The events of a watch need a check of their own.
-    const hasWatches = events.some(({ input }) => input?.kind === 'watch-keys');
-    if (!hasWatches) return checkAgainstModel(spec, events, statesMax);
-  }
+  const events: History<{ readonly kind: string; readonly to?: unknown }, unknown> = parseHistory(
+    text,
+    fileName,
+    spec,
+  );
+  // The events of a watch need a check of their own.
+  if (
+    isLinearizabilityOnly(guarantees) &&
+    !events.some(({ input }) => input?.kind === 'watch-keys')
+  )
+    return checkAgainstModel(spec, events, statesMax);
   const history =
-    spec === 'kv'
-      ? parseHistory(text, fileName, spec)
-      : asKvEvents(parseHistory(text, fileName, spec));
-  return checkKvHistory(history, spec, checkOptions, {
+    spec === 'kv' ? (events as KvHistory) : asKvEvents(events as readonly RegisterEvent[]);
+  const checked = checkKvHistory(history, spec, checkOptions, {
     failures: [],
     ...keyValueChecks(history),
   });
+  if (spec === 'kv' || !events.some(({ input }) => input?.to === null)) return checked;
+  return {
+    ...checked,
+    warnings: [
+      'with this --guarantee, a successful cas to null is checked as a write, without its comparison',
+    ],
+  };
 }
 
 type KvHistory = RunOutcome['history'];
@@ -325,7 +348,8 @@ function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
  * With `--strict`, a history that exercised too little gets the verdict `unknown`.
  */
 function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
-  const { output } = checked;
+  const notes = checked.foreign?.notes ?? [];
+  const output = { ...checked.output, ...(notes.length > 0 && { notes }) };
   const warnings = [...(checked.warnings ?? [])];
   if (clients !== undefined && output.guarantees === undefined) {
     warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
@@ -363,6 +387,8 @@ export function printCheckedHistory(
   for (const index of conflict) print(io, conflictLine(checked.history, index));
   for (const line of formatGuaranteeResults(colorsFor(io, io.stdout), guarantees)) print(io, line);
   if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
+  for (const { text, count } of output.notes ?? [])
+    print(io, /^(hint|assumption):/.test(text) ? text : `note: ${text}: ${String(count)}`);
   for (const warning of output.warnings ?? []) print(io, `warning: ${warning}`);
   if (output.inconclusive && !flags.strict)
     print(io, 'With --strict, an inconclusive pass exits with code 2.');

@@ -22,6 +22,8 @@ export interface Io extends Workspace {
   readonly stdout: OutputStream;
   /** Receives progress, warnings and errors. */
   readonly stderr: OutputStream;
+  /** Returns standard input in chunks. Without it, commands use `readStdin`. */
+  readonly streamStdin?: () => AsyncIterable<Uint8Array>;
   /**
    * Enables graceful shutdown: the first interrupt aborts the returned signal, and the second exits
    * the process. Until this is called, any interrupt exits immediately. `message` is printed after

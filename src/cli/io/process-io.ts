@@ -10,6 +10,7 @@ export function processIo(name: string, onInterrupt?: (message?: string) => void
     stdout: process.stdout,
     stderr: process.stderr,
     readStdin: () => bytesOfStream(process.stdin),
+    streamStdin: () => process.stdin,
     env: process.env,
     cwd: process.cwd(),
     command: import.meta.url.endsWith('.ts') ? `npm run -s ${name} --` : `npx ${name}`,

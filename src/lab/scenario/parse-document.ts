@@ -13,6 +13,13 @@ const DEPTH_MAX = 200;
 type SyntaxProblem = Extract<ReturnType<typeof readJson>, { expected: string }>;
 type ParsedJson = Exclude<ReturnType<typeof readJson>, SyntaxProblem>;
 
+/** A text, or a function that returns a large text in chunks, without a byte order mark. */
+export type Text = string | (() => Iterable<string>);
+
+const chunksOf = (text: Text): Iterable<string> => (typeof text === 'string' ? [text] : text());
+
+export const wholeText = (text: Text): string => [...chunksOf(text)].join('');
+
 export type Path = readonly PropertyKey[];
 
 /** A parsed value with lookups for source offsets. */
@@ -24,6 +31,8 @@ export interface ParsedDocument {
   readonly valueAt: (path: Path) => number;
   /** Returns the offset of the last key in `path`. */
   readonly keyAt: (path: Path) => number;
+  /** Announces every key and index of the coming lookups, which saves memory in a large file. */
+  readonly expectLookups?: (names: Path) => void;
 }
 
 /** A problem that prevents a file from being parsed. */
@@ -40,12 +49,17 @@ export function isParseFailure(
 }
 
 /** Converts an offset to a one-based line and column. */
-export function lineAndColumn(text: string, offset: number): { line: number; column: number } {
-  let [line, start] = [1, 0];
-  for (const { index, 0: end } of text.matchAll(/\r\n|\n|\r/g)) {
-    if (index + end.length > offset) break;
-    line++;
-    start = index + end.length;
+export function lineAndColumn(text: Text, offset: number): { line: number; column: number } {
+  let [line, start, base, previous] = [1, 0, 0, ''];
+  for (const chunk of chunksOf(text)) {
+    if (base >= offset) break;
+    for (const { index, 0: end } of chunk.matchAll(/\r\n|\n|\r/g)) {
+      if (base + index + end.length > offset) break;
+      if (index > 0 || previous + end !== '\r\n') line++;
+      start = base + index + end.length;
+    }
+    base += chunk.length;
+    previous = chunk.at(-1) ?? previous;
   }
   return { line, column: offset - start + 1 };
 }
@@ -84,24 +98,26 @@ function findJsonOffset(parsed: ParsedJson, path: Path, part: 'key' | 'value'): 
   return offset;
 }
 
-function parseJsonWithOffsets(text: string, isExact: boolean): ParsedDocument | ParseProblem[] {
+function parseJsonWithOffsets(text: Text, isExact: boolean): ParsedDocument | ParseProblem[] {
   const numbers: NumberContext = { rounded: [], isExact };
-  const parsed = readJson(text, {
+  const parsed = readJson(chunksOf(text), {
     depthMax: DEPTH_MAX,
     parseNumber: (digits, name, offset) => parseNumberLiteral(numbers, digits, name, offset),
   });
   if ('expected' in parsed) return toParseProblems(parsed);
   if (numbers.rounded.length > 0) return rejectRoundedNumbers(numbers.rounded);
+  let only: ReadonlySet<string> | null = null;
   let withOffsets: ParsedJson | null = null;
   const find = (path: Path, part: 'key' | 'value'): number => {
     if (withOffsets === null) {
-      const reparsed = readJson(text, { tracksOffsets: true });
+      const reparsed = readJson(chunksOf(text), { tracksOffsets: true, only });
       withOffsets = 'expected' in reparsed ? parsed : reparsed;
     }
     return findJsonOffset(withOffsets, path, part);
   };
   return {
     value: parsed.value,
+    expectLookups: (names) => void (only = new Set(names.map(String))),
     valueAt: (path) => find(path, 'value'),
     keyAt: (path) => find(path, 'key'),
   };
@@ -203,10 +219,17 @@ export function stripBom(text: string): string {
  * strings (see `exactNumber`).
  */
 export function parseWithOffsets(
-  text: string,
+  text: Text,
   fileName: string,
   isExact: boolean,
 ): ParsedDocument | readonly ParseProblem[] {
+  if (typeof text !== 'string') {
+    const [head = ''] = text();
+    const isStreamable = /^\s*[{[]/.test(head) && isJson(head, fileName) && !NOT_TEXT.test(head);
+    return isStreamable
+      ? parseJsonWithOffsets(text, isExact)
+      : parseWithOffsets(wholeText(text), fileName, isExact);
+  }
   const binary = rejectBinary(text);
   if (binary.length > 0) return binary;
   if (text.trim() === '') {

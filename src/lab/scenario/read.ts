@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.ts';
 import type { InputProblem } from '../../base/input-error.ts';
 import { InputError } from '../../base/input-error.ts';
 import { findClosestName } from 'linlab/porcupine/text';
-import type { ParsedDocument, Path } from './parse-document.ts';
+import type { ParsedDocument, Path, Text } from './parse-document.ts';
 import { isParseFailure, lineAndColumn, parseWithOffsets, stripBom } from './parse-document.ts';
 
 type Issue = z.core.$ZodIssue;
@@ -158,7 +158,7 @@ const PROBLEMS_MAX = 10;
 
 function inputError(
   file: string,
-  text: string,
+  text: Text,
   problems: readonly Problem[],
   omittedCount = 0,
 ): InputError {
@@ -188,11 +188,11 @@ const ISSUES_MAX = 1000;
  */
 export function parseWithSchema<Schema extends z.ZodType>(
   schema: Schema,
-  text: string,
+  text: Text,
   fileName: string,
   isExact = false,
 ): z.output<Schema> {
-  const content = stripBom(text);
+  const content = typeof text === 'string' ? stripBom(text) : text;
   const located = parseWithOffsets(content, fileName, isExact);
   if (isParseFailure(located)) {
     const problems = located.map((problem) => ({ ...problem, field: '' }));
@@ -201,7 +201,11 @@ export function parseWithSchema<Schema extends z.ZodType>(
   const parsed = schema.safeParse(located.value, { error: describeExpected });
   if (parsed.success) return parsed.data;
   const { issues } = parsed.error;
-  const problems = issues.slice(0, ISSUES_MAX).flatMap((issue) => toProblems(issue, located));
+  const listed = issues.slice(0, ISSUES_MAX);
+  located.expectLookups?.(
+    listed.flatMap((issue) => [...issue.path, ...('keys' in issue ? issue.keys : [])]),
+  );
+  const problems = listed.flatMap((issue) => toProblems(issue, located));
   // If the file declares a different format, report only that mismatch, because it causes the other
   // problems.
   const format = problems.find(({ field }) => field === 'format');

@@ -13,7 +13,9 @@ export interface OwnProgram {
 const FROM_SOURCES = import.meta.url.endsWith('.ts');
 
 /** Returns the Node flags and script path for one of linlab's entry points. */
-export function ownProgram(name: 'linlab' | 'kvpaxos' | 'workers/worker-main'): OwnProgram {
+export function ownProgram(
+  name: 'linlab' | 'kvpaxos' | 'check-main' | 'workers/worker-main',
+): OwnProgram {
   const directory = name === 'workers/worker-main' ? '..' : '../../cli';
   const file = new URL(`${directory}/${name}.${FROM_SOURCES ? 'ts' : 'js'}`, import.meta.url);
   return { flags: FROM_SOURCES ? sourceFlags() : [], file: fileURLToPath(file) };

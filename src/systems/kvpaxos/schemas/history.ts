@@ -135,6 +135,7 @@ type EventsOf<Spec extends SpecName> = Readonly<z.output<(typeof SCHEMAS)[Spec]>
 
 /**
  * Parses a JSON or YAML history file and returns its events. `spec` selects the allowed operations.
+ * For a large file, `text` can be a function that returns it in chunks.
  * Throws `InputError` if the file is invalid.
  *
  * @example
@@ -143,7 +144,7 @@ type EventsOf<Spec extends SpecName> = Readonly<z.output<(typeof SCHEMAS)[Spec]>
  * ```
  */
 export function parseHistory<Spec extends SpecName>(
-  text: string,
+  text: string | (() => Iterable<string>),
   fileName: string,
   spec: Spec,
 ): EventsOf<Spec> {
