@@ -38,7 +38,8 @@ describe('a process system', () => {
     const { outcome, judgement } = await executeAndCheck(running, scenario([[put('1')]], [CRASH]));
     const [period, ...others] = outcome.faultPeriods;
     expect([period?.replica, others]).toEqual([0, []]);
-    const [line, ...rest] = outcome.log ?? [];
+    const [first, line, ...rest] = outcome.log ?? [];
+    expect(first).toEqual({ replica: 0, atMs: 0, text: 'up again' });
     expect([line?.replica, line?.text, rest]).toEqual([0, 'up again', []]);
     expect(line?.atMs).toBeGreaterThan(period?.fromMs ?? Infinity);
     expect(line?.atMs).toBeLessThan(period?.toMs ?? 0);
