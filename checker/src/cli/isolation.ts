@@ -137,7 +137,7 @@ function printResult(
   if (allowedAnomalies.length > 0)
     print(io, `  found, but allowed by ${isolation}: ${names(allowedAnomalies)}`);
   if (verdict === 'no-anomaly-found')
-    print(io, '  This is not a proof, because the history does not reveal every dependency.');
+    print(io, '  This is not a proof, because the checked events do not reveal every dependency.');
   if (anomalies.some(({ name }) => name === 'never-written'))
     print(
       io,

@@ -1,8 +1,13 @@
 /** Checks the text of a transaction history without keeping the text or its events in memory. */
 
-import type { IsolationOptions, IsolationResult, TransactionEvent } from '../index.ts';
+import type {
+  IsolationOptions,
+  IsolationResult,
+  IsolationVerdict,
+  TransactionEvent,
+} from '../index.ts';
 import { HistoryError, checkTransactions } from '../index.ts';
-import type { Note, OrderBy } from './history-file.ts';
+import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
 import { orderEvents } from './order.ts';
 import type { RecordedTransactionEvent } from './transaction-history.ts';
@@ -39,16 +44,28 @@ function* rearrange<T>(events: Iterable<T>, ranks: readonly number[]): Generator
     throw new HistoryError('the file changed during the check; check a copy of it', read);
 }
 
+type NotedResult = IsolationResult & { readonly notes: readonly Note[] };
+
+/** A proof covers only the events that were checked, so a skipped read withdraws it. */
+function withNotes(result: IsolationResult, tally: Tally): NotedResult {
+  const weaken = (verdict: IsolationVerdict): IsolationVerdict =>
+    verdict === 'valid' && tally.mayHideReads() ? 'no-anomaly-found' : verdict;
+  const levels = Object.fromEntries(
+    Object.entries(result.levels).map(([level, verdict]) => [level, weaken(verdict)]),
+  ) as IsolationResult['levels'];
+  return { ...result, verdict: weaken(result.verdict), levels, notes: tally.notes() };
+}
+
 /** `open` returns the text in chunks. It is called again if the lines may be out of order. */
 export function checkTransactionText(
   open: () => Iterable<string>,
   name: string,
   options: IsolationOptions & { readonly order?: OrderBy },
-): IsolationResult & { readonly notes: readonly Note[] } {
+): NotedResult {
   try {
     const tally = newTally();
     const events = requireLineOrder(parseTransactions(open(), name, tally), options.order);
-    return { ...checkTransactions(events, options), notes: tally.notes() };
+    return withNotes(checkTransactions(events, options), tally);
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
     if (!(error instanceof OutOfOrder || error instanceof HistoryError)) throw error;
@@ -64,5 +81,5 @@ export function checkTransactionText(
     tally,
   ).map(({ at }) => at);
   const events = rearrange(parseTransactions(open(), name, newTally()), ranks);
-  return { ...checkTransactions(events, options), notes: tally.notes() };
+  return withNotes(checkTransactions(events, options), tally);
 }

@@ -214,14 +214,21 @@ export interface Fault {
 
 /** Counts skipped or specially treated input, and produces one note per distinct message. */
 export interface Tally {
-  count(text: string): void;
+  /** `mayBeRead` marks skipped input that may be the result of a read. */
+  count(text: string, mayBeRead?: boolean): void;
+  mayHideReads(): boolean;
   notes(): Note[];
 }
 
 export function newTally(): Tally {
   const counts = new Map<string, number>();
+  let mayHideReads = false;
   return {
-    count: (text) => void counts.set(text, (counts.get(text) ?? 0) + 1),
+    count(text, mayBeRead = false) {
+      counts.set(text, (counts.get(text) ?? 0) + 1);
+      mayHideReads ||= mayBeRead;
+    },
+    mayHideReads: () => mayHideReads,
     notes: () => [...counts].map(([text, count]) => ({ text, count })),
   };
 }

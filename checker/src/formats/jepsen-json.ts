@@ -106,7 +106,7 @@ function* streamObject(window: TextWindow, tally: Tally, knownList?: string): Ge
   const fields = Object.create(null) as Record<string, unknown>;
   let list: string | undefined;
   for (const [name, isArray] of streamKeys(window, tally)) {
-    if (name in fields && knownList === undefined) tally.count(DUPLICATE_FIELD);
+    if (name in fields && knownList === undefined) tally.count(DUPLICATE_FIELD, true);
     if (list !== undefined && name === 'process')
       throw errorAt(
         window.part,
@@ -139,7 +139,8 @@ function* streamObject(window: TextWindow, tally: Tally, knownList?: string): Ge
   }
   if (list === undefined) return yield [at, fields];
   for (const field of Object.values(fields))
-    if (isEvent(field)) tally.count(`events outside the list ${previewValue(list)}, not checked`);
+    if (isEvent(field))
+      tally.count(`events outside the list ${previewValue(list)}, not checked`, true);
 }
 
 /** For a wrapper object, returns the name of its only array of objects. */

@@ -101,7 +101,7 @@ function* readFields(
       hasDuplicate ||= values[field] !== undefined;
       values[field] = form.entries[entry + 1];
     }
-    if (hasDuplicate) tally.count(DUPLICATE_FIELD);
+    if (hasDuplicate) tally.count(DUPLICATE_FIELD, true);
     const [process, type, f, value, time, index] = values;
     yield [form.at, { process, type, f, value, time, index }];
   }
@@ -134,7 +134,7 @@ export function* parseTransactions(
       const isCall = type === 'invoke' && nemesisCall === undefined && (isData || isRead);
       if (isCall || isReply) nemesisCall = isCall ? f : undefined;
       if (!isCall && !(type === 'ok' && isData)) {
-        tally.count('events of the non-client process :nemesis');
+        tally.count('events of the non-client process :nemesis', isRead && type === 'ok');
         if (!isReply) continue;
         // The reply has no result to check, but it must end the invocation.
         if (type === 'ok') type = 'info';
@@ -155,6 +155,7 @@ export function* parseTransactions(
       if (type === 'invoke') skipped.add(process);
       tally.count(
         `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
+        type === 'ok' && itemsOf(value).length > 0,
       );
       continue;
     }

@@ -35,11 +35,11 @@ describe('findHistoryFiles', () => {
     const ambiguityError =
       /contains 2 tests and no "latest" link\. Specify a test, such as .*20260802T/;
     await expect(findHistoryFiles(store)).rejects.toThrow(ambiguityError);
-    symlinkSync(join('etcd', '20260801T100000.000Z'), join(store, 'latest'), 'dir');
+    symlinkSync(join('etcd', '20260801T100000.000Z'), join(store, 'latest'), 'junction');
     const file = join(store, 'etcd', '20260801T100000.000Z', 'history.edn');
     expect(await findHistoryFiles(store)).toEqual([file]);
     rmSync(join(store, 'latest'));
-    symlinkSync('gone', join(store, 'latest'), 'dir');
+    symlinkSync('gone', join(store, 'latest'), 'junction');
     await expect(findHistoryFiles(store)).rejects.toThrow(ambiguityError);
   });
 

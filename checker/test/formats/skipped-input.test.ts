@@ -1,6 +1,7 @@
 /** Tests that every reader uses, refuses or counts each piece of its input. */
 
 import { describe, expect, it } from 'vitest';
+import { checkTransactionText } from '../../src/formats/check-stream.ts';
 import type { Note } from '../../src/formats/index.ts';
 import { readHistory, readTransactions } from '../../src/formats/index.ts';
 import { checkTransactions } from '../../src/index.ts';
@@ -55,6 +56,18 @@ describe('a history of transactions', () => {
     expect(check(text + call('txn', '[[:r 1 [5]]]'))).toMatchObject({
       verdict: 'valid',
       notes: [{ text: expect.stringContaining(note) }],
+    });
+  });
+
+  it.each([
+    [call('txn', '[[:r 1 nil]]') + call('init', 'nil'), 'valid'],
+    [call('txn', '[[:r 1 nil]]') + call('verify', 'nil', '{1 9}'), 'no-anomaly-found'],
+    ['{"type":"ok","value":[["r",1,9]],"value":[["r",1,null]]}', 'no-anomaly-found'],
+    ['{"history":[{"type":"ok","value":[["r",1,null]]}],"last":{"type":"ok"}}', 'no-anomaly-found'],
+  ])('claims a proof for %j only if no skipped input can be a read', (text, verdict) => {
+    expect(checkTransactionText(() => [text], 'h', {})).toMatchObject({
+      verdict,
+      levels: { 'read-committed': verdict },
     });
   });
 
