@@ -15,24 +15,26 @@ function run(text: string, command = ['check', '--spec', 'kv']): unknown {
   return { status, ...JSON.parse(stdout) };
 }
 
-/** Returns 60 MB of reads, of which the last returns `last`. */
-const reads = (format: (output: string) => string, last: string): string =>
-  Array.from({ length: 1000 }, (_, id) => format(id < 999 ? 'null' : last)).join(
-    `,${' '.repeat(60_000)}\n`,
-  );
+const PADDING = ' '.repeat(60_000);
 
+const read = (output: string): string =>
+  `{"process":0,"type":"invoke","time":0,"input":{"kind":"get","key":"k"}},{"process":0,"type":"ok","time":0,"output":${output}}`;
+
+/** Returns 60 MB of reads, of which the last returns `last`. */
 const history = (last: string): string =>
-  `{"format":"linlab/history@1","events":[${reads((output) => `{"process":0,"type":"invoke","time":0,"input":{"kind":"get","key":"k"}},{"process":0,"type":"ok","time":0,"output":${output}}`, last)}]}`;
+  `{"format":"linlab/history@1","events":[${`${read('null')},${PADDING}\n`.repeat(999)}${read(last)}]}`;
 
 it("checks linlab's format and the format of another tool", () => {
   const violation = { status: 1, operations: 1000, conflict: [1998] };
   expect(run(history('"a"'), ['recheck'])).toMatchObject(violation);
-  const rows = reads(
-    (output) =>
-      `{"process":0,"type":"invoke","f":"get","key":"k"},{"process":0,"type":"ok","f":"get","key":"k","value":${output}}`,
-    '"a"',
+  const rows = Array.from(
+    { length: 1000 },
+    (_, id) =>
+      `[0,"get","k",null,${id < 999 ? 'null' : '"a"'},${PADDING}${2 * id},${2 * id + 1}]\n`,
   );
-  expect(run(rows)).toMatchObject(violation);
+  expect(
+    run(`{"format":"lin-hist/1","model":"kv","initial":null}\n${rows.join('')}`),
+  ).toMatchObject(violation);
 });
 
 it('names the last line if it is cut off or invalid', () => {
