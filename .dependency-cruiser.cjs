@@ -105,7 +105,7 @@ const allow = {
     'src/systems/kvpaxos/protocol',
     'src/systems/kvpaxos/replica',
   ],
-  'src/systems/kvpaxos/runtime': ['src/base', STORE],
+  'src/systems/kvpaxos/runtime': ['src/base', 'src/platform/host.ts', STORE],
   'src/systems/kvpaxos/testing': [
     CHECKER_API,
     'src/(base|platform|lab|doctor/probe|systems/shared)',
@@ -120,12 +120,12 @@ const allow = {
     `${KVPAXOS}/testing/fault-descriptors`,
   ],
   'src/lab/scenario': ['checker/src/text/index.ts', CHECKER_API, 'src/base', 'src/lab/faults'],
-  'src/doctor': [],
+  'src/doctor': ['src/platform/host.ts'],
   'src/platform': ['src/base', 'src/lab/run/system.ts'],
   'src/lab': [CHECKER_API, 'checker/src/text/index.ts', 'src/base'],
   'src/systems/[^/]+[.]ts': [
     'checker/src/(|race/|text/)index.ts',
-    'src/(base|lab|systems/(shared|object|process|simulated|transactions))',
+    'src/(base|platform|lab|systems/(shared|object|process|simulated|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],
   'src/systems/eventual': [CHECKER_API, 'src/(lab|systems/(shared|definition))'],
@@ -135,6 +135,7 @@ const allow = {
     'src/(base|lab|systems/(shared|definition))',
   ],
   'src/systems/object': [
+    'src/platform/host.ts',
     CHECKER_API,
     'checker/src/race/index.ts',
     'src/(base|lab|systems/(shared|definition))',

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { hasSignals } from '../platform/host.ts';
 import type { Probe } from './probe.ts';
 import { probeFailed, probePassed } from './probe.ts';
 
@@ -44,7 +45,8 @@ const cpus: Probe = {
 const MIN_ADDRESS_SPACE_BYTES = 16 * GB;
 
 interface Limits {
-  readonly userLimits: Readonly<Record<string, { readonly soft: number | string }>>;
+  /** Absent on Windows. */
+  readonly userLimits?: Readonly<Record<string, { readonly soft: number | string }>>;
 }
 
 const addressSpace: Probe = {
@@ -54,7 +56,7 @@ const addressSpace: Probe = {
   advice: 'remove the limit with ulimit -v unlimited',
   run: async () => {
     const { userLimits } = process.report.getReport() as unknown as Limits;
-    const soft = userLimits['virtual_memory_kbytes']?.soft;
+    const soft = userLimits?.['virtual_memory_kbytes']?.soft;
     if (typeof soft !== 'number') return probePassed('virtual memory is not limited');
     const text = `virtual memory is limited to ${formatGigabytes(soft * 1024)}`;
     return soft * 1024 < MIN_ADDRESS_SPACE_BYTES ? probeFailed(text) : probePassed(text);
@@ -102,9 +104,10 @@ const directory: Probe = {
 const signals: Probe = {
   name: 'signals',
   purpose: 'needed to pause and kill processes under test',
-  isRequired: true,
+  isRequired: hasSignals,
   advice: 'run linlab on Linux or macOS, or use WSL on Windows',
   run: async () => {
+    if (!hasSignals) return probeFailed('Windows can kill a process, but not pause it');
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], {
       stdio: 'ignore',
     });

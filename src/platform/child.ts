@@ -7,8 +7,10 @@ import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { Readable } from 'node:stream';
 import { lastLinesOf, signalGroup } from './group.ts';
+import { hasProc, hasSignals, isWindows } from './host.ts';
 import { childrenOf } from './proc.ts';
 import { ProcessTree, tagPrefix } from './process-tree.ts';
+import { splitCommand, toWindowsCommand } from './windows-command.ts';
 
 /** The maximum number of recent output characters to keep. */
 const OUTPUT_MAX = 64_000;
@@ -39,6 +41,18 @@ function describeStartError({ code, message }: NodeJS.ErrnoException, file: stri
   return `${message}. The file exists, so check the interpreter in its #! line`;
 }
 
+/** Returns the arguments that run a POSIX command line. Throws a HostError if this machine cannot. */
+export const shellCommand = (line: string): string[] =>
+  isWindows ? splitCommand(line) : ['/bin/sh', '-c', line];
+
+function spawnProgram(words: readonly string[], options: SpawnOptions): ChildProcess {
+  const { cwd = '.', env = process.env } = options;
+  const { argv, ...changes } = isWindows
+    ? toWindowsCommand(words, String(cwd), env)
+    : { argv: words };
+  return spawn(argv[0] ?? '', argv.slice(1), { ...options, ...changes, windowsHide: true });
+}
+
 export class Child {
   readonly process: ChildProcess;
   /** Null unless the process is detached. */
@@ -56,8 +70,8 @@ export class Child {
 
   constructor(file: string, args: readonly string[], options: ChildOptions = {}) {
     const { tag, logsStdout = false, onOutput, onExit, ...spawnOptions } = options;
-    const [command = file, ...rest] = [...(tag === undefined ? [] : tagPrefix(tag)), file, ...args];
-    const child = (this.process = spawn(command, rest, spawnOptions));
+    const argv = [...(tag === undefined ? [] : tagPrefix(tag)), file, ...args];
+    const child = (this.process = spawnProgram(argv, spawnOptions));
     this.#isTagged = tag !== undefined;
     this.tree = options.detached === true ? new ProcessTree(child, tag) : null;
     // A write fails when the process has just exited, which `exit` reports.
@@ -103,7 +117,7 @@ export class Child {
   /** The tree, if signaling the process group may not be enough. Scanning a tree is slow. */
   get #descendants(): ProcessTree | null {
     if (this.tree === null) return null;
-    return this.#isTagged || (this.pid !== null && childrenOf(this.pid).length > 0)
+    return this.#isTagged || (this.pid !== null && (!hasProc || childrenOf(this.pid).length > 0))
       ? this.tree
       : null;
   }
@@ -121,6 +135,7 @@ export class Child {
   }
 
   resume(): void {
+    if (!hasSignals) return;
     const tree = this.#descendants;
     if (tree === null) this.#signal('SIGCONT');
     else tree.resume();

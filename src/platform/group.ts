@@ -1,14 +1,25 @@
 // Helpers for signaling the process group of a program under test and for formatting its recent
 // output.
 
+import { spawnSync } from 'node:child_process';
+import { hasSignals } from './host.ts';
+
 const LAST_LINES = 12;
 const LINE_MAX = 300;
 
-/** Sends a signal to a process group. Does nothing if `group` is null or the group has exited. */
+/**
+ * Sends a signal to a process group. Does nothing if `group` is null or the group has exited. Windows
+ * has only SIGKILL, which reaches the leader and its descendants.
+ */
 export function signalGroup(group: number | null, signal: NodeJS.Signals): void {
   if (group === null) return;
   try {
-    process.kill(-group, signal);
+    if (hasSignals) process.kill(-group, signal);
+    else if (signal === 'SIGKILL' && process.kill(group, 0)) {
+      const argv = ['/pid', String(group), '/t', '/f'];
+      const { status } = spawnSync('taskkill', argv, { stdio: 'ignore', windowsHide: true });
+      if (status !== 0) process.kill(group, signal);
+    }
   } catch {
     // The group has already exited.
   }

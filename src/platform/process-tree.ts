@@ -1,49 +1,23 @@
 // Finds and signals all descendants of one child process. A process group is not enough, because
-// `timeout`, PostgreSQL backends and daemons all leave their group. Without /proc, only the group
-// is signaled.
+// `timeout`, PostgreSQL backends and daemons all leave their group. Without /proc, a daemon that
+// has also left its parent is not found.
 
 import type { ChildProcess } from 'node:child_process';
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import { signalGroup } from './group.ts';
-import { listProc, readProc } from './proc.ts';
+import { hasProc } from './host.ts';
+import { readProc } from './proc.ts';
+import type { ProcessStatus } from './process-table.ts';
+import { allThreadsAre, earliestStartOf, listProcesses } from './process-table.ts';
 
 const SIGNAL_TIMEOUT_MS = 10_000;
 const POLL_MS = 2;
 
-/** Thread states from proc(5). A thread in uninterruptible sleep (D) stops before it runs user code again. */
+/** Thread states from ps(1). A thread in uninterruptible sleep (D or U) stops before it runs user code again. */
 const EXITED = 'ZX';
-const STOPPED = `TtD${EXITED}`;
-
-interface ProcessStatus {
-  readonly pid: number;
-  readonly state: string;
-  readonly parent: number;
-  readonly session: number;
-  /**
-   * The process's start time, in clock ticks since boot. It distinguishes processes that had the
-   * same PID.
-   */
-  readonly startTime: number;
-}
-
-/** Reads the status of a process or thread. The result is empty if it no longer exists. */
-function readStatus(path: string): ProcessStatus[] {
-  const text = readProc(`${path}/stat`);
-  if (text === '') return [];
-  // The command name may itself contain spaces and parentheses.
-  const [state = '', ...fields] = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const [parent = 0, , session = 0] = fields.map(Number);
-  return [{ pid: parseInt(text, 10), state, parent, session, startTime: Number(fields[18]) }];
-}
-
-function allThreadsAre(states: string, pid: number): boolean {
-  const folder = `${String(pid)}/task`;
-  return listProc(folder)
-    .flatMap((thread) => readStatus(`${folder}/${thread}`))
-    .every(({ state }) => states.includes(state));
-}
+const STOPPED = `TtDU${EXITED}`;
 
 function send(pid: number, signal: NodeJS.Signals): void {
   try {
@@ -68,7 +42,8 @@ let canTag: boolean | undefined;
  */
 export function tagPrefix(tag: number): readonly string[] {
   const options = [`--locks=${String(tag)}:`, '--'];
-  canTag ??= spawnSync('prlimit', [...options, 'true'], { stdio: 'ignore' }).status === 0;
+  canTag ??=
+    hasProc && spawnSync('prlimit', [...options, 'true'], { stdio: 'ignore' }).status === 0;
   return canTag ? ['prlimit', ...options] : [];
 }
 
@@ -76,17 +51,14 @@ export class ProcessTree {
   readonly #root: ChildProcess;
   readonly #tag: number | undefined;
   readonly #startTime: number;
-  /** Start times by pid, as of the last scan. */
-  #members = new Map<number, number>();
+  /** The processes by pid, as of the last scan. */
+  #members = new Map<number, ProcessStatus>();
 
   /** `root` must just have been spawned with `detached: true`, so that it leads a new session. */
   constructor(root: ChildProcess, tag?: number) {
     this.#root = root;
     this.#tag = tag;
-    // The pids in a /proc that was mounted for another PID namespace would name other processes.
-    const isOwnProc = readStatus('self')[0]?.pid === process.pid;
-    const [status] = isOwnProc ? readStatus(String(root.pid)) : [];
-    this.#startTime = status?.startTime ?? Infinity;
+    this.#startTime = earliestStartOf(root.pid);
   }
 
   /**
@@ -105,9 +77,7 @@ export class ProcessTree {
 
   /** Finds the processes that currently belong to the tree, oldest first. */
   scan(): number[] {
-    const candidates = listProc('')
-      .filter((name) => /^\d+$/.test(name))
-      .flatMap(readStatus)
+    const candidates = listProcesses()
       .filter(({ startTime }) => startTime >= this.#startTime)
       .sort((left, right) => left.startTime - right.startTime);
     const members = new Set(candidates.filter((status) => this.#isMember(status)));
@@ -119,7 +89,7 @@ export class ProcessTree {
       }
     }
     const ordered = candidates.filter((status) => members.has(status));
-    this.#members = new Map(ordered.map(({ pid, startTime }) => [pid, startTime]));
+    this.#members = new Map(ordered.map((status) => [status.pid, status]));
     return this.pids;
   }
 
@@ -128,9 +98,14 @@ export class ProcessTree {
    * used, because unrelated processes may share them.
    */
   #isMember({ pid, session, startTime }: ProcessStatus): boolean {
-    if (session === this.#rootPid || this.#members.get(pid) === startTime) return true;
+    if (session === this.#rootPid || this.#members.get(pid)?.startTime === startTime) return true;
+    if (!hasProc) return false;
     const limit = /^Max file locks +(\d+) /m.exec(readProc(`${String(pid)}/limits`))?.[1];
     return Number(limit) === this.#tag;
+  }
+
+  #isIn(states: string, pid: number): boolean {
+    return allThreadsAre(states, this.#members.get(pid) as ProcessStatus);
   }
 
   /** Pauses all processes in the tree. Resolves to the PIDs that still run after a timeout. */
@@ -161,7 +136,7 @@ export class ProcessTree {
     for (const pid of pids) send(pid, 'SIGTERM');
     if (pids.length === 0) signalGroup(this.#rootPid, 'SIGTERM');
     const isRunning = (): boolean =>
-      this.#rootPid !== null || this.scan().some((pid) => !allThreadsAre(EXITED, pid));
+      this.#rootPid !== null || this.scan().some((pid) => !this.#isIn(EXITED, pid));
     while (isRunning() && performance.now() < deadline) await wait(10 * POLL_MS);
   }
 
@@ -181,9 +156,7 @@ export class ProcessTree {
       signalAll();
       const signalled = this.#members;
       await wait(delayMs);
-      const pending = this.scan().filter(
-        (pid) => !signalled.has(pid) || !allThreadsAre(states, pid),
-      );
+      const pending = this.scan().filter((pid) => !signalled.has(pid) || !this.#isIn(states, pid));
       if (pending.length === 0 || performance.now() > deadline) return pending;
     }
   }

@@ -1,14 +1,15 @@
 // A watchdog that kills the processes linlab started and deletes their directories, however linlab
-// exits. The watchdog is a shell that waits for its stdin to close, which happens even if linlab is
-// killed.
+// exits. The watchdog waits for its stdin to close, which happens even if linlab is killed.
 
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { isWindows } from './host.ts';
 
 /**
  * Each input line lists the running process groups, a colon, and the process tree tags (see
  * `createTag`). A dying process may still fork or write files, so both killing and deleting are
- * retried. The script also removes the shared memory that libfaketime leaves behind when killed.
+ * retried. Without /proc, `ps` finds the descendants that have left their group. The script also
+ * removes the shared memory that libfaketime leaves behind when killed.
  */
 const SCRIPT = `
 tidy() {
@@ -21,6 +22,16 @@ tidy() {
 }
 groups= tags=
 while IFS=: read -r line rest; do tidy "$line"; groups=$line; tags=$rest; done
+if [ -n "$groups" ] && [ ! -e /proc/self/stat ]; then
+  kill -s KILL $(ps -A -o pid= -o ppid= -o pgid= | awk -v groups=" $groups " '
+    function visit(pid, child) {
+      if (seen[pid]++) return
+      print pid
+      for (child in parent) if (parent[child] == pid) visit(child)
+    }
+    { parent[$1] = $2; if (index(groups, " " $3 " ")) roots[$1] = 1 }
+    END { for (pid in roots) visit(pid) }')
+fi
 for group in $groups; do kill -s KILL -- "-$group"; done
 for tag in $tags; do
   for attempt in 1 2 3; do
@@ -32,8 +43,26 @@ done
 tidy ''
 rm -rf -- "$@" || { sleep 1; rm -rf -- "$@"; }`;
 
+/** Does the same in Node.js, which needs far more time and memory than a shell. */
+const WINDOWS_SCRIPT = `
+const attempt = (action) => { try { action(); } catch {} };
+let groups = [];
+const lines = require('node:readline').createInterface({ input: process.stdin });
+lines.on('line', (line) => (groups = line.split(':')[0].match(/[0-9]+/g) ?? []));
+process.on('exit', () => {
+  for (const pid of groups) {
+    const { status } = require('node:child_process').spawnSync('taskkill', ['/pid', pid, '/t', '/f'], { windowsHide: true });
+    if (status !== 0) attempt(() => process.kill(Number(pid)));
+  }
+  for (const path of process.argv.slice(2))
+    attempt(() => require('node:fs').rmSync(path, { recursive: true, force: true, maxRetries: 5 }));
+});`;
+
 function spawnShell(directories: readonly string[]) {
-  return spawn('/bin/sh', ['-c', SCRIPT, 'linlab-watchdog', ...directories], {
+  const [file, ...script] = isWindows
+    ? [process.execPath, '-e', WINDOWS_SCRIPT]
+    : ['/bin/sh', '-c', SCRIPT];
+  return spawn(file, [...script, 'linlab-watchdog', ...directories], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Use a separate process group, so that Ctrl-C does not kill the watchdog.
     detached: true,
@@ -52,7 +81,8 @@ export class Watchdog {
     });
     this.#shell.stdin.on('error', () => undefined);
     this.#shell.unref();
-    (this.#shell.stdin as Socket).unref();
+    // On Bun, the pipe is not a socket.
+    (this.#shell.stdin as Partial<Socket>).unref?.();
   }
 
   /**

@@ -5,6 +5,7 @@ import type { FaultKind } from '../lab/faults/fault.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import { HostError } from '../lab/run/system.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../lab/shrink/hooks.ts';
+import { BunError, isBun } from '../platform/host.ts';
 import type { ProcessDefinition } from './process/definition.ts';
 import { PROCESS_FAULTS } from './process/definition.ts';
 import { nodeRolesOf } from './process/roles.ts';
@@ -52,6 +53,7 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
           "real processes exchange UDP datagrams only with `network: 'namespaces'`",
         );
       if (hostName !== 'sim') return live.start(hostName);
+      if (isBun) throw new BunError('the cluster simulator', 'Use Node.js or --host live');
       const { startSimulated, importIntoSimulation } = await import('./simulated/host.ts');
       importSimulated = importIntoSimulation;
       return startSimulated(

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { connect } from '../../src/systems/kvpaxos/runtime/client/connect.ts';
 
 const SECONDS = 20;
@@ -26,7 +27,7 @@ function median(values: readonly number[]): number {
 
 async function measure(rate: number): Promise<readonly number[]> {
   const dir = mkdtempSync(join(tmpdir(), 'kvpaxos-failover-'));
-  const program = new URL('../../src/cli/kvpaxos.ts', import.meta.url).pathname;
+  const program = fileURLToPath(new URL('../../src/cli/kvpaxos.ts', import.meta.url));
   const argv = [...process.execArgv, program, 'dev', '--dir', dir, '--port', '0', '--json'];
   const dev = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await new Promise<readonly unknown[]>((resolve) => {

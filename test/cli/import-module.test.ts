@@ -14,7 +14,7 @@ let folder: string;
 beforeAll(() => {
   folder = realpathSync(mkdtempSync(join(tmpdir(), 'linlab-test-')));
   mkdirSync(join(folder, 'node_modules/counted'), { recursive: true });
-  symlinkSync(ROOT, join(folder, 'node_modules/linlab'));
+  symlinkSync(ROOT, join(folder, 'node_modules/linlab'), 'junction');
   write('node_modules/counted/package.json', '{ "main": "main.cjs" }');
   write(
     'node_modules/counted/main.cjs',

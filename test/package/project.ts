@@ -45,10 +45,10 @@ export class Project {
   #folder = '';
   readonly #node: string;
 
-  constructor(type: 'module' | 'commonjs', node = process.execPath) {
+  constructor(type: 'module' | 'commonjs', node = process.execPath, name = 'linlab-consumer') {
     this.#node = node;
     beforeAll(() => {
-      this.#folder = mkdtempSync(join(tmpdir(), 'linlab-consumer-'));
+      this.#folder = mkdtempSync(join(tmpdir(), `${name}-`));
       this.write('package.json', { private: true, type });
     });
     afterAll(() => rmSync(this.#folder, { recursive: true, force: true }));

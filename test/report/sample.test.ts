@@ -4,10 +4,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { createCliHarness } from '../cli/cli-harness.ts';
 
-const scenario = new URL('../../scenarios/mutants/local-reads.json', import.meta.url).pathname;
+const scenario = fileURLToPath(
+  new URL('../../scenarios/mutants/local-reads.json', import.meta.url),
+);
 const sampleSvg = new URL('../../reports/sample/story.svg', import.meta.url);
 
 it('the sample diagram in the README equals the output of report --svg', async () => {

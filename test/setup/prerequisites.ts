@@ -26,6 +26,8 @@ const isSet = (variable: string) => (): boolean => (process.env[variable] ?? '')
 /** Each prerequisite has a description for the summary and a function that detects it. */
 const PREREQUISITES = {
   bash: ['bash', succeeds('bash', '-c', ':')],
+  bun: ['Bun', succeeds('bun', '--version')],
+  busybox: ['BusyBox and ps', succeeds('busybox', 'which', 'ps')],
   chromium: ['Chromium on PATH or in LINLAB_CHROMIUM', () => findChromium() !== undefined],
   etcd: ['etcd', succeeds('etcd', '--version')],
   faketime: ['faketime', succeeds('faketime', '-f', '+1', 'true')],
@@ -44,12 +46,14 @@ const PREREQUISITES = {
   proc: ['the /proc file system', () => existsSync('/proc/self/stat')],
   python: ['python3', succeeds('python3', '--version')],
   redis: ['redis-server', succeeds('redis-server', '--version')],
+  shell: ['a POSIX shell', succeeds('/bin/sh', '-c', ':')],
   systemd: ['systemd-analyze', succeeds('systemd-analyze', '--version')],
   'transaction-histories': [
     'outside histories in TRANSACTION_HISTORIES',
     isSet('TRANSACTION_HISTORIES'),
   ],
   'util-linux': ['util-linux (script, setsid, taskset)', succeeds('script', '--version')],
+  wine: ['Wine, and node.exe in LINLAB_WINDOWS_NODE', isSet('LINLAB_WINDOWS_NODE')],
   zookeeper: ["Debian's ZooKeeper", () => existsSync('/usr/share/java/zookeeper.jar')],
 } as const;
 

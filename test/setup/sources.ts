@@ -4,7 +4,7 @@
 import { build, transform } from 'esbuild';
 import type { Plugin } from 'esbuild';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin as VitestPlugin } from 'vitest/config';
 
@@ -16,19 +16,21 @@ const COMPILED_SOURCES_ENV = 'LINLAB_TEST_SOURCES';
 /** The test replacement for src/runner/workers/own-program.ts. */
 export const OWN_PROGRAM = join(import.meta.dirname, 'own-program.ts');
 
-const SOURCE = /\/src\/.*\.ts$/;
+const isSource = (path: string): boolean =>
+  /^(?:checker[\\/])?src[\\/].*\.ts$/.test(relative(ROOT, path));
 
 /**
  * These modules need their real URL: one starts a compiled worker thread, and the other finds
  * itself in stack traces.
  */
-const NEEDS_REAL_URL = /\/(check-worker|real-io)\.ts$/;
+const NEEDS_REAL_URL = /[\\/](check-worker|real-io)\.ts$/;
 
 /** Replaces `import.meta.url` in each module with the URL of its source file. */
 export const sourceUrlsPlugin: Plugin = {
   name: 'source-urls',
   setup(builder) {
-    builder.onLoad({ filter: SOURCE }, async ({ path }) => {
+    builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      if (!isSource(path)) return null;
       const text = readFileSync(path, 'utf8');
       if (!text.includes('import.meta.url') || NEEDS_REAL_URL.test(path)) return null;
       const define = { 'import.meta.url': JSON.stringify(pathToFileURL(path).href) };
@@ -38,16 +40,20 @@ export const sourceUrlsPlugin: Plugin = {
   },
 };
 
+const compiledPath = (directory: string, source: string): string =>
+  join(directory, relative(ROOT, source).replace(/\.ts$/, '.js'));
+
 /** Redirects project imports to the compiled files and leaves package imports unchanged. */
-const redirectImportsPlugin = (compiledPath: (source: string) => string): Plugin => ({
+const redirectImportsPlugin: Plugin = {
   name: 'file-by-file',
   setup(builder) {
     builder.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
       if (kind === 'entry-point' || pluginData === 'resolving') return null;
-      if (path.endsWith('/own-program.ts'))
-        return { path: compiledPath(OWN_PROGRAM), external: true };
-      if (path.startsWith('.'))
-        return { path: compiledPath(resolve(resolveDir, path)), external: true };
+      // Windows cannot import an absolute path.
+      const pathTo = (source: string): string =>
+        `./${relative(resolveDir, source).replaceAll(sep, '/').replace(/\.ts$/, '.js')}`;
+      if (path.endsWith('/own-program.ts')) return { path: pathTo(OWN_PROGRAM), external: true };
+      if (path.startsWith('.')) return { path: pathTo(resolve(resolveDir, path)), external: true };
       if (!/^(linlab|porcupine-ts)(\/|$)/.test(path)) return { path, external: true };
       const resolution = await builder.resolve(path, {
         kind,
@@ -55,14 +61,12 @@ const redirectImportsPlugin = (compiledPath: (source: string) => string): Plugin
         resolveDir,
         pluginData: 'resolving',
       });
-      return { path: compiledPath(resolution.path), external: true };
+      return { path: pathTo(resolution.path), external: true };
     });
   },
-});
+};
 
 export async function compileSources(directory: string): Promise<void> {
-  const compiledPath = (source: string): string =>
-    join(directory, relative(ROOT, source).replace(/\.ts$/, '.js'));
   const sources = ['src', 'checker/src'].flatMap((sourceRoot) =>
     readdirSync(join(ROOT, sourceRoot), { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.ts') && !file.endsWith('.d.ts'))
@@ -78,7 +82,7 @@ export async function compileSources(directory: string): Promise<void> {
     format: 'esm',
     target: 'node20',
     conditions: ['@linlab/source'],
-    plugins: [redirectImportsPlugin(compiledPath), sourceUrlsPlugin],
+    plugins: [redirectImportsPlugin, sourceUrlsPlugin],
   });
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
   process.env[COMPILED_SOURCES_ENV] = directory;
@@ -92,10 +96,10 @@ export const compiledSourcesPlugin: VitestPlugin = {
     const directory = process.env[COMPILED_SOURCES_ENV];
     const resolution = await this.resolve(path, importer, { ...options, skipSelf: true });
     if (directory === undefined || resolution === null) return resolution;
-    const isCompiled = SOURCE.test(resolution.id) || resolution.id === OWN_PROGRAM;
+    const isCompiled = isSource(resolution.id) || resolve(resolution.id) === OWN_PROGRAM;
     if (!isCompiled) return resolution;
     return {
-      id: join(directory, relative(ROOT, resolution.id).replace(/\.ts$/, '.js')),
+      id: compiledPath(directory, resolution.id).replaceAll(sep, '/'),
       external: true,
     };
   },

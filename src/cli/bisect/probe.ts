@@ -4,6 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HostName } from '../../lab/run/system.ts';
+import { shellCommand } from '../../platform/child.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { ownProgram } from '../../runner/workers/own-program.ts';
 import type { ProgramResult } from '../../runner/run-program.ts';
@@ -90,7 +91,8 @@ export async function probeCommit(worktree: Worktree, options: ProbeOptions): Pr
   const { system, host, scenario, prepare } = options;
   if (prepare === null) await worktree.linkPackages();
   else {
-    const { code, stdout, stderr } = await worktree.exec('/bin/sh', '-c', prepare);
+    const [file = '', ...argv] = shellCommand(prepare);
+    const { code, stdout, stderr } = await worktree.exec(file, ...argv);
     if (code !== 0) {
       const detail = lastLine(stderr === '' ? stdout : stderr);
       return { kind: 'unclear', reason: `${prepare} exited with code ${String(code)}: ${detail}` };

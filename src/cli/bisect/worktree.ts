@@ -164,7 +164,7 @@ export class Worktree {
     mkdirSync(to);
     for (const entry of readdirSync(from)) {
       if (entry.startsWith('@')) this.#linkFolder(join(name, entry));
-      else symlinkSync(this.#linkTarget(join(from, entry)), join(to, entry));
+      else symlinkSync(this.#linkTarget(join(from, entry)), join(to, entry), 'junction');
     }
   }
 

@@ -5,6 +5,7 @@ import { randomInt } from 'node:crypto';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { MaelstromOptions } from '../../systems/maelstrom/command-line.ts';
 import { formatMaelstromCommand } from '../../systems/maelstrom/command-line.ts';
+import { canDetectIdle } from '../../systems/maelstrom/idle-detector.ts';
 import type { SettingFlags } from '../../systems/maelstrom/settings.ts';
 import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
@@ -40,6 +41,11 @@ const WORKLOADS_BY_FLAG: Readonly<Partial<Record<keyof SettingFlags, RegExp>>> =
 
 function warnAboutFlags(io: Io, flags: MaelstromFlags, settings: SettingFlags): void {
   const { workload, nodes, nodeCount } = flags;
+  if (!canDetectIdle && flags.realTime !== true)
+    printStderr(
+      io,
+      'the nodes run in real time, because virtual time needs Linux. Replays are not exact',
+    );
   if (nodes !== undefined && nodeCount !== undefined)
     warnNoEffect(io, '--nodes', '--node-count overrides it');
   for (const [flag, pattern] of Object.entries(WORKLOADS_BY_FLAG)) {

@@ -5,6 +5,7 @@ import { CommanderError } from 'commander';
 import type { HistoryError } from 'linlab/porcupine';
 import { InputError } from '../../base/input-error.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { BunError } from '../../platform/host.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { ErrorOutput } from '../../schemas/output.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
@@ -83,6 +84,7 @@ export function failureOf(error: unknown): Failure {
     return failure('input', error.message, `event ${String(error.where)}`, EXIT.refused);
   }
   if (error instanceof HostError) return hostFailure(error);
+  if (error instanceof BunError) return failure('unsupported', error.message, null, EXIT.refused);
   const address = error instanceof Error ? addressFailure(error) : null;
   if (address !== null) return address;
   const message = error instanceof Error ? error.message : String(error);

@@ -1,6 +1,7 @@
 // Supervises one replica of `kvpaxos dev`: runs `kvpaxos serve` in a child process and restarts the
 // process when it exits.
 
+import { assertZeromqWorks, hasSignals } from '../../platform/host.ts';
 import { CliError } from '../../runner/errors.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { heapEnvironment, heapFlags } from './heap-flags.ts';
@@ -35,6 +36,7 @@ export class ReplicaProcess {
   #giveUp: (reason: CliError) => void = () => undefined;
 
   constructor(id: number, config: string, logLevel: string, log: (line: string) => void) {
+    assertZeromqWorks();
     this.#id = id;
     this.#config = config;
     this.#logLevel = logLevel;
@@ -99,7 +101,9 @@ export class ReplicaProcess {
   async stop(): Promise<void> {
     this.#isStopping = true;
     clearTimeout(this.#restartTimer);
-    this.#child.process.kill('SIGTERM');
+    // With --with-parent, a replica also stops at the end of its input.
+    if (hasSignals) this.#child.process.kill('SIGTERM');
+    else this.#child.process.stdin?.end();
     // A suspended process cannot handle SIGTERM until it is resumed.
     this.#child.resume();
     const killTimer = setTimeout(() => void this.#child.kill(), STOP_TIMEOUT_MS);

@@ -4,7 +4,7 @@
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { ownModule } from '../workers/own-program.ts';
@@ -23,7 +23,7 @@ const isLinlabModule = (path: string): boolean => LINLAB_MODULE.test(relative(LI
  * imports always count as the user's source.
  */
 const isPackage = (name: string, path: string): boolean =>
-  !/^\.{0,2}\//.test(name) && /[\\/]node_modules[\\/]/.test(path);
+  !/^\.{1,2}\//.test(name) && !isAbsolute(name) && /[\\/]node_modules[\\/]/.test(path);
 
 /** Returns the kind of specifier that Node accepts: a URL for `import` and a path for `require`. */
 const externalSpecifier = (path: string, kind: string): string => {

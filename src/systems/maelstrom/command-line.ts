@@ -2,12 +2,13 @@
 // system's name, so a scenario file contains everything needed to replay it.
 
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ISOLATION_LEVELS } from 'linlab/porcupine';
 import { shellQuote, shellSplit } from '../../base/shell.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { NODES_MAX } from '../../lab/scenario/cluster-size.ts';
+import { missingSignalFor } from '../../platform/host.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { NEMESES } from './definition.ts';
 import { isClient } from './message.ts';
@@ -98,9 +99,11 @@ export function definitionOf(options: MaelstromOptions, cwd: string): MaelstromD
   const names = namesOf(options.nodes);
   const settings = parseSettings(flags, names.length, ISOLATION_LEVELS);
   const nemeses = nemesis.map((name) => requireKnown('nemesis', name, NEMESES));
+  for (const missing of nemeses.map(missingSignalFor))
+    if (missing !== null) throw new TypeError(missing);
   // Shells look up a name without a slash on PATH. Users often omit the "./", so try `cwd` first.
   const path = resolve(cwd, bin);
-  const isPath = bin.includes('/') || existsSync(path);
+  const isPath = basename(bin) !== bin || existsSync(path);
   if (isPath && !existsSync(path))
     throw new TypeError(`--bin must name an existing file, but ${bin} was not found`);
   return {

@@ -5,6 +5,7 @@ import { targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { missingSignalFor } from '../../platform/host.ts';
 import { Overlaps, SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Nemesis } from './definition.ts';
@@ -30,6 +31,8 @@ function requireSupported(fault: Fault): SupportedFault {
       `Maelstrom nodes do not support the fault ${fault.kind}. Use partition, crash or pause`,
     );
   }
+  const missing = missingSignalFor(fault.kind);
+  if (missing !== null) throw new HostError('unsupported', missing);
   if (crashPointOf(fault) !== undefined)
     throw new HostError(
       'unsupported',

@@ -108,7 +108,7 @@ export class GoClock {
    * system forbids the change, in which case the process keeps real time.
    */
   static install(pid: number, epochMs: number, nowMs: number): GoClock | null {
-    if (process.platform !== 'linux' || process.arch !== 'x64') return null;
+    if (process.arch !== 'x64') return null;
     let memory: number | null = null;
     try {
       const target = innermostProcess(pid);

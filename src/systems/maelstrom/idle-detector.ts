@@ -2,6 +2,7 @@
 // the kernel. Linux exposes each thread's current system call and its timeout in /proc.
 
 import { closeSync, existsSync, opendirSync, openSync, readdirSync, readSync } from 'node:fs';
+import { hasProc } from '../../platform/host.ts';
 
 /**
  * The numbers of the blocking system calls on one architecture, and the positions of their timeout
@@ -134,8 +135,7 @@ interface Thread {
 }
 
 /** Whether idle detection is supported on this operating system and architecture. */
-export const canDetectIdle =
-  process.platform === 'linux' && BLOCKING_SYSCALLS[process.arch] !== undefined;
+export const canDetectIdle = hasProc && BLOCKING_SYSCALLS[process.arch] !== undefined;
 
 /**
  * A zombie has exited but has not been reaped, so there is no need to wait for it to become idle.

@@ -1,10 +1,12 @@
 // The pipe that carries a node's stdout. It is a named pipe, because Node.js can read its own pipes
 // only through the event loop, and a run must know that it has read all output of an idle node.
+// Windows cannot read a pipe without blocking, so an ordinary file takes its place there.
 
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, constants, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { isWindows } from '../../platform/host.ts';
 
 /** Starting `mkfifo` takes as long as starting a node, so one call creates this many pipes. */
 const PIPES_PER_CALL = 64;
@@ -68,7 +70,8 @@ export function createPipeSource(directory: string): () => OutputPipe {
   let count = 0;
   const pathOf = (nth: number): string => join(directory, `pipe-${String(nth)}`);
   return () => {
-    if (count % PIPES_PER_CALL === 0) {
+    if (isWindows) writeFileSync(pathOf(count), '');
+    else if (count % PIPES_PER_CALL === 0) {
       const paths = Array.from({ length: PIPES_PER_CALL }, (_, nth) => pathOf(count + nth));
       execFileSync('mkfifo', paths);
     }

@@ -150,7 +150,7 @@ export class ProcessPool {
     for (const sandbox of sandboxes) {
       this.#sandboxes.delete(sandbox);
       for (const extension of ['', '.err', '.clock']) {
-        rmSync(sandbox.path + extension, { recursive: true, force: true });
+        rmSync(sandbox.path + extension, { recursive: true, force: true, maxRetries: 5 });
       }
     }
   }

@@ -50,9 +50,6 @@ const pollIntervalMs = (busyMs: number): number =>
 /** The longest that polling may block the event loop, which also delays the handling of Ctrl-C. */
 const BLOCKING_MS_MAX = 20;
 
-/** Without idle detection, a process counts as idle after printing nothing for this long. */
-const SILENT_MS = 4;
-
 const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
 
 /** Blocks this thread without using the CPU. */
@@ -76,8 +73,11 @@ const CONTROL_CODES = { wake: '.', seed: 's', reload: 'a' } as const;
 /** The byte offsets of the fields in a node's clock file, and the file's total size. */
 const CLOCK_FILE = { now: 0, seed: 8, wake: 16, pid: 24, promptWake: 32, size: 40 } as const;
 
-function environmentFor({ isRealTime = false }: Command, path: string): NodeJS.ProcessEnv {
-  if (isRealTime) return process.env;
+/** Without idle detection, virtual time would pass while a node is still working. */
+const hasVirtualTime = ({ isRealTime = false }: Command): boolean => canDetectIdle && !isRealTime;
+
+function environmentFor(command: Command, path: string): NodeJS.ProcessEnv {
+  if (!hasVirtualTime(command)) return process.env;
   const options = process.env.NODE_OPTIONS ?? '';
   return {
     ...process.env,
@@ -141,7 +141,7 @@ export class Program {
     closeSync(errors);
     closeSync(output.writeEnd);
     const { pid } = this.#child;
-    const isDetectable = pid !== null && canDetectIdle && command.isRealTime !== true;
+    const isDetectable = pid !== null && hasVirtualTime(command);
     this.#idleDetector = isDetectable ? new IdleDetector(pid) : null;
   }
 
@@ -251,7 +251,11 @@ export class Program {
 
   /** Waits until the process is idle or has exited. Throws a BusyError if that takes too long. */
   async settle(): Promise<void> {
-    if (this.#idleDetector === null) return this.#untilSilent();
+    if (this.#idleDetector === null) {
+      // A process without virtual time may wake at any moment, so the run must follow real time.
+      this.wakesInMs = 0;
+      return void this.#output.read();
+    }
     const startMs = performance.now();
     let lastYieldMs = startMs;
     while (this.group !== null) {
@@ -283,18 +287,6 @@ export class Program {
     } catch {
       // The process is exiting, and its exit event will arrive shortly.
       return null;
-    }
-  }
-
-  async #untilSilent(): Promise<void> {
-    // A process without virtual time may wake at any moment, so the run must follow real time.
-    this.wakesInMs = this.hasPreload ? Infinity : 0;
-    this.#output.read();
-    let sinceMs = performance.now();
-    while (this.wakesInMs > 0 && performance.now() - sinceMs < SILENT_MS) {
-      sleepSync(POLL_MS_MIN);
-      await yieldToEventLoop();
-      if (this.#output.read() > 0) sinceMs = performance.now();
     }
   }
 

@@ -7,6 +7,7 @@ import type { AnyModel, Operations } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { BunError, isBun } from '../../platform/host.ts';
 import type { AnyObject } from './definition.ts';
 import { execute } from './run.ts';
 import { startWatchdog } from './watchdog.ts';
@@ -70,6 +71,7 @@ export function createObjectSystem(
           `${name} is an in-process object and cannot run on host ${host}. Use --host sim.`,
         );
       }
+      if (isBun) throw new BunError('the virtual time of an object system');
       startWatchdog();
       return Promise.resolve({
         execute: async (scenario, options) => {

@@ -19,7 +19,7 @@ function programStack() {
   Error.captureStackTrace(holder);
   Error.stackTraceLimit = limit;
   const frames = [
-    ...String(holder.stack).matchAll(/^ +at (async )?(?:.*? \()?(.+):(\d+):\d+\)?$/gm),
+    ...String(holder.stack).matchAll(/^ +at (async )?(?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/gm),
   ]
     .filter(([, , file]) => !file.startsWith('node:') && file !== __filename)
     .map(([, isAsync, file, line]) => ({

@@ -2,6 +2,7 @@
 // proxies.
 
 import { HostError } from '../../lab/run/system.ts';
+import { hasProc } from '../../platform/host.ts';
 import type { PreparedFault, ProcessDefinition } from './definition.ts';
 import type { Disks } from './disks.ts';
 import type { Faketime } from './faketime.ts';
@@ -39,6 +40,11 @@ export async function prepareFaults(
   directory: string,
   definition: ProcessDefinition,
 ): Promise<Preparation> {
+  if (definition.network === 'namespaces' && !hasProc)
+    throw new HostError(
+      'unsupported',
+      "`network: 'namespaces'` needs Linux. Use a Linux container",
+    );
   const faketime = faults.has('clock')
     ? await prepareFaketime(directory).catch(({ message }: Error) =>
         Promise.reject(unsupportedFaultError('clock', message)),

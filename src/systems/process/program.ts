@@ -7,7 +7,7 @@ import type { ProcessTree } from '../../platform/process-tree.ts';
 import { createTag } from '../../platform/process-tree.ts';
 import type { Segment } from './shared-memory.ts';
 import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
-import { Child } from '../../platform/child.ts';
+import { Child, shellCommand } from '../../platform/child.ts';
 
 export interface ProgramOptions {
   /** Returns a shell command or an argument array. Called at every start. */
@@ -77,7 +77,7 @@ export class Program {
     const { cwd, environment, commandPrefix, onChange } = this.#options;
     const command = this.#options.command();
     this.#command = command;
-    const argv = typeof command === 'string' ? ['/bin/sh', '-c', command] : command;
+    const argv = typeof command === 'string' ? shellCommand(command) : command;
     const [file = '', ...args] = [...commandPrefix, ...argv];
     this.#startedAtMs = Date.now();
     this.exitReason = null;

@@ -13,11 +13,12 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CrashPoint } from '../../lab/faults/fault.ts';
 import { SITE_FRAMES } from '../../lab/run/activity.ts';
@@ -31,7 +32,7 @@ const HOOKS = fileURLToPath(
   new URL('../../../src/systems/process/call-hooks.cjs', import.meta.url),
 );
 
-const STARTS_NODE = /(?:^|[\s/'"])(?:node|tsx|npm|npx|pnpm|yarn)['"]?\s/;
+const STARTS_NODE = /(?:^|[\s\\/'"])(?:node|tsx|npm|npx|pnpm|yarn)(?:\.exe|\.cmd)?['"]?\s/;
 /** Such a process may be unable to read the script, and would then fail to start. */
 const IS_CONFINED = /-permission\b|(?:^|\s)(?:su|sudo|runuser|setpriv|chroot|bwrap)\s/;
 
@@ -46,7 +47,7 @@ export class RealCalls implements CallWatcher {
   #isOnDisk = false;
 
   constructor(folder: string, cwd: string | URL = '.') {
-    [this.#folder, this.#cwd] = [folder, cwd instanceof URL ? fileURLToPath(cwd) : resolve(cwd)];
+    [this.#folder, this.#cwd] = [folder, realpathSync(cwd)];
     for (const name of ['armed', 'blocked']) mkdirSync(join(folder, name), { recursive: true });
   }
 

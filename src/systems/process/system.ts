@@ -7,11 +7,13 @@ import type { UnavailableFault, RunningSystem, SystemUnderTest } from '../../lab
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
+import { unavailableAmong } from '../../platform/host.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { isSilent } from './fault-effects.ts';
 import { isInFirstStart, FirstStart } from './first-start.ts';
+import { findHostLimit } from './host-limits.ts';
 import { validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
@@ -65,6 +67,10 @@ class RunningProcesses implements RunningSystem {
 
   async #execute(scenario: Scenario): Promise<RunOutcome> {
     assertSupported(scenario);
+    for (const { kind } of scenario.faults) {
+      const limit = findHostLimit(this.#definition, kind);
+      if (limit !== null) throw new HostError('unsupported', limit);
+    }
     const outcome = await this.#runOnCluster(scenario);
     if (outcome.undecided !== undefined) return outcome;
     if (this.#checkKindsSucceeded(outcome) !== null && scenario.faults.length > 0) {
@@ -180,13 +186,9 @@ class RunningProcesses implements RunningSystem {
 const faultsNeedingPreparation = (kinds: readonly FaultKind[]): readonly PreparedFault[] =>
   PREPARED_FAULTS.filter((kind) => kinds.includes(kind));
 
-/**
- * Returns the faults that can be injected into a system. Network faults need several nodes, and
- * need Linux to identify the owner of a connection.
- */
+/** Returns the faults that apply to a system on any machine. Network faults need several nodes. */
 function supportedFaultsOf(definition: ProcessDefinition): readonly ProcessFault[] {
-  const canPartition = nodeRolesOf(definition).length > 1 && process.platform === 'linux';
-  if (!canPartition)
+  if (nodeRolesOf(definition).length <= 1)
     return [
       'crash',
       'wipe',
@@ -217,16 +219,19 @@ const OPTIONAL_FAULTS: readonly ProcessFault[] = [
  */
 async function findUnsupportedFaults(
   definition: ProcessDefinition,
-  kinds: readonly FaultKind[],
+  requested: readonly FaultKind[],
 ): Promise<readonly UnavailableFault[]> {
-  const impossible: UnavailableFault[] = [];
+  const impossible: UnavailableFault[] = unavailableAmong(requested, (kind) =>
+    findHostLimit(definition, kind),
+  );
+  const kinds = requested.filter((kind) => !impossible.some(({ fault }) => fault === kind));
   const possible = supportedFaultsOf(definition);
   for (const fault of PROCESS_FAULTS.filter(
     (kind) => kinds.includes(kind) && !possible.includes(kind),
   )) {
     const requirement = possible.includes('partition')
       ? "network: 'proxies'"
-      : 'Linux and `nodes` of 2 or more';
+      : '`nodes` of 2 or more';
     impossible.push({
       fault,
       why: `the fault ${fault} needs ${requirement}`,

@@ -1,6 +1,6 @@
 // Finds and compiles the modules of simulated programs. Each file is compiled once, to a function
 // that every process calls with its own `require` and globals. ES modules and TypeScript become
-// CommonJS.
+// CommonJS. The exported functions take and return simulated paths.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,6 +12,8 @@ import { transformSync } from 'esbuild';
 import { moduleResolve } from 'import-meta-resolve';
 import { allowLongComputation } from '../object/watchdog.ts';
 import { tryOr } from './disk.ts';
+import { toRealPath, toSimulatedPath } from './host-paths.ts';
+import { selectsBinary } from './linux.ts';
 import { mapComment, publishMap, recordCompiled } from './source-maps.ts';
 import { project } from './typescript.ts';
 import { outside } from './world.ts';
@@ -42,6 +44,7 @@ export interface CompiledModule {
   readonly isAsync: boolean;
   /** The specifiers of the static imports of an ES module, in order. */
   readonly imports: readonly string[];
+  readonly selectsBinary: boolean;
 }
 
 const CONDITIONS = new Set([
@@ -53,18 +56,20 @@ const CONDITIONS = new Set([
 const compiled = new Map<string, CompiledModule>();
 const resolved = new Map<string, string | null>();
 
+function resolveRealFile(specifier: string, parent: string, isImport: boolean): string | null {
+  const asImport = (): string =>
+    fileURLToPath(moduleResolve(specifier, pathToFileURL(parent), CONDITIONS));
+  const asRequire = (): string => createRequire(parent).resolve(specifier);
+  const [first, second] = isImport ? [asImport, asRequire] : [asRequire, asImport];
+  return tryOr(null, first) ?? tryOr(null, second) ?? project.resolveTypeScript(specifier, parent);
+}
+
 /** Returns the file that `parent` gets for a specifier, or null if there is none. */
 export function resolveModule(specifier: string, parent: string, isImport: boolean): string | null {
   const key = `${String(isImport)} ${parent} ${specifier}`;
   if (!resolved.has(key)) {
-    const asImport = (): string =>
-      fileURLToPath(moduleResolve(specifier, pathToFileURL(parent), CONDITIONS));
-    const asRequire = (): string => createRequire(parent).resolve(specifier);
-    const [first, second] = isImport ? [asImport, asRequire] : [asRequire, asImport];
-    resolved.set(
-      key,
-      tryOr(null, first) ?? tryOr(null, second) ?? project.resolveTypeScript(specifier, parent),
-    );
+    const file = resolveRealFile(toRealPath(specifier), toRealPath(parent), isImport);
+    resolved.set(key, file && toSimulatedPath(file));
   }
   return resolved.get(key) ?? null;
 }
@@ -186,7 +191,7 @@ function toFunction(
   }
 }
 
-function compileFile(file: string, source: string): CompiledModule {
+function compileFile(file: string, source: string): Omit<CompiledModule, 'selectsBinary'> {
   const text = source.replace(/^\uFEFF/, '').replace(/^#!/, '//');
   const plain = { source, isModule: false, isNativeModule: false, isAsync: false, imports: [] };
   if (file.endsWith('.json'))
@@ -233,7 +238,10 @@ export function compileModule(file: string, source?: string): CompiledModule {
   const known = compiled.get(file);
   if (known !== undefined && known.source === (source ?? known.source)) return known;
   allowLongComputation(true);
-  const module = outside(() => compileFile(file, source ?? readFileSync(file, 'utf8')));
+  const module = outside(() => {
+    const text = source ?? readFileSync(toRealPath(file), 'utf8');
+    return { ...compileFile(toRealPath(file), text), selectsBinary: selectsBinary(file, text) };
+  });
   compiled.set(file, module);
   return module;
 }

@@ -1,11 +1,12 @@
 // The simulated disks. Each node's data directory is a disk of its own, which faults affect. All
 // other paths are on one shared disk, which shows the real files and keeps every change in memory.
 
-import { lstatSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
+import { constants, lstatSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Inode } from '../process/power/tree.ts';
 import { FILE_TYPE, InodeTree } from '../process/power/tree.ts';
 import { fileError } from './errors.ts';
+import { toRealPath, toSimulatedPath } from './host-paths.ts';
 import { outside } from './world.ts';
 
 const SYMLINKS_MAX = 40;
@@ -13,6 +14,13 @@ const NAME_BYTES_MAX = 255;
 
 /** The contents of these directories differ between runs. */
 const VOLATILE = /^\/(?:proc|sys)(?:\/|$)/;
+
+/** These exist even if the real machine lacks them. */
+const STANDARD_MODES = new Map([
+  ['/tmp', FILE_TYPE.directory | 0o1777],
+  ['/dev', FILE_TYPE.directory | 0o755],
+  ['/dev/null', constants.S_IFCHR | 0o666],
+]);
 
 export interface OpenFile {
   disk: Disk;
@@ -43,6 +51,8 @@ export class Disk {
   wasFullNoticed = false;
   /** On the shared disk, the inode number and birth time of each file that a program has examined. */
   readonly identities = new Map<Inode, { ino: number; bornMs: number }>();
+  /** On the shared disk, the highest inode number of any node's disk. */
+  lastInodeNumber = 0;
   /** On the shared disk, the functions to call after a change to any disk. */
   readonly watchers = new Set<(modified?: Inode) => void>();
   readonly #mounts = new Map<Inode, Disk>();
@@ -91,17 +101,28 @@ export class Disk {
   #import(directory: Inode, name: string, path: string): void {
     const stats = VOLATILE.test(path)
       ? undefined
-      : outside(() => tryOr(undefined, () => lstatSync(path)));
-    if (stats === undefined) return;
+      : outside(() => tryOr(undefined, () => lstatSync(toRealPath(path))));
+    if (stats === undefined) return this.#addStandard(directory, name, path);
     const inode = this.tree.createInode(stats.mode, stats.uid, stats.gid);
     this.tree.setEntry(directory, name, inode);
     if (stats.isDirectory()) this.#realDirectories.set(inode, { path, names: new Set() });
     else if (stats.isSymbolicLink())
-      inode.content.write(0, Buffer.from(outside(() => readlinkSync(path))));
+      inode.content.write(
+        0,
+        Buffer.from(outside(() => toSimulatedPath(readlinkSync(toRealPath(path))))),
+      );
     else if (stats.isFile()) {
       inode.content.size = stats.size;
       this.#unread.set(inode, path);
     }
+  }
+
+  #addStandard(directory: Inode, name: string, path: string): void {
+    const mode = STANDARD_MODES.get(path);
+    if (mode === undefined) return;
+    const inode = this.tree.createInode(mode, 0, 0);
+    this.tree.setEntry(directory, name, inode);
+    this.#addStandard(inode, 'null', `${path}/null`);
   }
 
   /** Reads the contents of an imported file, if that has not happened yet. */
@@ -110,7 +131,7 @@ export class Disk {
     if (path === undefined) return;
     inode.content.write(
       0,
-      outside(() => readFileSync(path)),
+      outside(() => readFileSync(toRealPath(path))),
     );
     this.#unread.delete(inode);
   }
@@ -126,7 +147,7 @@ export class Disk {
   /** Returns the sorted names in a directory. */
   list(directory: Inode): string[] {
     const real = this.#realDirectories.get(directory);
-    for (const name of real === undefined ? [] : outside(() => readdirSync(real.path)))
+    for (const name of real === undefined ? [] : outside(() => readdirSync(toRealPath(real.path))))
       this.#child(directory, name);
     return [...directory.entries.keys()].sort();
   }

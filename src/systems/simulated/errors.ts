@@ -7,7 +7,10 @@ export type ErrorCode = keyof typeof constants.errno;
 
 const DESCRIPTIONS = getSystemErrorMap();
 
-export const errnoOf = (code: ErrorCode): number => -(constants.errno[code] ?? 0);
+const NUMBERS = new Map([...DESCRIPTIONS].map(([errno, [code]]) => [code, errno]));
+
+/** Returns libuv's number, which on Windows is not the system's. */
+export const errnoOf = (code: ErrorCode): number => NUMBERS.get(code) ?? -constants.errno[code];
 
 export function fileError(code: ErrorCode, syscall: string, path?: string, dest?: string): Error {
   const paths = Object.entries({ path, dest }).filter(([, text]) => text !== undefined);

@@ -1,6 +1,5 @@
 // Opens, reads, writes and syncs simulated files.
 
-import fs from 'node:fs';
 import { FILE_TYPE } from '../process/power/tree.ts';
 import type { OpenFile } from './disk.ts';
 import { isDirectory, typeOf } from './disk.ts';
@@ -8,11 +7,12 @@ import type { ErrorCode } from './errors.ts';
 import { fileError } from './errors.ts';
 import type { Caller, Path } from './file-paths.ts';
 import { afterChange, create, hasSlash, locate, textOf } from './file-paths.ts';
+import { FILE_CONSTANTS } from './linux.ts';
 import { refuse } from './process.ts';
 import { PERMISSION, requirePermission } from './file-permissions.ts';
 
-const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC = 0, O_SYNC } = fs.constants;
-const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_NOCTTY, O_NOATIME } = fs.constants;
+const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC, O_SYNC } = FILE_CONSTANTS;
+const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_NOCTTY, O_NOATIME } = FILE_CONSTANTS;
 const WRITES = O_WRONLY | O_RDWR;
 const SYNCS = O_SYNC | O_DSYNC;
 const WITHOUT_EFFECT = O_NONBLOCK | O_NOCTTY | O_NOATIME;
@@ -129,7 +129,7 @@ export function open(caller: Caller, path: Path, flags: number, mode = 0o666): n
   };
   if (has(~KNOWN_FLAGS))
     refuse(
-      `fs.open with ${has(fs.constants.O_DIRECT) ? 'O_DIRECT' : `the flags ${String(flags)}`}`,
+      `fs.open with ${has(FILE_CONSTANTS.O_DIRECT) ? 'O_DIRECT' : `the flags ${String(flags)}`}`,
     );
   const isExclusive = has(O_CREAT) && has(O_EXCL);
   const follows = hasSlash(path) ? !has(O_CREAT) : !isExclusive && !has(O_NOFOLLOW);

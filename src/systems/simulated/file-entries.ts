@@ -1,6 +1,5 @@
 // The system calls that list, create, move and remove directory entries. They fail as on Linux.
 
-import fs from 'node:fs';
 import { posix } from 'node:path';
 import type { Inode } from '../process/power/tree.ts';
 import { FILE_TYPE } from '../process/power/tree.ts';
@@ -20,9 +19,10 @@ import {
   textOf,
 } from './file-paths.ts';
 import { PERMISSION, requireChangeableEntry, requirePermission } from './file-permissions.ts';
+import { FILE_CONSTANTS } from './linux.ts';
 import { refuse } from './process.ts';
 
-const { S_IFIFO, S_IFSOCK, S_IFCHR, S_IFBLK, O_WRONLY, O_CREAT, O_TRUNC, O_EXCL } = fs.constants;
+const { S_IFIFO, S_IFSOCK, S_IFCHR, S_IFBLK, O_WRONLY, O_CREAT, O_TRUNC, O_EXCL } = FILE_CONSTANTS;
 
 /** The file types in the order of libuv's `uv_dirent_type_t`. */
 const ENTRY_TYPES = [
@@ -170,12 +170,12 @@ function rename(caller: Caller, from: Path, to: Path): void {
 
 function copyFile(caller: Caller, from: Path, to: Path, mode: number): void {
   const { inode } = existing(caller, from, '');
-  const isExclusive = (mode & fs.constants.COPYFILE_EXCL) !== 0;
+  const isExclusive = (mode & FILE_CONSTANTS.COPYFILE_EXCL) !== 0;
   const previous = locate(caller, to, '', !isExclusive).inode;
   if (isExclusive && previous !== undefined && !hasSlash(to)) fail('EEXIST');
   if (isDirectory(inode)) fail('EISDIR');
   if (previous === inode && !hasSlash(to)) return;
-  if ((mode & fs.constants.COPYFILE_FICLONE_FORCE) !== 0) fail('ENOTSUP');
+  if ((mode & FILE_CONSTANTS.COPYFILE_FICLONE_FORCE) !== 0) fail('ENOTSUP');
   const bytes = withFile(caller, from, 0, (source) => readRest(caller, source));
   withFile(caller, to, O_WRONLY | O_CREAT | O_TRUNC | (isExclusive ? O_EXCL : 0), (target) => {
     const copy = fileOf(caller, target, '').inode;

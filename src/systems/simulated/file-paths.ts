@@ -2,13 +2,13 @@
 
 import type fs from 'node:fs';
 import { isUtf8 } from 'node:buffer';
-import { fileURLToPath } from 'node:url';
 import type { SystemCall } from '../../lab/faults/fault.ts';
 import type { Inode } from '../process/power/tree.ts';
 import { FILE_TYPE } from '../process/power/tree.ts';
 import type { Place } from './disk.ts';
 import { isDirectory } from './disk.ts';
 import { fileError } from './errors.ts';
+import { toPath, toSimulatedPath } from './host-paths.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 import { PERMISSION, requireChangeableEntry, requirePermission } from './file-permissions.ts';
@@ -21,9 +21,11 @@ export const optionsOf = (options: unknown): Readonly<Record<string, unknown>> =
   typeof options === 'string' ? { encoding: options } : Object(options);
 
 export function textOf(path: Path): string {
-  if (typeof path === 'string') return path;
-  if (path instanceof URL) return fileURLToPath(path);
-  return isUtf8(path) ? Buffer.from(path).toString() : refuse('a file name that is not UTF-8');
+  if (typeof path === 'string') return toSimulatedPath(path);
+  if (path instanceof URL) return toPath(path);
+  return isUtf8(path)
+    ? textOf(Buffer.from(path).toString())
+    : refuse('a file name that is not UTF-8');
 }
 
 /** A trailing slash requires a directory. */
@@ -41,7 +43,7 @@ export function locate(caller: Caller, path: Path, syscall: string, follows = tr
   const [text, { cwd, environment }] = [textOf(path), caller];
   if (text === '') throw fileError('ENOENT', syscall, text);
   const place = environment.sharedDisk.locate(
-    text.startsWith('/') ? text : `${cwd}/${text}`,
+    text.startsWith('/') ? text : `${toSimulatedPath(cwd)}/${text}`,
     syscall,
     text,
     follows,

@@ -1,6 +1,7 @@
 // The metadata of simulated files, in the arrays from which Node.js builds its `Stats`.
 
 import type { Inode } from '../process/power/tree.ts';
+import { FILE_TYPE } from '../process/power/tree.ts';
 import { isDirectory, typeOf } from './disk.ts';
 import type { Caller, Path } from './file-paths.ts';
 import { existing } from './file-paths.ts';
@@ -11,10 +12,24 @@ const PAGE = 4096;
 const DISK_BLOCKS = 2 ** 24;
 const EXT4 = 0xef53;
 
+const FIRST_SHARED_INODE = 2 ** 30;
+
+const rootOf = (inode: Inode): Inode => (inode.parent === null ? inode : rootOf(inode.parent));
+
 /** Programs compare inode numbers, so these are unique across the disks and survive a power failure. */
-function identityOf({ environment }: Caller, inode: Inode): { ino: number; bornMs: number } {
-  const { identities } = environment.sharedDisk;
-  const identity = identities.get(inode) ?? { ino: identities.size + 1, bornMs: inode.accessedMs };
+function identityOf(
+  { environment: { sharedDisk } }: Caller,
+  inode: Inode,
+): { ino: number; bornMs: number } {
+  const { identities, tree } = sharedDisk;
+  const identity = identities.get(inode) ?? {
+    // `realpath` examines the directories and links above the project, which must not change the numbers in a `dir`.
+    ino:
+      rootOf(inode) === tree.root || typeOf(inode) === FILE_TYPE.link
+        ? FIRST_SHARED_INODE + identities.size
+        : ++sharedDisk.lastInodeNumber,
+    bornMs: inode.accessedMs,
+  };
   identities.set(inode, identity);
   return identity;
 }

@@ -2,12 +2,14 @@
 
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
-import { resolve } from 'node:path';
+import { resolve } from 'node:path/posix';
 import { Readable, Writable } from 'node:stream';
 import { noticeEssentialAddons, loadAddon } from './addons.ts';
 import { refusingExports } from './builtins.ts';
 import { socketError } from './errors.ts';
 import { createGlobalObject } from './global-object.ts';
+import { convertIfPath } from './host-paths.ts';
+import { LINUX_PROCESS } from './linux.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 import fs from 'node:fs';
@@ -29,7 +31,7 @@ const MEGABYTE = 2 ** 20;
 
 /** The members that a simulated process shares with the real one. Clocks are virtual in either. */
 const SHARED_MEMBERS =
-  `arch platform version versions release config features execPath nextTick hrtime uptime
+  `arch version versions release config features execPath nextTick hrtime uptime
   getuid geteuid getgid getegid getgroups allowedNodeEnvironmentFlags debugPort ref unref hasUncaughtExceptionCaptureCallback`.split(
     /\s+/,
   );
@@ -110,6 +112,7 @@ function commonMembers(): object {
   return {
     ...Object.fromEntries(functions.map((name) => [name, () => refuse(`process.${name}`)])),
     ...Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
+    ...LINUX_PROCESS,
     ...MEASUREMENTS,
     report: { getReport, writeReport: () => refuse('process.report.writeReport') },
     binding: (name: string): unknown =>
@@ -181,7 +184,7 @@ export function createGlobals(
       return previous;
     },
     cwd: () => owner.cwd,
-    chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, path)),
+    chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, convertIfPath(path))),
     loadEnvFile: (path = '.env') =>
       void Object.assign(env, parseEnv(fs.readFileSync(path, 'utf8')), { ...env }),
     emitWarning: (warning: unknown) => owner.print(2, `Warning: ${String(warning)}\n`),

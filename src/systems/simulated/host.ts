@@ -46,7 +46,10 @@ const CONTEXT_CHARACTERS = 30;
 
 /** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */
 function describeCallers(stack: string): string {
-  const frames = [...stack.matchAll(/^\s+at (?:(.*) \()?(.*:\d+):\d+\)?$/gm)].slice(0, FRAMES_MAX);
+  const frames = [...stack.matchAll(/^\s+at (?:(.*?) \((?=.*\)$))?(.*:\d+):\d+\)?$/gm)].slice(
+    0,
+    FRAMES_MAX,
+  );
   const calls = frames.map(
     ([, name = 'a function', place = '']) =>
       `${name.replace(/.*<anonymous>/, 'a function')} (${relative(process.cwd(), place)})`,

@@ -8,6 +8,7 @@ import { replaceBackgroundWork } from './background-work.ts';
 import { refuseUnlistedFunctions } from './builtins.ts';
 import { replaceFiles } from './files.ts';
 import { replaceInternalTimers } from './internals.ts';
+import { replaceWindowsFiles } from './linux.ts';
 import { replaceMessagePorts } from './message-ports.ts';
 import { confineObservers } from './observers.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
@@ -83,6 +84,7 @@ export function installReplacements(): void {
   patch(tls.Server.prototype, { setSecureContext: () => refuse('TLS') });
   replaceMessagePorts();
   confineObservers();
+  replaceWindowsFiles();
   replaceFiles();
   replaceSockets();
   replaceInternalTimers();

@@ -1,8 +1,8 @@
 // The `node:module` of one simulated process, with the hooks that tracing and aliasing libraries replace.
 
 import RealModule from 'node:module';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path/posix';
+import { toPath } from './host-paths.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 
@@ -40,9 +40,6 @@ const UNCHANGED =
 const IGNORED =
   /^(?:syncBuiltinESMExports|enableCompileCache|flushCompileCache|setSourceMapsSupport)$/;
 const TRACING_HOOKS = /import-in-the-middle|instrumentation\/hook/;
-
-export const toPath = (location: string | URL): string =>
-  String(location).startsWith('file:') ? fileURLToPath(location) : String(location);
 
 export function createModuleClass(
   { machine }: SimulatedProcess,

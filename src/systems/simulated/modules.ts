@@ -1,8 +1,7 @@
 // Loads modules into one simulated process, which gets its own copy of each.
 
 import { isBuiltin } from 'node:module';
-import { dirname, extname, join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, extname, join, resolve } from 'node:path/posix';
 import { allowLongComputation } from '../object/watchdog.ts';
 import { isAddon, loadAddon } from './addons.ts';
 import { sharedBuiltin } from './builtins.ts';
@@ -11,8 +10,10 @@ import { compileModule, resolveModule } from './compile.ts';
 import { isDirectory, tryOr } from './disk.ts';
 import { createGlobalObject } from './global-object.ts';
 import type { Globals } from './globals.ts';
+import { convertIfPath, toPath, toRealPath, urlOf } from './host-paths.ts';
+import { asOnLinux, withRealPlatform } from './linux.ts';
 import type { LoadedModule, ModuleClass } from './module-class.ts';
-import { createModuleClass, toPath } from './module-class.ts';
+import { createModuleClass } from './module-class.ts';
 import type { SimulatedProcess } from './process.ts';
 import { simulatedNodeSqlite } from './sqlite-node.ts';
 import type { ThreadData } from './threads.ts';
@@ -62,7 +63,12 @@ export class ModuleLoader {
 
   /** `entry` is the main file of the program or the worker thread. */
   constructor(owner: SimulatedProcess, globals: Globals, entry: string, thread?: ThreadData) {
-    [this.#process, this.#globals, this.#entry, this.#thread] = [owner, globals, entry, thread];
+    [this.#process, this.#globals, this.#entry, this.#thread] = [
+      owner,
+      globals,
+      toPath(entry),
+      thread,
+    ];
     loaders.set(owner, this);
     this.#Module = createModuleClass(owner, {
       run: (module, source) => this.#run(module, source),
@@ -87,7 +93,7 @@ export class ModuleLoader {
       });
   }
 
-  #createBuiltin(name: string): unknown {
+  #createBuiltin(name: string): object {
     const owner = this.#process;
     if (name === 'process' || name === 'console') return this.#globals[name];
     if (name === 'module') return this.#Module;
@@ -109,7 +115,8 @@ export class ModuleLoader {
 
   #builtin(specifier: string): unknown {
     const name = specifier.replace(/^node:/, '');
-    if (!this.#builtins.has(name)) this.#builtins.set(name, this.#createBuiltin(name));
+    if (!this.#builtins.has(name))
+      this.#builtins.set(name, asOnLinux(name, this.#createBuiltin(name)));
     return this.#builtins.get(name);
   }
 
@@ -129,7 +136,7 @@ export class ModuleLoader {
 
   #find(specifier: string, parent: string, isImport: boolean): string | undefined {
     if (isBuiltin(specifier)) return specifier;
-    const path = isImport ? toPath(specifier) : specifier;
+    const path = isImport ? toPath(specifier) : convertIfPath(specifier);
     const file = outside(() => resolveModule(path, parent, isImport));
     if (file !== null || !/^[./]/.test(path)) return file ?? undefined;
     return ['', '.js', '.json']
@@ -147,6 +154,8 @@ export class ModuleLoader {
   /** The imports of a compiled ES module call this function too. As in Node.js, they bypass the hooks. */
   #requireFor(module: LoadedModule, compiled?: CompiledModule): unknown {
     const require = (specifier: string): unknown => {
+      if (compiled?.selectsBinary === true && /^(?:node:)?os$/.test(specifier))
+        return sharedBuiltin(this.#process, 'os');
       if (compiled?.isModule !== true) return module.require(specifier);
       const target = this.#resolve(specifier, module.filename, true);
       const exports = this.#load(target, module);
@@ -190,7 +199,7 @@ export class ModuleLoader {
   /** Runs a module's code. Returns a promise if the module uses `await` at its top level. */
   #run(module: LoadedModule, source?: string): unknown {
     const { filename: file } = module;
-    if (isAddon(file)) return void (module.exports = loadAddon(this.#process, file));
+    if (isAddon(file)) return void (module.exports = loadAddon(this.#process, toRealPath(file)));
     allowLongComputation(true);
     const compiled = source === undefined ? this.#compile(file) : compileModule(file, source);
     if (compiled.isAsync && !this.#evaluations.has(file))
@@ -199,6 +208,7 @@ export class ModuleLoader {
       });
     return compiled.run({
       ...this.#globals,
+      ...(compiled.selectsBinary && { process: withRealPlatform(this.#globals.process) }),
       globalThis: this.#globals.global,
       exports: module.exports,
       require: this.#requireFor(module, compiled),
@@ -207,11 +217,11 @@ export class ModuleLoader {
       __dirname: dirname(file),
       $mport: (specifier: string | URL) => this.import(String(specifier), file),
       $meta: compiled.isModule && {
-        url: pathToFileURL(file).href,
+        url: urlOf(file).href,
         filename: file,
         dirname: dirname(file),
         main: file === this.#entry,
-        resolve: (specifier: string) => pathToFileURL(this.#resolve(specifier, file, true)).href,
+        resolve: (specifier: string) => urlOf(this.#resolve(specifier, file, true)).href,
       },
     });
   }

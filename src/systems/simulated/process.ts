@@ -6,6 +6,7 @@ import type { VirtualClock } from 'linlab/porcupine/race';
 import type { SystemCall } from '../../lab/faults/fault.ts';
 import { allowLongComputation } from '../object/watchdog.ts';
 import type { Disk, OpenFile } from './disk.ts';
+import { toSimulatedPath } from './host-paths.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
 import type { SharedObjects } from './shared-objects.ts';
@@ -114,7 +115,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
   constructor(environment: Environment, machine: Machine, main?: SimulatedProcess) {
     this.main = main ?? this;
     [this.environment, this.machine] = [environment, machine];
-    [this.world, this.cwd] = [environment.world, environment.cwd];
+    [this.world, this.cwd] = [environment.world, toSimulatedPath(environment.cwd)];
     this.pid = this.world.newPid();
     const name = `${machine.name} ${String(machine.starts++)}`;
     this.random = this.world.randomFor(`${name} random`);

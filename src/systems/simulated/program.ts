@@ -7,6 +7,7 @@ import { Endless } from '../object/watchdog.ts';
 import type { NodeLaunch } from '../process/node-program.ts';
 import { OutputLog } from '../process/output-log.ts';
 import type { NodeProgram } from '../process/platform.ts';
+import { convertIfPath } from './host-paths.ts';
 import { mapStack } from './source-maps.ts';
 import { createGlobals } from './globals.ts';
 import { ModuleLoader } from './modules.ts';
@@ -65,7 +66,10 @@ export class SimulatedProgram implements NodeProgram {
   start(): void {
     const { entry, args, env } = this.#options.launch();
     const owner = (this.#process = new SimulatedProcess(this.#environment, this.#machine));
-    owner.argv = [process.execPath, entry, ...args];
+    owner.argv = [process.execPath, entry, ...args.map(convertIfPath)];
+    const variables = Object.entries(env).map(
+      ([name, value]) => [name, convertIfPath(value)] as const,
+    );
     this.commandLine = ['node', entry, ...args].map(shellQuote).join(' ');
     [this.output, this.exitReason, this.crashStack] = ['', null, null];
     const streams = [{}, {}, {}];
@@ -77,7 +81,7 @@ export class SimulatedProgram implements NodeProgram {
     const onExit = (code: number): void => this.#onExit(owner, `with exit code ${String(code)}`);
     const globals = createGlobals(owner, {
       argv: owner.argv,
-      env: { ...this.#environment.variables, ...env },
+      env: { ...this.#environment.variables, ...Object.fromEntries(variables) },
       onExit,
       onFatal: (error) => this.crash(error),
     });

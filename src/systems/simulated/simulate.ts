@@ -1,12 +1,13 @@
 // Runs code as the first process of a new simulation, and cleans up afterward.
 
+import { realpathSync } from 'node:fs';
 import http from 'node:http';
 import { resolve } from 'node:path';
 import { withSimulatedTime } from 'linlab/porcupine/race';
 import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchdog.ts';
 import { noticeEssentialAddons } from './addons.ts';
 import { auditRealWork } from './audit.ts';
-import { Disk } from './disk.ts';
+import { Disk, tryOr } from './disk.ts';
 import { captureUncaughtErrors, installReplacements } from './install.ts';
 import { loaderOf } from './modules.ts';
 import type { Environment } from './process.ts';
@@ -76,7 +77,7 @@ export function simulate<T>(
     const sharedObjects = new SharedObjects();
     const environment: Environment = {
       world,
-      cwd: resolve(cwd),
+      cwd: tryOr(resolve(cwd), () => realpathSync(cwd)),
       variables: { ...process.env },
       sharedDisk,
       sharedObjects,

@@ -10,6 +10,7 @@ import { replaceDns, withInstantLookups } from './dns.ts';
 import { errnoOf } from './errors.ts';
 import { create, existing } from './file-paths.ts';
 import { releaseParserAfterRun, stopRealInterval, watchRequests } from './http-server.ts';
+import { FILE_CONSTANTS } from './linux.ts';
 import { LOOPBACK, addressOf, networkOf, toAddressInfo, traceCall } from './network.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
@@ -95,7 +96,7 @@ function replaceConnect(): void {
 /** Creates the file of a Unix socket, which a crash leaves behind. Returns an error number or 0. */
 function createSocketFile(process: SimulatedProcess, path: string): number {
   try {
-    create(process, path, 'bind', fs.constants.S_IFSOCK | (0o777 & ~process.main.umask));
+    create(process, path, 'bind', FILE_CONSTANTS.S_IFSOCK | (0o777 & ~process.main.umask));
     return 0;
   } catch (error) {
     const { code, errno = -1 } = error as NodeJS.ErrnoException;

@@ -2,11 +2,11 @@
 // other threads between callbacks. It stops and pauses together with its process.
 
 import { EventEmitter, once } from 'node:events';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { resolve } from 'node:path/posix';
 import workerThreads from 'node:worker_threads';
 import type { Globals } from './globals.ts';
 import { createGlobals } from './globals.ts';
+import { toPath } from './host-paths.ts';
 import type { Transfer } from './message-ports.ts';
 import { Port, cloneFor } from './message-ports.ts';
 import { SimulatedProcess, refuse } from './process.ts';
@@ -57,8 +57,8 @@ class SimulatedWorker extends EventEmitter {
     const file = options.eval
       ? resolve('[worker eval].cjs')
       : typeof script === 'string'
-        ? resolve(script)
-        : fileURLToPath(script);
+        ? resolve(toPath(script))
+        : toPath(script);
     const thread = new SimulatedProcess(owner.environment, owner.machine, owner.main);
     const { port1, port2: parentPort } = Port.pair(owner, thread);
     [this.#owner, this.#thread, this.#port, this.threadId] = [

@@ -2,11 +2,14 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { hashNumber, mixString, newHash } from '../../../src/base/hash.ts';
 import type { Edit } from './edits.ts';
 import { applyEdit, listEdits } from './edits.ts';
 
-export const KVPAXOS_DIRECTORY = new URL('../../../src/systems/kvpaxos/', import.meta.url).pathname;
+export const KVPAXOS_DIRECTORY = fileURLToPath(
+  new URL('../../../src/systems/kvpaxos/', import.meta.url),
+);
 
 const MUTATED_DIRECTORIES = ['replica', 'paxos', 'kv', 'client', 'server'];
 /** These files only describe or check a replica and cannot change its behavior. */

@@ -4,6 +4,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
@@ -33,7 +34,7 @@ export interface MutantResult {
 async function bundleWorker(mutants: readonly Mutant[]): Promise<string> {
   const numbered = mutants.map((mutant, number) => ({ ...mutant, number }));
   const { outputFiles } = await build({
-    entryPoints: [new URL('search.ts', import.meta.url).pathname],
+    entryPoints: [fileURLToPath(new URL('search.ts', import.meta.url))],
     write: false,
     bundle: true,
     format: 'cjs',

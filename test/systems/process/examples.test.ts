@@ -8,7 +8,6 @@ import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { executeAndCheck, clientStep, scenario } from './store.ts';
-import { missing } from '../../setup/prerequisites.ts';
 
 /** Generates a scenario with two clients and one crash. */
 function crashScenario({ operations }: SystemUnderTest, seed: number, atMs: number): Scenario {
@@ -22,38 +21,32 @@ function crashScenario({ operations }: SystemUnderTest, seed: number, atMs: numb
   return scenario(clients, [{ kind: 'crash', target: 0, atMs, forMs: 0 }]);
 }
 
-it.skipIf(missing('proc'))(
-  'finds and reproduces data loss in the server that acknowledges before writing',
-  async () => {
-    const running = await lossyStore.start('live');
-    try {
-      for (let seed = 0; ; seed++) {
-        const candidate = crashScenario(lossyStore, seed, 60_000);
-        if ((await executeAndCheck(running, candidate)).judgement.verdict !== 'violation') continue;
-        const replay = await executeAndCheck(running, candidate);
-        expect(replay.judgement.verdict).toBe('violation');
-        return;
-      }
-    } finally {
-      await running.stop();
+it('finds and reproduces data loss in the server that acknowledges before writing', async () => {
+  const running = await lossyStore.start('live');
+  try {
+    for (let seed = 0; ; seed++) {
+      const candidate = crashScenario(lossyStore, seed, 60_000);
+      if ((await executeAndCheck(running, candidate)).judgement.verdict !== 'violation') continue;
+      const replay = await executeAndCheck(running, candidate);
+      expect(replay.judgement.verdict).toBe('violation');
+      return;
     }
-  },
-);
+  } finally {
+    await running.stop();
+  }
+});
 
-it.skipIf(missing('proc'))(
-  'the server that writes before acknowledging stays linearizable under crashes',
-  async () => {
-    const running = await durableStore.start('live');
-    try {
-      for (let seed = 0; seed < runs(50); seed++) {
-        const { judgement } = await executeAndCheck(
-          running,
-          crashScenario(durableStore, seed, 10 * (seed % 10)),
-        );
-        expect(judgement).toMatchObject({ verdict: 'linearizable' });
-      }
-    } finally {
-      await running.stop();
+it('the server that writes before acknowledging stays linearizable under crashes', async () => {
+  const running = await durableStore.start('live');
+  try {
+    for (let seed = 0; seed < runs(50); seed++) {
+      const { judgement } = await executeAndCheck(
+        running,
+        crashScenario(durableStore, seed, 10 * (seed % 10)),
+      );
+      expect(judgement).toMatchObject({ verdict: 'linearizable' });
     }
-  },
-);
+  } finally {
+    await running.stop();
+  }
+});

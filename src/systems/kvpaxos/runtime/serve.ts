@@ -1,6 +1,7 @@
 // Runs a replica until it stops, and describes why it stopped.
 
 import { unreachable } from '../../../base/assert.ts';
+import { assertZeromqWorks } from '../../../platform/host.ts';
 import type { ReplicaConfig } from './config.ts';
 import { ClockError } from './startup-ids.ts';
 import type { ReplicaStopReason } from './stop-reason.ts';
@@ -23,6 +24,7 @@ export async function serve(
   config: ReplicaConfig,
   options: ServeOptions,
 ): Promise<ReplicaStopReason> {
+  assertZeromqWorks();
   const { onListening, signal } = options;
   const { server, listening } = await ReplicaServer.start(config, options);
   const stop = (): void => void server.stop();

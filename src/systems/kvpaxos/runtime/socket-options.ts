@@ -1,5 +1,7 @@
 // Socket options shared by replicas and clients: keepalive, reconnection and buffer limits.
 
+import { isWindows } from '../../../platform/host.ts';
+
 /**
  * A connection is considered dead after this many seconds without a response. It is probed once a
  * second.
@@ -16,7 +18,8 @@ export const KEEPALIVE_OPTIONS = {
   tcpKeepaliveIdle: 1,
   tcpKeepaliveInterval: 1,
   tcpKeepaliveCount: DEAD_AFTER_S,
-  tcpMaxRetransmitTimeout: DEAD_AFTER_S * 1000,
+  // Windows gives up after five retransmissions anyway, and under Wine this option prevents connections.
+  tcpMaxRetransmitTimeout: isWindows ? 0 : DEAD_AFTER_S * 1000,
 } as const;
 
 /**

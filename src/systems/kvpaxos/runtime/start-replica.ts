@@ -1,6 +1,7 @@
 // The `linlab/replica` entry point. Embeds the replica that `kvpaxos serve` runs in an
 // application's own process.
 
+import { assertZeromqWorks } from '../../../platform/host.ts';
 import { CORRECT_RULES } from '../paxos/rules.ts';
 import { formatLearner, formatReplica } from './bootstrap.ts';
 import type { ReplicaConfig } from './config.ts';
@@ -78,6 +79,7 @@ export async function startReplica(
   config: ReplicaConfig,
   options: StartOptions = {},
 ): Promise<RunningReplica> {
+  assertZeromqWorks();
   const logger = resolveLogger(options);
   const problem = checkKeyPair(config);
   if (problem !== null) throw new Error(problem);

@@ -1,6 +1,13 @@
 // Makes kvpaxos and its modified versions available as systems under test on the `sim`, `zeromq`
 // and `live` hosts.
 
+import {
+  BunError,
+  isBun,
+  hasSignals,
+  missingSignalFor,
+  unavailableAmong,
+} from '../../../platform/host.ts';
 import type { SessionRules } from '../client/outcome.ts';
 import type { ProtocolRules } from './protocol-rules.ts';
 import { CORRECT_CODE } from './protocol-rules.ts';
@@ -81,6 +88,8 @@ async function startProcessHost(
   name: string,
   code: ProtocolRules,
 ): Promise<RunningSystem> {
+  // A HostError only skips the confirmation of a simulated finding.
+  if (isBun) throw new HostError('unsupported', new BunError(`the ${host} host`).message);
   if (module === null) {
     throw new HostError(
       'bundle',
@@ -156,6 +165,10 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     marks: COVERAGE_POINTS,
     vocabulary: STORE_VOCABULARY,
     faultsOn: (host) => (host === 'live' ? LIVE_FAULTS : FAULT_KINDS),
+    ...(!hasSignals && {
+      impossible: (kinds, host) =>
+        Promise.resolve(host === 'live' ? unavailableAmong(kinds, missingSignalFor) : []),
+    }),
     code,
     cites: variant.cites ?? null,
     shows: variant.shows ?? [],

@@ -5,24 +5,31 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
+import { hasProc, isWindows } from '../../../../platform/host.ts';
 
-/** The longest path that fits in a Unix socket address (unix(7)). */
-const PATH_BYTES_MAX = 107;
+/** The longest path that fits in a Unix socket address on macOS. Linux allows 107 bytes. */
+const PATH_BYTES_MAX = 103;
 
 const SOCKET_NAME = /^holder-[0-9a-f]{8}\.socket$/;
 
 /**
  * Calls `use` with a path that fits in a socket address. A long path is shortened through
- * `/proc/self/fd`.
+ * `/proc/self/fd` or a symbolic link. Windows has named pipes instead, outside the file system.
  */
 async function withShortPath<Result>(
   directory: string,
   name: string,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
+  if (isWindows) return use(`\\\\.\\pipe\\kvpaxos-${name}`);
   const path = join(directory, name);
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return use(path);
+  if (!hasProc) {
+    const link = `/tmp/kvpaxos-${randomBytes(8).toString('hex')}`;
+    fs.symlinkSync(resolvePath(directory), link);
+    return use(join(link, name)).finally(() => fs.unlinkSync(link));
+  }
   const fd = fs.openSync(directory, 'r');
   try {
     return await use(`/proc/self/fd/${String(fd)}/${name}`);

@@ -79,7 +79,13 @@ async function checkHolder(
   rules = CORRECT_DIRECTORY_RULES,
 ): Promise<HolderState> {
   const { boot, host, socket } = holder;
-  if (boot !== '' && boot !== bootId()) return host === hostname() ? 'dead' : 'elsewhere';
+  const [ownBoot, isOwnHost] = [bootId(), host === hostname()];
+  if (boot !== '' && ownBoot !== '') {
+    if (boot !== ownBoot) return isOwnHost ? 'dead' : 'elsewhere';
+  } else if (host !== '' && !(isOwnHost && boot === ownBoot)) {
+    // Only Linux has a boot ID. WSL shares the host name of Windows, but not its sockets.
+    return 'elsewhere';
+  }
   if (socket === '') return holderProcessExists(holder) ? 'alive' : 'dead';
   const isSocketAlive = await isListening(directory, socket);
   return rules.isHolderGone(isSocketAlive, holderProcessExists(holder)) ? 'dead' : 'alive';

@@ -2,7 +2,8 @@
 // `FileHandle`, because every request waits for a write and a sync.
 
 import * as fs from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, resolve, toNamespacedPath } from 'node:path';
+import { isLinux, isWindows } from '../../../../platform/host.ts';
 import type { FileLayer, OpenFile, FileContents } from './layer.ts';
 import { withSyncedWrites } from './layer.ts';
 import { readWholeFile } from './read-whole.ts';
@@ -60,17 +61,34 @@ const openFd = (path: string, flags: string | number): Promise<number> =>
  */
 async function openSynced(path: string): Promise<OpenFile> {
   const { O_DSYNC, O_RDWR } = fs.constants;
-  if (process.platform !== 'linux') return withSyncedWrites(wrapFd(await openFd(path, 'r+')));
+  if (!isLinux) return withSyncedWrites(wrapFd(await openFd(path, 'r+')));
   return wrapFd(await openFd(path, O_RDWR | O_DSYNC));
 }
 
-async function withFd<Result>(path: string, use: (fd: number) => Promise<Result>): Promise<Result> {
-  const fd = await openFd(path, 'r');
+async function withFd<Result>(
+  path: string,
+  use: (fd: number) => Promise<Result>,
+  flags = 'r',
+): Promise<Result> {
+  const fd = await openFd(path, flags);
   try {
     return await use(fd);
   } finally {
     fs.closeSync(fd);
   }
+}
+
+/**
+ * Windows syncs a directory only through a handle with write access, which it may refuse. The entries
+ * then depend on the journal of NTFS, which the next sync of a file flushes.
+ */
+async function syncDirectory(directory: string): Promise<void> {
+  const sync = (fd: number): Promise<void> =>
+    fromCallback((done) => fs.fsync(fd, (error) => done(error)));
+  if (!isWindows) return withFd(directory, sync);
+  await withFd(directory, sync, 'r+').catch((error: unknown) => {
+    if (codeOf(error) !== 'EPERM' && codeOf(error) !== 'EISDIR') throw error;
+  });
 }
 
 export const NODE_LAYER: FileLayer = {
@@ -88,14 +106,13 @@ export const NODE_LAYER: FileLayer = {
     // Sync the parent of each new directory to make its entry durable.
     for (
       let current = resolve(directory);
-      current.length >= first.length;
+      toNamespacedPath(current).length >= toNamespacedPath(resolve(first)).length;
       current = dirname(current)
     ) {
       await this.syncDirectory(dirname(current));
     }
   },
-  syncDirectory: (directory) =>
-    withFd(directory, (fd) => fromCallback((done) => fs.fsync(fd, (error) => done(error)))),
+  syncDirectory,
   create: async (path) => wrapFd(await openFd(path, 'w')),
   open: async (path) => wrapFd(await openFd(path, 'r+')),
   openSynced,

@@ -4,6 +4,7 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import type { Fault, FaultKind } from '../../../../lab/faults/fault.ts';
+import { missingSignalFor } from '../../../../platform/host.ts';
 import { Overlaps, beginPeriod } from '../../../shared/fault-tracking.ts';
 import type { DirectoryOwner, Membership } from '../faults.ts';
 import { targetOf, resolveTarget } from '../../../../lab/faults/fault.ts';
@@ -34,6 +35,7 @@ function isLive(fault: Fault): fault is LiveFault {
 export function unsupportedLiveFaults(faults: readonly Fault[]): string[] {
   const unsupported = faults.flatMap((fault) => {
     if (!isLive(fault)) return [fault.kind];
+    if (missingSignalFor(fault.kind) !== null) return [`${fault.kind} on Windows`];
     if (fault.after !== undefined) return [`${fault.kind} after "${fault.after.event}"`];
     return 'message' in fault && fault.message !== undefined ? [`${fault.kind} by message`] : [];
   });

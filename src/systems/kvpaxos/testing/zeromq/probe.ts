@@ -2,6 +2,7 @@
 
 import type { Probe } from '../../../../doctor/probe.ts';
 import { probePassed } from '../../../../doctor/probe.ts';
+import { assertZeromqWorks } from '../../../../platform/host.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -11,6 +12,7 @@ export const ZEROMQ_PROBE: Probe = {
   isRequired: true,
   advice: 'run npm rebuild zeromq, or use --host sim',
   run: async () => {
+    assertZeromqWorks();
     const { Pull, Push, version } = await import('zeromq');
     const pull = new Pull({ receiveTimeout: TIMEOUT_MS, linger: 0 });
     const push = new Push({ sendTimeout: TIMEOUT_MS, linger: 0 });

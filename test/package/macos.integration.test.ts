@@ -1,0 +1,11 @@
+// Runs the macOS code paths on Linux, without /proc and without GNU tools.
+
+import { describe } from 'vitest';
+import { missing } from '../setup/prerequisites.ts';
+import { PlatformProject, testCampaigns, testSimulatorAndStore } from './platforms.ts';
+
+describe.skipIf(missing('namespaces', 'busybox'))('with the platform set to macOS', () => {
+  const project = new PlatformProject('unshare -Urm sh as-macos.sh node');
+  testCampaigns(project, ['partition', 'tear']);
+  testSimulatorAndStore(project);
+});
