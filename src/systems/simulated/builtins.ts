@@ -6,7 +6,7 @@ import { tryOr } from './disk.ts';
 import { patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
 import { currentProcess, refuse } from './process.ts';
-import { watchObject } from './shared-objects.ts';
+import { watchObject } from './watched-objects.ts';
 import { outside, runAs } from './world.ts';
 
 const requireBuiltin = createRequire(import.meta.url);

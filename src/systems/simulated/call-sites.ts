@@ -16,16 +16,17 @@ const TIMES_MAX = 200;
 /** Shorter timers fire in ordinary cases, and are too frequent to look at their stacks. */
 const TIMER_MS_MIN = 500;
 
+const keepFrames = (_: Error, frames: NodeJS.CallSite[]): unknown => frames;
+
 function captureFrames(depth: number): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder = { stack: [] as NodeJS.CallSite[] };
-  Object.assign(Error, {
-    stackTraceLimit: depth,
-    prepareStackTrace: (_: Error, frames: unknown) => frames,
-  });
+  Error.stackTraceLimit = depth;
+  Error.prepareStackTrace = keepFrames;
   Error.captureStackTrace(holder, captureFrames);
   const { stack } = holder;
-  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  Error.stackTraceLimit = stackTraceLimit;
+  Error.prepareStackTrace = prepareStackTrace;
   return stack;
 }
 

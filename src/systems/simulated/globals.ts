@@ -16,7 +16,7 @@ import fs from 'node:fs';
 import { parseEnv } from 'node:util';
 import { outside } from './world.ts';
 import { bindingOf } from './bindings.ts';
-import { watchObject } from './shared-objects.ts';
+import { watchObject } from './watched-objects.ts';
 
 export interface Globals {
   readonly process: NodeJS.Process;

@@ -9,35 +9,14 @@ import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
 import net from 'node:net';
 import stream from 'node:stream';
-import { isProcessVariable } from './global-object.ts';
 import type { Actor } from './world.ts';
 import { runningActor } from './world.ts';
-import { tryOr } from './disk.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
 import { refuse } from './process.ts';
+import type { Property, Slot } from './watched-objects.ts';
+import { changedProperties, isSame, takeSnapshot, watched } from './watched-objects.ts';
 
-type Property = PropertyDescriptor | undefined;
-
-/** A piece of shared state. `write` returns false if the state can no longer be changed. */
-interface Slot {
-  readonly name: string;
-  read(): Property;
-  write(property: Property): boolean;
-}
-
-const {
-  defineProperty,
-  deleteProperty,
-  getOwnPropertyDescriptor,
-  ownKeys,
-  getPrototypeOf,
-  setPrototypeOf,
-} = Reflect;
-
-const isSame = (left: Property, right: Property): boolean =>
-  left === undefined || right === undefined
-    ? left === right
-    : Object.is(left.value, right.value) && left.get === right.get && left.set === right.set;
+const { defineProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
 
 const setting = <T>(name: string, get: () => T, set: (value: T) => unknown): Slot => ({
   name,
@@ -81,103 +60,8 @@ const SETTINGS: readonly Slot[] = [
   ),
 ];
 
-/** Virtual time installs new objects for each run, so a watched object is found by a function. */
-const finders = new Map<string, () => unknown>();
-/** The watched objects of the current run. */
-const objects = new Map<string, object>();
 /** The slots that any run has changed. */
 const changedSlots = new Map<string, Slot>();
-
-interface Snapshot {
-  readonly name: string;
-  readonly keys: readonly PropertyKey[];
-  readonly properties: readonly Property[];
-}
-
-let snapshot: Map<object, Snapshot> | null = null;
-
-/** Stands for an object's prototype among its keys. */
-const PROTOTYPE = Symbol('[[Prototype]]');
-
-const keysOf = (object: object): PropertyKey[] => {
-  const keys = ownKeys(object);
-  keys.push(PROTOTYPE);
-  return keys;
-};
-
-const propertyOf = (object: object, key: PropertyKey): Property =>
-  key === PROTOTYPE ? { value: getPrototypeOf(object) } : getOwnPropertyDescriptor(object, key);
-
-function remember(name: string): void {
-  const object = finders.get(name)?.() as object;
-  if (Object(object) !== object) return;
-  objects.set(name, object);
-  if (snapshot === null || snapshot.has(object)) return;
-  const keys = keysOf(object);
-  snapshot.set(object, { name, keys, properties: keys.map((key) => propertyOf(object, key)) });
-}
-
-/** The getters that are safe to call. */
-const WATCHED_GETTER =
-  /^(?:[A-Z](?![A-Z_\d]{4,}$)|(?:promises|constants|defaultOptions|crypto|subtle|performance)$)/;
-
-/** Node.js itself keeps changing the pool of HTTP parsers, and each process has its own HTTP agent. */
-const UNWATCHED =
-  /^(?:_http_common\.parsers|_http_agent\.globalAgent|globalThis\.(?:console|process|_.*))$/;
-
-/** Returns a function that reads a member, or null if the member must not be watched. */
-function readerOf(
-  name: string,
-  object: object,
-  key: PropertyKey,
-): ((owner: object) => unknown) | null {
-  const { value, get, enumerable } = propertyOf(object, key) ?? {};
-  const isGlobal = object === globalThis;
-  if (typeof key === 'symbol' ? key !== PROTOTYPE : UNWATCHED.test(`${name}.${key}`)) return null;
-  if (get === undefined)
-    // The enumerable global objects are those of linlab's caller.
-    return isGlobal &&
-      enumerable &&
-      typeof value !== 'function' &&
-      !/^(?:crypto|performance)$/.test(String(key))
-      ? null
-      : (owner) => propertyOf(owner, key)?.value;
-  // Hidden members of a module are deprecated, and reading them prints a warning.
-  const isPublic = isGlobal ? !isProcessVariable(key) : enumerable || key === 'defaultOptions';
-  return isPublic && WATCHED_GETTER.test(String(key))
-    ? (owner) => tryOr(null, () => Reflect.get(owner, key))
-    : null;
-}
-
-/** Watches an object and everything that it contains, from now on. */
-export function watchObject(root: string, findRoot: () => unknown): void {
-  if (finders.has(root)) return;
-  const queue = [[root, findRoot] as const];
-  for (const [name, find] of queue) {
-    const object = find() as object;
-    if (Object(object) !== object || (name !== root && snapshot?.has(object) !== false)) continue;
-    finders.set(name, find);
-    for (const key of keysOf(object)) {
-      const read = readerOf(name, object, key);
-      if (read?.(object))
-        queue.push([`${name}.${String(key)}`, () => read(objects.get(name) ?? {})]);
-    }
-    // This comes last, because Node.js defines many members when they are first read.
-    remember(name);
-  }
-}
-
-const propertySlot = (owner: string, key: PropertyKey): Slot => ({
-  name: `${owner}.${String(key)}`,
-  read: () => propertyOf(objects.get(owner) ?? {}, key),
-  write(property) {
-    const object = objects.get(owner) ?? {};
-    if (key === PROTOTYPE) return setPrototypeOf(object, property?.value);
-    return property === undefined
-      ? deleteProperty(object, key)
-      : defineProperty(object, key, property);
-  },
-});
 
 /** Nothing can undo these calls, so they would affect every node and linlab itself. */
 export function refuseFreezing(): void {
@@ -185,7 +69,7 @@ export function refuseFreezing(): void {
     patch(
       owner,
       forEachName('freeze seal preventExtensions', (call) => (_, object: object) => {
-        const name = snapshot?.get(object)?.name;
+        const name = watched.get(object)?.name;
         return name === undefined || Object.isFrozen(object)
           ? ORIGINAL
           : refuse(`Object.${call} on ${name}`);
@@ -196,8 +80,11 @@ export function refuseFreezing(): void {
 /** Keeps the properties that programs add removable. Returns a function that undoes this. */
 function keepRemovable(): () => void {
   const { defineProperty: define, defineProperties: defineAll } = Object;
-  const isShared = (object: object): boolean =>
-    snapshot?.has(object) === true && runningActor() !== null;
+  const isShared = (object: object): boolean => {
+    const entry = watched.get(object);
+    if (entry !== undefined) entry.isRedefined = true;
+    return entry !== undefined && runningActor() !== null;
+  };
   const loosen = (
     object: object,
     key: PropertyKey,
@@ -237,9 +124,7 @@ export class SharedObjects {
   #owner: Actor | null = null;
 
   constructor() {
-    snapshot = new Map();
-    for (const name of finders.keys()) remember(name);
-    watchObject('globalThis', () => globalThis);
+    takeSnapshot();
     this.#initial = this.#slots.map((slot) => slot.read());
   }
 
@@ -259,16 +144,7 @@ export class SharedObjects {
       slot,
       this.#settings[index],
     ]).filter(([slot, before]) => !isSame(before, slot.read()));
-    for (const [object, { name, keys, properties }] of snapshot ?? []) {
-      const current = keysOf(object);
-      const isIntact = (key: PropertyKey, at: number): boolean =>
-        isSame(properties[at], propertyOf(object, key));
-      if (current.length === keys.length && keys.every(isIntact)) continue;
-      for (const [at, key] of [...new Set([...keys, ...current])].entries())
-        if (!isIntact(key, at) && !(object === globalThis && isProcessVariable(key)))
-          changes.push([propertySlot(name, key), properties[at]]);
-    }
-    return changes;
+    return [...changes, ...changedProperties()];
   }
 
   /** Undoes the programs' changes. Returns false if one was not isolated, so that the run is invalid. */
@@ -293,7 +169,7 @@ export class SharedObjects {
     });
     for (const [slot, property] of callers) slot.write(property);
     for (const slot of found.keys()) changedSlots.set(slot.name, slot);
-    [unattributed, snapshot] = [found, null];
+    unattributed = found;
     this.#undo();
     return found.size + callers.length === 0;
   }

@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import type { Step } from './systems.ts';
-import { runAgents } from './systems.ts';
+import { agents, runAgents } from './systems.ts';
 
 it.each([
   ['startConnect', 120_000, null],
@@ -33,8 +33,20 @@ it.each([
   expect((await runAgents(steps, { faults })).results[2]).toBe(event);
 });
 
-it('a PUB socket drops a publication until the subscription has arrived', async () => {
-  expect((await runAgents([[0, 'lateSubscription']])).results).toEqual(['late']);
+const observe = (traceHash: string) =>
+  runAgents(
+    [[0, 'observe']],
+    { expected: { traceHash } },
+    agents({ entry: new URL('fixtures/legacy.mjs', import.meta.url) }),
+  );
+
+it('a subscriber misses what precedes the arrival of its subscription, and alternates between peers', async () => {
+  expect((await observe('another hash')).results).toEqual([expect.stringMatching(/^(?:bd|db)c$/)]);
+});
+
+it('a run that linlab 0.3.0 saved keeps its result and its trace hash', async () => {
+  const traceHash = '46c55438bc671e65';
+  expect(await observe(traceHash)).toMatchObject({ results: ['abc'], traceHash });
 });
 
 it.each([
