@@ -53,6 +53,8 @@ function weigh(first: Statement, second: Statement, headline: string): number {
     [3, !names.includes('*')],
     [2, valuesOf(second).some((value) => values.includes(value))],
     [2, written.some((word) => clues.has(word))],
+    // Opening a file conflicts too, but shows no data.
+    [1, ![first, second].some(({ turn }) => turn.label === `${turn.of}.open?`)],
     [4, hasFailed(second)],
     [isLockFailure ? 4 : 1, second.notes.length > 0],
   ] as const;

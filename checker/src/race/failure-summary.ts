@@ -87,6 +87,24 @@ function foldPolling(
   return views;
 }
 
+/** Returns whether a statement is the last write to a file that the cause renames. */
+const fillsRenamedFile = (
+  statement: Statement,
+  statements: readonly Statement[],
+  cause: readonly Statement[],
+): boolean =>
+  cause.some(
+    (rename) =>
+      nameOf(rename) === 'rename' &&
+      statement ===
+        statements.findLast(
+          (each) =>
+            each.step < rename.step &&
+            nameOf(each).startsWith('write') &&
+            each.access.writes[0] === rename.access.writes[0],
+        ),
+  );
+
 function foldUnrelated(
   run: Run,
   statements: readonly Statement[],
@@ -115,6 +133,8 @@ function foldUnrelated(
         views.set(response.step, { text: `[${number}] is answered` });
     } else if (turn.owner === SETUP_OWNER && step < run.setupSteps) fold(views, statement, null);
     else if (views.has(step) || (isCall && isNotable)) continue;
+    else if (fillsRenamedFile(statement, statements, cause))
+      fold(views, statement, { text: shorten(statement.text, RESPONSE_LENGTH_MAX) });
     else if (isBoundary) fold(views, statement, { text: statement.text.replace(/;.*/, '') });
     else fold(views, statement);
   }
