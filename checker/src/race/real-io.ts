@@ -4,6 +4,7 @@
  */
 
 import { createHook } from 'node:async_hooks';
+import { createFrameMatcher } from './platform.ts';
 import { SETUP_OWNER, currentWorld } from './world.ts';
 
 /** Matches the `node:async_hooks` resource types that are not I/O operations. */
@@ -15,14 +16,9 @@ const UNKNOWN_LOCATION = 'an unknown location';
 /** The stack depth to capture. It must reach past Node's internal frames. */
 const STACK_DEPTH = 50;
 
-/** This module's directory, as it appears in stack traces. */
-const MODULE_DIRECTORY = new URL('.', import.meta.url).pathname;
-/** A Windows path has no slash before its drive letter. */
-const MODULE_PATH = decodeURI(MODULE_DIRECTORY).replace(/^\/(?=\w:)/, '');
-
-/** Frames of ES modules contain URLs, and frames of CommonJS modules contain paths. */
-export const isOwnFrame = (frame: string): boolean =>
-  frame.includes(MODULE_DIRECTORY) || frame.replaceAll('\\', '/').includes(MODULE_PATH);
+export const isOwnFrame: (frame: string) => boolean = createFrameMatcher(
+  new URL('.', import.meta.url),
+);
 
 /** An I/O operation that the code under test started outside the scheduler's control. */
 export interface RealIo {

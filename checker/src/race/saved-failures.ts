@@ -1,9 +1,10 @@
 /** Saves and loads failures, one file per test, so that the next test run can replay them first. */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RaceFile } from '../page/race-file.ts';
 import { parseRaceFile, serializeRaceFile } from '../page/race-file.ts';
+import { portableStem } from './platform.ts';
 
 /** The global key under which Jest-compatible runners expose the current test. */
 const STATE = Symbol.for('$$jest-matchers-object');
@@ -31,7 +32,10 @@ export function failureFilePath(directory: string, name: string): string {
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]+/gu, '-')
     .replaceAll(/^-|-$/g, '');
-  return join(directory, `${slug.slice(0, 100) || 'race'}.json`);
+  const stem = slug.slice(0, 100) || 'race';
+  const file = join(directory, `${stem}.json`);
+  // An earlier version may have saved a file under a name that only this platform allows.
+  return existsSync(file) ? file : join(directory, `${portableStem(stem)}.json`);
 }
 
 /**

@@ -4,6 +4,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TIMER_FRAME, callerFiles } from '../clock/adopt.ts';
+import { parseFrame } from '../platform.ts';
 import { isOwnFrame } from '../real-io.ts';
 
 /** These packages keep connections and timers across runs. The pause before MongoDB's retries is a call's own. */
@@ -38,8 +39,7 @@ interface Trace {
 function placeOf(stack = ''): string | null {
   const lines = new Map<string, string>();
   for (const frame of stack.split('\n').slice(1)) {
-    const [, file, line = ''] =
-      /(?:\(|at (?:async )?)((?:file:|\/|\w:\\).*?)(?:\?.*)?:(\d+):\d+\)?$/.exec(frame) ?? [];
+    const [file, line = ''] = parseFrame(frame) ?? [];
     if (file === undefined || LIBRARY.test(frame) || isOwnFrame(frame)) continue;
     const path = relative('.', file.startsWith('file:') ? fileURLToPath(file) : file);
     if (!lines.has(path)) lines.set(path, line);

@@ -4,10 +4,10 @@
  * saved on import, and the single steps of `readFile` and `writeFile`.
  */
 
-import { realpathSync } from 'node:fs';
-import { isAbsolute, relative, resolve } from 'node:path';
+import { fstatSync, realpathSync } from 'node:fs';
 import { types } from 'node:util';
 import type { Access } from '../pending-event.ts';
+import { findFile, nameWithin } from '../platform.ts';
 import type { Replacements } from '../replacements.ts';
 import type { Method } from '../values.ts';
 import { currentWorld, outsideSimulation } from '../world.ts';
@@ -83,6 +83,8 @@ export class Files {
   readonly #host: Host;
   readonly #directories: readonly DirectorySettings[];
   readonly #descriptors = new Map<unknown, Target>();
+  /** The files that were opened outside a run, by device, inode and creation time. */
+  readonly #openFiles = new Map<string, Target | undefined>();
 
   constructor(host: Host, directories: readonly DirectorySettings[]) {
     this.#host = host;
@@ -166,20 +168,32 @@ export class Files {
   #targetOf(pathOrDescriptor: unknown): Target | undefined {
     if (this.#directories.length === 0) return undefined;
     if (typeof pathOrDescriptor === 'number')
-      // Linux can name a file that was opened before the run.
-      return (
-        this.#descriptors.get(pathOrDescriptor) ??
-        this.#targetOf(realPath(`/proc/self/fd/${pathOrDescriptor}`))
-      );
+      return this.#descriptors.get(pathOrDescriptor) ?? this.#findOpenFile(pathOrDescriptor);
     for (const service of this.#directories) {
       // Libraries resolve symbolic links, such as the temporary directory on macOS.
       for (const root of [service.path, realPath(service.path)]) {
-        const name = relative(root, resolve(String(pathOrDescriptor)));
-        if (!/^\.\.([\\/]|$)/.test(name) && !isAbsolute(name))
-          return { service, name: name || '.' };
+        const name = nameWithin(root, String(pathOrDescriptor));
+        if (name !== null) return { service, name };
       }
     }
     return undefined;
+  }
+
+  #findOpenFile(descriptor: number): Target | undefined {
+    try {
+      const file = fstatSync(descriptor, { bigint: true });
+      const id = `${file.dev} ${file.ino} ${file.birthtimeNs}`;
+      if (file.isFile() && !this.#openFiles.has(id)) {
+        const [found] = this.#directories.flatMap(
+          ({ path }) => findFile(realPath(path), file) ?? [],
+        );
+        this.#openFiles.set(id, found === undefined ? undefined : this.#targetOf(found));
+      }
+      return this.#openFiles.get(id);
+    } catch {
+      // The operation itself reports an invalid descriptor.
+      return undefined;
+    }
   }
 
   #schedule(

@@ -1,7 +1,7 @@
 /** Reads the tables, Redis keys and files that a run writes, before and after its calls. */
 
 import { readFileSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import type { Change, Row } from '../changes.ts';
 import { subtract } from '../changes.ts';
 import { parseBody } from '../service-results.ts';
@@ -115,7 +115,7 @@ function fileSources({ name: service, path }: DirectorySettings): Source[] {
     .filter(isFile)
     .map((name) => ({
       service,
-      name,
+      name: name.replaceAll(sep, '/'),
       isTable: false,
       read: async () => (isFile(name) ? read(name) : []),
     }));

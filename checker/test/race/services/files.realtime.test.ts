@@ -1,7 +1,7 @@
 /** Tests the scheduling of `node:fs` in a listed directory. */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { readFile, readdir, rename, writeFile } from 'node:fs/promises';
+import { open, readFile, readdir, rename, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,13 +36,13 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('race with files', () => {
   it('finds a lost update, and shows the operations with their source lines', async () => {
     expect(await search(increment, pathToFileURL(directory))).toMatch(
-      /^not linearizable[^]*(write(File)?|open) counter[^]*files\.realtime\.test\.ts:\d+/,
+      /^not linearizable[^]*\[4\] \w: write(File)? counter.*\n.*files\.realtime\.test\.ts:\d+/,
     );
   });
 
   it('finds that an atomic write does not prevent a lost update', async () => {
     expect(await search(() => increment(writeFileAtomic))).toMatch(
-      /Expected 2, but got 1[^]*⇒ 0\b[^]*rename counter\.\d+ counter/,
+      /Expected 2, but got 1[^]*⇒ 0\b[^]*rename (counter\.\d+) counter[^]*write \1 1\b/,
     );
   });
 
@@ -67,6 +67,18 @@ describe('race with files', () => {
   it('schedules a directory that is listed through a symbolic link', async () => {
     symlinkSync(directory, join(directory, 'link'));
     expect(await search(increment, join(directory, 'link'))).toMatch(/^not linearizable/);
+  });
+
+  it('schedules a file that was opened before the race', async () => {
+    const handle = await open(file, 'w+');
+    const op = async () => {
+      const count = Number(String((await handle.read(Buffer.alloc(1), 0, 1, 0)).buffer));
+      await handle.write(String((count + 1) % 10), 0);
+      return count;
+    };
+    expect(await search(op).finally(() => handle.close())).toMatch(
+      /^not linearizable[^]*read counter[^]*write counter/,
+    );
   });
 
   it('is inconclusive if the calls use another directory', async () => {
