@@ -12,6 +12,7 @@ import {
   NOT_REPRODUCIBLE_HINT,
   REAL_TIMING_HINT,
   TIMEOUT_HINT,
+  UNFINISHED_JOBS,
   UNRECOVERABLE_HINT,
   describeLongWait,
   replayHints,
@@ -147,6 +148,7 @@ export class FailureReporter {
       () => 'not linearizable: no valid sequential order of these calls produces these results.',
     );
     const { message } = this.#createError(failure, headline, notes);
+    if (this.#runner.isPremature(failure)) throw this.#withoutVerdict(message);
     const { skippedMs } = failure.run;
     const needsReplay = clock.hasSkipped && !clock.isRealTime;
     const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
@@ -174,18 +176,22 @@ export class FailureReporter {
     throw new InconclusiveError([`this failure ${reason}\n\n${message}`], evidence.evidence, false);
   }
 
+  #withoutVerdict(failure: string): InconclusiveError {
+    const { evidence } = this.#runner.evidence;
+    return new InconclusiveError([`${UNFINISHED_JOBS}\n\n${failure}`], evidence, false);
+  }
+
   /** Converts an error that ended the search into the one that the user sees. */
   async explain(error: unknown): Promise<unknown> {
     const { services, lastHang, oracle, evidence } = this.#runner;
     if (error instanceof TimedOutError)
       return this.#createError(error, error.message, [TIMEOUT_HINT]);
-    if (error instanceof UnrecoverableError && lastHang !== null)
-      return this.#createError(
-        lastHang,
-        await formatHeadline(oracle, lastHang),
-        [UNRECOVERABLE_HINT],
-        this.file,
-      );
+    if (error instanceof UnrecoverableError && lastHang !== null) {
+      const headline = await formatHeadline(oracle, lastHang);
+      if (this.#runner.isPremature(lastHang))
+        return this.#withoutVerdict(this.#createError(lastHang, headline, []).message);
+      return this.#createError(lastHang, headline, [UNRECOVERABLE_HINT], this.file);
+    }
     if (error instanceof UnrecoverableError || error instanceof StalledError)
       return new InconclusiveError([error.message], evidence.evidence, false);
     if (services === null || error instanceof RaceError) return error;
@@ -316,12 +322,14 @@ export class FailureReporter {
       this.#test.runs === undefined
         ? Math.min(SHRINK_MS.max, TEST_MS - (realNow() - this.#startMs))
         : SHRINK_MS.withRuns;
+    const isCertain = !runner.isPremature(original);
     const minimal = await shrink(
       {
         async attempt(plan, schedule) {
           const hasWaitedLong = runner.watchWaiting();
           for (let tries = original.run.isConcurrent ? CONCURRENT_SHRINK_TRIES : 1; ;) {
             const attempt = await runner.attemptOnce(plan, schedule);
+            if (isCertain && runner.isPremature(attempt)) return { ...attempt, fault: null };
             if (attempt.fault !== null || --tries === 0 || hasWaitedLong()) return attempt;
           }
         },

@@ -14,6 +14,7 @@ export interface Instances {
 export interface RealServices<World> {
   /** Null unless the test sets `instances`, `crashes` or `close`. */
   readonly deployment: Instances | null;
+  readonly gate: { readonly queues: { hasUnfinishedJobs(): Promise<boolean> } };
   /** Records the source lines of events, in the run that is reported. */
   readonly tracer: { note(event: object): void } | null;
   /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */

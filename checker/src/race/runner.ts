@@ -316,14 +316,30 @@ export class Runner {
     // First come, first served is a valid schedule, so that limit cannot cause a false alarm.
     const suspects = limits.raisable(reachedBy(attempt)).filter((limit) => limit !== 'schedule');
     if (suspects.length === 0) return attempt;
+    const isPremature = this.isPremature(attempt);
     limits.raise(suspects);
     const longer = await this.attempt(attempt.run.plan);
     const exceeded = suspects.filter((limit) => reachedBy(longer).includes(limit));
     for (const limit of exceeded) limits.reached.add(limit);
-    if (longer.fault?.kind !== attempt.fault.kind || exceeded.length < suspects.length)
+    if (
+      isPremature ||
+      longer.fault?.kind !== attempt.fault.kind ||
+      exceeded.length < suspects.length
+    )
       return longer;
     limits.steps = steps;
     return attempt;
+  }
+
+  /** Returns whether a failure might disappear once the workers have finished their jobs. */
+  isPremature({ run, fault }: CheckedRun): boolean {
+    const isCompared =
+      fault?.kind === 'data' || (fault?.kind === 'violation' && run.plan.last.length > 0);
+    if (!isCompared && fault?.kind !== 'invariant' && fault?.kind !== 'stuck') return false;
+    const model = fault?.kind === 'data' ? this.dataCheck?.model : this.sequentialModel;
+    return (
+      run.limitsReached.has('jobs') || (isCompared && model?.limitsReached.has('jobs') === true)
+    );
   }
 
   /** Before version 0.4, the steps of `object` counted toward the limit of a replayed schedule. */

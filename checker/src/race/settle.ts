@@ -24,8 +24,15 @@ export async function runCalls(
 ): Promise<boolean> {
   const steps = world.stepLimits.schedule + world.stepLimits.calls;
   const hasFinished = await world.run(schedule, isDone, world.trace.length + steps);
-  if (!hasFinished) world.limitsReached.add('calls');
-  return hasFinished;
+  if (hasFinished) return true;
+  world.limitsReached.add('calls');
+  if (world.services !== null) await noteUnfinishedJobs(world);
+  return false;
+}
+
+async function noteUnfinishedJobs({ pending, services, limitsReached }: World): Promise<void> {
+  if (pending.length > 0 && (await services?.gate.queues.hasUnfinishedJobs()))
+    limitsReached.add('jobs');
 }
 
 /** Runs background work until it finishes. Work that has exceeded the limit gets few further steps. */
@@ -45,6 +52,7 @@ export async function finishBackground(world: World, schedule = defaultSchedule)
     await settle(world);
   }
   end?.();
+  if (world.services !== null) await noteUnfinishedJobs(world);
 }
 
 /** Delivers all pending messages, but fires no timer. Returns false at the step limit. */

@@ -9,6 +9,7 @@ import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
 import { isFenced } from './sender.ts';
 import type { ServiceSettings } from './options.ts';
+import { Queues } from './queues.ts';
 import { requestAccess } from './request-access.ts';
 import { RowIds } from './row-ids.ts';
 import type { Server } from './server.ts';
@@ -19,11 +20,13 @@ export class Gate {
   readonly data: WrittenData;
   readonly dataUse = new DataUse();
   readonly rowIds = new RowIds();
+  readonly queues = new Queues();
   readonly #servers: readonly Server[];
   readonly #clock: SharedClock;
   readonly #effects = new EffectReader();
   readonly #delayed: Promise<unknown>[] = [];
   hasBegunCalls = false;
+  requestCount = 0;
 
   constructor(
     settings: readonly ServiceSettings[],
@@ -40,6 +43,7 @@ export class Gate {
   }
 
   async beginRun(world: World): Promise<void> {
+    this.queues.beginRun();
     await this.#effects.load(this.#servers);
     await this.#clock.beginRun(world);
   }
@@ -87,8 +91,10 @@ export class Gate {
       if (server && this.hasBegunCalls) this.rowIds.noteResponse(world, message, server);
       return null;
     }
+    this.requestCount++;
     const effects = this.#effects.of(message);
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
+    if (server) this.queues.noteRequest(message, effects, server);
     if (!this.hasBegunCalls) return caughtUp;
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
     this.dataUse.noteRequest(world, message, effects);

@@ -223,6 +223,33 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       expect(limits?.join()).not.toMatch(/step limit|not scheduled/);
     });
 
+    const NO_VERDICT = /^race: inconclusive: .*unfinished jobs[^]*invariant does not hold/;
+
+    it('gives no verdict on a job that is delayed for an hour', async () => {
+      expect(
+        await search(withWorker(atomic, {}, 3_600_000), counted({ replay: '[["op"]]' })),
+      ).toMatch(NO_VERDICT);
+    });
+
+    it('reports a delayed job that has run and is wrong', async () => {
+      const twice = withWorker(() => atomic().then(atomic), {}, 60_000);
+      expect(await search(twice, counted({ replay: '[["op"]]' }))).toMatch(
+        /^the invariant does not hold[^]*update account/,
+      );
+    });
+
+    it('names an unfinished job in a pass', async () => {
+      const options = counted({ replay: '[["op"]]', invariant: () => true });
+      const { limits } = await raceOn(withWorker(atomic, {}, 3_600_000), options);
+      expect(limits?.join()).toContain('a queue still had');
+    });
+
+    it('gives no verdict on a job that a crashed worker still has locked', async () => {
+      const object = withWorker(atomic, { lockDuration: 600_000, stalledInterval: 150 });
+      const replay = '[["op"]] @ object:pg.update.account?/crash';
+      expect(await search(object, counted({ crashes: true, replay }))).toMatch(NO_VERDICT);
+    });
+
     it('repeats a job whose worker crashed, or says that its lease is too long for that', async () => {
       const twoSteps = () => atomic().then(read);
       const options = counted({
