@@ -148,7 +148,7 @@ export class EvidenceTracker {
       return `race: no failure was found, but ${this.#undecidedCount} runs had too many overlapping calls to check. ${TOO_MANY_ORDERS}`;
     }
     if (this.#runsAtTimeLimit !== null) {
-      return `race: no failure was found, but the default time limit allowed only ${this.#runsAtTimeLimit} runs. Set \`runs\` to remove the time limit.`;
+      return `race: no failure was found, but the default time limit allowed only ${this.#runsAtTimeLimit} runs with a schedule. Set \`runs\` to remove the time limit.`;
     }
     if (!this.#hasResults && !hasComparedData && this.#expectations.comparesResults) {
       return 'race: no call returned data to compare, so only errors and deadlocks could be found. To check the state, add a method that reads it to `calls` or `then`.';

@@ -5,6 +5,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
+import { Budget } from './budget.ts';
 import {
   decidesOnData,
   describeClockGap,
@@ -28,6 +29,7 @@ import type { Schedule } from './pending-event.ts';
 import { first } from './pending-event.ts';
 import type { Plan } from './plan.ts';
 import { clientsOf, isSetup, withMode } from './plan.ts';
+import { assertSupportedRuntime } from './platform.ts';
 import { loadPlan, replayPlan } from './replay.ts';
 import { Runner } from './runner.ts';
 import { loadReplayString, testName } from './saved-failures.ts';
@@ -36,29 +38,6 @@ import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
 import { validateRaceOptions } from './validate.ts';
 
-/**
- * Unless `runs` is set, the search stops after `runs` runs or `ms` milliseconds, because test runners
- * typically time out after 2 to 5 seconds. Fewer than `minRuns` are no pass, and fewer than
- * `recommendedRuns` cause a warning, because short searches miss many bugs.
- */
-const BUDGETS = {
-  simulated: {
-    runs: 1_000,
-    ms: 1_500,
-    minRuns: 0,
-    recommendedRuns: 250,
-    callsPerClient: 3,
-    preemptions: 3,
-  },
-  services: {
-    runs: 300,
-    ms: 2_500,
-    minRuns: 20,
-    recommendedRuns: 35,
-    callsPerClient: 2,
-    preemptions: 2,
-  },
-} as const;
 /**
  * A search that has reached its limit continues up to this many blind runs while its result would be
  * inconclusive.
@@ -76,15 +55,8 @@ const SAVED_FAILURE_MS = 1_000;
 const CASE_BATCH_SIZE = 50;
 /** Every nth case calls only the methods whose results hide their writes, so that all its data counts. */
 const SILENT_CASE_INTERVAL = 6;
-/**
- * A search with services ends by running its cases again with real concurrency. These runs take
- * `share` of its runs and time. A short search exceeds its budget, because it needs `minRuns` of them
- * and keeps as many scheduled ones. Their timers are real until they have taken `realTimeMs`.
- */
-const CONCURRENT = { share: 0.3, minRuns: 30, realTimeMs: 500 } as const;
-
-const concurrentRunsOf = (runs: number): number =>
-  Math.max(CONCURRENT.minRuns, Math.floor(runs * CONCURRENT.share));
+/** The runs with real concurrency use real timers until they have waited this long. */
+const CONCURRENT_REAL_TIME_MS = 500;
 
 /**
  * Tests an asynchronous object for race conditions by calling it from concurrent clients under many
@@ -109,6 +81,7 @@ export function race<C extends object, const I = unknown>(
 ): Promise<RaceResult> {
   const name = test.name ?? testName();
   return runExclusively(async () => {
+    assertSupportedRuntime();
     const options = resolveAliases(test);
     validateRaceOptions(options);
     for (const warning of ignoredOptions(options, name)) console.warn(`race: ${warning}`);
@@ -122,25 +95,22 @@ class Search {
   readonly #runner: Runner;
   readonly #reporter: FailureReporter;
   readonly #cases: CaseGenerator;
-  readonly #budget: (typeof BUDGETS)[keyof typeof BUDGETS];
+  readonly #budget: Budget;
   /** With services: the cases that have passed, with the time that each skipped. */
   readonly #passed = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
   #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
-  #concurrentRuns = 0;
   #variedCount = 0;
-  #runCount = 0;
-  #blindRuns = 0;
   #blindCases: Plan[] = [];
 
   constructor(options: AnyRaceOptions, name: string | null) {
-    this.#budget = BUDGETS[options.services === undefined ? 'simulated' : 'services'];
+    this.#budget = new Budget(options);
     const thorough = isThorough(options) && !options.exhaustive;
     // Setting `runs` removes every time limit.
     const test = Object.assign(
       options,
       { thorough },
-      thorough && { runs: options.runs ?? this.#budget.runs },
+      thorough && { runs: options.runs ?? this.#budget.defaults.runs },
     );
     this.#test = test;
     this.#name = name;
@@ -179,25 +149,16 @@ class Search {
     }
     await this.#recheckSavedFailure();
     this.#runner.limitDelays();
-    const startMs = performance.now();
+    this.#budget.start();
     const { progress, ...result } =
       exhaustive === false
         ? await this.#searchByConflicts()
         : await searchExhaustively(this.#test, this.#runner, this.#cases, this.#record.bind(this));
     await this.#reportDataFailure();
-    const { runs = this.#budget.runs } = exhaustive === false ? this.#test : result;
-    const hasTimeLimit = exhaustive === false && this.#test.runs === undefined;
-    const endMs = hasTimeLimit ? startMs + this.#budget.ms : Infinity;
-    const concurrentRuns = Math.max(
-      concurrentRunsOf(runs),
-      this.#test.thorough ? this.#passed.size : 0,
-    );
-    await this.#searchConcurrently(result.runs, concurrentRuns, endMs);
+    this.#budget.counts.scheduled = result.runs;
+    await this.#searchConcurrently();
     await this.#reportDataFailure();
-    // Real concurrency cannot make up for too few scheduled runs.
-    const counted =
-      result.runs < this.#budget.minRuns ? 0 : Math.min(runs, result.runs + this.#concurrentRuns);
-    return this.#conclude({ ...result, runs: Math.max(result.runs, counted) }, progress);
+    return this.#conclude({ ...result, runs: this.#budget.total }, progress);
   }
 
   /**
@@ -210,8 +171,8 @@ class Search {
     const { evidence } = this.#runner.evidence;
     const gaps = isReplay && evidence.completed > 0 ? [] : this.#gaps();
     const { services, dataCheck } = this.#runner;
-    const { minRuns } = this.#budget;
-    const isShort = !isReplay && !this.#test.exhaustive && result.runs < minRuns;
+    const { minRuns } = this.#budget.defaults;
+    const isShort = !isReplay && !this.#test.exhaustive && !this.#budget.hasMinimum;
     if (
       services?.clock.hasGivenUp ||
       (services && isShort && this.#runner.limits.reached.has('waiting'))
@@ -240,7 +201,7 @@ class Search {
       ...serviceLimits(this.#test, this.#runner),
     ];
     const remarks = [
-      ...(this.#concurrentRuns > 0 ? [`${this.#concurrentRuns} runs with real concurrency`] : []),
+      ...this.#budget.remarks,
       ...dataRemarks(this.#test, this.#runner),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
@@ -263,23 +224,26 @@ class Search {
   }
 
   /** Finds the races that no schedule reaches, such as those inside one statement. */
-  async #searchConcurrently(runs: number, countMax: number, endMs: number): Promise<void> {
-    const { services, evidence } = this.#runner;
+  async #searchConcurrently(): Promise<void> {
+    const { services, evidence, limits } = this.#runner;
+    const { counts } = this.#budget;
     const cases = [...this.#passed.values()];
-    if (services === null || runs === 0 || cases.length === 0) return;
+    if (services === null || counts.scheduled === 0 || cases.length === 0) return;
     const { clock } = services;
     const hasWaitedLong = this.#runner.watchWaiting();
-    let realTimeMs: number = CONCURRENT.realTimeMs;
+    let realTimeMs = CONCURRENT_REAL_TIME_MS;
     for (;;)
       for (const { plan, skippedMs } of cases) {
-        const count = this.#concurrentRuns;
-        if (count >= CONCURRENT.minRuns && (count >= countMax || performance.now() > endMs)) return;
+        if (!this.#budget.allowsConcurrentRun(cases.length)) {
+          if (this.#budget.lacksConcurrentRuns) limits.reached.add('concurrency');
+          return;
+        }
         if (clock.hasGivenUp || hasWaitedLong() || evidence.unrepeatedFailure !== null) return;
         const { waitedMs } = clock;
         clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
         const attempt = await this.#runner.attemptFully(withMode(plan, 'concurrent'));
         realTimeMs -= clock.waitedMs - waitedMs;
-        const runNumber = runs + ++this.#concurrentRuns;
+        const runNumber = counts.scheduled + ++counts.concurrent;
         if (attempt.fault === null) continue;
         // A failure that needs real time would not recur without it.
         if (clock.waitedMs > waitedMs && !clock.isRealTime) {
@@ -291,34 +255,40 @@ class Search {
   }
 
   async #searchByConflicts(): Promise<RaceResult & { readonly progress?: PlanProgress }> {
-    const { runs: allRuns = this.#budget.runs, thorough = false } = this.#test;
+    const { runs, thorough = false } = this.#test;
     const { services, limits, evidence } = this.#runner;
-    const runs = services
-      ? Math.max(Math.min(allRuns, CONCURRENT.minRuns), allRuns - concurrentRunsOf(allRuns))
-      : allRuns;
+    const budget = this.#budget;
+    const { counts, defaults } = budget;
     if (runs === 0) return { runs, complete: false };
-    const endMs = performance.now() + this.#budget.ms * (services ? 1 - CONCURRENT.share : 1);
-    const isOutOfTime = (): boolean =>
-      this.#test.runs === undefined &&
-      this.#runCount >= Math.max(1, this.#budget.minRuns) &&
-      performance.now() > endMs;
+    // Results get `minRuns` to vary before a difference in the data counts, however slow the machine is.
+    const hasTime = (): boolean =>
+      budget.hasScheduledTime ||
+      (this.#dataFailure !== null && counts.scheduled < defaults.minRuns);
     const clock = services?.clock;
     const hasWaitedLong = (): boolean =>
       clock !== undefined && (clock.hasGivenUp || (!thorough && clock.waitedMs > clock.waitMsMax));
     const search = await this.#createDirectedSearch();
-    const hasWork = (): boolean => this.#runCount < runs || (thorough && search.hasWork);
-    while (hasWork() && !isOutOfTime() && !hasWaitedLong()) await search.step();
+    const hasWork = (): boolean => budget.hasScheduledRuns || (thorough && search.hasWork);
+    while (hasWork() && hasTime() && !hasWaitedLong()) await this.#step(search);
     const needsEvidence = (): boolean =>
       this.#test.allowInconclusive !== true && !hasWaitedLong() && this.#gaps().length > 0;
     for (const method of this.#runner.methods)
       if (evidence.evidence.completedByType[method] === 0 && needsEvidence())
         await search.exercise(method);
-    while (this.#blindRuns < RUNS_FOR_EVIDENCE && needsEvidence()) await this.#runBlind();
+    while (counts.blind < RUNS_FOR_EVIDENCE && needsEvidence()) await this.#runBlind();
     if (hasWork() && (hasWaitedLong() || !thorough))
       limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
-    if (limits.reached.has('time') && this.#runCount < this.#budget.recommendedRuns)
-      evidence.recordTimeLimit(this.#runCount);
-    return { runs: this.#runCount, complete: false, progress: search.progress };
+    if (limits.reached.has('time') && counts.scheduled < defaults.recommendedRuns)
+      evidence.recordTimeLimit(counts.scheduled);
+    return { runs: counts.scheduled, complete: false, progress: search.progress };
+  }
+
+  async #step(search: DirectedSearch): Promise<void> {
+    const { counts, requests, isBlindRunDue } = this.#budget;
+    const sent = (): number => this.#runner.services?.gate.requestCount ?? 0;
+    const [sentBefore, blindBefore] = [sent(), counts.blind];
+    await (isBlindRunDue ? this.#runBlind() : search.step());
+    requests[counts.blind > blindBefore ? 'blind' : 'directed'] += sent() - sentBefore;
   }
 
   async #createDirectedSearch(): Promise<DirectedSearch> {
@@ -329,7 +299,7 @@ class Search {
       args: new Arguments(await cases.sampleArguments('calls', runner.seed)),
       finalArgs: new Arguments(await cases.sampleArguments('then', runner.seed)),
       clients: this.#test.clients ?? DEFAULT_CLIENTS,
-      preemptions: this.#budget.preemptions,
+      preemptions: this.#budget.defaults.preemptions,
       needsReaders: (methods) =>
         (runner.sequentialModel !== null || this.#test.model !== undefined) &&
         !(
@@ -338,7 +308,8 @@ class Search {
           methods.every((method) => runner.silentWriters.includes(method))
         ),
       run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
-      record: (failure) => this.#record(failure, this.#runCount),
+      record: (failure) => this.#record(failure, this.#budget.counts.scheduled),
+      onLearningRun: () => void this.#budget.counts.learning++,
       runBlind: () => this.#runBlind(),
     });
   }
@@ -346,7 +317,7 @@ class Search {
   /** Returns whether the run has passed under its schedule. */
   async #run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean> {
     const attempt = await this.#runner.attemptFully(plan, createSchedule);
-    await this.#record(attempt, ++this.#runCount);
+    await this.#record(attempt, ++this.#budget.counts.scheduled);
     this.#runner.sequentialModel?.clearCache('too many');
     const { run, fault } = attempt;
     return (fault === null || fault.kind === 'data') && !this.#runner.evidence.isUndecided(run);
@@ -355,8 +326,8 @@ class Search {
   /** Runs random calls under a random schedule. */
   async #runBlind(): Promise<void> {
     const { clients = DEFAULT_CLIENTS } = this.#test;
-    const size = { clients, callsPerClient: this.#budget.callsPerClient };
-    const count = this.#blindRuns++;
+    const size = { clients, callsPerClient: this.#budget.defaults.callsPerClient };
+    const count = this.#budget.counts.blind++;
     const seed = this.#runner.seed + count;
     if (this.#blindCases.length === 0)
       this.#blindCases = [...(await this.#cases.generate(size, seed, CASE_BATCH_SIZE))];
@@ -403,7 +374,8 @@ class Search {
     this.#variedCount = varied.size;
     runner.comparesData = this.#needsData && this.#dataFailure === null;
     // If some results vary, the others get the rest of the search to do so too.
-    if (runNumber >= this.#budget.minRuns && varied.size === 0) await this.#reportDataFailure();
+    if (runNumber >= this.#budget.defaults.minRuns && varied.size === 0)
+      await this.#reportDataFailure();
   }
 
   get #needsData(): boolean {

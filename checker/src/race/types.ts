@@ -222,8 +222,9 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly clients?: number;
   /**
    * The number of runs. Default: `1000`, or as many as fit in 1.5 seconds if that is fewer. With
-   * `services`, it is `300`, or as many as fit in 2.5 seconds, but at least 20, and it includes the
-   * runs with real concurrency. With `exhaustive`, the default limit is `100000`.
+   * `services`, it is `300`, or as many as fit in 2.5 seconds, but at least 20. That default
+   * includes the learning runs. Runs with real concurrency always count.
+   * With `exhaustive`, the default limit is `100000`.
    */
   readonly runs?: number;
   /**

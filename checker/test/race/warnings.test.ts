@@ -49,7 +49,7 @@ it('warns when too many calls overlap to be checked', async () => {
     calls: { get: [key], put: [key, fc.constantFrom('1', '2')] },
     clients: 25,
     seed: 5,
-    runs: 25,
+    runs: 3,
     allowInconclusive: true,
     keep: false,
   });

@@ -51,6 +51,7 @@ export interface SearchContext {
   /** Executes, checks and counts a run. Returns false if it was discarded or left its schedule. */
   run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean>;
   record(failure: FailedRun): Promise<void>;
+  onLearningRun(): void;
   runBlind(): Promise<unknown>;
 }
 
@@ -167,6 +168,7 @@ export class DirectedSearch {
   async #runSequence(calls: readonly Call[]): Promise<Run> {
     const { runner } = this.#context;
     const run = await runner.executeSequence(this.#plan({ setup: calls, clients: [] }));
+    this.#context.onLearningRun();
     this.#hasFaults ||= run.faults.size > 0;
     if (await runner.acceptSequence(run)) return run;
     const last = this.#finalCalls(calls);

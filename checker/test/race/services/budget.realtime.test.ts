@@ -1,0 +1,86 @@
+/** Tests the length of a default search with services, on a clock that only `reset` advances. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { afterAll, afterEach, expect, it, vi } from 'vitest';
+import type { RaceOptions } from '../../../src/race/index.ts';
+import { race } from '../../../src/race/index.ts';
+import { Runner } from '../../../src/race/runner.ts';
+
+type App = { op(text: string): unknown };
+
+const directory = mkdtempSync(join(tmpdir(), 'race-budget-'));
+const file = join(directory, 'log');
+const append = (text: string) => appendFile(file, text);
+let resets = 0;
+
+afterEach(() => void vi.restoreAllMocks());
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function search(resetMs: number, op: App['op'], options: Partial<RaceOptions<App>> = {}) {
+  resets = 0;
+  vi.spyOn(performance, 'now').mockImplementation(() => resets * resetMs);
+  return race<App>({
+    seed: 1,
+    keep: false,
+    thorough: false,
+    services: [directory],
+    reset: () => (resets++, writeFileSync(file, '')),
+    object: () => ({ op }),
+    calls: { op: [fc.constantFrom('a', 'b')] },
+    invariant: () => true,
+    ...options,
+  });
+}
+
+it('makes 20 runs in all with a slow service, and says what they left out', async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const { runs, limits, coverage } = await search(1_000, append);
+  // One more reset checks the initial state.
+  expect([runs, resets]).toEqual([20, 21]);
+  expect(limits?.join()).toMatch(/time limit ended.*fewer than 30 runs had real concurrency/);
+  expect(coverage?.isFinished).toBe(false);
+  expect(write.mock.lastCall?.[0]).toMatch(/\d sequential runs for learning; 4 runs with real/);
+});
+
+it('ends with the first run that exceeds 2.5 seconds', async () => {
+  expect([(await search(70, append)).runs, resets]).toEqual([36, 37]);
+});
+
+it('ignores the time if `runs` is set', async () => {
+  expect(await search(1_000, append, { runs: 60 })).toMatchObject({ runs: 60, limits: [] });
+});
+
+it('finds a lost update with a slow service', async () => {
+  const op = async (text: string) => writeFile(file, (await readFile(file, 'utf8')) + text);
+  const result = search(1_000, op, {
+    invariant: async (_, calls) => (await readFile(file)).length === calls.length,
+  });
+  await expect(result).rejects.toThrow('invariant does not hold');
+});
+
+it('runs random calls even in the shortest search', async () => {
+  const runBlind = vi.spyOn(Runner.prototype, 'randomSchedule');
+  await search(1_000, (text) => readFile(file).then(() => append(text)));
+  expect(runBlind).toHaveBeenCalledTimes(2);
+});
+
+it('prefers random calls after the time limit if the planned ones cost much more', async () => {
+  const runBlind = vi.spyOn(Runner.prototype, 'randomSchedule');
+  // Planned calls repeat their arguments, which random calls rarely do.
+  let first: string | undefined;
+  const op = async (text: string) => {
+    if (text === (first ??= text)) for (let count = 0; count < 8; count++) await append(text);
+    await append(text);
+  };
+  await search(1_000, op, { calls: { op: [fc.noBias(fc.nat()).map(String)] } });
+  expect(runBlind).toHaveBeenCalledTimes(14);
+});
+
+it('is inconclusive without evidence, however little time there was', async () => {
+  const result = search(1_000, () => readFile(join(directory, 'missing')));
+  await expect(result).rejects.toThrow(/^race: inconclusive[^]*ENOENT/);
+});
