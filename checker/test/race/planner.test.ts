@@ -1,0 +1,116 @@
+/** Tests the parts of the directed search separately, because random runs hide their defects. */
+
+import { expect, it, vi } from 'vitest';
+import { Arguments } from '../../src/race/directed/arguments.ts';
+import { Planner } from '../../src/race/directed/planner.ts';
+import { DirectedSearch } from '../../src/race/directed/search.ts';
+import { CaseGenerator } from '../../src/race/generate.ts';
+import { runExclusively } from '../../src/race/install.ts';
+import { isSetup } from '../../src/race/plan.ts';
+import type { Run } from '../../src/race/run.ts';
+import { Runner } from '../../src/race/runner.ts';
+import type { Store } from './store.ts';
+import { createStore } from './store.ts';
+
+/** Finishes the plan for an object, and returns only the planned runs. */
+async function plan(
+  create: (db: Store) => object,
+  { clients = 2, fails = false, isChecked = true, hasReaders = false } = {},
+) {
+  const calls = Object.fromEntries(Object.keys(create(createStore())).map((name) => [name, []]));
+  const runner = new Runner({
+    seed: 1,
+    object: (slow) => create(slow(createStore(), { name: 'db', fails })),
+    calls,
+    invariant: () => true,
+  });
+  const cases = new CaseGenerator(calls, {}, []);
+  const plannerStep = vi.spyOn(Planner.prototype, 'step');
+  const runs: Run[] = [];
+  const runBlind = vi.fn(async () => {});
+  const search = new DirectedSearch({
+    runner,
+    cases,
+    args: new Arguments(await cases.sampleArguments('calls', 1)),
+    finalArgs: new Arguments(new Map()),
+    clients,
+    preemptions: 2,
+    needsReaders: () => hasReaders,
+    async run(each, createSchedule) {
+      const { run } = await runner.attempt(each, createSchedule?.());
+      if (plannerStep.mock.calls.length > 0) runs.push(run);
+      return isChecked;
+    },
+    record: async () => {},
+    onLearningRun() {},
+    runBlind,
+  });
+  await runExclusively(async () => {
+    for (; search.hasWork; plannerStep.mockClear()) await search.step();
+  });
+  plannerStep.mockRestore();
+  return { runs, cases: runs.map(caseOf), progress: search.progress, runBlind };
+}
+
+const caseOf = (run: Run) =>
+  run.plan.calls
+    .map((each) => `${isSetup(each) ? '' : `${each.client}:`}${each.call[0]}`)
+    .join(' ');
+
+const counter = (db: Store) => ({ add: async () => db.put('n', Number(await db.get('n')) + 1) });
+
+it('learns a setup of four calls, and keeps a share of blind runs meanwhile', async () => {
+  const { cases, runBlind } = await plan((db) => {
+    const stage = (n: number) => async () =>
+      (await db.get(`done:${n - 1}`)) === n - 1 && db.put(`done:${n}`, n).then(() => true);
+    return { c: stage(3), a: stage(1), e: stage(5), d: stage(4), b: stage(2) };
+  });
+  expect(cases).toContain('a b c d A:e B:e');
+  expect(runBlind.mock.calls.length).toBeGreaterThan(2);
+});
+
+it('plans three equal calls', async () => {
+  const { cases } = await plan(counter, { clients: 3 });
+  expect(cases).toContain('A:add B:add C:add');
+});
+
+it('reads what a pair has written', async () => {
+  const object = (db: Store) => ({ ...counter(db), get: () => db.get('n') });
+  expect((await plan(object, { hasReaders: true })).cases).toContain('A:add A:get B:add');
+});
+
+it('tries the orders with fewer preemptions first', async () => {
+  const { runs } = await plan((db) => ({
+    async add() {
+      for (let count = 0; count < 3; count++) await db.incr('n');
+    },
+  }));
+  const switches = runs.map(({ trace }) => {
+    const owners = trace
+      .filter(({ turn }) => turn.kind === 'question')
+      .map(({ turn }) => turn.owner[0]);
+    return (owners.join('').match(/A+|B+/g) ?? []).length - 1;
+  });
+  expect(switches.indexOf(3)).toBeGreaterThan(switches.lastIndexOf(2));
+});
+
+it.each(['A:move', 'A:move A:move'])('tries each fault at each write in %s', async (name) => {
+  const object = (db: Store) => ({ move: () => db.incr('a').then(() => db.put('b', 1)) });
+  const { runs } = await plan(object, { clients: 1, fails: true });
+  const faults = runs
+    .filter((run) => caseOf(run) === name)
+    .flatMap(({ trace }) =>
+      trace.flatMap(({ turn, mishap }) => (mishap ? `${turn.label} ${mishap}` : [])),
+    );
+  expect(faults.toSorted()).toEqual([
+    'db.incr? lost',
+    'db.incr? refused',
+    'db.put? lost',
+    'db.put? refused',
+  ]);
+});
+
+it('does not call a pair finished if its runs could not be checked', async () => {
+  const { progress } = await plan(counter, { isChecked: false });
+  expect(progress).toMatchObject({ isFinished: false, unfinishedPairs: [['add', 'add']] });
+});
