@@ -91,3 +91,25 @@ it('a socket receives only the traffic for the address that it is bound to', () 
     ['tcp', 'udp'].flatMap((protocol) => routes.map((route) => ({ protocol, ...route }))),
   );
 });
+
+// A small sample of the generated calls misses these.
+it.each([
+  [
+    'fs',
+    [
+      ['umask', '077'],
+      ['writeFile', '@b', ''],
+      ['mkdir', '@c'],
+    ].map((call) => ['sync', call]),
+  ],
+  [
+    'net',
+    {
+      options: { pauseOnConnect: true },
+      steps: [
+        [0, ['write', 'a']],
+        [1, ['destroy']],
+      ],
+    },
+  ],
+])('a rare sequence of %s has the real outcomes', (api, input) => expectSame(api, [input]));

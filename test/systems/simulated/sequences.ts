@@ -79,7 +79,7 @@ const ordinaryOptions = some({
 });
 
 const rareOptions = of(
-  { cache: 'no-store' },
+  { cache: 'no-store', headers: { Zone: 'a', Age: '1' } },
   { integrity: 'sha256-AAAA' },
   { mode: 'same-origin' },
   { method: 'TRACE' },
