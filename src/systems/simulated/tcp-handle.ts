@@ -30,6 +30,9 @@ function report(field: `k${string}`, value: number): void {
 const UV_EOF = -4095;
 const READ_BYTES_MAX = 65_536;
 
+/** If a reset waits behind unread data, the libuv of Node.js 20 reports the end of the stream. */
+const MISSES_RESET = process.version.startsWith('v20.');
+
 /** Recent versions of Node.js pass no request, and receive one if the write has to wait. */
 type WriteRequest = NativeRequest | null;
 type WriteResult = number | NativeRequest;
@@ -193,6 +196,9 @@ export class TcpHandle {
         this.#userBuffer;
       this.onActivity?.();
     }
+    const isLastRead = this.#isReading && this.#unread.length === 0 && count < READ_BYTES_MAX;
+    if (MISSES_RESET && isLastRead && this.#readStatus === errnoOf('ECONNRESET'))
+      this.#readStatus = UV_EOF;
     this.#readLater();
   }
 
