@@ -20,6 +20,7 @@ const COMMANDS = {
     equal: bench('equality'),
     failover: bench('failover'),
     forms: simulatorBench('forms'),
+    'known-bugs': bench('known-bugs'),
     memory: checkerBench('memory'),
     'protocol-mutants': bench('protocol-mutants'),
     races: checkerBench('races'),

@@ -1,0 +1,55 @@
+// Installs each set of packages in its own project. The projects are outside the checkout, so that
+// they cannot resolve its dependencies.
+
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
+import { CHECKOUT, TESTS } from './cases.ts';
+
+export const CACHE = process.env['KNOWN_BUGS_CACHE'] ?? join(homedir(), '.cache/linlab-known-bugs');
+
+export function npm(cwd: string, ...args: string[]): void {
+  const program = process.env['npm_execpath'];
+  if (program === undefined) throw new Error('Start this with `npm run bench -- known-bugs`.');
+  execFileSync(process.execPath, [program, '--prefix', cwd, ...args], { cwd, stdio: 'pipe' });
+}
+
+/** Makes the name `linlab` resolve to the driver in every project, and to the build in the driver. */
+export async function installDriver(): Promise<void> {
+  const outdir = join(CACHE, 'node_modules/linlab');
+  const built = (path: string): string => pathToFileURL(join(CHECKOUT, path, 'index.js')).href;
+  await build({
+    entryPoints: [join(import.meta.dirname, 'driver.ts')],
+    outdir,
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    alias: {
+      linlab: built('dist'),
+      'linlab/porcupine': built('checker/dist'),
+      'linlab/porcupine/race': built('checker/dist/race'),
+      'fast-check': import.meta.resolve('fast-check'),
+    },
+    external: ['file:*'],
+  });
+  const exports = { '.': './driver.js', './*': './driver.js' };
+  writeFileSync(join(outdir, 'package.json'), JSON.stringify({ type: 'module', exports }));
+}
+
+/** Returns a directory with the packages and a copy of the tests. No install script runs. */
+export function projectWith(packages: readonly string[]): string {
+  const directory = join(CACHE, packages.join('+').replaceAll('/', '-'));
+  if (!existsSync(join(directory, 'package-lock.json'))) {
+    mkdirSync(directory, { recursive: true });
+    // Older packages depend on pg 7, which cannot connect on current Node.js versions.
+    const overrides = { 'pg@7': '8.23.1' };
+    writeFileSync(join(directory, 'package.json'), JSON.stringify({ overrides }));
+    const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--prefer-offline'];
+    npm(directory, 'install', ...flags, ...packages);
+  }
+  cpSync(TESTS, directory, { recursive: true });
+  return directory;
+}
