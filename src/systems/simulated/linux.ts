@@ -2,7 +2,7 @@
 // platform, so a seed would otherwise give another run, and might lose data that Windows would keep.
 
 import fs from 'node:fs';
-import { posix } from 'node:path';
+import { posix, win32 } from 'node:path';
 import { isLinux, isWindows } from '../../platform/host.ts';
 import { convertIfPath, toPath, toSimulatedPath, urlOf } from './host-paths.ts';
 import { patch } from './patch.ts';
@@ -34,7 +34,6 @@ export const withRealPlatform = (own: NodeJS.Process): NodeJS.Process =>
 function posixPath(): object {
   const apply = (call: () => unknown, self: unknown, args: unknown[]): unknown =>
     Reflect.apply(call, self, args.map(convertIfPath));
-  // On Windows, `posix.resolve` takes the working directory from its first slash on, which is correct here.
   return Object.fromEntries(
     Object.entries(posix).map(([name, value]) => [
       name,
@@ -88,6 +87,8 @@ function withSimulatedPaths(entry: unknown): unknown {
 export function replaceWindowsFiles(): void {
   if (!isWindows) return;
   const [{ openSync, readdirSync, realpathSync, writeFileSync }, { open }] = [fs, fs.promises];
+  // Node.js 20 passes every path through this function.
+  patch(win32, { toNamespacedPath: (_, path: unknown) => path });
   patch(fs, {
     realpathSync: (_, path: string, options: never) => {
       // On Linux, this function gives each entry on the way its inode number.
