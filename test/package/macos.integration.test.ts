@@ -2,10 +2,10 @@
 
 import { describe } from 'vitest';
 import { missing } from '../setup/prerequisites.ts';
-import { PlatformProject, testCampaigns, testSimulatorAndStore } from './platforms.ts';
+import { PlatformProject, testRealProcesses, testNodeOnlyFeatures } from './platforms.ts';
 
 describe.skipIf(missing('namespaces', 'busybox'))('with the platform set to macOS', () => {
   const project = new PlatformProject('unshare -Urm sh as-macos.sh node');
-  testCampaigns(project, ['partition', 'tear']);
-  testSimulatorAndStore(project);
+  testRealProcesses(project, ['partition', 'tear']);
+  testNodeOnlyFeatures(project);
 });

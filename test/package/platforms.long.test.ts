@@ -3,7 +3,7 @@
 import { symlinkSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../setup/prerequisites.ts';
-import { BIN, PlatformProject, testCampaigns, testSimulatorAndStore } from './platforms.ts';
+import { BIN, PlatformProject, testRealProcesses, testNodeOnlyFeatures } from './platforms.ts';
 
 describe.skipIf(missing('wine'))('on Windows Node.js under Wine', () => {
   const project = new PlatformProject(`sh wine.sh '${process.env['LINLAB_WINDOWS_NODE'] ?? ''}'`);
@@ -15,18 +15,20 @@ describe.skipIf(missing('wine'))('on Windows Node.js under Wine', () => {
       await project.run(`sh wine.sh reg add 'HKCU\\Environment' /f /v ${name} /d "Z:$PWD/tmp"`);
   });
   afterAll(() => project.run('WINEPREFIX="$PWD/wine" wineserver --wait'));
-  testCampaigns(project, ['partition', 'pause', 'restart', 'tear']);
-  testSimulatorAndStore(project);
+  testRealProcesses(project, ['partition', 'pause', 'restart', 'tear']);
+  testNodeOnlyFeatures(project);
 });
 
 describe.skipIf(missing('bun', 'fuse'))('on Bun', () => {
   const project = new PlatformProject('DO_NOT_TRACK=1 bun');
-  testCampaigns(project, ['client-link']);
+  testRealProcesses(project, ['client-link']);
 
   it.each([
     ['smoke.mjs object', 'an object system', 1],
     ['smoke.mjs simulated', 'the cluster simulator', 1],
     ['smoke.mjs store', 'ZeroMQ, which kvpaxos uses,', 1],
+    [`-e "await (await import('linlab/client')).connect({ endpoints: [] })"`, 'kvpaxos uses,', 1],
+    [`${BIN}/linlab.js maelstrom --bin node`, 'the Maelstrom host', 254],
     [`${BIN}/linlab.js run --host zeromq`, 'the zeromq host', 254],
   ])('%s is refused by name', async (args, feature, code) => {
     expect(await project.run(project.command(args), code)).toContain(

@@ -59,12 +59,12 @@ export class PlatformProject extends Project {
   }
 }
 
-/** `leftOut` lists the faults of real processes that the platform lacks, of those that smoke.mjs tries. */
-export function testCampaigns(project: PlatformProject, leftOut: readonly string[]): void {
-  const expectNoLeftovers = async (): Promise<void> => {
-    await expect.poll(() => project.leftovers()).toEqual([]);
-  };
+async function expectNoLeftovers(project: PlatformProject): Promise<void> {
+  await expect.poll(() => project.leftovers()).toEqual([]);
+}
 
+/** `leftOut` lists the faults of real processes that the platform lacks, of those that smoke.mjs tries. */
+export function testRealProcesses(project: PlatformProject, leftOut: readonly string[]): void {
   it('real processes get the available faults, and the others are refused by name', async () => {
     expect(await project.smoke('live')).toEqual({
       leftOut,
@@ -73,16 +73,18 @@ export function testCampaigns(project: PlatformProject, leftOut: readonly string
       pause: leftOut.includes('pause') ? expect.stringContaining('pause needs SIGSTOP') : APPLIED,
       drop: leftOut.includes('partition') ? expect.stringContaining('drop needs Linux') : APPLIED,
     });
-    await expectNoLeftovers();
+    await expectNoLeftovers(project);
   });
 
   it('no server or directory remains after linlab is killed', async () => {
     project.start(project.command('smoke.mjs killed'));
     await expect.poll(() => project.leftovers(), { timeout: 120_000 }).toContain('server.cjs');
     project.write('kill', '');
-    await expectNoLeftovers();
+    await expectNoLeftovers(project);
   });
+}
 
+export function testNodeOnlyFeatures(project: PlatformProject): void {
   it('a Maelstrom campaign passes and leaves no process behind', async () => {
     const flags = '-w lin-kv --node-count 2 --cases 1 --seed 1 --allow-inconclusive';
     const bin = 'node_modules/linlab/examples/maelstrom-node.mjs';
@@ -90,11 +92,9 @@ export function testCampaigns(project: PlatformProject, leftOut: readonly string
       project.command(`${BIN}/linlab.js maelstrom --bin ${bin} ${flags}`),
     );
     expect(output).toMatch(/: 1 \w+, 0 violations, 0 unknown/);
-    await expectNoLeftovers();
+    await expectNoLeftovers(project);
   });
-}
 
-export function testSimulatorAndStore(project: PlatformProject): void {
   it('an object campaign and a race test find the same bug as on Linux', async () => {
     const result = await project.smoke('object');
     expect(result).toMatchObject({ race: 'RaceError' });

@@ -8,6 +8,7 @@ import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../../lab/shrink/hooks.ts';
+import { BunError, isBun } from '../../platform/host.ts';
 import { createInterpreter } from './cases.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FAULT_KIND_BY_NEMESIS } from './faults.ts';
@@ -148,6 +149,7 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
         features: () => [],
       }),
     async start() {
+      if (isBun) throw new BunError('the Maelstrom host');
       const running = new RunningNodes(definition);
       try {
         // Run an empty scenario, so that startup errors are reported before the first case.

@@ -1,5 +1,6 @@
 // Discovers a cluster from any of its endpoints and maintains a connection to each replica.
 
+import { assertZeromqWorks } from '../../../../platform/host.ts';
 import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
 import type { ReplicaId } from '../../protocol/ids.ts';
 import { replicaId } from '../../protocol/ids.ts';
@@ -162,6 +163,7 @@ export async function findCluster(
   timeoutMs: number,
   secretKey?: string,
 ): Promise<ClusterConnection> {
+  assertZeromqWorks();
   const endpoints = parseEndpoints(endpointList);
   const hasKeys = endpoints.some((endpoint) => parseKeyedEndpoint(endpoint).key !== null);
   checkSecretKey(secretKey, hasKeys);

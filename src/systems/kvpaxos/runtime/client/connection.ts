@@ -3,7 +3,6 @@
 
 import { Context, Dealer } from 'zeromq';
 import { DecodeError } from '../../../../base/bytes.ts';
-import { assertZeromqWorks } from '../../../../platform/host.ts';
 import { requestFormat } from '../../protocol/client-format.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
@@ -92,7 +91,6 @@ export class Connection {
     const { endpoint, key } = parseKeyedEndpoint(options.endpoint);
     const keys = key === null ? null : { server: key, secret: secretKey ?? newKeyPair().secret };
     this.#endpoint = endpoint;
-    assertZeromqWorks();
     this.#dealer = new Dealer({
       ...RECONNECT_OPTIONS,
       ...curveClientOptions(keys),
