@@ -1,8 +1,7 @@
 // Tests the three-node store in cluster-server.mjs. Because the definition uses `node`, the unchanged
 // server runs in the simulator by default, and as real processes with --host live.
 
-import fc from 'fast-check';
-import { defineSystem, fresh } from 'linlab';
+import { defineSystem, fc, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 const key = fc.constantFrom('x', 'y');

@@ -5,13 +5,19 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
+import { audiencePage, AUDIENCES, ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
 import { GENERATED_DIRECTORIES, referencePages } from '../tools/reference/pages.ts';
 
 /** Declares the names that examples use without defining them. */
 const PLACEHOLDERS = join(import.meta.dirname, 'fixtures/example-placeholders.ts');
 
 const pages = await referencePages();
+
+/** Returns the text of all pages of an entry point. */
+const textOf = (page: string): string =>
+  [page, ...(page.endsWith('/linlab.md') ? Object.keys(AUDIENCES).map(audiencePage) : [])]
+    .map((path) => pages.get(path))
+    .join('\n');
 
 function compile(files: readonly string[], inMemory = new Map<string, string>()): ts.Program {
   const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), ts.sys.readFile);
@@ -78,7 +84,7 @@ describe('the generated reference', () => {
     'every export of $name has a doc comment and a section',
     ({ source, page }) => {
       const undocumented = exportsOf(source).filter(
-        (symbol) => !hasDocComment(symbol) || !pages.get(page)?.includes(`\n### ${symbol.name}\n`),
+        (symbol) => !hasDocComment(symbol) || !textOf(page).includes(`\n### ${symbol.name}\n`),
       );
       expect(undocumented.map(({ name }) => name)).toEqual([]);
     },
@@ -87,7 +93,7 @@ describe('the generated reference', () => {
   it('every example type-checks without deprecated names', () => {
     const sources = ENTRY_POINTS.map(({ source }) => source);
     const examples = ENTRY_POINTS.flatMap(({ source, page }) =>
-      [...(pages.get(page) ?? '').matchAll(/^```ts\n(.*?)^```/gms)].map(([, example = '']) =>
+      [...textOf(page).matchAll(/^```ts\n(.*?)^```/gms)].map(([, example = '']) =>
         withImports(example, [PLACEHOLDERS, ...sources, source]),
       ),
     );

@@ -1,4 +1,4 @@
-// Lays out one page per entry point and links the types between pages.
+// Lays out the pages of each entry point and links the types between pages.
 
 import { posix } from 'node:path';
 import type { DeclarationReflection, Reflection } from 'typedoc';
@@ -9,8 +9,15 @@ import { blockTags, renderDeclaration } from './api-declaration.ts';
 import type { ApiModel } from './api-model.ts';
 import { byText, readApi } from './api-model.ts';
 import type { EntryPoint } from './entry-points.ts';
-import { deprecatedAliases, ENTRY_POINTS, reexportedPackages } from './entry-points.ts';
-import { code, paragraphs, section, table } from './markdown.ts';
+import {
+  audienceOf,
+  audiencePage,
+  AUDIENCES,
+  deprecatedAliases,
+  ENTRY_POINTS,
+  reexportedPackages,
+} from './entry-points.ts';
+import { code, paragraphs, section } from './markdown.ts';
 
 const TYPES = ReflectionKind.Interface | ReflectionKind.TypeAlias;
 const GROUPS = {
@@ -25,7 +32,8 @@ const SUPPORTING_DEPTH = 2;
 
 interface Page {
   readonly entry: EntryPoint;
-  readonly module: Reflection;
+  /** Null on a further page of an entry point. */
+  readonly module: Reflection | null;
   /** The declarations in the order of their headings. */
   readonly declarations: DeclarationReflection[];
 }
@@ -38,7 +46,7 @@ function documentedAs(declaration: DeclarationReflection): DeclarationReflection
   return (declaration.children ?? []).flatMap(({ children = [] }) => children);
 }
 
-function newPage({ project, exported }: ApiModel, entry: EntryPoint): Page {
+function pagesOf({ project, exported }: ApiModel, entry: EntryPoint): Page[] {
   const module = project.children?.find(({ name }) => name === entry.name);
   if (!module) throw new Error(`TypeDoc found no module for ${entry.name}.`);
   const deprecated = new Map(deprecatedAliases(entry));
@@ -48,7 +56,21 @@ function newPage({ project, exported }: ApiModel, entry: EntryPoint): Page {
   const declarations = Object.values(GROUPS).flatMap((kind) =>
     current.filter((declaration) => declaration.kindOf(kind)),
   );
-  return { entry, module, declarations };
+  if (entry.name !== 'linlab') return [{ entry, module, declarations }];
+  const declarationsFor = (audience: string | null): DeclarationReflection[] =>
+    declarations.filter(
+      (declaration) =>
+        audienceOf(project.getSymbolIdFromReflection(declaration)?.packagePath ?? '') === audience,
+    );
+  const further = Object.entries(AUDIENCES).map(([audience, summary]) => {
+    const name = `linlab (${audience})`;
+    return {
+      entry: { ...entry, name, linlabName: name, summary, page: audiencePage(audience) },
+      module: null,
+      declarations: declarationsFor(audience),
+    };
+  });
+  return [{ entry, module, declarations: declarationsFor(null) }, ...further];
 }
 
 /**
@@ -93,22 +115,17 @@ function renderPage(context: MarkdownThemeContext, page: Page, pages: readonly P
     entry.name === entry.linlabName
       ? ''
       : `If you installed linlab, import ${code(entry.linlabName)} instead.`,
-    blockTags(module),
+    module ? blockTags(module) : '',
     ...groups,
     section(
       '## Re-exported packages',
-      ...reexportedPackages(entry).map(([name, text]) => section(`### ${name}`, text)),
+      ...(module ? reexportedPackages(entry) : []).map(([name, text]) =>
+        section(`### ${name}`, text),
+      ),
     ),
     section(
       '## Supporting types\n\nThe API refers to these types, but this entry point does not export them.',
       ...supporting,
-    ),
-    section(
-      '## Deprecated aliases',
-      table(
-        ['Alias', 'Use instead'],
-        deprecatedAliases(entry).map((names) => names.map(code)),
-      ),
     ),
   );
 }
@@ -132,6 +149,6 @@ export async function apiPages(): Promise<[path: string, text: string][]> {
   app.renderer.router.buildPages(project);
   const context = new MarkdownTheme(app.renderer).getRenderContext(new MarkdownPageEvent(project));
   sortLiteralUnions(context);
-  const pages = ENTRY_POINTS.map((entry) => newPage(model, entry));
+  const pages = ENTRY_POINTS.flatMap((entry) => pagesOf(model, entry));
   return pages.map((page) => [page.entry.page, renderPage(context, page, pages)]);
 }

@@ -8,7 +8,7 @@ export const LINLAB_API = 'docs/reference/api';
 export const CHECKER_API = 'checker/docs/api';
 
 const SUMMARIES: Readonly<Record<string, string>> = {
-  linlab: 'Define a system under test, run campaigns, and replay and shrink failures.',
+  linlab: 'Define a system under test, and test it from a test runner.',
   'linlab/client': 'Read, write and watch keys in a kvpaxos cluster.',
   'linlab/replica': 'Run a kvpaxos replica inside your own process.',
   'porcupine-ts': 'Check a history against a sequential model, and explain violations.',
@@ -48,6 +48,22 @@ export const ENTRY_POINTS = Object.entries(manifest.exports).flatMap(
     return [{ name, linlabName, summary, source: join(ROOT, source), page }];
   },
 );
+
+/** The exports of `linlab` that most users never need have pages of their own. */
+export const AUDIENCES = {
+  advanced: 'Build your own tools that generate, run, shrink and report cases.',
+  kvpaxos: 'Simulate kvpaxos and replace its protocol rules.',
+} as const;
+
+export const DEPRECATED_PAGE = 'deprecated.md';
+
+export const audiencePage = (audience: string): string => `${LINLAB_API}/${audience}.md`;
+
+/** Selects the page of an export of `linlab` by the file that declares it. Null is the main page. */
+export function audienceOf(file: string): keyof typeof AUDIENCES | null {
+  if (file.includes('systems/kvpaxos/')) return 'kvpaxos';
+  return /src\/(?:systems\/|test-system|lab\/campaign\/library)/.test(file) ? null : 'advanced';
+}
 
 /** Lists the deprecated exports, each with the replacement that its `@deprecated` tag names. */
 export function deprecatedAliases({ source }: EntryPoint): [alias: string, replacement: string][] {

@@ -4,8 +4,16 @@ import { posix } from 'node:path';
 import { apiPages } from './api-pages.ts';
 import { checkerCliPage, kvpaxosCliPage, linlabCliPage } from './cli-pages.ts';
 import type { EntryPoint } from './entry-points.ts';
-import { CHECKER_API, ENTRY_POINTS, LINLAB_API } from './entry-points.ts';
-import { code, paragraphs, table } from './markdown.ts';
+import {
+  audiencePage,
+  AUDIENCES,
+  CHECKER_API,
+  DEPRECATED_PAGE,
+  deprecatedAliases,
+  ENTRY_POINTS,
+  LINLAB_API,
+} from './entry-points.ts';
+import { code, paragraphs, section, table } from './markdown.ts';
 
 const CLI = 'docs/reference/cli';
 const NOTICE = '<!-- Generated from the source by `npm run tool -- docs`. Do not edit. -->';
@@ -20,26 +28,83 @@ export const GENERATED_DIRECTORIES = [LINLAB_API, CHECKER_API, CLI];
 const markAsGenerated = (text: string): string =>
   paragraphs(NOTICE, '<!-- prettier-ignore-start -->', text, '<!-- prettier-ignore-end -->\n');
 
-function indexPage(directory: string, entries: readonly EntryPoint[]): string {
-  const rows = entries.map(({ name, linlabName, page, summary }) => [
-    `[${code(name)}](${posix.relative(directory, page)})`,
-    name === linlabName ? '' : code(linlabName),
-    summary,
-  ]);
+const link = (text: string, directory: string, page: string): string =>
+  `[${text}](${posix.relative(directory, page)})`;
+
+const INDEX_NOTE = `A \`?\` marks an optional property or parameter. [Deprecated names](${DEPRECATED_PAGE}) still work.`;
+
+const checkerIndex = (entries: readonly EntryPoint[]): string =>
+  paragraphs(
+    '# API reference',
+    INDEX_NOTE,
+    table(
+      ['Entry point', 'Path in linlab', 'Purpose'],
+      entries.map(({ name, linlabName, page, summary }) => [
+        link(code(name), CHECKER_API, page),
+        code(linlabName),
+        summary,
+      ]),
+    ),
+  );
+
+function groupOf({ linlabName }: EntryPoint): string {
+  if (/client|replica/.test(linlabName)) return 'kvpaxos';
+  return /formats|generate|page|text/.test(linlabName) ? 'advanced' : 'testing';
+}
+
+function linlabIndex(): string {
+  const rows = [
+    ...ENTRY_POINTS.map((entry) => ({ ...entry, group: groupOf(entry) })),
+    ...Object.entries(AUDIENCES).map(([group, summary]) => ({
+      group,
+      summary,
+      linlabName: 'linlab',
+      page: audiencePage(group),
+    })),
+  ];
+  const titles = { testing: 'Testing your system', advanced: 'Advanced', kvpaxos: 'kvpaxos' };
   return paragraphs(
     '# API reference',
-    'Each page lists the functions, options and types of one entry point. A `?` marks an optional property or parameter. The linlab package includes porcupine-ts under the paths in the second column.',
-    table(['Entry point', 'Path in linlab', 'Purpose'], rows),
+    `Most tests need only the [ten essential names](../essentials.md). ${INDEX_NOTE}`,
+    ...Object.entries(titles).flatMap(([name, title]) => [
+      `## ${title}`,
+      table(
+        ['Import from', 'Purpose'],
+        rows
+          .filter(({ group }) => group === name)
+          .map(({ linlabName, page, summary }) => [
+            link(code(linlabName), LINLAB_API, page),
+            summary,
+          ]),
+      ),
+    ]),
   );
 }
+
+const deprecatedPage = (entries: readonly EntryPoint[], spelling: 'name' | 'linlabName'): string =>
+  paragraphs(
+    '# Deprecated names',
+    'These aliases keep programs for earlier releases working.',
+    ...entries.map((entry) =>
+      section(
+        `## ${entry[spelling]}`,
+        table(
+          ['Alias', 'Use instead'],
+          deprecatedAliases(entry).map((names) => names.map(code)),
+        ),
+      ),
+    ),
+  );
 
 /** Returns the text of each page by its path in the repository. Call it once per process. */
 export async function referencePages(): Promise<Map<string, string>> {
   const checkerEntries = ENTRY_POINTS.filter(({ page }) => page.startsWith(CHECKER_API));
   const pages: [string, string][] = [
     ...(await apiPages()),
-    [`${LINLAB_API}/README.md`, indexPage(LINLAB_API, ENTRY_POINTS)],
-    [`${CHECKER_API}/README.md`, indexPage(CHECKER_API, checkerEntries)],
+    [`${LINLAB_API}/README.md`, linlabIndex()],
+    [`${CHECKER_API}/README.md`, checkerIndex(checkerEntries)],
+    [`${LINLAB_API}/${DEPRECATED_PAGE}`, deprecatedPage(ENTRY_POINTS, 'linlabName')],
+    [`${CHECKER_API}/${DEPRECATED_PAGE}`, deprecatedPage(checkerEntries, 'name')],
     [`${CLI}/linlab.md`, linlabCliPage()],
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
     [`${CLI}/porcupine-ts.md`, checkerCliPage()],
