@@ -141,11 +141,12 @@ const allow = {
     'src/(base|lab|systems/(shared|definition))',
   ],
   'src/systems/process': [
+    'checker/src/race/services/wire.ts',
     CHECKER_API,
     'src/(base|platform|lab|doctor/programs|systems/(shared|eventual|definition))',
   ],
   'src/systems/simulated': [
-    'checker/src/race/index.ts',
+    'checker/src/race/(index|services/wire).ts',
     'src/(base|platform|lab|systems/(shared|process|object/watchdog))',
   ],
   'src/systems/maelstrom': [

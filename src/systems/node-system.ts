@@ -18,10 +18,11 @@ const SHRINK_RUNS_MAX = 500;
 let importSimulated: ((specifier: string, parent: string | URL) => Promise<unknown> | null) | null =
   null;
 
-/** Creates the system of a server definition. It can be simulated if all its nodes use `node`. */
+/** Creates the system of a server definition. It can be simulated if all its nodes use `node` or `database`. */
 export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   const live = processSystem(definition);
-  if (nodeRolesOf(definition).some(({ node }) => node === undefined)) return live;
+  if (nodeRolesOf(definition).some(({ node, database }) => (node ?? database) === undefined))
+    return live;
   const faults = definition.faults ?? [...new Set<FaultKind>([...live.faults, 'silent-crash'])];
   let needsNamespaces = false;
   return {

@@ -54,7 +54,7 @@ const redirectImportsPlugin: Plugin = {
         `./${relative(resolveDir, source).replaceAll(sep, '/').replace(/\.ts$/, '.js')}`;
       if (path.endsWith('/own-program.ts')) return { path: pathTo(OWN_PROGRAM), external: true };
       if (path.startsWith('.')) return { path: pathTo(resolve(resolveDir, path)), external: true };
-      if (!/^(linlab|porcupine-ts)(\/|$)/.test(path)) return { path, external: true };
+      if (!/^(linlab|porcupine-ts|#wire)(\/|$)/.test(path)) return { path, external: true };
       const resolution = await builder.resolve(path, {
         kind,
         importer,

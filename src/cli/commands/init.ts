@@ -61,6 +61,13 @@ export const TEMPLATES = {
     description: 'a replicated Node.js server over ZeroMQ, which runs unchanged in the simulator',
     flags: '--findings 1',
   },
+  deployment: {
+    file: 'deployment.ts',
+    extraFiles: ['deployment-server.mjs', 'deployment-worker.mjs', 'deployment-clients.mjs'],
+    description:
+      'two servers and a worker that loses messages from its outbox (needs PostgreSQL and Redis)',
+    flags: '--findings 1',
+  },
   sync: {
     file: 'sync.ts',
     extraFiles: ['sync-server.mjs'],

@@ -40,6 +40,8 @@ export function describeCrashPoint({ call, stack = [] }: CrashPoint): string {
   const [place, ...callers] = stack;
   if (place === undefined)
     return `${/^[ouf]/.test(call ?? '') ? 'an' : 'a'} ${call ?? 'system'} call`;
+  // A database statement stands in for a source line.
+  if (place.endsWith('`')) return place;
   return `the ${call ?? 'call'} at ${place}${callers.length === 0 ? '' : ` (called from ${callers.join(', ')})`}`;
 }
 

@@ -1,5 +1,5 @@
-// The server's side of the files that `real-calls.ts` describes. It runs inside a Node.js server, or in
-// the file system of any other server.
+// The server's side of the files that `real-calls.ts` describes. It runs inside a Node.js server, in the
+// file system of any other server, or in the proxy of a database.
 
 'use strict';
 
@@ -25,8 +25,8 @@ function addLine(file, line) {
  */
 exports.countCall = function (folder, { call, stack }, beforeReport) {
   const line = `${JSON.stringify({ call, stack })}\n`;
-  if (!seen.has(line)) fs.appendFileSync(join(folder, 'seen'), line);
-  seen.add(line);
+  if (!seen.has(folder + line)) fs.appendFileSync(join(folder, 'seen'), line);
+  seen.add(folder + line);
   const armed = join(folder, 'armed');
   const [due] = fs.readdirSync(armed).flatMap((name) => {
     const [id, left] = name.split('.');

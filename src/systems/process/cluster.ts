@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import type { RunLog } from '../../lab/run/log.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { databaseUrl } from './database/url.ts';
 import type {
   NodeAddress,
   PreparedFault,
@@ -64,6 +65,8 @@ export class Cluster {
       size: roles.length,
       names,
       ports: platform.ports,
+      urlOf: (id: number, port: number) =>
+        roles[id]?.database && databaseUrl(roles[id].database, port, platform.isSimulated),
       scenarioIndexOf: (id: number) => this.#scenarioIndexOf(id),
     };
     const network = (this.network = platform.createNetwork(layout, () => this.#runningNodes()));

@@ -86,8 +86,20 @@ export interface NodeProgramOptions {
   readonly splitsChunks?: boolean;
 }
 
+export type DatabaseKind = 'postgres' | 'redis';
+
 /** Supporting nodes, such as the database of a service. Clients do not contact them. */
 export interface Role extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
+  /**
+   * Starts a private server from the installed programs, in place of `command` or `node`. It also runs
+   * with the simulator. The `url` of such a node is its connection string. Default: none.
+   */
+  readonly database?: DatabaseKind;
+  /**
+   * Runs the migrations of a `database` once, outside the simulation. Every case starts from the
+   * resulting state. It must close its connections. Default: none.
+   */
+  readonly setup?: (database: Pick<NodeAddress, 'url' | 'host' | 'port'>) => unknown;
   /** The number of nodes with this role. Default: `1`. */
   readonly nodes?: number;
   /**

@@ -74,13 +74,15 @@ export interface ClusterLayout {
   readonly names: readonly string[];
   /** Free ports for all nodes. A cluster of several nodes gets twice as many, for the proxies. */
   readonly ports: readonly number[];
+  /** Returns the URL of a node that does not serve HTTP. */
+  readonly urlOf?: (node: number, port: number) => string | undefined;
   /** Converts a node ID to its index in the scenario, where the initial leader is 0. */
   readonly scenarioIndexOf: (node: number) => number;
 }
 
 /** Builds the addresses of all nodes, using the layout's ports from index `portOffset` onward. */
 export function addressesOf(
-  { size, names, ports }: ClusterLayout,
+  { size, names, ports, urlOf }: ClusterLayout,
   hostOf: (node: number) => string,
   portOffset = 0,
 ): NodeAddress[] {
@@ -88,7 +90,13 @@ export function addressesOf(
     const nodePorts = ports.slice(portOffset + id * names.length);
     const [host, port] = [hostOf(id), nodePorts[0] ?? 0];
     const portsByName = Object.fromEntries(names.map((name, at) => [name, nodePorts[at] ?? 0]));
-    return { id, host, port, ports: portsByName, url: `http://${host}:${String(port)}` };
+    return {
+      id,
+      host,
+      port,
+      ports: portsByName,
+      url: urlOf?.(id, port) ?? `http://${host}:${String(port)}`,
+    };
   });
 }
 

@@ -55,6 +55,7 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
     (value) => Array.isArray(value) && value.length > 0 && value.every(isOneOf(ALL_GUARANTEES)),
   ],
   settleMs: ['a positive integer below 2^31', (value) => isCount(value) && Number(value) < 2 ** 31],
+  database: ["'postgres' or 'redis'", isOneOf(['postgres', 'redis'])],
   listens: ['true or false', isOneOf([true, false])],
   leader: FUNCTION,
   failoverMs: DURATION,
@@ -76,17 +77,32 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
 };
 
 function validate(owner: string, values: object, otherRequired: readonly string[]): void {
-  const { node, command } = Object(values) as Partial<ProcessDefinition>;
+  const { node, command, database } = Object(values) as Role;
+  const program = database === undefined || otherRequired.length > 0 ? 'command' : 'database';
   if (node !== undefined && command !== undefined)
     throw new TypeError(`${owner}: \`node\` replaces \`command\`. Remove one of them`);
   if (node !== undefined)
     warnUnknownOptions(`${owner}: node`, Object(node), ['entry', 'args', 'env', 'splitsChunks']);
-  const required = [node === undefined ? 'command' : 'node', ...otherRequired];
+  const required = [node === undefined ? program : 'node', ...otherRequired];
   for (const [option, [expected, isValid]] of Object.entries(RULES)) {
     const value: unknown = Reflect.get(Object(values), option);
     if ((value === undefined && !required.includes(option)) || isValid(value)) continue;
     throw new TypeError(`${owner}: \`${option}\` must be ${expected}, but is ${inspect(value)}`);
   }
+}
+
+function validateDatabase(owner: string, role: Role, { network }: ProcessDefinition): void {
+  const other = Object.keys(role).find(
+    (option) => !['database', 'setup', 'nodes'].includes(option),
+  );
+  if (other !== undefined)
+    throw new TypeError(
+      `${owner}: a \`database\` takes only \`setup\` and \`nodes\`. Remove \`${other}\``,
+    );
+  if (network === 'namespaces')
+    throw new TypeError(
+      `${owner}: a \`database\` needs \`network: 'proxies'\`. Start it with \`command\` instead`,
+    );
 }
 
 /** Throws a TypeError for the first option that has an invalid value. */
@@ -108,7 +124,16 @@ export function validateOptions(definition: ProcessDefinition): void {
   for (const [role, options] of Object.entries(roles)) {
     const owner = `${name}: roles.${role}`;
     validate(owner, options, []);
-    warnUnknownOptions(owner, options, ['command', 'node', 'ready', 'nodes', 'listens']);
+    if (options.database === undefined)
+      warnUnknownOptions(owner, options, [
+        'command',
+        'node',
+        'database',
+        'ready',
+        'nodes',
+        'listens',
+      ]);
+    else validateDatabase(owner, options, definition);
     if (options.listens === false && typeof options.ready === 'string')
       throw new TypeError(
         `${owner}: \`ready\` is a URL path, but \`listens\` is false. Use a regular expression for the worker's output`,

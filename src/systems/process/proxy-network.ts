@@ -81,7 +81,12 @@ interface ProxyConnection {
   isHalfOpen: boolean;
 }
 
+/** Sees the data of one connection just before it is forwarded. */
+export type Tap = (sender: number | null, bytes: Buffer, isRequest: boolean) => void;
+
 export class ProxyNetwork implements Network {
+  /** Returns a tap for a new connection to a node, if it needs one. */
+  readonly #tapFor: ((node: number) => Tap | undefined) | undefined;
   readonly addresses: readonly NodeAddress[];
   readonly peerAddresses: readonly NodeAddress[];
   readonly #layout: ClusterLayout;
@@ -98,7 +103,12 @@ export class ProxyNetwork implements Network {
   /** Pending during the backoff that follows the reset of a new connection. */
   #backoff: Promise<void> | null = null;
 
-  constructor(layout: ClusterLayout, runningNodes: () => readonly NodeProcesses[]) {
+  constructor(
+    layout: ClusterLayout,
+    runningNodes: () => readonly NodeProcesses[],
+    tapFor?: (node: number) => Tap | undefined,
+  ) {
+    this.#tapFor = tapFor;
     const { size, names } = layout;
     this.#layout = layout;
     this.#runningNodes = runningNodes;
@@ -173,17 +183,19 @@ export class ProxyNetwork implements Network {
 
   async #startForwarding(connection: ProxyConnection): Promise<void> {
     if (this.#backoff !== null) await this.#backoff;
-    if (this.#partitions.size + this.#linkFaults.size > 0) await this.#identify();
+    const tap = this.#tapFor?.(connection.route.node);
+    if (tap || this.#partitions.size + this.#linkFaults.size > 0) await this.#identify();
     if (!this.#connections.has(connection)) return;
     const { relay, route } = connection;
-    const policyOf = (endpoints: () => Endpoints): FlowPolicy => ({
+    const policyOf = (endpoints: () => Endpoints, isRequest = false): FlowPolicy => ({
       isHeld: () => connection.isHalfOpen || this.#partitionsOn(endpoints()).length > 0,
-      plan: (bytes) => [
-        { bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false },
-      ],
+      plan: (bytes) => {
+        tap?.(endpoints()[0], bytes, isRequest);
+        return [{ bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false }];
+      },
     });
     relay.start(
-      policyOf(() => [connection.caller, route.node]),
+      policyOf(() => [connection.caller, route.node], true),
       policyOf(() => [route.node, connection.caller]),
     );
     this.#refresh();

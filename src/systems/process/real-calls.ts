@@ -26,6 +26,8 @@ import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { CallWatcher } from './platform.ts';
 import { sleep } from './timeouts.ts';
 import type { SlowPeers } from './network.ts';
+import { createRequire } from 'node:module';
+import type { CountCall } from './power/disk-calls.ts';
 
 /** The script is not built, so it stays in the source directory. */
 const HOOKS = fileURLToPath(
@@ -55,7 +57,22 @@ export class RealCalls implements CallWatcher {
   watchDisk(): void {
     if (this.isWatching) return;
     this.#isOnDisk = true;
-    for (const name of ['seen', 'on-disk']) writeFileSync(join(this.#folder, name), '');
+    this.startWatching();
+    writeFileSync(join(this.#folder, 'on-disk'), '');
+  }
+
+  startWatching(): void {
+    writeFileSync(join(this.#folder, 'seen'), '');
+  }
+
+  /** Counts a statement or its result, and calls `stop` if a fault waits for it. */
+  countStatement(site: string, stop: () => void): void {
+    const { countCall } = createRequire(HOOKS)('./call-points.cjs') as { countCall: CountCall };
+    try {
+      countCall(this.#folder, { call: 'send', stack: [site] }, stop);
+    } catch {
+      // The server has counted a call of its own at the same moment.
+    }
   }
 
   #publish(name: string, value: unknown): void {

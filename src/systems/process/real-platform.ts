@@ -16,7 +16,7 @@ import { Program } from './program.ts';
 import { ProxyNetwork } from './proxy-network.ts';
 import { verifyClockIsRead } from './readiness.ts';
 import { RealCalls } from './real-calls.ts';
-import { commandFor, nodeRolesOf } from './roles.ts';
+import { commandFor, nodeRolesOf, databaseRolesOf } from './roles.ts';
 import { hasForeignListener } from './socket-owners.ts';
 
 /** Prepares for processes that support the faults in `prepared`. Rejects with a HostError. */
@@ -26,11 +26,14 @@ export async function openRealPlatform(
 ): Promise<Platform> {
   const { ports = ['port'], cwd } = definition;
   const nodeCount = nodeRolesOf(definition).length;
+  const live = databaseRolesOf(definition).length > 0 ? await import('./database/live.ts') : null;
+  const databases = await live?.RealDatabases.create(definition);
   const claimed = await claimPorts((nodeCount === 1 ? 1 : 2) * nodeCount * ports.length);
   const directory = mkdtempSync(join(tmpdir(), 'linlab-process-'));
   const watchdog = new Watchdog(directory, fallbackFolder(directory));
   const release = async (): Promise<void> => {
     await watchdog.finish();
+    await databases?.remove();
     await claimed.release();
   };
   const { faketime, disks, prefix } = await prepareFaults(prepared, directory, definition).catch(
@@ -50,24 +53,25 @@ export async function openRealPlatform(
     createNetwork: (layout, runningNodes) =>
       definition.network === 'namespaces'
         ? new NamespaceNetwork(layout, disks?.pid ?? null)
-        : new ProxyNetwork(layout, runningNodes),
+        : new ProxyNetwork(layout, runningNodes, databases?.tapFor),
     createNode({ id, role, network, describe, onChange, onLine }) {
       const dir = disks ? linkFolder(disks, id) : join(directory, `n${String(id)}`);
       const clock = faketime && new Clock(join(faketime.folder, `clock${String(id)}`));
       const calls = new RealCalls(join(directory, `calls${String(id)}`), cwd);
       const program = new Program({
-        command: () => commandFor(role, describe(dir), cwd),
+        command: () => databases?.commandOf(describe(dir)) ?? commandFor(role, describe(dir), cwd),
         environment: (commandLine) => ({
           ...faketime?.environment,
           ...clock?.environment,
           ...calls.environmentFor(commandLine),
         }),
-        commandPrefix: [...network.commandPrefix(id), ...prefix],
+        commandPrefix: role.database ? [] : [...network.commandPrefix(id), ...prefix],
         cwd,
         onChange,
         onLine,
       });
       [tags[id], clocks[id], watchers[id]] = [program.tag, clock, calls];
+      databases?.watch(id, calls, program);
       return { dir, program, clock, calls };
     },
     async verify(nodes, context) {

@@ -1,28 +1,31 @@
 // Expands the roles of a definition into one entry for each node, and builds their commands.
 
-import type { ClusterNode, ProcessDefinition, Role } from './definition.ts';
+import type { ClusterNode, ProcessDefinition, Role, DatabaseKind } from './definition.ts';
 import { commandOf, launchOf } from './node-program.ts';
 import { encodeForShell, fillTemplate } from './template.ts';
 
-export interface NodeRole extends Omit<Role, 'nodes'> {
+export interface NodeRole extends Omit<Role, 'nodes' | 'setup'> {
   /** The key in `roles`, or null for a node that serves clients. */
   readonly role: string | null;
   /** The name in reports, such as `n1` or `db0`. */
   readonly name: string;
 }
 
+export const DATABASE_READY = /ready to accept connections/i;
+
 /** Returns the role of each node by ID. The nodes that serve clients come first. */
 export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   const { role: mainName = 'n', roles = {} } = definition;
   const expand = (
     role: string | null,
-    { nodes = 1, command, node, ready, listens }: Role,
+    { nodes = 1, command, node, ready, listens, database }: Omit<Role, 'setup'>,
   ): NodeRole[] =>
     Array.from({ length: nodes }, (_, nth) => ({
       role,
       name: `${role ?? mainName}${String(nth)}`,
       ...(command === undefined ? {} : { command }),
       ...(node === undefined ? {} : { node }),
+      ...(role !== null && database && { database, ready: DATABASE_READY }),
       ...(ready === undefined ? {} : { ready }),
       ...(role !== null && listens === false ? { listens } : {}),
     }));
@@ -31,6 +34,14 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
     ...Object.entries(roles).flatMap(([name, role]) => expand(name, role)),
   ];
 }
+
+/** Lists the nodes whose role is a `database`. */
+export const databaseRolesOf = (
+  definition: ProcessDefinition,
+): { id: number; role: Role; kind: DatabaseKind }[] =>
+  nodeRolesOf(definition).flatMap(({ role, database: kind }, id) =>
+    kind === undefined ? [] : { id, kind, role: definition.roles?.[role ?? ''] as Role },
+  );
 
 export function commandFor(
   { command = '', node: program }: NodeRole,

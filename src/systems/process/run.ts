@@ -145,8 +145,18 @@ function livenessFailure(
 function describeNodes(cluster: Cluster): Pick<RunOutcome, 'nodeNames' | 'activity'> {
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
   const activities = nodes.map(({ calls }, index) => calls.activity(index));
+  if (nodes.some(({ database }) => database !== undefined))
+    activities.push({
+      calls: [],
+      timers: [],
+      unobserved: ['the loss of data that a database has committed'],
+    });
   // The simulator notices such writes itself.
-  if (!cluster.isSimulated && cluster.disks !== null && !nodes.some(({ dir }) => hasFiles(dir)))
+  else if (
+    !cluster.isSimulated &&
+    cluster.disks !== null &&
+    !nodes.some(({ dir }) => hasFiles(dir))
+  )
     activities.push({
       calls: [],
       timers: [],

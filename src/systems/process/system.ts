@@ -19,7 +19,7 @@ import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
 import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
 import { triggersFor } from '../shared/triggers.ts';
-import { nodeRolesOf } from './roles.ts';
+import { nodeRolesOf, databaseRolesOf } from './roles.ts';
 import { assertSupported, runScenario } from './run.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';
 
@@ -90,7 +90,10 @@ class RunningProcesses implements RunningSystem {
   async #runOnCluster(scenario: Scenario): Promise<RunOutcome> {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
-    const hasKeys = [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
+    // A database returns to the state after its `setup` only in a new cluster.
+    const hasKeys =
+      databaseRolesOf(this.#definition).length === 0 &&
+      [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
     try {
       const needed = [
         ...faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind)),

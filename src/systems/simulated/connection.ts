@@ -6,6 +6,7 @@ import type { Address, SimulatedNetwork } from './network.ts';
 import { LOOPBACK, networkOf } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { Event } from './world.ts';
+import type { Statement } from '../process/database/statements.ts';
 
 /** Bytes, the frames of one ZeroMQ message, the end of the stream, or the reason why it broke. */
 export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset' | 'timeout';
@@ -81,6 +82,7 @@ export class Connection {
   hasUnread = (): boolean => false;
   readonly #network: SimulatedNetwork;
   readonly #describer = new StreamDescriber();
+  readonly #readStatement: ((bytes: Buffer) => Statement) | undefined;
   #peer: Connection | null = null;
   /** The packets on their way to the peer, oldest first. */
   readonly #packets: Packet[] = [];
@@ -107,6 +109,7 @@ export class Connection {
   ) {
     [this.process, this.#network] = [process, networkOf(process)];
     [this.localPort, this.remoteMachine, this.remotePort] = [localPort, remoteMachine, remotePort];
+    this.#readStatement = process.environment.machines[remoteMachine]?.readStatements?.();
     process.resources.add(this);
     this.#network.watchers.add(this.#onFaultChange);
   }
@@ -167,11 +170,13 @@ export class Connection {
     return client;
   }
 
-  send(segment: Segment): void {
+  /** `statement` describes the data of a database. */
+  send(segment: Segment, statement?: Statement): void {
     if (this.isClosed || this.#hasGivenUp || this.#peer === null || this.process.isDead) return;
     if (typeof segment === 'string') return this.#enqueue(segment);
-    this.#sendData(segment);
-    this.process.afterCall('send');
+    if (Buffer.isBuffer(segment)) statement ??= this.#readStatement?.(segment);
+    this.#sendData(segment, statement);
+    this.process.afterCall('send', statement?.site ? [statement.site] : undefined);
   }
 
   /** Whether the buffers are full, so that a write has to wait for the peer to read. */
@@ -199,7 +204,7 @@ export class Connection {
     if (this.#peer !== null) this.#peer.#wakeWriter();
   }
 
-  #sendData(segment: Buffer | readonly Buffer[]): void {
+  #sendData(segment: Buffer | readonly Buffer[], statement?: Statement): void {
     const isBytes = Buffer.isBuffer(segment);
     this.#bytes.sent += sizeOf(segment);
     const parts = isBytes ? [segment] : segment;
@@ -207,7 +212,8 @@ export class Connection {
     const onArrival = this.#network.record(
       this.process.machine.id,
       this.remoteMachine,
-      isBytes ? this.#describer.add(segment) : () => describeMessage(parts, 'ZeroMQ'),
+      statement?.describe ??
+        (isBytes ? this.#describer.add(segment) : () => describeMessage(parts, 'ZeroMQ')),
     );
     if (!isBytes || !this.#network.splitsChunks) return this.#enqueue(segment, onArrival);
     const random = this.#network.randomOf(this.process.machine.id, this.remoteMachine);

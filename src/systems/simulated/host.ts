@@ -11,11 +11,14 @@ import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { BUSY_LIMIT_NOTE, startWatchdog } from '../object/watchdog.ts';
 import { Cluster } from '../process/cluster.ts';
+import { Lockstep } from '../process/database/lockstep.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
 import { FirstStart } from '../process/first-start.ts';
-import { nodeRolesOf } from '../process/roles.ts';
+import { nodeRolesOf, databaseRolesOf } from '../process/roles.ts';
 import type { StartedRun } from '../process/run.ts';
 import { assertSupported, runScenario } from '../process/run.ts';
+import type { Databases } from './platform.ts';
+import { EPOCH_MS } from './process.ts';
 import type { Simulation } from './simulate.ts';
 import { mapStack } from './source-maps.ts';
 import { tryOr } from './disk.ts';
@@ -86,17 +89,29 @@ class SimulatedRun {
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
   readonly #options: RunOptions;
+  readonly #databases: Databases;
   #platform: SimulatedPlatform | null = null;
   #uncaughtError: string | null = null;
   #started: StartedRun | null = null;
 
-  constructor(definition: ProcessDefinition, scenario: Scenario, options: RunOptions) {
+  constructor(
+    definition: ProcessDefinition,
+    databases: Databases,
+    scenario: Scenario,
+    options: RunOptions,
+  ) {
+    this.#databases = databases;
     [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
   }
 
   async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
     environment.world.isLegacy = this.isLegacy;
-    this.#platform = new SimulatedPlatform(environment, this.#definition, this.#scenario);
+    this.#platform = new SimulatedPlatform(
+      environment,
+      this.#definition,
+      this.#scenario,
+      this.#databases,
+    );
     const cluster = await Cluster.startOn(this.#definition, this.#platform, untilReady);
     await cluster.renumberFromLeader();
     const onStart = (run: StartedRun): void => {
@@ -168,6 +183,10 @@ class SimulatedRun {
         'unsupported',
         `${name}: ${world.refusal.message}. Use --host live${describeCallers(mapStack(world.refusal.stack ?? '')).replace(' in', ', or avoid the call in')}`,
       );
+    if (world.undecided !== null) {
+      if (purpose === 'trial') throw new HostError('unsupported', `${name}: ${world.undecided}`);
+      return { ...EMPTY_OUTCOME, model, undecided: world.undecided };
+    }
     const crashes = this.#crashFailure();
     if (result?.status === 'rejected' && (purpose === 'trial' || crashes.length === 0)) {
       const reason: unknown = result.reason;
@@ -208,26 +227,41 @@ export async function startSimulated(
   onUdp: () => void,
 ): Promise<RunningSystem> {
   startWatchdog();
-  await new SimulatedRun(definition, EMPTY_SCENARIO, {}).execute('trial');
+  const databases = new Map<number, Lockstep>();
+  const stop = async (): Promise<void> => {
+    const open = [...databases.values()];
+    databases.clear();
+    for (const database of open) await database.close();
+  };
+  try {
+    for (const { id, role } of databaseRolesOf(definition))
+      databases.set(id, await Lockstep.open(role, EPOCH_MS));
+    await new SimulatedRun(definition, databases, EMPTY_SCENARIO, {}).execute('trial');
+  } catch (error) {
+    await stop();
+    throw error;
+  }
   let isFirstCase = true;
   return {
-    stop: () => Promise.resolve(),
+    stop,
     async execute(scenario, options = {}) {
       assertSupported(scenario);
-      const first = new SimulatedRun(definition, scenario, options);
+      const first = new SimulatedRun(definition, databases, scenario, options);
       const outcome = await first.execute(isFirstCase ? 'audit' : 'case');
       if (first.carriesUdp) onUdp();
       const savedHash = scenario.expected?.traceHash;
       if (savedHash && savedHash !== outcome.traceHash) {
         // A file does not say which release saved it, but an equal hash proves it.
-        const legacy = new SimulatedRun(definition, scenario, options);
+        const legacy = new SimulatedRun(definition, databases, scenario, options);
         legacy.isLegacy = true;
         const replayed = await legacy.execute('case').catch(() => null);
         if (replayed?.traceHash === savedHash) return replayed;
       }
       if (!isFirstCase) return outcome;
       isFirstCase = false;
-      const second = new SimulatedRun(definition, scenario, options);
+      // A database may draw random values. A finding that depends on one gets a rate.
+      if (databases.size > 0) return outcome;
+      const second = new SimulatedRun(definition, databases, scenario, options);
       if ((await second.execute('comparison')).traceHash === outcome.traceHash) return outcome;
       const difference = describeDifference(first.journal, second.journal);
       const remedy =

@@ -26,6 +26,7 @@ export const LOOPBACK = '127.0.0.1';
 /** The range of a message's latency on a healthy network. */
 const LATENCY_MS = { min: 0.1, spread: 0.9 } as const;
 
+const DATABASE_PORTS = [5432, 6379];
 const FIRST_EPHEMERAL_PORT = 32_768;
 
 /** A report cannot show more messages than this. */
@@ -288,7 +289,10 @@ export class SimulatedNetwork implements Network {
   refuseStrayPorts(): void {
     for (const [port, process] of this.#strays) {
       if (!this.#owners.has(port))
-        refuse(`a server outside the cluster at ${LOOPBACK}:${String(port)}`, process);
+        refuse(
+          `a server outside the cluster at ${LOOPBACK}:${String(port)}${DATABASE_PORTS.includes(port) ? ' instead of a role with `database`' : ''}`,
+          process,
+        );
     }
   }
 

@@ -2,6 +2,7 @@
 
 import type { Faults } from '../../lab/faults/fault.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { Lockstep } from '../process/database/lockstep.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
 import type { Disks } from '../process/disks.ts';
 import type { ClusterLayout, Network } from '../process/network.ts';
@@ -9,6 +10,7 @@ import { launchOf } from '../process/node-program.ts';
 import type { NodeClock, NodeParts, NodeSettings, Platform } from '../process/platform.ts';
 import { nodeRolesOf } from '../process/roles.ts';
 import { SimulatedCalls } from './call-sites.ts';
+import { SimulatedDatabase } from './database.ts';
 import { Disk } from './disk.ts';
 import { SimulatedNetwork } from './network.ts';
 import type { Environment, Machine } from './process.ts';
@@ -19,6 +21,9 @@ const FIRST_PORT = 7000;
 
 /** Some programs derive further ports by adding to the one that they were given. */
 const PORT_SPACING = 10;
+
+/** The servers of the database nodes, by node ID. */
+export type Databases = ReadonlyMap<number, Lockstep>;
 
 export interface Crash {
   readonly node: number;
@@ -70,7 +75,7 @@ export class SimulatedPlatform implements Platform {
   readonly disks: Disks;
   readonly startupAdvice =
     'The node must listen on the port that linlab assigns. To find out whether it also fails as a real process, use --host live.';
-  readonly programs: SimulatedProgram[] = [];
+  readonly programs: (SimulatedProgram | SimulatedDatabase)[] = [];
   /** Null until the cluster has created it. */
   network: SimulatedNetwork | null = null;
   /** The first uncaught exception of a node that no fault excuses. */
@@ -78,8 +83,15 @@ export class SimulatedPlatform implements Platform {
   readonly #environment: Environment;
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
+  readonly #databases: Databases;
 
-  constructor(environment: Environment, definition: ProcessDefinition, scenario: Scenario) {
+  constructor(
+    environment: Environment,
+    definition: ProcessDefinition,
+    scenario: Scenario,
+    databases: Databases,
+  ) {
+    this.#databases = databases;
     [this.#environment, this.#definition, this.#scenario] = [environment, definition, scenario];
     const roles = nodeRolesOf(definition);
     const length = roles.length * (definition.ports?.length ?? 1);
@@ -102,16 +114,20 @@ export class SimulatedPlatform implements Platform {
     ));
   }
 
-  createNode({ id, role, describe, onChange, onLine }: NodeSettings): NodeParts {
+  createNode(settings: NodeSettings): NodeParts {
+    const { id, role, describe, onChange, onLine } = settings;
     const [environment, dir] = [this.#environment, this.disks.folderOf(id)];
     const machine = environment.machines[id] as Machine;
-    const program = new SimulatedProgram(environment, machine, {
-      launch: () =>
-        launchOf(role.node as NonNullable<typeof role.node>, describe(dir), environment.cwd),
-      onCrash: (stack) => (this.crash ??= { node: id, atMs: environment.world.nowMs, stack }),
-      onChange,
-      onLine,
-    });
+    const database = this.#databases.get(id);
+    const program = database
+      ? new SimulatedDatabase(environment, settings, database)
+      : new SimulatedProgram(environment, machine, {
+          launch: () =>
+            launchOf(role.node as NonNullable<typeof role.node>, describe(dir), environment.cwd),
+          onCrash: (stack) => (this.crash ??= { node: id, atMs: environment.world.nowMs, stack }),
+          onChange,
+          onLine,
+        });
     this.programs.push(program);
     const calls = (machine.calls = new SimulatedCalls(
       environment,

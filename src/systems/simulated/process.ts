@@ -10,9 +10,10 @@ import { toSimulatedPath } from './host-paths.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
 import type { SharedObjects } from './shared-objects.ts';
+import type { Statement } from '../process/database/statements.ts';
 
 /** A fixed date keeps replays exact. */
-const EPOCH_MS = Date.UTC(2025, 0, 1);
+export const EPOCH_MS = Date.UTC(2025, 0, 1);
 
 /**
  * An immediate takes about as long as a real one, so that polling ends. A very long chain is polling
@@ -49,6 +50,8 @@ export interface Machine {
   starts: number;
   /** Absent on the clients' machine. */
   calls?: CallRecorder;
+  /** For a database: returns a function that describes the writes of one of its clients. */
+  readStatements?: () => (bytes: Buffer) => Statement;
 }
 
 /** The parts of a run that all processes share. */
@@ -210,10 +213,9 @@ export class SimulatedProcess implements Actor, VirtualClock {
    * Reports a completed system call. At a crash point, the process dies here. Its current callback may
    * continue, but can no longer affect a disk or the network.
    */
-  afterCall(call: SystemCall): void {
+  afterCall(call: SystemCall, stack = this.callerStack): void {
     const { calls } = this.machine;
-    if (!this.isDead)
-      this.main.#isDead = calls?.recordCall(call, this.callerStack ?? calls.stack()) === true;
+    if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack ?? calls.stack()) === true;
   }
 
   /** Whether Node.js would exit, because the process waits for nothing. */

@@ -65,6 +65,8 @@ export class World {
   journal: string[] | null = null;
   /** Describes the first thing that a program did which cannot be simulated. */
   refusal: Error | null = null;
+  /** The reason why this run, unlike others, cannot be trusted. */
+  undecided: string | null = null;
   isOver = false;
   /** Whether sockets and HTTP follow the simpler rules of linlab 0.3.0, to replay a failure that it saved. */
   isLegacy = false;

@@ -30,7 +30,7 @@ const CALLS: Readonly<Record<number, readonly [SystemCall | null, number?]>> = {
 const namespaceOf = (pid: number): number =>
   parseInt(readFileSync(`/proc/${String(pid)}/mountinfo`, 'latin1'));
 
-type CountCall = (folder: string, site: CallSite, beforeReport: () => void) => boolean;
+export type CountCall = (folder: string, site: CallSite, beforeReport: () => void) => boolean;
 
 export class DiskCalls {
   readonly #folder: string;

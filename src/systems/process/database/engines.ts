@@ -1,0 +1,148 @@
+// How to find, configure and question the servers of PostgreSQL and Redis.
+
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import type { Monitor, Protocol } from '#wire';
+import { postgres, redis } from '#wire';
+import { HostError } from '../../../lab/run/system.ts';
+import { HOST } from '../../../platform/ports.ts';
+import type { DatabaseKind } from '../definition.ts';
+import { PASSWORD } from './url.ts';
+
+export interface Engine {
+  readonly protocol: Protocol;
+  /** The server probes a silent client after `idleMs`, and gives up after another `probesMs`. */
+  readonly keepAlive: { readonly idleMs: number; readonly probesMs: number };
+  /** Matches every request that may read the server's clock. */
+  readonly usesClock: RegExp;
+  /** Matches the requests after which the server sends data in real time, and names their feature. */
+  readonly unpaced: readonly [RegExp, string];
+  /** Returns the command that fills a new data directory. */
+  initialize?(data: string): readonly string[];
+  /** Prepares the directory for a start, and returns the server's command. */
+  command(data: string, port: number): readonly string[];
+  /** Returns the server's time in seconds since 1970. */
+  readClock(monitor: Monitor): Promise<number>;
+  /** Returns whether data or code that `setup` stored may depend on the clock. */
+  storesClockUse(monitor: Monitor): Promise<boolean>;
+}
+
+/** Debian keeps PostgreSQL's programs off the PATH. */
+const DEBIAN_POSTGRES = '/usr/lib/postgresql';
+
+function findProgram(names: readonly string[], packages: readonly [string, string]): string {
+  const versions = existsSync(DEBIAN_POSTGRES) ? readdirSync(DEBIAN_POSTGRES) : [];
+  const folders = [
+    ...(process.env['PATH'] ?? '').split(delimiter),
+    ...versions
+      .sort((left, right) => Number(right) - Number(left))
+      .map((version) => join(DEBIAN_POSTGRES, version, 'bin')),
+  ];
+  const found = folders
+    .flatMap((folder) => names.map((name) => join(folder, name)))
+    .find((path) => existsSync(path) || existsSync(`${path}.exe`));
+  if (found !== undefined) return found;
+  throw new HostError(
+    'unsupported',
+    `a \`database\` role needs ${names.join(' or ')} on the PATH. Run \`apt install ${packages[0]}\` or \`brew install ${packages[1]}\``,
+  );
+}
+
+const postgresProgram = (name: string): string =>
+  join(dirname(findProgram(['postgres'], ['postgresql', 'postgresql'])), name);
+
+const POSTGRES_SETTINGS = [
+  ...[`listen_addresses=${HOST}`, 'unix_socket_directories=', 'dynamic_shared_memory_type=mmap'],
+  // The machine never really loses power, so a committed write needs no sync.
+  ...['fsync=off', 'full_page_writes=off', 'shared_buffers=16MB'],
+  // Background and parallel work would make runs differ.
+  ...['autovacuum=off', 'bgwriter_lru_maxpages=0', 'wal_writer_delay=10s', 'checkpoint_timeout=1d'],
+  ...['max_worker_processes=0', 'max_logical_replication_workers=0', 'jit=off'],
+  ...['tcp_keepalives_idle=2', 'tcp_keepalives_interval=10', 'tcp_keepalives_count=3'],
+];
+
+const SQL_CLOCK =
+  /\b(?:now|today|tomorrow|yesterday|timeofday|uuidv7)\b|\bage\s*\(|current_(?:date|time)|localtime|(?:clock|statement|transaction)_timestamp|pg_sleep|_timeout/i;
+
+const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
+  union all select pg_get_functiondef(oid) from pg_proc where oid >= 16384 and prokind in ('f', 'p')
+    and pronamespace <> 'pg_catalog'::regnamespace
+  union all select pg_get_ruledef(oid) from pg_rewrite where oid >= 16384
+  union all select pg_get_constraintdef(oid) from pg_constraint where oid >= 16384
+  union all select concat(qual, with_check) from pg_policies
+  union all select setconfig::text from pg_db_role_setting`;
+
+const readText = async (monitor: Monitor, ...words: string[]): Promise<string> =>
+  (await monitor.read(words)).flat().join('\n');
+
+export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
+  postgres: {
+    protocol: postgres,
+    keepAlive: { idleMs: 2000, probesMs: 30_000 },
+    usesClock: SQL_CLOCK,
+    unpaced: [/^Q.{4}\s*start_replication/is, 'streaming replication'],
+    initialize(data) {
+      const file = join(dirname(data), 'password');
+      writeFileSync(file, PASSWORD);
+      const flags = '-U postgres -A md5 -E UTF8 --locale=C --no-sync --wal-segsize=1'.split(' ');
+      return [postgresProgram('initdb'), '-D', data, '--pwfile', file, ...flags];
+    },
+    command(data, port) {
+      rmSync(join(data, 'postmaster.pid'), { force: true });
+      writeFileSync(join(data, 'pg_hba.conf'), `host all all ${HOST}/32 password\n`);
+      const settings = POSTGRES_SETTINGS.flatMap((setting) => ['-c', setting]);
+      return [postgresProgram('postgres'), '-D', data, '-p', String(port), ...settings];
+    },
+    readClock: async (monitor) =>
+      parseInt(await readText(monitor, 'select extract(epoch from now())')),
+    storesClockUse: async (monitor) => SQL_CLOCK.test(await readText(monitor, STORED_SQL)),
+  },
+  redis: {
+    protocol: redis,
+    keepAlive: { idleMs: 300_000, probesMs: 300_000 },
+    usesClock:
+      /expire|[sg]etex|[\n'"](?:[ep]x(?:at)?|h?p?ttl|time|restore|idletime|fcall\w*|x(?:add|pending|\w*claim))[\r'"]/i,
+    unpaced: [
+      /subscribe\r.*__key(?:space@|event@\S*(?:expired|\*)\r|\*)/is,
+      'notifications of expired keys',
+    ],
+    command(data, port) {
+      const file = join(data, 'redis.conf');
+      const settings = [
+        'save ""',
+        'appendonly yes',
+        'appendfsync no',
+        'auto-aof-rewrite-percentage 0',
+      ];
+      writeFileSync(
+        file,
+        [...settings, 'activerehashing no', `bind ${HOST}`, `requirepass ${PASSWORD}`].join('\n'),
+      );
+      const program = findProgram(['redis-server', 'valkey-server'], ['redis-server', 'redis']);
+      return [program, file, '--dir', data, '--port', String(port)];
+    },
+    readClock: async (monitor) => parseInt(await readText(monitor, 'time')),
+    storesClockUse: async (monitor) =>
+      /expires=[1-9]/.test(await readText(monitor, 'info', 'keyspace')),
+  },
+};
+
+/** Derives UUIDs from `random()`, which each simulated session seeds. It must precede the migrations. */
+export const SEED_UUIDS = `do $$ begin
+  if to_regproc('pg_catalog.gen_random_uuid') is not null then
+    alter function pg_catalog.gen_random_uuid rename to unseeded_uuid;
+  end if;
+  create function pg_catalog.gen_random_uuid() returns uuid language sql as $f$
+    select overlay(overlay(md5(concat(random(), random(), clock_timestamp()))
+      placing '4' from 13) placing '8' from 17)::uuid $f$;
+end $$`;
+
+/** Does the same for the functions of uuid-ossp and pgcrypto, once the migrations have installed them. */
+export const SEED_EXTENSION_UUIDS = `do $$ declare found regprocedure; begin
+  for found in select oid from pg_proc
+    where proname in ('uuid_generate_v4', 'gen_random_uuid') and probin is not null
+  loop
+    execute format('create or replace function %s returns uuid language sql
+      as ''select pg_catalog.gen_random_uuid()''', found);
+  end loop;
+end $$`;

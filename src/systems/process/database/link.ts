@@ -1,0 +1,167 @@
+// The server's side of one simulated connection. It runs each request until it is answered or blocked.
+
+import type { Monitor, Received, Request, Response } from '#wire';
+import { encodeCommand, encodeMessage, encodeStatements, Reader } from '#wire';
+import type { DatabaseKind } from '../definition.ts';
+import { Backend } from './backend.ts';
+import { ENGINES } from './engines.ts';
+import { Session } from './session.ts';
+import { PASSWORD } from './url.ts';
+
+/** A simulated client. It is told about everything in the order in which the server did it. */
+export interface Client {
+  /** A number in [0, 1) that seeds the session. */
+  readonly seed: number;
+  /** `request` is null for a notification. */
+  onResponse(response: Received<Response>, request: Request | null): void;
+  onBlocked(request: Request): void;
+  onEnd(): void;
+}
+
+export interface LinkHost {
+  readonly kind: DatabaseKind;
+  readonly url: URL;
+  readonly monitor: Monitor;
+  /** Returns the virtual time, which clock faults do not affect. */
+  nowMs(): number;
+  /** Sets the server's clock. Throws if the request cannot run in virtual time. */
+  prepare(request: Received<Request>): void;
+}
+
+/** A request that takes this long in real time may be blocked. */
+const SUSPECT_MS = 2;
+
+/** The timeouts of a PostgreSQL session are unknown, so it checks them at growing intervals. */
+const TICK = { minMs: 10, share: 0.1 } as const;
+
+const IDLE_TIMEOUTS = [
+  'idle_in_transaction_session_timeout',
+  'idle_session_timeout',
+  'transaction_timeout',
+];
+const IDLE_TIMEOUT_VALUES = IDLE_TIMEOUTS.map((name) => `current_setting('${name}', true)`).join();
+
+export class Link {
+  readonly requests = new Reader();
+  readonly session: Session;
+  /** The request that is blocked, or null. */
+  request: Received<Request> | null = null;
+  /** The virtual time at which the last request started or ended. */
+  sinceMs = 0;
+  /** Null for Redis, and before the login. */
+  backend: Backend | null = null;
+  readonly #host: LinkHost;
+  readonly #client: Client;
+  #id: number | null = null;
+  #blockers = '';
+  #hasIdleTimeout = false;
+
+  constructor(host: LinkHost, client: Client) {
+    [this.#host, this.#client] = [host, client];
+    this.session = new Session(ENGINES[host.kind].protocol, host.url);
+  }
+
+  /** The virtual time at which a timeout may expire. */
+  get dueMs(): number {
+    if (this.backend === null)
+      return this.sinceMs + (this.request?.blocking?.timeoutMs ?? Infinity);
+    if (this.request === null && !this.#hasIdleTimeout) return Infinity;
+    const nowMs = this.#host.nowMs();
+    return nowMs + Math.max(TICK.minMs, TICK.share * (nowMs - this.sinceMs));
+  }
+
+  /** Starts the next request, or ends the session after the last one. Returns false if neither is possible. */
+  async startNext(): Promise<boolean> {
+    const { session, requests } = this;
+    // Unlike Redis, PostgreSQL notices that a client has gone only after its statement.
+    if (session.isClosed || (this.request !== null && this.backend !== null)) return false;
+    const request = this.request ? null : requests.next(() => session.codec.readRequest(requests));
+    if (request === null) return requests.hasEnded && session.close().then(() => true);
+    this.#host.prepare(request);
+    if (this.#id === null && this.#host.kind === 'redis') {
+      await session.query(encodeCommand('auth', PASSWORD));
+      this.#id = Number((await session.query(encodeCommand('client', 'id')))?.rows?.[0]?.[0]);
+    }
+    this.#hasIdleTimeout ||= IDLE_TIMEOUTS.some((name) => request.bytes.includes(name));
+    [this.request, this.sinceMs] = [request, this.#host.nowMs()];
+    session.send(request, request.blocking?.bytes ?? request.bytes);
+    if (session.isWaiting && request.blocking === undefined) await session.sleep(SUSPECT_MS);
+    await this.#follow(request);
+    if (this.request !== null) this.#client.onBlocked(request);
+    return true;
+  }
+
+  /** Lets a blocked request continue. Returns whether it got any further. */
+  async resume(): Promise<boolean> {
+    const [{ request }, blockers] = [this, this.#blockers];
+    if (request === null) return false;
+    if (this.dueMs <= this.#host.nowMs())
+      await this.#host.monitor.unblock(this.#id ?? 0, 'timeout');
+    if (!this.session.isClosed) await this.backend?.wake();
+    await this.#follow(request);
+    return this.request === null || this.#blockers !== blockers;
+  }
+
+  async checkIdleTimeout(): Promise<void> {
+    if (this.request !== null || !this.#hasIdleTimeout || this.session.isClosed) return;
+    if ((await this.backend?.wake()) === false) await this.session.close();
+  }
+
+  /** Returns null if the request is running. */
+  async #findBlockers(): Promise<string | null> {
+    const [{ monitor }, id] = [this.#host, this.#id];
+    if (id === null) return null;
+    await this.backend?.untilAsleep();
+    const state = (await monitor.inspect([id], 0)).get(id) ?? 'running';
+    if (state !== 'running') return state.toSorted((left, right) => left - right).join();
+    if (this.backend === null || !this.session.isWaiting) return null;
+    const [row] = await monitor.read([
+      `select wait_event from pg_stat_get_activity(${String(id)})`,
+    ]);
+    return row?.[0] === 'PgSleep' ? 'sleep' : null;
+  }
+
+  async #follow(request: Received<Request>): Promise<void> {
+    const { session } = this;
+    while (session.isWaiting) {
+      const blockers = await this.#findBlockers();
+      if (!session.isWaiting) break;
+      if (blockers !== null) {
+        this.#blockers = blockers;
+        // One commit can release several sessions. They are stopped, so that they continue in turn.
+        await this.backend?.untilAsleep();
+        return this.backend?.signal('SIGSTOP');
+      }
+      await session.sleep(SUSPECT_MS);
+    }
+    [this.request, this.sinceMs] = [null, this.#host.nowMs()];
+    const asksForPassword =
+      this.#id === null && session.response?.bytes.toString('latin1', 0, 1) === 'R';
+    const response = asksForPassword ? await this.#logIn() : session.response;
+    if (response !== null) this.#client.onResponse(response, request);
+    const isFarewell = /^X|^\*1\s+\$4\s+quit/i.test(request.bytes.toString('latin1', 0, 12));
+    if (isFarewell || (this.#id === null && response?.error !== undefined)) await session.close();
+  }
+
+  async #logIn(): Promise<Received<Response> | null> {
+    const welcome = await this.session.query(encodeMessage('p', `${PASSWORD}\0`));
+    if (welcome === null || welcome.error !== undefined) return welcome;
+    const sql = `select pg_backend_pid(), concat(${IDLE_TIMEOUT_VALUES}), setseed(${String(this.#client.seed)})`;
+    const [pid, timeouts] = (await this.session.query(encodeStatements(sql)))?.rows?.[0] ?? [];
+    if (pid) this.backend = new Backend((this.#id = Number(pid)));
+    this.#hasIdleTimeout = /[1-9]/.test(timeouts ?? '');
+    return welcome;
+  }
+
+  /**
+   * Passes on what the server has sent on its own. The response to a marker shows that all of it has
+   * arrived. With `mayBeKilled`, this also waits for the session to react to a signal.
+   */
+  async collect(mayBeKilled: boolean): Promise<void> {
+    const [{ session }, { marker }] = [this, ENGINES[this.#host.kind].protocol];
+    if (mayBeKilled && (await this.backend?.untilAsleep()) === false) await session.close();
+    if (marker && this.request === null && session.codec.isListening)
+      await session.query(marker.bytes);
+    for (const message of session.notifications.splice(0)) this.#client.onResponse(message, null);
+  }
+}

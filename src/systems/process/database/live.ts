@@ -1,0 +1,54 @@
+// Gives the database nodes of a real cluster their files, and reports their statements as crash points.
+
+import type { NodeAddress, ProcessDefinition } from '../definition.ts';
+import type { Program } from '../program.ts';
+import type { RealCalls } from '../real-calls.ts';
+import type { Tap } from '../proxy-network.ts';
+import { databaseRolesOf } from '../roles.ts';
+import { DatabaseFiles } from './files.ts';
+import { snapshotOf } from './snapshot.ts';
+import { createStatementReader } from './statements.ts';
+
+export class RealDatabases {
+  readonly #files = new Map<number, DatabaseFiles>();
+  readonly #counters = new Map<number | null, (site: string) => void>();
+
+  /** Copies the state after `setup` for each database node. */
+  static async create(definition: ProcessDefinition): Promise<RealDatabases> {
+    const databases = new RealDatabases();
+    for (const { id, role, kind } of databaseRolesOf(definition)) {
+      const { data } = await snapshotOf(role, null);
+      const files = await DatabaseFiles.create(kind, false);
+      files.restore(data);
+      databases.#files.set(id, files);
+    }
+    return databases;
+  }
+
+  /** Returns undefined unless the node is a database. */
+  commandOf({ id, port }: NodeAddress): readonly string[] | undefined {
+    return this.#files.get(id)?.command(port);
+  }
+
+  /** Lets a node stop just after it has sent a statement or a result. */
+  watch(id: number, calls: RealCalls, program: Program): void {
+    if (this.#files.has(id)) calls.startWatching();
+    this.#counters.set(id, (site) => calls.countStatement(site, () => program.tree?.stop()));
+  }
+
+  readonly tapFor = (node: number): Tap | undefined => {
+    const { kind } = this.#files.get(node) ?? {};
+    if (kind === undefined) return undefined;
+    const read = createStatementReader(kind);
+    let unanswered: string | null = null;
+    return (sender, bytes, isRequest) => {
+      const site = isRequest ? read(bytes).site : unanswered;
+      unanswered = isRequest ? (site ?? unanswered) : null;
+      if (site !== null) this.#counters.get(sender)?.(site);
+    };
+  };
+
+  async remove(): Promise<void> {
+    for (const { watchdog } of this.#files.values()) await watchdog.finish();
+  }
+}

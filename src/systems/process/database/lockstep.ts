@@ -1,0 +1,155 @@
+// Runs a real database server in lockstep with a simulation. Only one request runs at a time, and each step
+// lasts until the server has nothing left to do.
+
+import type { Monitor, Received, Request } from '#wire';
+import { UnsupportedError, withinTime } from '#wire';
+import type { DatabaseKind, Role } from '../definition.ts';
+import { ENGINES } from './engines.ts';
+import type { Client, LinkHost } from './link.ts';
+import { Link } from './link.ts';
+import { DatabaseServer } from './server.ts';
+import type { Snapshot } from './snapshot.ts';
+import { snapshotOf } from './snapshot.ts';
+
+export interface Clock {
+  nowMs(): number;
+  /** Returns the server's wall clock, including clock faults. */
+  epochMs(): number;
+}
+
+const STEP_WITHIN_MS = 60_000;
+
+/** PostgreSQL looks for a deadlock after this time. */
+const DEADLOCK_MS = 1000;
+
+const clockError = (cause: string): Error =>
+  new Error(
+    `${cause} depends on the server's clock, which does not follow virtual time on this machine. Install faketime on Linux`,
+  );
+
+export class Lockstep {
+  readonly kind: DatabaseKind;
+  readonly #server: DatabaseServer;
+  readonly #snapshot: Snapshot;
+  readonly #links = new Map<Client, Link>();
+  readonly #ended = new WeakSet<Client>();
+  #running: { readonly monitor: Monitor; readonly clock: Clock } | null = null;
+  #mayHaveKilled = false;
+
+  private constructor(server: DatabaseServer, snapshot: Snapshot) {
+    [this.kind, this.#server, this.#snapshot] = [server.files.kind, server, snapshot];
+  }
+
+  static async open(role: Role, epochMs: number): Promise<Lockstep> {
+    const snapshot = await snapshotOf(role, epochMs);
+    return new Lockstep(await DatabaseServer.create(role.database as DatabaseKind, true), snapshot);
+  }
+
+  /** A run's first start restores the state after `setup`. A later one recovers from the files. */
+  async start(clock: Clock, isFirst: boolean): Promise<void> {
+    const { data, hasVirtualClock, storesClockUse } = this.#snapshot;
+    if (storesClockUse && !hasVirtualClock) throw clockError('the result of `setup`');
+    await this.#server.stop();
+    this.#links.clear();
+    if (isFirst) this.#server.files.restore(data);
+    this.#running = { clock, monitor: await this.#server.start(clock.epochMs()) };
+  }
+
+  /** Shuts down cleanly, and passes the server's last messages to its clients. */
+  async shutDown(): Promise<void> {
+    this.#running = null;
+    const links = [...this.#links.values()];
+    for (const { backend } of links.filter(({ request }) => request !== null))
+      backend?.signal('SIGTERM');
+    await this.#server.stop(true);
+    for (const { session } of links) await session.close();
+    await this.#collect();
+  }
+
+  async close(): Promise<void> {
+    await this.#server.dispose();
+    await this.#server.files.watchdog.finish();
+  }
+
+  #prepare(request: Received<Request>, clock: Clock): void {
+    const {
+      usesClock,
+      unpaced: [pattern, feature],
+    } = ENGINES[this.kind];
+    const text = request.bytes.toString('latin1');
+    if (pattern.test(text)) throw new UnsupportedError(feature);
+    if (!this.#snapshot.hasVirtualClock && usesClock.test(text))
+      throw clockError(request.describe());
+    this.#mayHaveKilled = text.includes('pg_terminate_backend');
+    this.#server.setTime(clock.epochMs());
+  }
+
+  /** Queues a client's bytes for the next step. Null ends its connection. */
+  receive(client: Client, bytes: Buffer | null): void {
+    if (this.#running === null || this.#ended.has(client)) return;
+    const { monitor, clock } = this.#running;
+    const host: LinkHost = {
+      kind: this.kind,
+      url: this.#server.url,
+      monitor,
+      nowMs: clock.nowMs,
+      prepare: (request) => this.#prepare(request, clock),
+    };
+    const link = this.#links.get(client) ?? new Link(host, client);
+    this.#links.set(client, link);
+    if (bytes === null) link.requests.hasEnded = true;
+    else link.requests.push(bytes);
+  }
+
+  /** Resolves to the virtual time of the next step, if no request arrives before it. */
+  async step(): Promise<number> {
+    if (this.#running === null) return Infinity;
+    const stall = (): Error => new Error('a statement ran for a minute of real time');
+    await withinTime(this.#run(this.#running.clock), STEP_WITHIN_MS, stall);
+    return Math.min(...[...this.#links.values()].map(({ dueMs }) => dueMs));
+  }
+
+  async #run(clock: Clock): Promise<void> {
+    const links = [...this.#links.values()];
+    this.#server.setTime(clock.epochMs());
+    for (const link of links) await link.checkIdleTimeout();
+    const startAny = async (): Promise<boolean> => {
+      for (const link of links) if (await link.startNext()) return true;
+      return false;
+    };
+    await startAny();
+    do await this.#settle(links);
+    while (await startAny());
+    for (const { request, backend, sinceMs } of links) {
+      if (request === null) continue;
+      if (request.label.startsWith('wait')) throw new UnsupportedError('WAIT for a replica');
+      if (
+        backend !== null &&
+        !this.#snapshot.hasVirtualClock &&
+        clock.nowMs() - sinceMs >= DEADLOCK_MS
+      )
+        throw clockError('the deadlock check of a long lock wait');
+    }
+  }
+
+  /** Resumes the blocked requests, oldest first, until none gets any further. */
+  async #settle(links: readonly Link[]): Promise<void> {
+    for (let isBusy = true; isBusy;) {
+      isBusy = false;
+      await this.#collect();
+      const blocked = links.filter(({ request }) => request !== null);
+      for (const link of blocked.sort((left, right) => left.sinceMs - right.sinceMs))
+        if (await link.resume()) isBusy = true;
+    }
+  }
+
+  async #collect(): Promise<void> {
+    for (const [client, link] of this.#links) {
+      await link.collect(this.#mayHaveKilled);
+      if (!link.session.isClosed) continue;
+      this.#links.delete(client);
+      this.#ended.add(client);
+      client.onEnd();
+    }
+  }
+}

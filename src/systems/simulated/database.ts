@@ -1,0 +1,148 @@
+// A simulated node whose requests a real PostgreSQL or Redis server executes.
+
+import type { Received, Request, Response } from '#wire';
+import { shorten, toOneLine, UnsupportedError } from '#wire';
+import { ENGINES } from '../process/database/engines.ts';
+import type { Client } from '../process/database/link.ts';
+import type { Lockstep } from '../process/database/lockstep.ts';
+import {
+  createSiteNamer,
+  createStatementReader,
+  describeRequest,
+} from '../process/database/statements.ts';
+import { OutputLog } from '../process/output-log.ts';
+import type { NodeProgram, NodeSettings } from '../process/platform.ts';
+import { sleep } from '../process/timeouts.ts';
+import type { Connection } from './connection.ts';
+import { networkOf } from './network.ts';
+import type { Environment, Machine } from './process.ts';
+import { SimulatedProcess } from './process.ts';
+import type { Event } from './world.ts';
+
+/** A step of the real server takes about as long as this many simulated ones. */
+const STEP_COST = 15;
+
+export class SimulatedDatabase implements NodeProgram {
+  readonly tree = null;
+  readonly outputLog: OutputLog;
+  readonly commandLine: string;
+  readonly crashStack = null;
+  output = '';
+  exitReason: string | null = null;
+  mayExit = false;
+  isStarting = false;
+  readonly #environment: Environment;
+  readonly #machine: Machine;
+  readonly #settings: NodeSettings;
+  readonly #lockstep: Lockstep;
+  #process: SimulatedProcess | null = null;
+  #nextStep: Event | null = null;
+
+  constructor(environment: Environment, settings: NodeSettings, lockstep: Lockstep) {
+    [this.#environment, this.#settings, this.#lockstep] = [environment, settings, lockstep];
+    this.#machine = environment.machines[settings.id] as Machine;
+    this.#machine.readStatements = () => createStatementReader(lockstep.kind);
+    this.commandLine = lockstep.kind;
+    this.outputLog = new OutputLog(
+      settings.onLine,
+      () => environment.world.nowMs + SimulatedProcess.UPTIME_MS,
+    );
+  }
+
+  get group(): number | null {
+    return this.#process?.isDead === false ? this.#process.pid : null;
+  }
+
+  /** Runs `job` after the current event, while virtual time stands still. If it fails, the run has no verdict. */
+  #runReal(job: () => Promise<void>): void {
+    const { world } = this.#environment;
+    world.steps += STEP_COST;
+    world.realJobs.push(() =>
+      job().catch((error: Error) => {
+        const reason =
+          error instanceof UnsupportedError
+            ? `linlab cannot simulate ${error.message}`
+            : error.message;
+        world.undecided ??= `${this.#machine.name}: ${reason}. Real processes (--host live) have no such limit`;
+        world.isOver = true;
+      }),
+    );
+  }
+
+  start(): void {
+    const [isFirst, { id, network, onChange }] = [this.#process === null, this.#settings];
+    const owner = (this.#process = new SimulatedProcess(this.#environment, this.#machine));
+    const { world } = owner;
+    const clock = { nowMs: () => world.nowMs, epochMs: () => owner.epochMs + owner.now() };
+    // Responses contain process IDs and statistics.
+    world.hasUnseededBytes = true;
+    owner.onUncaught = (error) => (world.refusal ??= error as Error);
+    world.schedule(world.nowMs, owner, () => {
+      this.#runReal(() => this.#lockstep.start(clock, isFirst));
+      const address = { protocol: 'tcp', port: network.addresses[id]?.port ?? 0 } as const;
+      networkOf(owner).listen(owner, address, (connection: Connection) => this.#accept(connection));
+      this.output = 'ready to accept connections';
+    });
+    onChange();
+  }
+
+  #step(owner: SimulatedProcess, prepare?: () => void): void {
+    if (this.#nextStep !== null) this.#nextStep.run = null;
+    this.#runReal(async () => {
+      prepare?.();
+      const dueMs = await this.#lockstep.step();
+      if (dueMs < Infinity)
+        this.#nextStep = owner.world.schedule(dueMs, owner, () => this.#step(owner));
+    });
+  }
+
+  #accept(connection: Connection): void {
+    const [owner, siteOf] = [connection.process, createSiteNamer()];
+    const peer = this.#environment.machines[connection.remoteMachine]?.name ?? 'a client';
+    const later = (action: () => void): void => void owner.world.schedule(0, owner, action);
+    const log = (text: string): void => this.outputLog.append(this, `${peer}: ${text}\n`);
+    const respond = (response: Received<Response>, request: Request | null): void => {
+      const site = request && siteOf(request);
+      const result =
+        request?.kind === 'handshake' ? '' : shorten(toOneLine(response.describe()), 160);
+      if (request !== null && site !== null) log(`${describeRequest(request)} ⇒ ${result}`);
+      const label = request === null ? 'notification' : response.error ? 'error' : 'result';
+      connection.send(Buffer.from(response.bytes), { site, describe: () => [label, result] });
+    };
+    const client: Client = {
+      seed: owner.random(),
+      onResponse: (response, request) => later(() => respond(response, request)),
+      onBlocked: (request) => later(() => log(`${describeRequest(request)} waits`)),
+      onEnd: () => later(() => connection.close()),
+    };
+    connection.keepAlive = () => ENGINES[this.#lockstep.kind].keepAlive;
+    connection.onSegment = (segment) =>
+      this.#step(owner, () =>
+        this.#lockstep.receive(client, Buffer.isBuffer(segment) ? segment : null),
+      );
+  }
+
+  /** The real server does nothing between steps, so it is killed only at the next start. */
+  kill(): Promise<void> {
+    this.#process?.kill();
+    this.#settings.onChange();
+    return Promise.resolve();
+  }
+
+  async terminate(): Promise<void> {
+    this.#process?.after(0, () => this.#runReal(() => this.#lockstep.shutDown()));
+    await sleep(1);
+  }
+
+  dispose = (): Promise<void> => this.kill();
+  lastLines = (): string => '';
+
+  pause(): Promise<void> {
+    if (this.#process !== null) this.#process.deferred ??= [];
+    return Promise.resolve();
+  }
+
+  resume(): void {
+    if (this.#process !== null) this.#environment.world.resume(this.#process);
+  }
+}

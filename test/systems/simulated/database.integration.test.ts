@@ -1,0 +1,257 @@
+// Real PostgreSQL and Redis servers in lockstep with the simulator.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import pg from 'pg';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Role, RunningSystem } from '../../../src/index.ts';
+import { defineSystem, fc } from '../../../src/index.ts';
+import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { missing } from '../../setup/prerequisites.ts';
+import { scenarioWith } from './systems.ts';
+
+const systemWith = (db: Role) =>
+  defineSystem({
+    name: 'database',
+    model: { name: 'anything', init: () => null, step: () => null },
+    operations: { send: { connection: fc.constant('a'), statement: fc.constant('events') } },
+    node: {
+      entry: new URL('fixtures/database-client.mjs', import.meta.url),
+      args: ({ port, roles }) => [port, String(roles['db']?.[0]?.url)],
+    },
+    roles: { db },
+    timeoutMs: 100_000,
+    perform: async ({ url, signal }, { connection, statement }) =>
+      (await fetch(`${url}/${connection}`, { method: 'POST', body: statement, signal })).json(),
+  });
+
+let running: RunningSystem;
+afterEach(() => void vi.unstubAllEnvs());
+
+/** Each step is "START_MS CONNECTION STATEMENT", and has a client of its own. */
+async function run(steps: string[], faults: object[] = [], host = running) {
+  const clients = steps.map((step) => {
+    const [, ms, connection, statement] = /(\d+) (\w) (.*)/.exec(step) ?? [];
+    const span = host === running ? {} : { span: { fromMs: Number(ms), toMs: Number(ms) + 1 } };
+    return {
+      operations: [
+        { afterMs: Number(ms), operation: { kind: 'send', connection, statement }, ...span },
+      ],
+    };
+  });
+  const scenario = scenarioWith([], { replicas: 2, clients, faults } as object);
+  const outcome = await host.execute(scenario, { trace: true });
+  const ends = steps.map((_, client) =>
+    outcome.history.find(({ type, process }) => type !== 'invoke' && process === client),
+  );
+  const results = ends.map((event) => event?.output as unknown);
+  return { ...outcome, results, last: results.at(-1), lastMs: ends.at(-1)?.time ?? NaN };
+}
+
+const onDatabase = (kind: string, fields = {}) => [
+  { kind, target: 1, atMs: 100, forMs: 100, ...fields },
+];
+
+describe.skipIf(missing('postgres', 'faketime'))('PostgreSQL', () => {
+  const setup = vi.fn(async ({ url }: { url: string }) => {
+    const pool = new pg.Pool({ connectionString: url });
+    await pool.query(`create extension "uuid-ossp"; create table t (id int primary key, v text);
+      insert into t values (1, ''), (2, ''); create unlogged table cache as select 1`);
+    await pool.end();
+  });
+  const system = systemWith({ database: 'postgres', setup });
+  const append = (value: string, id = 1) => `update t set v = v || '${value}' where id = ${id}`;
+  const READ = 'select v from t order by id';
+  beforeAll(async () => void (running = await system.start('sim')), 120_000);
+  afterAll(() => running.stop());
+
+  it('every run starts from the state after setup, and draws the same random values', async () => {
+    const draw = 'select gen_random_uuid(), uuid_generate_v4(), random(), txid_current()';
+    const steps = [
+      `0 a create role extra; ${append('x')}; ${READ}`,
+      `50 a ${draw}`,
+      `50 b ${draw}`,
+    ];
+    setup.mockClear();
+    const [first, second] = [await run(steps), await run(steps)];
+    expect(first.results[0]).toEqual(['x', '']);
+    expect(new Set(first.results.slice(1).flat()).size).toBe(8);
+    expect([second.results, second.traceHash]).toEqual([first.results, first.traceHash]);
+    expect(setup).not.toHaveBeenCalled();
+  });
+
+  it('sessions that one commit releases continue in the order in which they waited', async () => {
+    const waiters = [...'bcdef'].map((name, nth) => `${50 + 20 * nth} ${name} ${append(name)}`);
+    const { last, log } = await run([
+      '0 a begin; lock t',
+      ...waiters,
+      '200 a commit',
+      `300 a ${READ}`,
+    ]);
+    expect(last).toEqual(['bcdef', '']);
+    expect(log?.filter(({ replica, text }) => replica === 1 && text.includes("'b'"))).toMatchObject(
+      [{ text: `n0: ${append('b')} waits` }, { text: `n0: ${append('b')} ⇒ UPDATE 1` }],
+    );
+  });
+
+  it.each([
+    ['pg_sleep', 60_000, [''], ['0 a select pg_sleep(60)']],
+    [
+      'lock_timeout',
+      30_050,
+      '55P03',
+      ['0 a begin; lock t', `50 b set lock_timeout = '30s'; ${READ}`],
+    ],
+    [
+      'an idle timeout',
+      20_000,
+      ['', ''],
+      [`0 a set idle_in_transaction_session_timeout = '20s'; begin; lock t`, `50 b ${READ}`],
+    ],
+    [
+      'a deadlock',
+      3000,
+      '40P01',
+      [
+        `0 a begin; ${append('a')}`,
+        `50 b begin; ${append('b', 2)}; ${append('b')}`,
+        `2000 a ${append('a', 2)}`,
+      ],
+    ],
+  ])('%s ends after %d virtual ms', async (_, ms, result, steps) => {
+    const { last, lastMs } = await run(steps);
+    expect(last).toEqual(result);
+    expect(lastMs).toSatisfy((actual: number) => actual >= ms && actual < 1.11 * ms);
+  });
+
+  it('now() follows virtual time and clock faults', async () => {
+    const skew = 'select round(extract(epoch from now()) - $now / 1000.0)::int';
+    const { results } = await run(
+      [`150 a ${skew}`, `900000 a ${skew}`],
+      onDatabase('clock', { byMs: 60_000 }),
+    );
+    expect(results).toEqual([[60], [0]]);
+  });
+
+  it('a notification arrives just after its commit', async () => {
+    const { results } = await run([
+      '0 a listen c',
+      "50 b begin; notify c, 'hi'",
+      '90 a events',
+      '100 b commit',
+      '110 a events',
+    ]);
+    expect([results[2], results[4]]).toEqual([[], ['hi']]);
+  });
+
+  it.each([
+    ['crash', [], 'closed'],
+    ['restart', [1], '57P01'],
+  ])('a %s keeps only committed rows', async (kind, unlogged, error) => {
+    const before = [`0 a ${append('x')}`, `30 a begin; ${append('y')}`, `60 b ${append('z')}`];
+    const { results } = await run(
+      [...before, `300 c ${READ}`, '350 c table cache', '400 c events'],
+      onDatabase(kind),
+    );
+    expect(results.slice(3)).toEqual([['x', ''], unlogged, expect.arrayContaining([error])]);
+  });
+
+  it('the locks of a node that lost power last until the keep-alive probe', async () => {
+    const { last, lastMs } = await run(
+      ['0 a begin; lock t', `400 b ${READ}`],
+      onDatabase('power-loss', { target: 0 }),
+    );
+    expect([last, Math.round(lastMs / 1000)]).toEqual([['', ''], 2]);
+  });
+
+  it.each(['sim', 'live'] as const)(
+    'a node crashes just after a chosen statement on %s',
+    async (host) => {
+      const point = { call: 'send', stack: ['`update t set v = v || ? where id = ?`'] };
+      const steps = [`50 a ${READ}`, `100 a ${append('x')}`, `15000 b ${READ}`].slice(
+        0,
+        host === 'sim' ? 3 : 2,
+      );
+      const faults = onDatabase('crash', { target: 0, atMs: 10, forMs: 10, point });
+      const { results, faultPeriods } = await withSystem(system, host, (other) =>
+        run(steps, faults, other),
+      );
+      expect(faultPeriods).toMatchObject([{ point }]);
+      expect(results).toEqual([['', ''], undefined, ['x', '']].slice(0, steps.length));
+    },
+  );
+});
+
+describe.skipIf(missing('redis', 'faketime'))('Redis', () => {
+  beforeAll(async () => void (running = await systemWith({ database: 'redis' }).start('sim')));
+  afterAll(() => running.stop());
+
+  it('a key that Lua set survives a crash, and expires in virtual time', async () => {
+    const { results } = await run(
+      ["0 a eval redis.call('set','k','v','px',60000) 0", '59990 a get k', '60050 a get k'],
+      onDatabase('crash'),
+    );
+    expect(results).toEqual([null, 'v', null]);
+  });
+
+  it('a blocking command gets a later item, or times out in virtual time', async () => {
+    const { results, lastMs } = await run([
+      '0 a blpop q 30',
+      '20000 c rpush q x',
+      '100 b blpop q 30',
+    ]);
+    expect([results, Math.round(lastMs / 100)]).toEqual([[['q', 'x'], 1, null], 301]);
+  });
+
+  it('a subscriber receives messages', async () => {
+    expect((await run(['0 a subscribe c d', '50 b publish d hi', '80 a events'])).last).toEqual([
+      'hi',
+    ]);
+  });
+
+  it.skipIf(missing('namespaces'))(
+    'sets have the same order and random members in every run',
+    async () => {
+      const steps = [
+        `0 a sadd s ${[...'abcdefghijklmnop'].join(' ')}`,
+        '50 a smembers s',
+        '90 a spop s 4',
+      ];
+      expect((await run(steps)).results).toEqual((await run(steps)).results);
+    },
+  );
+
+  it.each([
+    ['subscribe __keyevent@0__:expired', 'notifications of expired keys'],
+    ['wait 1 100', 'WAIT'],
+    ['monitor', 'MONITOR'],
+  ])('%s gets no verdict', async (command, feature) => {
+    expect((await run([`0 a ${command}`])).undecided).toContain(
+      `db0: linlab cannot simulate ${feature}`,
+    );
+  });
+
+  it("without faketime, only a case that uses the server's clock has no verdict", async () => {
+    const folder = mkdtempSync(`${tmpdir()}/no-faketime-`);
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(`${folder}/faketime`, '#!/bin/sh\nexit 1', { mode: 0o755 });
+    vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+    await withSystem(systemWith({ database: 'redis' }), 'sim', async (host) => {
+      expect((await run(['0 a set k v px 100'], [], host)).undecided).toMatch(
+        /SET k v px 100 depends on the server's clock.*Install faketime/,
+      );
+      expect((await run(['0 a set k v'], [], host)).results).toEqual(['OK']);
+    });
+  });
+});
+
+it('a missing server names the package to install', async () => {
+  vi.stubEnv('PATH', '');
+  await expect(systemWith({ database: 'redis' }).start('sim')).rejects.toThrow(
+    'apt install redis-server',
+  );
+});
+
+it('a database takes no command', () => {
+  expect(() => systemWith({ database: 'redis', command: 'true' })).toThrow('Remove `command`');
+});
