@@ -29,6 +29,7 @@ type Group = 'lab' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
 /** Pages that are not listed belong to the group `lab` and need only a shell. */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/campaigns.md': ['lab', 'redis'],
+  'docs/guides/cluster.md': ['lab', 'postgres', 'redis', 'faketime'],
   'docs/guides/etcd.md': ['etcd', 'etcd', 'nftables'],
   'docs/guides/http.md': ['servers', 'fuse'],
   'docs/kvpaxos/usage.md': ['kvpaxos'],

@@ -37,25 +37,22 @@ async function loadedLibrary(program: string, ...argv: string[]): Promise<string
 }
 
 /**
- * Works around a `clock_nanosleep` bug in libfaketime before 0.9.11, which makes Python's
- * `time.sleep` fail with EINVAL. Copies the library and renames that symbol, so that programs call
- * libc's function instead.
- *
+ * Copies the library and renames some of its functions, so that programs call those of libc instead.
  * Returns the environment variables that load the copy, or null if the copy is unnecessary or
  * cannot be loaded (on a noexec mount).
  */
-async function withoutBrokenSleep(
+async function withoutFunctions(
+  names: readonly string[],
   library: string,
   folder: string,
 ): Promise<Record<string, string> | null> {
-  if (!/\b0\.9\.(?:\d|10)\b/.test(await captureOutput('faketime', '--version'))) return null;
+  if (names.length === 0) return null;
   const name = 'libfaketime-linlab.so';
   const copy = join(folder, name);
-  // Rename only the first occurrence of `clock_nanosleep`, which is in the library's table of
-  // dynamic symbol names.
-  const bytes = readFileSync(library, 'latin1').replace(
-    '\0clock_nanosleep\0',
-    '\0Clock_nanosleep\0',
+  // Rename only the first occurrence, which is in the library's table of dynamic symbol names.
+  const bytes = names.reduce(
+    (text, symbol) => text.replace(`\0${symbol}\0`, `\0X${symbol.slice(1)}\0`),
+    readFileSync(library, 'latin1'),
   );
   writeFileSync(copy, bytes, 'latin1');
   // LD_PRELOAD cannot hold a path with spaces.
@@ -69,9 +66,12 @@ async function withoutBrokenSleep(
 
 /**
  * Sets up libfaketime for a cluster. Rejects with the cause and the remedy if this machine cannot
- * inject clock faults.
+ * inject clock faults. `hidden` lists functions that libfaketime must not intercept.
  */
-export async function prepareFaketime(clusterFolder: string): Promise<Faketime> {
+export async function prepareFaketime(
+  clusterFolder: string,
+  hidden: readonly string[] = [],
+): Promise<Faketime> {
   const library = await loadedLibrary('faketime', '-m', '-f', '+0').catch((cause: Error) => {
     throw new Error(`${cause.message}; install faketime`, { cause });
   });
@@ -83,7 +83,11 @@ export async function prepareFaketime(clusterFolder: string): Promise<Faketime> 
       'TMPDIR and /dev/shm are mounted with noatime; set TMPDIR to a directory that records access times',
     );
   }
-  const variables = await withoutBrokenSleep(library, clusterFolder);
+  // Before 0.9.11, `clock_nanosleep` makes Python's `time.sleep` fail with EINVAL.
+  const isOld = /\b0\.9\.(?:\d|10)\b/.test(await captureOutput('faketime', '--version'));
+  const names = isOld ? [...hidden, 'clock_nanosleep'] : hidden;
+  const variables = await withoutFunctions(names, library, clusterFolder);
+  if (variables === null && hidden.length > 0) throw new Error('TMPDIR is mounted with noexec');
   const environment = {
     ...variables,
     // Preload libc too, because a custom allocator such as jemalloc may read the time before

@@ -158,7 +158,7 @@ describe.skipIf(missing('postgres', 'faketime'))('PostgreSQL', () => {
 
   it('the locks of a node that lost power last until the keep-alive probe', async () => {
     const { last, lastMs } = await run(
-      ['0 a begin; lock t', `400 b ${READ}`],
+      ['0 a begin; lock t', '300 a events', `400 b ${READ}`],
       onDatabase('power-loss', { target: 0 }),
     );
     expect([last, Math.round(lastMs / 1000)]).toEqual([['', ''], 2]);

@@ -46,7 +46,10 @@ export class DatabaseServer {
   /** A simulated server follows `setTime`, if this machine has libfaketime. */
   static async create(kind: DatabaseKind, isSimulated: boolean): Promise<DatabaseServer> {
     const files = await DatabaseFiles.create(kind, isSimulated);
-    const faketime = isSimulated ? await prepareFaketime(files.folder).catch(() => null) : null;
+    // Inside libfaketime's `epoll_wait`, a signal handler sees the real time, so every timeout would expire.
+    const faketime = isSimulated
+      ? await prepareFaketime(files.folder, ['epoll_wait']).catch(() => null)
+      : null;
     return new DatabaseServer(files, await claimPorts(1), faketime?.environment);
   }
 
