@@ -44,6 +44,7 @@ function addInit(program: Command, context: Context): void {
         'service',
         'http',
         'cluster',
+        'deployment',
         'sync',
         'jobs',
         'redis',

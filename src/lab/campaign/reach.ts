@@ -25,8 +25,8 @@ export function reachOf(
   return {
     crashPoints: Object.fromEntries([
       ...activity.calls.map((site) => [describeCrashPoint(site), 0] as const),
-      ...faultPeriods.flatMap(({ point }) =>
-        point ? [[describeCrashPoint(point), 1] as const] : [],
+      ...faultPeriods.flatMap(({ fault, point }) =>
+        point && faults[fault]?.kind !== 'pause' ? [[describeCrashPoint(point), 1] as const] : [],
       ),
     ]),
     timers: Object.fromEntries(

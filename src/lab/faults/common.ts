@@ -93,6 +93,13 @@ const steady = z
   .exactOptional(z.literal(true))
   .describe('Delay every affected message by exactly `maxMs`, which preserves their order.');
 
+export const PAUSE = {
+  state: 'paused',
+  tell: (_: unknown, targetName: string) => `${targetName} is paused`,
+  more: 'its incoming messages are queued',
+  tellEnd: (targetName: string) => `${targetName} resumes`,
+} as const;
+
 export const COMMON_FAULTS = {
   partition,
   crash: defineReplicaFault(
@@ -146,12 +153,7 @@ export const COMMON_FAULTS = {
     'pause',
     9,
     'The replica is paused. Incoming messages are queued until it resumes.',
-    {
-      state: 'paused',
-      tell: (_, targetName) => `${targetName} is paused`,
-      more: 'its incoming messages are queued',
-      tellEnd: (targetName) => `${targetName} resumes`,
-    },
+    PAUSE,
   ),
   clock: clockSkew,
   drop: defineLinkFault('drop', 10, 'Messages are lost.', {

@@ -195,7 +195,10 @@ export interface Faults {
    */
   readonly 'disk-full': { readonly io?: true } & ReplicaFaultFields;
   /** The replica is paused. Incoming messages are queued until it resumes. */
-  readonly pause: ReplicaFaultFields;
+  readonly pause: ReplicaFaultFields & {
+    /** For servers: the fault waits from `atMs` until the target has sent this statement to a database. */
+    readonly statement?: string;
+  };
   /**
    * The replica's wall clock jumps ahead by `byMs`, or back if `byMs` is negative. With `drifts`,
    * the offset builds up gradually over the duration of the fault.

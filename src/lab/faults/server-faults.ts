@@ -3,7 +3,7 @@
 
 import * as z from 'zod';
 import { boundedInt, count } from '../scenario/schema-parts.ts';
-import { COMMON_FAULTS } from './common.ts';
+import { COMMON_FAULTS, PAUSE } from './common.ts';
 import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
 import type { CrashPoint } from './fault.ts';
 import { SYSTEM_CALLS } from './fault.ts';
@@ -69,6 +69,21 @@ export const SERVER_FAULTS = {
     state: 'down',
     tell: (fault, targetName) => `${targetName} crashes${momentOf(fault)}`,
   }),
+  pause: defineReplicaFault(
+    'pause',
+    COMMON_FAULTS.pause.bit,
+    'The node runs no code. Its input waits.',
+    {
+      ...PAUSE,
+      fields: {
+        statement: z
+          .exactOptional(z.string().endsWith('`'))
+          .describe('Wait from `atMs` until the target has sent this statement to a database.'),
+      },
+      tell: ({ statement }, targetName) =>
+        `${targetName} is paused${statement ? ` just after ${statement}` : ''}`,
+    },
+  ),
   tear: defineReplicaFault(
     'tear',
     COMMON_FAULTS.tear.bit,

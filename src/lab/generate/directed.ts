@@ -4,13 +4,21 @@
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, FaultKind, CrashPoint } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
+import { isStatementSite } from '../run/activity.ts';
 import type { Operations } from '../run/operations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { MS_MAX } from '../scenario/schema-parts.ts';
 import type { Dice } from './dice.ts';
 import { newDice } from './dice.ts';
 import type { CrashKind, Recipe, Script, Stage } from './scripts.ts';
-import { crashKindsOf, crashOf, DOWN_MS, finalRestart, recipesFor } from './scripts.ts';
+import {
+  crashKindsOf,
+  crashOf,
+  DOWN_MS,
+  finalRestart,
+  recipesFor,
+  OUTAGE_MS_MAX,
+} from './scripts.ts';
 import { steadyClients, WARM_MS } from './steady-load.ts';
 import type { SurveyedPoint, Survey } from './survey.ts';
 import { MANY_WRITES } from './survey.ts';
@@ -109,6 +117,22 @@ function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
   return [...byKind, ...onEach({ firstStart: true }), ...bySite];
 }
 
+/** Pauses a node after each of its database statements, for long enough that its locks and leases expire. */
+function stallRecipes({ faults, outageMs }: Stage, { points, idleMs }: Survey): Recipe[] {
+  const periods = [...idleMs, 2 * outageMs].map((ms) => Math.min(OUTAGE_MS_MAX, 3 * ms));
+  return points.flatMap(({ target, script, occurrences }): Recipe[] => {
+    const [statement = ''] = occurrences[0]?.point.stack ?? [];
+    if (!faults.includes('pause') || script.faults.length > 0 || !isStatementSite(statement))
+      return [];
+    const recipe: Recipe = (dice) => {
+      const { atMs = 0 } = dice?.oneOf(...occurrences) ?? occurrences[1] ?? {};
+      const forMs = dice?.oneOf(...periods) ?? Math.max(...periods);
+      return { faults: [{ kind: 'pause', target, statement, atMs, forMs }] };
+    };
+    return [recipe];
+  });
+}
+
 const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
   Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }).flatMap((_, nth) =>
     lists.flatMap((list) => list.slice(nth, nth + 1)),
@@ -136,7 +160,11 @@ function allRecipes({ survey }: Workload, stage: Stage, seed: number): Recipe[] 
     added: finalRestart(stage, stage.targets.at(-1) ?? 0),
   }));
   const others = interleave(recipesFor(stage, survey?.idleMs ?? [REAL_IDLE_MS]));
-  return interleave([points.flat(), [...others, ...repeated]]);
+  return interleave([
+    points.flat(),
+    survey ? stallRecipes(stage, survey) : [],
+    [...others, ...repeated],
+  ]);
 }
 
 /**

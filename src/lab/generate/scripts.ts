@@ -94,7 +94,7 @@ function clientLinkRecipes({ targets }: Stage): Recipe[] {
 }
 
 /** An outage can be this long, because a cluster that retries takes more steps than an idle one. */
-const OUTAGE_MS_MAX = 150_000;
+export const OUTAGE_MS_MAX = 150_000;
 
 function idleRecipes(stage: Stage, periods: readonly number[]): Recipe[] {
   const { targets, faults } = stage;

@@ -297,7 +297,7 @@ export function summarizeVerdict(record: NarratedRun): string {
     const node = nodeName(record, replica ?? 0);
     return cutsPower(kind)
       ? `${node} lost power${moment}, which can discard writes that have had no fsync.`
-      : `${node} crashed${moment}.`;
+      : `${node} ${kind === 'pause' ? 'was paused' : 'crashed'}${moment}.`;
   });
   if (crashes.length === 0 || record.judgement.verdict !== 'violation') return summary;
   return [summary.replace(/\.?$/, '.'), ...new Set(crashes)].join(' ');

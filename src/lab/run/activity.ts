@@ -35,3 +35,13 @@ export const mergeActivities = (all: readonly Activity[]): Activity => ({
   timers: all.flatMap(({ timers }) => timers),
   unobserved: [...new Set(all.flatMap(({ unobserved }) => unobserved))],
 });
+
+const RESULT_OF = 'the result of ';
+
+/** Returns the site at which a database answers a statement. */
+export const resultSiteOf = (statement: string | null): string | null =>
+  statement && RESULT_OF + statement;
+
+/** The site of a statement that a node sends to a database is its text in backticks. */
+export const isStatementSite = (place: string): boolean =>
+  place.endsWith('`') && !place.startsWith(RESULT_OF);

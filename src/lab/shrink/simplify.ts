@@ -133,7 +133,7 @@ export async function simplifyValues(state: ShrinkState): Promise<void> {
 }
 
 /**
- * Shortens idle periods, which makes all later runs faster, and moves each crash point to its first
+ * Shortens idle periods and pauses after statements, which makes all later runs faster, and moves each crash point to its first
  * occurrence, so that it no longer depends on the operations before it.
  */
 export async function simplifyServerFaults(state: ShrinkState): Promise<void> {
@@ -142,7 +142,7 @@ export async function simplifyServerFaults(state: ShrinkState): Promise<void> {
       tryCandidate(state, withFault(state.current, position, { ...fault, ...fields }));
     const { nth, ...point } = crashPointOf(fault) ?? {};
     if (nth !== undefined) await tryWith({ point });
-    if (fault.kind !== 'idle') continue;
+    if (fault.kind !== 'idle' && !('statement' in fault)) continue;
     let [passingMs, failingMs] = [100, fault.forMs];
     while (failingMs > 1.2 * passingMs) {
       const forMs = Number(Math.sqrt(passingMs * failingMs).toPrecision(2));

@@ -2,7 +2,7 @@
 // of the run.
 
 import { setMaxListeners } from 'node:events';
-import type { Fault, FaultKind, Target, Trigger } from '../../lab/faults/fault.ts';
+import type { Fault, FaultKind, Target, Trigger, CrashPoint } from '../../lab/faults/fault.ts';
 import { CRASH_KINDS, targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { CallSite } from '../../lab/run/activity.ts';
@@ -52,6 +52,11 @@ function isolatesLeader(
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
 }
+
+const stopPointOf = (fault: Fault): CrashPoint | undefined =>
+  fault.kind === 'pause' && fault.statement !== undefined
+    ? { call: 'send', stack: [fault.statement] }
+    : crashPointOf(fault);
 
 /** The longest that a fault continues after the clients have finished. */
 const FAULT_GRACE_MS = 3000;
@@ -131,7 +136,7 @@ export class FaultInjector {
     const sequencer = after === undefined ? this.#sequencer : null;
     await this.#wait(atMs);
     await sequencer?.waitForEarlier(atMs);
-    const point = crashPointOf(fault);
+    const point = stopPointOf(fault);
     if (point === undefined) return this.#apply(fault, index, sequencer);
     const release = (): void => [atMs, atMs + forMs].forEach((ms) => sequencer?.markDone(ms));
     if (point.firstStart) return release();
@@ -139,7 +144,7 @@ export class FaultInjector {
     const { calls } = this.#cluster.nodeAt(target ?? 0);
     // A node whose calls cannot be observed crashes at once.
     if (target === null || !calls.isWatching) return this.#apply(fault, index, sequencer);
-    const stopped = calls.stopAt(point, this.#pointsClosed.signal);
+    const stopped = calls.stopAt(point, this.#pointsClosed.signal, fault.kind === 'pause');
     release();
     this.#countUnfinished(-1);
     const site = await stopped;
@@ -156,7 +161,9 @@ export class FaultInjector {
   ): Promise<void> {
     const { kind, atMs, forMs } = fault;
     const isTooLate =
-      this.#clientsDone.signal.aborted && ![...CRASH_KINDS, 'restart'].includes(kind);
+      site === undefined &&
+      this.#clientsDone.signal.aborted &&
+      ![...CRASH_KINDS, 'restart'].includes(kind);
     const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index, site));
     sequencer?.markDone(atMs);
     const disturbances = Number(end !== null && kind !== 'idle');

@@ -23,9 +23,10 @@ export interface CallWatcher {
   readonly isWatching: boolean;
   /**
    * Stops the program just after a system call. The caller must then kill it. Resolves to that call, or
-   * to null if `signal` aborts first.
+   * to null if `signal` aborts first. With `survives`, the call is a database statement, and the caller pauses
+   * the program instead.
    */
-  stopAt(point: CrashPoint, signal: AbortSignal): Promise<CallSite | null>;
+  stopAt(point: CrashPoint, signal: AbortSignal, survives?: boolean): Promise<CallSite | null>;
   /** Makes the program's writes to these peers wait, until the returned function is called. */
   blockWrites?(peers: SlowPeers): () => void;
   /** `replica` is the node's index in the scenario. */

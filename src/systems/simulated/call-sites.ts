@@ -64,6 +64,7 @@ function placesOf(frames: readonly NodeJS.CallSite[], cwd: string): string[] {
 
 interface Trap extends CrashPoint {
   left: number;
+  readonly survives: boolean;
   /** The sites that have been counted. */
   readonly sites: Set<string>;
   readonly onStop: (site: CallSite) => void;
@@ -101,7 +102,7 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
     );
     for (const { sites } of this.#traps) sites.add(call + place);
     trap?.onStop({ call, stack });
-    return trap !== undefined;
+    return trap?.survives === false;
   }
 
   recordTimer(ms: number): { hasFired: boolean } | null {
@@ -117,14 +118,14 @@ export class SimulatedCalls implements CallWatcher, CallRecorder {
     return timer;
   }
 
-  stopAt(point: CrashPoint, signal: AbortSignal): Promise<CallSite | null> {
+  stopAt(point: CrashPoint, signal: AbortSignal, survives = false): Promise<CallSite | null> {
     const caller = currentProcess();
     return new Promise((resolve) => {
       const onStop = (site: CallSite | null): void => {
         // The code that awaits the result must not run as the node that has stopped.
         if (this.#traps.delete(trap)) caller?.after(0, () => resolve(site));
       };
-      const trap = { ...point, left: point.nth ?? 1, sites: new Set<string>(), onStop };
+      const trap = { ...point, left: point.nth ?? 1, sites: new Set<string>(), survives, onStop };
       this.#traps.add(trap);
       signal.addEventListener('abort', () => onStop(null));
     });

@@ -2,6 +2,7 @@
 
 import type { Received, Request, Response } from '#wire';
 import { shorten, toOneLine, UnsupportedError } from '#wire';
+import { resultSiteOf } from '../../lab/run/activity.ts';
 import { ENGINES } from '../process/database/engines.ts';
 import type { Client } from '../process/database/link.ts';
 import type { Lockstep } from '../process/database/lockstep.ts';
@@ -102,7 +103,7 @@ export class SimulatedDatabase implements NodeProgram {
     const later = (action: () => void): void => void owner.world.schedule(0, owner, action);
     const log = (text: string): void => this.outputLog.append(this, `${peer}: ${text}\n`);
     const respond = (response: Received<Response>, request: Request | null): void => {
-      const site = request && siteOf(request);
+      const site = request && resultSiteOf(siteOf(request));
       const result =
         request?.kind === 'handshake' ? '' : shorten(toOneLine(response.describe()), 160);
       if (request !== null && site !== null) log(`${describeRequest(request)} ⇒ ${result}`);

@@ -5,7 +5,14 @@ import { tmpdir } from 'node:os';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Role, RunningSystem } from '../../../src/index.ts';
-import { defineSystem, fc } from '../../../src/index.ts';
+import {
+  DEFAULT_LIMITS,
+  defineSystem,
+  fc,
+  generateScenario,
+  newGenerator,
+} from '../../../src/index.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { scenarioWith } from './systems.ts';
@@ -14,13 +21,13 @@ const systemWith = (db: Role) =>
   defineSystem({
     name: 'database',
     model: { name: 'anything', init: () => null, step: () => null },
-    operations: { send: { connection: fc.constant('a'), statement: fc.constant('events') } },
+    operations: { send: { connection: fc.constant('a'), statement: fc.constant('get k') } },
     node: {
       entry: new URL('fixtures/database-client.mjs', import.meta.url),
       args: ({ port, roles }) => [port, String(roles['db']?.[0]?.url)],
     },
     roles: { db },
-    timeoutMs: 100_000,
+    timeoutMs: 200_000,
     perform: async ({ url, signal }, { connection, statement }) =>
       (await fetch(`${url}/${connection}`, { method: 'POST', body: statement, signal })).json(),
   });
@@ -201,6 +208,22 @@ describe.skipIf(missing('redis', 'faketime'))('Redis', () => {
       '100 b blpop q 30',
     ]);
     expect([results, Math.round(lastMs / 100)]).toEqual([[['q', 'x'], 1, null], 301]);
+  });
+
+  it('campaigns pause a node just after a statement, until its lease has expired', async () => {
+    const settings = await generatorSettingsFor(systemWith({ database: 'redis' }), 'sim', 2, [
+      'pause',
+      'idle',
+    ]);
+    const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
+    const faults = Array.from(
+      { length: 20 },
+      (_, nth) => generateScenario(generator, 1, nth).faults,
+    ).flat();
+    const pause = faults.find((fault) => 'statement' in fault);
+    expect(pause).toMatchObject({ target: 0, statement: '`GET k`' });
+    const { last, lastMs } = await run(['0 a set k v px 60000', '1000 a get k'], [pause ?? {}]);
+    expect([last, lastMs > 60_000]).toEqual(['v', true]);
   });
 
   it('a subscriber receives messages', async () => {

@@ -1,5 +1,6 @@
 // Gives the database nodes of a real cluster their files, and reports their statements as crash points.
 
+import { resultSiteOf } from '../../../lab/run/activity.ts';
 import type { NodeAddress, ProcessDefinition } from '../definition.ts';
 import type { Program } from '../program.ts';
 import type { RealCalls } from '../real-calls.ts';
@@ -42,7 +43,7 @@ export class RealDatabases {
     const read = createStatementReader(kind);
     let unanswered: string | null = null;
     return (sender, bytes, isRequest) => {
-      const site = isRequest ? read(bytes).site : unanswered;
+      const site = isRequest ? read(bytes).site : resultSiteOf(unanswered);
       unanswered = isRequest ? (site ?? unanswered) : null;
       if (site !== null) this.#counters.get(sender)?.(site);
     };
