@@ -138,6 +138,21 @@ const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
     lists.flatMap((list) => list.slice(nth, nth + 1)),
   );
 
+/**
+ * Returns the cases that crash or pause a node after each of its database statements. They find most bugs
+ * of a deployment. Workers come first, because no client notices when one of them is interrupted.
+ */
+export function statementScripts({ survey }: Workload, stage: Stage): Script[] {
+  if (survey === undefined) return [];
+  const [kind] = crashKindsOf(stage);
+  const points = survey.points
+    .filter(({ occurrences }) => isStatementSite(occurrences[0]?.point.stack?.[0] ?? ''))
+    .sort((left, right) => right.target - left.target);
+  const crashes =
+    kind === undefined ? [] : points.map((point) => pointRecipe(stage, kind, point, 0));
+  return [...crashes, ...stallRecipes(stage, { ...survey, points })].map((recipe) => recipe(null));
+}
+
 /** Real processes spend their idle periods in real time. */
 const REAL_IDLE_MS = 3000;
 
