@@ -49,3 +49,10 @@ test('every relative Markdown link points to an existing file and anchor', () =>
   const broken = links.filter(({ page, link }) => !resolves(page, link));
   expect(broken.map(({ page, link }) => `${page}: ${link}`)).toEqual([]);
 });
+
+test("only the standalone package's README imports from another package than linlab", () => {
+  const pages = MANUAL.filter((page) =>
+    /^import .*'(porcupine-ts|fast-check)/m.test(readPage(page)),
+  );
+  expect(pages.filter((page) => !page.includes('api'))).toEqual([join('checker', 'README.md')]);
+});
