@@ -6,6 +6,7 @@ import type { Fault, FaultKind, Target, Trigger, CrashPoint } from '../../lab/fa
 import { CRASH_KINDS, targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { CallSite } from '../../lab/run/activity.ts';
+import { isStatementSite } from '../../lab/run/activity.ts';
 import type { FaultPeriod } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
@@ -60,6 +61,9 @@ const stopPointOf = (fault: Fault): CrashPoint | undefined =>
 
 /** The longest that a fault continues after the clients have finished. */
 const FAULT_GRACE_MS = 3000;
+/** A worker may send its statements this long after the last operation. */
+const STATEMENT_GRACE_MS = 5000;
+
 const LEADER_DURING_FAULT_MS = 200;
 
 export class FaultInjector {
@@ -144,12 +148,23 @@ export class FaultInjector {
     const { calls } = this.#cluster.nodeAt(target ?? 0);
     // A node whose calls cannot be observed crashes at once.
     if (target === null || !calls.isWatching) return this.#apply(fault, index, sequencer);
-    const stopped = calls.stopAt(point, this.#pointsClosed.signal, fault.kind === 'pause');
+    const stopped = calls.stopAt(point, this.#signalFor(point), fault.kind === 'pause');
     release();
     this.#countUnfinished(-1);
     const site = await stopped;
     this.#countUnfinished(1);
     if (site !== null) await this.#apply({ ...fault, target } as SupportedFault, index, null, site);
+  }
+
+  /** Returns the signal that ends the wait for a point. */
+  #signalFor({ stack = [] }: CrashPoint): AbortSignal {
+    const { signal } = this.#pointsClosed;
+    if (!isStatementSite(stack[0] ?? '')) return signal;
+    const later = new AbortController();
+    signal.addEventListener('abort', () =>
+      setTimeout(() => later.abort(), STATEMENT_GRACE_MS).unref(),
+    );
+    return later.signal;
   }
 
   /** Starts a fault now, and ends it after its duration. `site` is the call at which its target has stopped. */
