@@ -36,6 +36,7 @@ export class SimulatedDatabase implements NodeProgram {
   readonly #machine: Machine;
   readonly #settings: NodeSettings;
   readonly #lockstep: Lockstep;
+  readonly #lastLines = new Map<string, string>();
   #process: SimulatedProcess | null = null;
   #nextStep: Event | null = null;
 
@@ -97,11 +98,20 @@ export class SimulatedDatabase implements NodeProgram {
     });
   }
 
+  /** Folds the repetitions of a line, because polling would crowd out everything else. */
+  #log(peer: string, text: string): void {
+    const [last, repeated] = [this.#lastLines.get(peer), `${text} (repeated)`];
+    if (last === repeated) return;
+    const line = last === text ? repeated : text;
+    this.#lastLines.set(peer, line);
+    this.outputLog.append(this, `${peer}: ${line}\n`);
+  }
+
   #accept(connection: Connection): void {
     const [owner, siteOf] = [connection.process, createSiteNamer()];
     const peer = this.#environment.machines[connection.remoteMachine]?.name ?? 'a client';
     const later = (action: () => void): void => void owner.world.schedule(0, owner, action);
-    const log = (text: string): void => this.outputLog.append(this, `${peer}: ${text}\n`);
+    const log = (text: string): void => this.#log(peer, text);
     const respond = (response: Received<Response>, request: Request | null): void => {
       const site = request && resultSiteOf(siteOf(request));
       const result =
