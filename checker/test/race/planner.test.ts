@@ -14,7 +14,7 @@ import { createStore } from './store.ts';
 
 /** Finishes the plan for an object, and returns only the planned runs. */
 async function plan(
-  create: (db: Store) => object,
+  create: (db: Store) => Record<string, () => unknown>,
   { clients = 2, fails = false, isChecked = true, hasReaders = false } = {},
 ) {
   const calls = Object.fromEntries(Object.keys(create(createStore())).map((name) => [name, []]));

@@ -75,9 +75,14 @@ export async function shrinkSlowFailure(failure: SlowFailure): Promise<SlowResul
       return outcome;
     },
   };
+  const { failures, complaint, isCutShort } = result.run.outcome;
+  // Servers may use a real database, so a few equal runs prove little. A runaway is too slow to repeat.
+  const repeatsFully =
+    system.isServer === true && failures.length === 0 && !complaint && !isCutShort;
   const untilMs = performance.now() + REPEAT.ms;
   const signal = {
     get aborted(): boolean {
+      if (repeatsFully) return false;
       // One repetition of a fast run is worth exceeding the time limit.
       return performance.now() > untilMs || (shouldStop() && isSlowRun(result.run.outcome));
     },

@@ -81,7 +81,11 @@ const pointRecipe =
     return {
       ...script,
       seed: 0,
-      added: [crash, ...(repeats ? [again] : []), ...finalRestart(stage, target, kind)],
+      added: [
+        crash,
+        ...(repeats ? [again] : []),
+        ...(isStatementSite(point.stack?.[0] ?? '') ? [] : finalRestart(stage, target, kind)),
+      ],
     };
   };
 

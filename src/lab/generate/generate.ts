@@ -10,7 +10,7 @@ import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
 import type { WorkloadSettings } from './interpret.ts';
-import { interpretWorkload } from './interpret.ts';
+import { interpretWithStatements } from './statement-cases.ts';
 import type { Interpret, GenerationHooks } from './interpreter-types.ts';
 import type { CampaignStrategy, Strategy } from './strategies.ts';
 import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
@@ -152,7 +152,7 @@ export function defaultPlan(generator: Generator, seed: number, index: number): 
 function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
   if (interpret !== undefined) return interpret;
   assert(asked !== undefined, 'generator settings must include `interpret` or `asked`');
-  return (draft, context) => interpretWorkload(asked, draft, context);
+  return (draft, context) => interpretWithStatements(asked, draft, context);
 }
 
 /** Dense cases exceed the default size, but respect any other limits. */

@@ -16,14 +16,7 @@ import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
 import type { ScenarioParts } from './directed.ts';
-import {
-  withServerDisks,
-  stageOf,
-  directedParts,
-  withServerFaults,
-  statementScripts,
-  partsOfScript,
-} from './directed.ts';
+import { withServerDisks, stageOf, directedParts, withServerFaults } from './directed.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
@@ -313,26 +306,6 @@ export function completeScenario(workload: WorkloadSettings, parts: ScenarioPart
 
 /** Converts a draft into a scenario for the given workload. */
 export function interpretWorkload(
-  workload: WorkloadSettings,
-  draft: Draft,
-  context: InterpretContext,
-): Scenario {
-  const { index, replicas, faults } = context;
-  if (index === undefined || workload.survey === undefined)
-    return interpretOrdinary(workload, draft, context);
-  // The cases for database statements take every second place, until there are no more.
-  const stage = stageOf(workload, replicas, faults);
-  const scripts = statementScripts(workload, stage);
-  const script = index % 2 === 1 ? scripts[index >> 1] : undefined;
-  if (script !== undefined)
-    return completeScenario(workload, partsOfScript(workload, stage, script));
-  return interpretOrdinary(workload, draft, {
-    ...context,
-    index: index - Math.min(scripts.length, index >> 1),
-  });
-}
-
-function interpretOrdinary(
   workload: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,

@@ -2,7 +2,7 @@
 
 import type { Faults } from '../../lab/faults/fault.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { Lockstep } from '../process/database/lockstep.ts';
+import type { Lockstep } from '../process/database/lockstep.ts';
 import type { ProcessDefinition } from '../process/definition.ts';
 import type { Disks } from '../process/disks.ts';
 import type { ClusterLayout, Network } from '../process/network.ts';

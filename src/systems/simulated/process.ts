@@ -9,7 +9,6 @@ import type { Disk, OpenFile } from './disk.ts';
 import { toSimulatedPath } from './host-paths.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
-import type { SharedObjects } from './shared-objects.ts';
 import type { Statement } from '../process/database/statements.ts';
 
 /** A fixed date keeps replays exact. */
@@ -61,7 +60,7 @@ export interface Environment {
   /** The environment variables that every node inherits. */
   readonly variables: NodeJS.ProcessEnv;
   readonly sharedDisk: Disk;
-  readonly sharedObjects: SharedObjects;
+  readonly sharedObjects: { switchTo(node: Actor | null): void };
   /** The machines of the nodes, by ID. */
   readonly machines: Machine[];
 }
