@@ -46,6 +46,7 @@ async function run(
   const env = {
     PATH: process.env['PATH'],
     SEED: flags.seed,
+    RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
     SERVICE: service?.url,
     FIXED: isFixed ? '1' : '',
     LOOP: mode.endsWith('loop') ? '1' : '',
