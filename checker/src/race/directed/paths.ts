@@ -12,6 +12,8 @@ import type { Run } from '../run.ts';
 export interface Request {
   /** The name of the event without its owner, such as `db.put?*2`. */
   readonly name: string;
+  /** The name of the call's previous request. */
+  readonly previous: string | undefined;
   /** It names families of keys, because IDs differ between runs. */
   readonly access: Access;
 }
@@ -81,8 +83,9 @@ export function pathsOf({ history, trace }: Run): Path[] {
       const access = accesses[index];
       return turn.owner === id && access ? [{ turn, access }] : [];
     });
-    const requests = own.map(({ turn, access }) => ({
+    const requests = own.map(({ turn, access }, at) => ({
       name: turn.name.slice(id.length + 1),
+      previous: own[at - 1]?.turn.name.slice(id.length + 1),
       access: toFamiliesOnce(access),
     }));
     const writes = requests.map(({ access }) => access).filter((each) => each.writes.length > 0);

@@ -9,7 +9,13 @@ import type { Arguments } from './arguments.ts';
 import type { Path, Request } from './paths.ts';
 import { conflictsWith, mayAffect } from './paths.ts';
 import type { Deviation } from './preemptions.ts';
-import { createPreemptingSchedule, findFaults, findReversals, follow } from './preemptions.ts';
+import {
+  createPreemptingSchedule,
+  findFaults,
+  findReversals,
+  follow,
+  isFutile,
+} from './preemptions.ts';
 
 /** Work of a lower rank runs first. These are the amounts by which each property raises the rank. */
 const COSTS = {
@@ -86,12 +92,15 @@ function mergeSetups(a: readonly Call[], b: readonly Call[]): Call[] {
   return [...a, ...b.filter(isExtra)];
 }
 
+const responseTo = (request: string): string => request.replace(/\?(?=(\*\d+)?$)/, '=');
+
 const rankOf = ({ tasks, runs }: Group): number => tasks.rank + COSTS.runs * Math.log2(1 + runs);
 
 export class Planner {
   readonly #groups = new Map<string, Group>();
   readonly #entries = new Map<string, Entry>();
   readonly #context: PlannerContext;
+  #keepsRequestOrder = false;
 
   constructor(context: PlannerContext) {
     this.#context = context;
@@ -191,9 +200,19 @@ export class Planner {
     const group = this.#groupOf(each.clients.slice(0, 2).map(([call]) => call?.[0] ?? ''));
     const entry: Entry = { ...each, group, rank, orders: known?.orders ?? new Map() };
     this.#entries.set(key, entry);
-    if (guess !== undefined)
-      group.tasks.add(rank, () => this.#start(entry, [{ at: `A1:${guess.name}`, to: 'B1' }], true));
+    if (guess !== undefined) group.tasks.add(rank, () => this.#startGuess(entry, guess));
     group.tasks.add(rank + COSTS.enumeration, () => this.#start(entry, []));
+  }
+
+  /** On a shared connection, no request can overtake `guess`, so the previous response waits instead. */
+  #startGuess(entry: Entry, guess: Request): Promise<void> | void {
+    const { name, previous } = guess;
+    const isEarly = this.#keepsRequestOrder && previous !== undefined;
+    const at = `A1:${isEarly ? responseTo(previous) : name}`;
+    return this.#start(entry, [{ at, to: 'B1' }], true)?.then(() => {
+      if (!isEarly && this.#keepsRequestOrder)
+        entry.group.tasks.add(entry.rank, () => this.#startGuess(entry, guess));
+    });
   }
 
   #addOrder(entry: Entry, deviations: readonly Deviation[], cost: number): void {
@@ -204,9 +223,13 @@ export class Planner {
     entry.group.tasks.add(entry.rank + cost, () => this.#start(entry, deviations));
   }
 
-  #start(entry: Entry, deviations: readonly Deviation[], isGuess = false): Promise<void> | void {
+  #start(
+    entry: Entry,
+    deviations: readonly Deviation[],
+    isGuess = false,
+  ): Promise<void> | undefined {
     const key = JSON.stringify(deviations);
-    if (entry.orders.get(key) === true) return;
+    if (entry.orders.get(key) === true) return undefined;
     entry.orders.set(key, true);
     return this.#run(entry, deviations, isGuess);
   }
@@ -221,6 +244,7 @@ export class Planner {
     group.isCutShort ||= schedule === null || (remaining.length > 0 && !isGuess);
     if (schedule === null) return;
     const { decisions } = schedule;
+    this.#keepsRequestOrder ||= isGuess && isFutile(decisions);
     if (clients.length === 1) {
       for (const fault of deviations.length === 0 ? findFaults(decisions, 'A1') : [])
         this.#addOrder(entry, [fault], COSTS.enumeration);
@@ -239,7 +263,7 @@ export class Planner {
       if (isSymmetric && to === 'C1') continue;
       // The caller may change state in memory, such as a cache, when the response arrives.
       if (order.length === 1 && to !== undefined) {
-        const response = at.replace(/\?(?=(\*\d+)?$)/, '=');
+        const response = responseTo(at);
         if (decisions.some(({ turn }) => turn.name === response))
           this.#addOrder(entry, [{ at: response, to }], COSTS.heldResponse + delay);
       }

@@ -110,6 +110,13 @@ export function findReversals(decisions: readonly Decision[]): Deviation[][] {
   return found;
 }
 
+/** Returns whether a preempted request still reached its store before any request of the other call. */
+export function isFutile(decisions: readonly Decision[]): boolean {
+  const index = decisions.findIndex(({ preempted }) => preempted?.kind === 'question');
+  const next = decisions.slice(index).find(({ turn }) => turn.kind === 'question');
+  return index >= 0 && next?.turn === decisions[index]?.preempted;
+}
+
 /** Returns each fault at each write of the call `owner`, at its response and at the request after it. */
 export function findFaults(decisions: readonly Decision[], owner: string): Deviation[] {
   const own = decisions.filter(({ turn }) => turn.owner === owner);

@@ -220,9 +220,12 @@ export class DirectedSearch {
       paths.every((path) => path.method !== method || !this.#learner.hasEffect(path));
     const pure = readers.filter((method) => isPure(method) || methods.includes(method));
     const candidates = pure.some(isPure) || finalArgs.methods.length > 0 ? pure : affected;
+    // Repeating a racing call could repair its lost update before another call has seen the loss.
+    const riskOf = (method: string): number =>
+      isPure(method) ? -1 : Number(methods.includes(method));
     return candidates
       .filter((method) => !finalArgs.methods.includes(method))
-      .map((method) => ({ method, rank: this.#random() - Number(isPure(method)) }))
+      .map((method) => ({ method, rank: this.#random() + riskOf(method) }))
       .sort((a, b) => a.rank - b.rank)
       .flatMap(({ method }) => args.forKeysOf(method, calls))
       .slice(0, READERS_MAX);

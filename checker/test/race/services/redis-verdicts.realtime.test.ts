@@ -100,6 +100,15 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     expect([...results]).toEqual([null]);
   });
 
+  it('plans a lost update although the calls share one connection', async () => {
+    const op = async () => {
+      const n = Number(await redis.get('n')) + 1;
+      await redis.set('n', n);
+      return n;
+    };
+    expect(await search(op)).toContain('Found in run 2 of');
+  });
+
   it('waits for an absolute expiry time', async () => {
     const results = new Set<unknown>();
     const op = async () => {
