@@ -122,14 +122,16 @@ function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
 }
 
 /** Pauses a node after each of its database statements, for long enough that its locks and leases expire. */
-function stallRecipes({ faults, outageMs }: Stage, { points, idleMs }: Survey): Recipe[] {
+function stallRecipes({ faults, outageMs, servers }: Stage, { points, idleMs }: Survey): Recipe[] {
   const periods = [...idleMs, 2 * outageMs].map((ms) => Math.min(OUTAGE_MS_MAX, 3 * ms));
   return points.flatMap(({ target, script, occurrences }): Recipe[] => {
     const [statement = ''] = occurrences[0]?.point.stack ?? [];
     if (!faults.includes('pause') || script.faults.length > 0 || !isStatementSite(statement))
       return [];
     const recipe: Recipe = (dice) => {
-      const { atMs = 0 } = dice?.oneOf(...occurrences) ?? occurrences[1] ?? {};
+      // A server's first operation is a write, while a worker's first statement finds no work.
+      const { atMs = 0 } =
+        dice?.oneOf(...occurrences) ?? (target < servers ? null : occurrences[1]) ?? {};
       const forMs = dice?.oneOf(...periods) ?? Math.max(...periods);
       return { faults: [{ kind: 'pause', target, statement, atMs, forMs }] };
     };

@@ -37,8 +37,8 @@ export function steadyClients(
     TURN_MS,
     ...ends.map((ms) => Math.ceil((ms - WARM_MS) / (LATER_TURNS - 3))),
   );
-  // The request or response that a link loses should be that of a write.
-  const writesFirst = faults.some(({ kind }) => kind === 'client-link');
+  // The request or response that a fault interrupts should be that of a write.
+  const writesFirst = faults.some((fault) => fault.kind === 'client-link' || 'statement' in fault);
   const turnOf = (client: number, turn: number): PlannedOperation[] => {
     const nth = turn * clients + client;
     const [read, write] = [readKinds, writeKinds].map((kinds, offset) => {
