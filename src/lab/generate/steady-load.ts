@@ -57,8 +57,14 @@ export function steadyClients(
         operation: operation as unknown as ClientOperation,
       }));
   };
+  // Writes that queue up at a paused server could overwrite its stale write before anyone has read it.
+  const turnsOf = (client: number): number => {
+    const stall = faults.find((fault) => 'statement' in fault && fault.target === client);
+    if (stall === undefined || client >= servers) return turns;
+    return Math.min(turns, Math.max(writeKinds.length, 1 + Math.ceil(stall.atMs / TURN_MS)));
+  };
   return Array.from({ length: clients }, (_, client) => ({
     firstReplica: client % servers,
-    operations: Array.from({ length: turns }, (_, turn) => turnOf(client, turn)).flat(),
+    operations: Array.from({ length: turnsOf(client) }, (_, turn) => turnOf(client, turn)).flat(),
   }));
 }
