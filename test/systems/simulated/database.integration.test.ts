@@ -91,11 +91,12 @@ describe.skipIf(missing('postgres', 'faketime'))('PostgreSQL', () => {
     const waiters = [...'bcdef'].map((name, nth) => `${50 + 20 * nth} ${name} ${append(name)}`);
     const { last, log } = await run([
       '0 a begin; lock t',
+      `30 g ${append('g')} and (select count(*) from generate_series(1, 200000)) > 0`,
       ...waiters,
       '200 a commit',
       `300 a ${READ}`,
     ]);
-    expect(last).toEqual(['bcdef', '']);
+    expect(last).toEqual(['gbcdef', '']);
     expect(log?.filter(({ replica, text }) => replica === 1 && text.includes("'b'"))).toMatchObject(
       [{ text: `n0: ${append('b')} waits` }, { text: `n0: ${append('b')} ⇒ UPDATE 1` }],
     );

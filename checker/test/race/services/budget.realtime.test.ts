@@ -38,7 +38,11 @@ function search(resetMs: number, op: App['op'], options: Partial<RaceOptions<App
 
 it('makes 20 runs in all with a slow service, and says what they left out', async () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const { runs, limits, coverage } = await search(1_000, append);
+  // Newer versions of Node.js append in one step, so the plan for a single append would be finished.
+  const appendThrice = async (text: string) => {
+    for (let nth = 0; nth < 3; nth++) await append(text);
+  };
+  const { runs, limits, coverage } = await search(1_000, appendThrice);
   // One more reset checks the initial state.
   expect([runs, resets]).toEqual([20, 21]);
   expect(limits?.join()).toMatch(/time limit ended.*fewer than 30 runs had real concurrency/);
