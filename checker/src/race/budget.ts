@@ -37,8 +37,17 @@ const CONCURRENT = { share: 0.3, runs: 30 } as const;
 /** The parts of `minRuns` that the time limit cannot take away. Learning may use the rest. */
 const RESERVED = { scheduled: 10, blind: 2, concurrent: 4 } as const;
 
-/** The cost of a blind run is estimated from few samples, so a smaller ratio may be chance. */
-const LATE_COST_RATIO = 1.25;
+/**
+ * A late search makes blind runs if directed ones cost `blind` times as much. A smaller ratio may be
+ * chance. Above `small`, it also shrinks their cases, to regain the time of the first directed runs.
+ */
+const LATE_COST_RATIO = { blind: 1.25, small: 2 } as const;
+
+/** The first directed run may open connections and compile code, so its cost alone says little. */
+const DIRECTED_SAMPLES = 2;
+
+const medianOf = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
 
 const concurrentRunsOf = (runs: number): number =>
   Math.max(CONCURRENT.runs, Math.floor(runs * CONCURRENT.share));
@@ -47,8 +56,8 @@ export class Budget {
   readonly defaults: (typeof BUDGETS)[keyof typeof BUDGETS];
   /** The blind runs are among the scheduled ones. */
   readonly counts = { learning: 0, scheduled: 0, blind: 0, concurrent: 0 };
-  /** The requests that services have received, including those that checked the runs. */
-  readonly requests = { blind: 0, directed: 0 };
+  /** The duration of each of the first scheduled runs, including its check. */
+  readonly #costsMs: Record<'blind' | 'directed', number[]> = { blind: [], directed: [] };
   readonly #test: AnyRaceOptions;
   readonly #hasServices: boolean;
   #startMs = 0;
@@ -98,16 +107,45 @@ export class Budget {
       : all;
   }
 
-  /**
-   * The directed search starts its random cases late, so a short search would have none. Past the time
-   * limit, blind runs also replace directed ones that cost much more, as with a long setup.
-   */
+  /** Makes one step of the search, and records its cost. */
+  async measure(step: () => Promise<void>): Promise<void> {
+    if (!this.#countsAll) return step();
+    const [{ scheduled, blind }, startMs] = [this.counts, performance.now()];
+    await step();
+    if (this.counts.scheduled === scheduled || scheduled >= this.defaults.minRuns) return;
+    const kind = this.counts.blind > blind ? 'blind' : 'directed';
+    this.#costsMs[kind].push(performance.now() - startMs);
+  }
+
+  /** Whether the rest of `minRuns` would exceed the time limit after another directed run. */
+  get isLate(): boolean {
+    const { blind, directed } = this.#costsMs;
+    if (directed.length < DIRECTED_SAMPLES) return false;
+    // The wait for workers to recover from a crash makes a run slow, but no less useful.
+    if (this.#test.crashes === true) return false;
+    const runMs = medianOf(blind.length < RESERVED.blind ? directed : blind);
+    const runsLeft = Math.max(RESERVED.concurrent, this.defaults.minRuns - this.#earlyRuns);
+    return this.#hasUsed(1 - (medianOf(directed) + (runsLeft - 1) * runMs) / this.defaults.ms);
+  }
+
+  #isLateAndExceeds(ratio: number): boolean {
+    const { blind, directed } = this.#costsMs;
+    return (
+      blind.length >= RESERVED.blind && this.isLate && medianOf(directed) > ratio * medianOf(blind)
+    );
+  }
+
+  /** Whether only small cases still fit, as when random calls return early and planned ones need a long setup. */
+  get needsSmallCases(): boolean {
+    return this.#isLateAndExceeds(LATE_COST_RATIO.small);
+  }
+
+  /** The directed search starts its random cases late, so a short search would have none. */
   get isBlindRunDue(): boolean {
     const { scheduled, blind } = this.counts;
-    const isLate = this.#countsAll && this.#hasUsed(1 - CONCURRENT.share);
-    if (blind < RESERVED.blind) return isLate || scheduled >= this.#earlyRunsMax - RESERVED.blind;
-    const directedCost = this.requests.directed / (this.#earlyRuns - blind);
-    return isLate && directedCost > (LATE_COST_RATIO * this.requests.blind) / blind;
+    if (blind >= RESERVED.blind) return this.#isLateAndExceeds(LATE_COST_RATIO.blind);
+    const isEnding = this.#countsAll && this.#hasUsed(1 - CONCURRENT.share);
+    return isEnding || this.isLate || scheduled >= this.#earlyRunsMax - RESERVED.blind;
   }
 
   get hasScheduledRuns(): boolean {

@@ -7,7 +7,7 @@
 import { affects, conflicts } from './access.ts';
 import type { Run } from './run.ts';
 import type { Statement } from './statements.ts';
-import { findRepeats } from './statements.ts';
+import { findRepeats, kindOf } from './statements.ts';
 import { SETUP_OWNER } from './world.ts';
 
 const STATEMENTS_MAX = 4;
@@ -66,11 +66,12 @@ const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z_]{4,}
 /** Returns the weightiest conflict for each ordered pair of calls or jobs. */
 function findConflicts(statements: readonly Statement[], headline: string): Conflict[] {
   // Jobs have no names, so the nth statement of each kind in an instance counts as its nth job.
-  const actors = statements.map(({ turn: { owner, label }, column }, index) => {
+  const kinds = statements.map(kindOf);
+  const actors = statements.map(({ turn: { owner }, column }, index) => {
     if (owner !== SETUP_OWNER) return owner;
     const earlier = statements
       .slice(0, index)
-      .filter((each) => each.column === column && each.turn.label === label);
+      .filter((each, at) => each.column === column && kinds[at] === kinds[index]);
     return `${column} ${earlier.length}`;
   });
   const best = new Map<string, Conflict>();

@@ -12,9 +12,9 @@ import {
   NOT_REPRODUCIBLE_HINT,
   REAL_TIMING_HINT,
   TIMEOUT_HINT,
-  UNFINISHED_JOBS,
   UNRECOVERABLE_HINT,
   describeLongWait,
+  describeUnfinishedJobs,
   replayHints,
   serviceHints,
 } from './hints.ts';
@@ -38,6 +38,7 @@ import { UnrecoverableError } from './services/unrecoverable-error.ts';
 import { StalledError } from './services/wait.ts';
 import type { FailedRun } from './shrink.ts';
 import { shrink } from './shrink.ts';
+import { findUnfinishedJobs } from './unfinished-jobs.ts';
 import { SETUP_OWNER } from './world.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
@@ -154,6 +155,7 @@ export class FailureReporter {
     const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
     if (needsReplay && isLong && usesOneClock(failure, hasOnlyFiles)) {
       const note = `This failure skipped ${skippedMs} ms, which were not replayed in real time.`;
+      if (await this.#passesLater(failure, message)) return;
       throw this.#createError(failure, headline, [note, ...notes], file);
     }
     if (needsReplay) clock.hasGivenUp = skippedMs >= clock.waitMsMax;
@@ -170,15 +172,32 @@ export class FailureReporter {
         return;
       }
     }
+    if (await this.#passesLater(failure, message)) return;
     if (!clock.hasGivenUp) throw this.#createError(failure, headline, notes, file);
     const reason = `skipped time, and was not confirmed in real time, because ${describeLongWait(clock.waitMsMax)}`;
     if (isReplay) throw this.#createError(failure, headline, [`This failure ${reason}`], file);
     throw new InconclusiveError([`this failure ${reason}\n\n${message}`], evidence.evidence, false);
   }
 
-  #withoutVerdict(failure: string): InconclusiveError {
+  /** If unfinished jobs may explain a failure, gives the workers more steps, and throws unless it then passes. */
+  async #passesLater(failure: FailedRun, message: string): Promise<boolean> {
+    const runner = this.#runner;
+    const places = await findUnfinishedJobs(runner, failure);
+    if (places.length === 0) return false;
+    const limits = runner.limits.raisable(failure.run.limitsReached);
+    runner.limits.raise(limits);
+    if (limits.length > 0 && !failure.run.isConcurrent && (await this.#repeat(failure)) === null)
+      return true;
+    throw this.#withoutVerdict(message, places);
+  }
+
+  #withoutVerdict(failure: string, places: readonly string[] = []): InconclusiveError {
     const { evidence } = this.#runner.evidence;
-    return new InconclusiveError([`${UNFINISHED_JOBS}\n\n${failure}`], evidence, false);
+    return new InconclusiveError(
+      [`${describeUnfinishedJobs(places)}\n\n${failure}`],
+      evidence,
+      false,
+    );
   }
 
   /** Converts an error that ended the search into the one that the user sees. */

@@ -81,9 +81,14 @@ function foldPolling(
   cause: readonly Statement[],
 ): Map<number, StepView> {
   const views = new Map<number, StepView>();
+  const notifications = new Set<string>();
   for (const repeat of findRepeats(statements, 2)) if (!cause.includes(repeat)) fold(views, repeat);
   for (const [step, { turn }] of trace.entries())
     if (turn.kind === 'timer' && turn.nth > TIMERS_SHOWN) views.set(step, null);
+    else if (turn.kind === 'push' && turn.nth > TIMERS_SHOWN && turn.owner === SETUP_OWNER) {
+      if (notifications.has(turn.tell())) views.set(step, null);
+      notifications.add(turn.tell());
+    }
   return views;
 }
 

@@ -26,7 +26,8 @@ export const describeIncompleteSearch = (runs: number): string =>
 export const UNRECOVERABLE_HINT =
   'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
 
-export const UNFINISHED_JOBS = `a run failed while a worker's queue still had unfinished jobs, which may be the only cause. Shorten the jobs' \`delay\`, \`backoff\` and rate limit in this test, and leave out repeating jobs. After a crash, a job must be recovered within ${BACKGROUND_MS} ms, as with BullMQ's \`lockDuration: 300\` and \`stalledInterval: 150\`.`;
+export const describeUnfinishedJobs = (places: readonly string[]): string =>
+  `a run failed while the workers seemed to have unfinished jobs${places.length === 0 ? '' : ` in ${places.join(', ')}`}, which may be the only cause. Shorten the jobs' delays, backoff and rate limit in this test, and leave out repeating jobs and unrelated pollers. After a fault, a job must be recovered within ${BACKGROUND_MS} ms, as with BullMQ's \`lockDuration: 300\` and \`stalledInterval: 150\`.`;
 
 /** Returns advice for the failures that are typical of services. */
 export function serviceHints(headline: string, run: Run): string[] {

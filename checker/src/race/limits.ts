@@ -26,7 +26,7 @@ const DESCRIPTIONS = {
   calls: 'a call was still running at the step limit',
   background: 'background work was still running at the step limit',
   idle: 'idle workers were stopped before their later timers',
-  jobs: 'a queue still had delayed, locked or waiting jobs when a run ended',
+  jobs: 'a queue seemed to have delayed, locked or waiting jobs when a run ended',
   orders: 'some runs had too many overlapping calls to check',
   divergence: 'the same schedule led to different events, so interleavings were left out',
   'real work': 'the scheduler stopped waiting for real work that never paused',

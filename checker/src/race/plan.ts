@@ -29,9 +29,10 @@ export interface Plan {
 
 /**
  * A mode is an entry of a plan's order that names no event. With `concurrent`, events are not
- * scheduled. With `data`, the written data is compared.
+ * scheduled. With `data`, the written data is compared. With `backlog`, the run ends with a look
+ * at the workers' queues.
  */
-type Mode = 'concurrent' | 'data';
+type Mode = 'concurrent' | 'data' | 'backlog';
 
 export const hasMode = ({ order }: Plan, mode: Mode): boolean =>
   order.some(({ name }) => name === mode);

@@ -5,6 +5,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
+import { BlindCases } from './blind-cases.ts';
 import { Budget } from './budget.ts';
 import {
   decidesOnData,
@@ -19,14 +20,12 @@ import { DirectedSearch } from './directed/search.ts';
 import { InconclusiveError } from './evidence.ts';
 import { searchExhaustively } from './exhaustive-search.ts';
 import { FailureReporter } from './failure-reporter.ts';
-import type { CaseSize } from './generate.ts';
 import { CaseGenerator } from './generate.ts';
 import { runExclusively } from './install.ts';
 import { describeLimits } from './limits.ts';
 import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './pending-event.ts';
-import { first } from './pending-event.ts';
 import type { Plan } from './plan.ts';
 import { clientsOf, isSetup, withMode } from './plan.ts';
 import { assertSupportedRuntime } from './platform.ts';
@@ -36,6 +35,7 @@ import { loadReplayString, testName } from './saved-failures.ts';
 import type { FailedRun, CheckedRun } from './shrink.ts';
 import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
+import { leavesJobs } from './unfinished-jobs.ts';
 import { validateRaceOptions } from './validate.ts';
 
 /**
@@ -51,10 +51,6 @@ const DEFAULT_CLIENTS = 3;
 const SAVED_FAILURE_SCHEDULES = 200;
 /** The time limit for those schedules if the run does real I/O. */
 const SAVED_FAILURE_MS = 1_000;
-/** The number of cases generated per batch. */
-const CASE_BATCH_SIZE = 50;
-/** Every nth case calls only the methods whose results hide their writes, so that all its data counts. */
-const SILENT_CASE_INTERVAL = 6;
 /** The runs with real concurrency use real timers until they have waited this long. */
 const CONCURRENT_REAL_TIME_MS = 500;
 
@@ -96,12 +92,12 @@ class Search {
   readonly #reporter: FailureReporter;
   readonly #cases: CaseGenerator;
   readonly #budget: Budget;
+  readonly #blindCases: BlindCases;
   /** With services: the cases that have passed, with the time that each skipped. */
   readonly #passed = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
   #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
   #variedCount = 0;
-  #blindCases: Plan[] = [];
 
   constructor(options: AnyRaceOptions, name: string | null) {
     this.#budget = new Budget(options);
@@ -116,6 +112,7 @@ class Search {
     this.#name = name;
     this.#runner = new Runner(test);
     this.#cases = new CaseGenerator(test.calls, test.then ?? {}, this.#runner.setup);
+    this.#blindCases = new BlindCases(test, this.#runner, this.#cases, this.#budget);
     this.#reporter = new FailureReporter(test, name, this.#runner, this.#cases);
   }
 
@@ -158,6 +155,7 @@ class Search {
     this.#budget.counts.scheduled = result.runs;
     await this.#searchConcurrently();
     await this.#reportDataFailure();
+    await this.#noteUnfinishedJobs();
     return this.#conclude({ ...result, runs: this.#budget.total }, progress);
   }
 
@@ -219,6 +217,18 @@ class Search {
     });
   }
 
+  /** Looks at the queues after the passed case that has the most methods. */
+  async #noteUnfinishedJobs(): Promise<void> {
+    const { reached } = this.#runner.limits;
+    if (!this.#runner.services?.deployment || reached.has('jobs')) return;
+    if (!reached.has('idle') && !reached.has('background')) return;
+    const methodsOf = ({ calls }: Plan): number => new Set(calls.map(({ call }) => call[0])).size;
+    const [widest] = [...this.#passed.values()]
+      .map(({ plan }) => plan)
+      .sort((a, b) => methodsOf(b) - methodsOf(a));
+    if (widest !== undefined && (await leavesJobs(this.#runner, widest))) reached.add('jobs');
+  }
+
   #gaps(): string[] {
     return [...this.#runner.evidence.gaps(), ...serviceGaps(this.#test, this.#runner)];
   }
@@ -229,6 +239,8 @@ class Search {
     const { counts } = this.#budget;
     const cases = [...this.#passed.values()];
     if (services === null || counts.scheduled === 0 || cases.length === 0) return;
+    // The small cases are the latest ones.
+    if (this.#budget.needsSmallCases) cases.reverse();
     const { clock } = services;
     const hasWaitedLong = this.#runner.watchWaiting();
     let realTimeMs = CONCURRENT_REAL_TIME_MS;
@@ -269,7 +281,8 @@ class Search {
       clock !== undefined && (clock.hasGivenUp || (!thorough && clock.waitedMs > clock.waitMsMax));
     const search = await this.#createDirectedSearch();
     const hasWork = (): boolean => budget.hasScheduledRuns || (thorough && search.hasWork);
-    while (hasWork() && hasTime() && !hasWaitedLong()) await this.#step(search);
+    while (hasWork() && hasTime() && !hasWaitedLong())
+      await budget.measure(() => (budget.isBlindRunDue ? this.#runBlind() : search.step()));
     const needsEvidence = (): boolean =>
       this.#test.allowInconclusive !== true && !hasWaitedLong() && this.#gaps().length > 0;
     for (const method of this.#runner.methods)
@@ -281,14 +294,6 @@ class Search {
     if (limits.reached.has('time') && counts.scheduled < defaults.recommendedRuns)
       evidence.recordTimeLimit(counts.scheduled);
     return { runs: counts.scheduled, complete: false, progress: search.progress };
-  }
-
-  async #step(search: DirectedSearch): Promise<void> {
-    const { counts, requests, isBlindRunDue } = this.#budget;
-    const sent = (): number => this.#runner.services?.gate.requestCount ?? 0;
-    const [sentBefore, blindBefore] = [sent(), counts.blind];
-    await (isBlindRunDue ? this.#runBlind() : search.step());
-    requests[counts.blind > blindBefore ? 'blind' : 'directed'] += sent() - sentBefore;
   }
 
   async #createDirectedSearch(): Promise<DirectedSearch> {
@@ -325,23 +330,10 @@ class Search {
 
   /** Runs random calls under a random schedule. */
   async #runBlind(): Promise<void> {
-    const { clients = DEFAULT_CLIENTS } = this.#test;
-    const size = { clients, callsPerClient: this.#budget.defaults.callsPerClient };
-    const count = this.#budget.counts.blind++;
-    const seed = this.#runner.seed + count;
-    if (this.#blindCases.length === 0)
-      this.#blindCases = [...(await this.#cases.generate(size, seed, CASE_BATCH_SIZE))];
-    const generated = first(this.#blindCases.splice(0, 1));
-    const plan = (await this.#silentCase(size, count)) ?? generated;
-    await this.#run(plan, () => this.#runner.randomSchedule(seed, count % 3 === 2));
-  }
-
-  async #silentCase(size: CaseSize, runCount: number): Promise<Plan | undefined> {
     const runner = this.#runner;
-    const isMixed =
-      decidesOnData(this.#test) && runner.observations.hasVaried && runner.silentWriters.length > 0;
-    if (!isMixed || runCount % SILENT_CASE_INTERVAL !== 0) return undefined;
-    return (await this.#cases.generate(size, runner.seed + runCount, 1, runner.silentWriters))[0];
+    const count = this.#budget.counts.blind++;
+    const plan = await this.#blindCases.next(count, this.#test.clients ?? DEFAULT_CLIENTS);
+    await this.#run(plan, () => runner.randomSchedule(runner.seed + count, count % 3 === 2));
   }
 
   /** Reports a failed run, or counts a passed one as evidence. */

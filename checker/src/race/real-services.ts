@@ -10,11 +10,21 @@ export interface Instances {
   call<T>(client: number, work: (object: object) => Promise<T>): Promise<T>;
 }
 
+/** For each distinct state of the data that idle workers poll, the name of its table, key or service. */
+export type Backlog = ReadonlyMap<string, string>;
+
 /** The real services, such as databases, whose messages are events of a run. */
 export interface RealServices<World> {
   /** Null unless the test sets `instances`, `crashes` or `close`. */
   readonly deployment: Instances | null;
-  readonly gate: { readonly queues: { hasUnfinishedJobs(): Promise<boolean> } };
+  readonly gate: {
+    readonly queues: {
+      hasUnfinishedJobs(): Promise<boolean>;
+      isPolledAfterWrite(): boolean;
+    };
+    /** Lets the workers run on, so the run is of no further use. */
+    readBacklog(world: World): Promise<Backlog>;
+  };
   /** Records the source lines of events, in the run that is reported. */
   readonly tracer: { note(event: object): void } | null;
   /** Waits until real work can make no more progress. `isWaiting` tells whether a call needs it to. */

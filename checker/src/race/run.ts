@@ -16,6 +16,7 @@ import type { Limit, Limits } from './limits.ts';
 import type { Call, Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, clientsOf, formatCall, hasMode, isSetup } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
+import type { Backlog } from './real-services.ts';
 import type { Reference } from './references.ts';
 import { Results, referencesIn } from './references.ts';
 import { describeServerError, toPlainResult } from './service-results.ts';
@@ -95,6 +96,8 @@ export interface Run extends Readonly<
   readonly invariantError: string | null;
   /** The data that the calls wrote, or null if it is not compared. */
   readonly changes: readonly Change[] | null;
+  /** Only present if the plan has the mode `backlog`. */
+  readonly backlog?: Backlog;
   /** The events that were still pending when the run ended. */
   readonly pendingEvents: readonly PendingEvent[];
   /** False if the run was stopped at the step limit. */
@@ -123,9 +126,18 @@ export async function execute(subject: Subject, plan: Plan, schedule: Schedule):
   for (;;) {
     const world = new World();
     const run = await executeOnce(subject, plan, schedule, world);
-    if (!world.learned || run.timedOut !== null) return run;
+    if (world.learned && run.timedOut === null) continue;
+    if (world.services === null || !hasMode(plan, 'backlog')) return run;
+    return { ...run, backlog: await world.services.gate.readBacklog(world) };
   }
 }
+
+/** Background work matters if the final state is checked, or if the run learns what workers do. */
+const needsBackground = (subject: Subject, { calls, last }: Plan, { services }: World): boolean =>
+  last.length > 0 ||
+  subject.invariant !== undefined ||
+  subject.comparesData() ||
+  (Boolean(services?.deployment) && calls.every(isSetup));
 
 async function executeOnce(
   subject: Subject,
@@ -142,14 +154,10 @@ async function executeOnce(
   const isDone = (): boolean => hasFinished && clients.activeCount === 0;
   const racing = plan.calls.filter((call) => !isSetup(call));
   if (isDone()) hasFinished = await clients.run(racing, schedule);
-  if (isDone()) world.services?.heal();
-  if (
-    isDone() &&
-    (plan.last.length > 0 || subject.invariant !== undefined || subject.comparesData())
-  ) {
+  if (isDone() && needsBackground(subject, plan, world)) {
     await finishBackground(world, schedule);
     hasFinished = await clients.run(plan.last);
-  }
+  } else if (isDone()) world.services?.heal();
   world.isConcurrent = false;
   // A request that is not awaited, such as a release, must reach a dependency that outlives the run.
   if (world.isReal && clients.activeCount === 0 && !(await drain(world)))

@@ -333,10 +333,10 @@ export class Runner {
 
   /** Returns whether a failure might disappear once the workers have finished their jobs. */
   isPremature({ run, fault }: CheckedRun): boolean {
-    const isCompared =
-      fault?.kind === 'data' || (fault?.kind === 'violation' && run.plan.last.length > 0);
-    if (!isCompared && fault?.kind !== 'invariant' && fault?.kind !== 'stuck') return false;
-    const model = fault?.kind === 'data' ? this.dataCheck?.model : this.sequentialModel;
+    if (fault === null || fault.kind === 'uncaught') return false;
+    if (fault.kind === 'violation' && run.plan.last.length === 0) return false;
+    const isCompared = fault.kind === 'data' || fault.kind === 'violation';
+    const model = fault.kind === 'data' ? this.dataCheck?.model : this.sequentialModel;
     return (
       run.limitsReached.has('jobs') || (isCompared && model?.limitsReached.has('jobs') === true)
     );

@@ -26,6 +26,7 @@ export async function runCalls(
   const hasFinished = await world.run(schedule, isDone, world.trace.length + steps);
   if (hasFinished) return true;
   world.limitsReached.add('calls');
+  if (world.services?.gate.queues.isPolledAfterWrite()) world.limitsReached.add('jobs');
   if (world.services !== null) await noteUnfinishedJobs(world);
   return false;
 }
@@ -46,13 +47,20 @@ export function settle(world: World, schedule = defaultSchedule): Promise<boolea
  * `schedule` first. Any remaining work then finishes in the default order.
  */
 export async function finishBackground(world: World, schedule = defaultSchedule): Promise<void> {
-  const end = world.services?.beginBackground();
+  const { services, trace } = world;
+  const hasFault = (): boolean => trace.some(({ mishap }) => mishap !== null);
+  // The workers of an instance may still get the run's fault.
+  const mayFail = Boolean(services?.deployment) && !hasFault();
+  if (!mayFail) services?.heal();
+  const end = services?.beginBackground();
   if (!(await settle(world, schedule))) {
     world.limitsReached.add('background');
     await settle(world);
   }
+  if (mayFail) services?.heal();
+  if (mayFail && hasFault()) await settle(world);
   end?.();
-  if (world.services !== null) await noteUnfinishedJobs(world);
+  if (services !== null) await noteUnfinishedJobs(world);
 }
 
 /** Delivers all pending messages, but fires no timer. Returns false at the step limit. */

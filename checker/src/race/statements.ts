@@ -74,13 +74,17 @@ export function statementsOf({ trace, isConcurrent }: Run): Statement[] {
   return statements;
 }
 
+/** Identifies a worker's statement without the times and tokens in its text. */
+export const kindOf = ({ turn, access }: Statement): string =>
+  [turn.label, ...access.reads, ...access.writes].join().replaceAll(/\d+/g, '');
+
 /** Returns the statements that their column has already sent `count` times with the same response. */
 export function findRepeats(statements: readonly Statement[], count: number): Set<Statement> {
   const seen = new Map<string, number>();
   return new Set(
-    statements.filter(({ turn, column, text, response, fault }) => {
-      // A worker's polls contain times and tokens.
-      const request = turn.owner === SETUP_OWNER ? turn.label : turn.owner + text;
+    statements.filter((statement) => {
+      const { turn, column, text, response, fault } = statement;
+      const request = turn.owner === SETUP_OWNER ? kindOf(statement) : turn.owner + text;
       const key = `${column} ${request} ${response?.text} ${fault} ${response?.isLost}`;
       const earlier = seen.get(key) ?? 0;
       seen.set(key, earlier + 1);

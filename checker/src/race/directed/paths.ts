@@ -8,12 +8,15 @@ import type { Call } from '../plan.ts';
 import { FIXED_SETUP } from '../plan.ts';
 import { mapReferences, referencesIn } from '../references.ts';
 import type { Run } from '../run.ts';
+import { findJobEvents } from './actors.ts';
 
 export interface Request {
   /** The name of the event without its owner, such as `db.put?*2`. */
   readonly name: string;
   /** The name of the call's previous request. */
   readonly previous: string | undefined;
+  /** Whether a worker sends it. The name then includes the owner. */
+  readonly isJob?: boolean;
   /** It names families of keys, because IDs differ between runs. */
   readonly access: Access;
 }
@@ -76,18 +79,33 @@ interface Step extends Path {
 
 export function pathsOf({ history, trace }: Run): Path[] {
   const accesses = accessesOf(trace);
+  const sent = trace.flatMap(({ turn }, index) => {
+    const access = accesses[index];
+    return access ? [{ turn, access }] : [];
+  });
+  const jobEvents = findJobEvents(trace);
+  const jobs = sent
+    .filter(({ turn }) => jobEvents.has(turn))
+    .map(({ turn, access }) => ({
+      name: turn.name,
+      previous: undefined,
+      isJob: true,
+      access: toFamiliesOnce(access),
+    }));
   const steps = pairEvents(history).flatMap(({ input, completeIndex }): Step[] => {
     const { id, call } = input.plannedCall;
     if (id.startsWith(FIXED_SETUP)) return [];
-    const own = trace.flatMap(({ turn }, index) => {
-      const access = accesses[index];
-      return turn.owner === id && access ? [{ turn, access }] : [];
-    });
-    const requests = own.map(({ turn, access }, at) => ({
+    const own = sent.filter(({ turn }) => turn.owner === id);
+    const direct = own.map(({ turn, access }, at) => ({
       name: turn.name.slice(id.length + 1),
       previous: own[at - 1]?.turn.name.slice(id.length + 1),
       access: toFamiliesOnce(access),
     }));
+    // A call that feeds the workers conflicts with whatever their jobs conflict with.
+    const feedsWorkers = direct.some(({ access }) =>
+      jobs.some((job) => affects(access, job.access)),
+    );
+    const requests = feedsWorkers ? [...direct, ...jobs] : direct;
     const writes = requests.map(({ access }) => access).filter((each) => each.writes.length > 0);
     const end = history[completeIndex ?? -1];
     // Keys that are arguments say nothing about the path.

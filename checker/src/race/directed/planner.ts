@@ -4,6 +4,7 @@ import { affects } from '../access.ts';
 import type { Schedule } from '../pending-event.ts';
 import type { Call } from '../plan.ts';
 import { keyOf } from '../sequential-model.ts';
+import { findJobEvents, workersOf } from './actors.ts';
 import { Agenda } from './agenda.ts';
 import type { Arguments } from './arguments.ts';
 import type { Path, Request } from './paths.ts';
@@ -200,8 +201,17 @@ export class Planner {
     const group = this.#groupOf(each.clients.slice(0, 2).map(([call]) => call?.[0] ?? ''));
     const entry: Entry = { ...each, group, rank, orders: known?.orders ?? new Map() };
     this.#entries.set(key, entry);
-    if (guess !== undefined) group.tasks.add(rank, () => this.#startGuess(entry, guess));
+    if (guess?.isJob === true) this.#addJobGuesses(entry, guess);
+    else if (guess !== undefined) group.tasks.add(rank, () => this.#startGuess(entry, guess));
     group.tasks.add(rank + COSTS.enumeration, () => this.#start(entry, []));
+  }
+
+  /** A job waits for the other call, and then for the job of that call. */
+  #addJobGuesses(entry: Entry, { name: at }: Request): void {
+    const waits = ['B1', workersOf(0), workersOf(1)].map((to) => ({ at, to }));
+    // A worker that polls would otherwise start only after both calls.
+    for (const order of [waits, [{ at: 'B1', to: workersOf(0) }, ...waits]])
+      entry.group.tasks.add(entry.rank, () => this.#start(entry, order, true));
   }
 
   /** On a shared connection, no request can overtake `guess`, so the previous response waits instead. */
@@ -246,8 +256,12 @@ export class Planner {
     const { decisions } = schedule;
     this.#keepsRequestOrder ||= isGuess && isFutile(decisions);
     if (clients.length === 1) {
-      for (const fault of deviations.length === 0 ? findFaults(decisions, 'A1') : [])
-        this.#addOrder(entry, [fault], COSTS.enumeration);
+      if (deviations.length > 0) return;
+      // A client's retry does not change what a fault does to a job.
+      const jobEvents = findJobEvents(clients.flat().length === 1 ? decisions : []);
+      const ofCall = findFaults(decisions.filter(({ turn }) => turn.owner === 'A1'));
+      const ofJob = findFaults(decisions.filter(({ turn }) => jobEvents.has(turn)));
+      for (const fault of [...ofCall, ...ofJob]) this.#addOrder(entry, [fault], COSTS.enumeration);
       return;
     }
     if (decisions.some(({ preempted }) => preempted?.kind === 'answer')) return;

@@ -6,6 +6,7 @@
 import { accessesOf, conflicts } from '../access.ts';
 import type { Choice, PendingEvent, RequestFault, Schedule } from '../pending-event.ts';
 import { first } from '../pending-event.ts';
+import { actorOf, findJobEvents, isWorker } from './actors.ts';
 
 /** When the event `at` is next, the call `to` runs instead, or the event suffers `fault`. */
 export interface Deviation {
@@ -18,7 +19,7 @@ interface Decision {
   readonly turn: PendingEvent;
   /** The event that had to wait, if the step is a preemption. */
   readonly preempted: PendingEvent | null;
-  /** The other calls that could have run. */
+  /** The other calls and workers that could have run. */
   readonly rivals: readonly string[];
   readonly faults: readonly RequestFault[];
 }
@@ -46,20 +47,22 @@ export function createPreemptingSchedule(
     return count >= SPINS_MAX;
   }
   function next(ready: readonly PendingEvent[], nowMs: number): Choice {
-    const options = ready.filter(({ owner, dueMs }) =>
-      dueMs === null ? !late.has(owner) : owner === current && dueMs <= nowMs + SHORT_SLEEP_MS,
+    const options = ready.filter((turn) =>
+      turn.dueMs === null
+        ? !late.has(turn.owner)
+        : actorOf(turn) === current && turn.dueMs <= nowMs + SHORT_SLEEP_MS,
     );
-    const own = options.find(({ owner }) => owner === current);
-    const started = options.find(({ owner, kind }) => owner !== current && kind !== 'call');
+    const own = options.find((turn) => actorOf(turn) === current);
+    const started = options.find((turn) => actorOf(turn) !== current && turn.kind !== 'call');
     const yields = own === undefined || (started !== undefined && isSpinning(own));
     const usual = yields ? (started ?? options[0] ?? first(ready)) : own;
-    const rivals = [...new Set(options.map(({ owner }) => owner))].filter(
-      (id) => id !== usual.owner,
-    );
+    // A worker that polls can only be woken by its timer.
+    const choices = [...options, ...ready.filter((turn) => isWorker(actorOf(turn)))];
+    const rivals = [...new Set(choices.map(actorOf))].filter((id) => id !== actorOf(usual));
     const { to, fault = null } = policy(usual, rivals) ?? {};
-    const turn = options.find(({ owner }) => owner === to) ?? usual;
-    if (turn.owner !== current) counts = new Map();
-    current = turn.owner;
+    const turn = choices.find((each) => actorOf(each) === to) ?? usual;
+    if (actorOf(turn) !== current) counts = new Map();
+    current = actorOf(turn);
     decisions.push({
       turn,
       preempted: turn === usual ? null : usual,
@@ -71,11 +74,16 @@ export function createPreemptingSchedule(
   return { decisions, next, joins: () => null };
 }
 
-/** Applies the deviations in order, and removes each from the list. */
+/** Applies the deviations in order, and removes each from the list. It skips those whose rival cannot run. */
 export const follow =
   (remaining: Deviation[]): Policy =>
-  (usual) =>
-    remaining[0] !== undefined && remaining[0].at === usual.name ? remaining.shift() : undefined;
+  (usual, rivals) => {
+    while (remaining.length > 0 && first(remaining).at === usual.name) {
+      const next = remaining.shift();
+      if (next?.to === undefined || rivals.includes(next.to)) return next;
+    }
+    return undefined;
+  };
 
 /**
  * Returns the preemptions that put a later request of another call before one that it conflicts with.
@@ -87,21 +95,25 @@ export function findReversals(decisions: readonly Decision[]): Deviation[][] {
     const access = accesses[index];
     return access ? [{ turn, access, index }] : [];
   });
+  const jobEvents = findJobEvents(decisions);
   const found: Deviation[][] = [];
   const prefix: Deviation[] = [];
   const asleep = new Map<string, (typeof accesses)[number]>();
   for (const [index, { turn, preempted, rivals }] of decisions.entries()) {
     if (preempted !== null) {
-      prefix.push({ at: preempted.name, to: turn.owner });
+      prefix.push({ at: preempted.name, to: actorOf(turn) });
       const held = requests.find((request) => request.turn === preempted);
-      if (held !== undefined) asleep.set(preempted.owner, held.access);
+      if (held !== undefined) asleep.set(actorOf(preempted), held.access);
     }
-    asleep.delete(turn.owner);
+    asleep.delete(actorOf(turn));
     const access = accesses[index];
     if (!access) continue;
-    for (const to of preempted === null ? rivals : []) {
+    const isPolling = isWorker(actorOf(turn)) && !jobEvents.has(turn);
+    for (const to of preempted === null && !isPolling ? rivals : []) {
+      // Any worker could have taken the later job.
+      const isRival = (actor: string): boolean => actor === to || (isWorker(actor) && isWorker(to));
       const isReversible = (later: (typeof requests)[number]): boolean =>
-        later.index > index && later.turn.owner === to && conflicts(access, later.access);
+        later.index > index && isRival(actorOf(later.turn)) && conflicts(access, later.access);
       if (!asleep.has(to) && requests.some(isReversible))
         found.push([...prefix, { at: turn.name, to }]);
     }
@@ -117,9 +129,8 @@ export function isFutile(decisions: readonly Decision[]): boolean {
   return index >= 0 && next?.turn === decisions[index]?.preempted;
 }
 
-/** Returns each fault at each write of the call `owner`, at its response and at the request after it. */
-export function findFaults(decisions: readonly Decision[], owner: string): Deviation[] {
-  const own = decisions.filter(({ turn }) => turn.owner === owner);
+/** Returns each fault at each write of one call or job, at its response and at the request after it. */
+export function findFaults(own: readonly Decision[]): Deviation[] {
   const accesses = accessesOf(own);
   let isWrite = false;
   return own.flatMap(({ turn, faults }, index) => {

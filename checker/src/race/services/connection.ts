@@ -6,12 +6,11 @@
 import type { Socket } from 'node:net';
 import { drainMicrotasks } from '../event-loop.ts';
 import type { RequestFault } from '../pending-event.ts';
-import { realNow } from '../real-calls.ts';
 import { outsideSimulation } from '../world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
-import { isScheduled, scheduleTimeout } from './exchange.ts';
+import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
 import { isFenced, isTest } from './sender.ts';
 import { Lane } from './lane.ts';
@@ -82,6 +81,7 @@ export class Connection {
       onEnd: (finish) => {
         this.#finishWriting = () => ((this.#finishWriting = null), finish());
         this.#requests.add((next) => (this.#finishWriting?.(), next()));
+        this.#endIfBlocked();
       },
       onEvent: (name, emit) => {
         if (name === 'close') this.#close();
@@ -136,10 +136,17 @@ export class Connection {
     if (sent === null || sent.isBlocked) return;
     sent.isBlocked = true;
     sent.notes.push(reason);
+    this.#endIfBlocked();
     const { world, fail } = this.#context.host;
     if (world === null || !isTest(sent)) return;
     const end = (): unknown => this.endBlocking?.().catch(fail);
     this.#cancelTimeout = scheduleTimeout(world, sent, () => outsideSimulation(end));
+  }
+
+  /** Redis drops the blocking command of a client that disconnects. It would otherwise take a later job. */
+  #endIfBlocked(): void {
+    if (this.sent?.isBlocked === true && this.#context.settings.protocol.name === 'redis')
+      this.#finishWriting?.();
   }
 
   /** Resolves once the server's notifications have arrived. Returns null if none can be expected. */
@@ -287,14 +294,7 @@ export class Connection {
   }
 
   #markSent(exchange: Exchange): void {
-    const virtualMs = this.#context.host.world?.nowMs ?? 0;
-    this.sent = {
-      sinceMs: realNow(),
-      virtualMs,
-      isBlocked: false,
-      hasTimedOut: false,
-      ...exchange,
-    };
+    this.sent = toSentRequest(exchange, this.#context.host.world);
     if (this.isAwaited) this.#context.noteActivity(exchange.request);
   }
 

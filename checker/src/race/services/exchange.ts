@@ -1,5 +1,6 @@
 /** A request of the application on its way to the server. */
 
+import { realNow } from '../real-calls.ts';
 import type { World } from '../world.ts';
 import type { Origin } from './host.ts';
 import type { Party } from './sender.ts';
@@ -20,6 +21,14 @@ export interface SentRequest extends Exchange {
   /** Whether its timeout has passed in virtual time, so that the response is awaited. */
   hasTimedOut: boolean;
 }
+
+export const toSentRequest = (exchange: Exchange, world: World | null): SentRequest => ({
+  sinceMs: realNow(),
+  virtualMs: world?.nowMs ?? 0,
+  isBlocked: false,
+  hasTimedOut: false,
+  ...exchange,
+});
 
 export const isScheduled = ({ request, origin }: Exchange): boolean =>
   request.kind === 'scheduled' && origin.party !== 'other';

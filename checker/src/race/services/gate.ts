@@ -2,8 +2,10 @@
 
 import { DataUse } from '../data-use.ts';
 import type { Access } from '../pending-event.ts';
+import type { Backlog } from '../real-services.ts';
 import type { World } from '../world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import { BacklogReader } from './backlog.ts';
 import { EffectReader } from './effects.ts';
 import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
@@ -25,8 +27,8 @@ export class Gate {
   readonly #clock: SharedClock;
   readonly #effects = new EffectReader();
   readonly #delayed: Promise<unknown>[] = [];
+  readonly #backlog = new BacklogReader();
   hasBegunCalls = false;
-  requestCount = 0;
 
   constructor(
     settings: readonly ServiceSettings[],
@@ -57,6 +59,11 @@ export class Gate {
   finishRun(): void {
     this.#clock.finishRun();
     this.hasBegunCalls = false;
+  }
+
+  readBacklog(world: World): Promise<Backlog> {
+    this.#clock.finishRun();
+    return this.#backlog.read(world);
   }
 
   accessOf(message: Message): Access {
@@ -91,8 +98,9 @@ export class Gate {
       if (server && this.hasBegunCalls) this.rowIds.noteResponse(world, message, server);
       return null;
     }
-    this.requestCount++;
     const effects = this.#effects.of(message);
+    if (server && this.#backlog.isReading)
+      return this.#backlog.beforeRequest(message, effects, server);
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
     if (server) this.queues.noteRequest(message, effects, server);
     if (!this.hasBegunCalls) return caughtUp;

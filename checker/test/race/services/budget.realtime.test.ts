@@ -1,4 +1,4 @@
-/** Tests the length of a default search with services, on a clock that only `reset` advances. */
+/** Tests the length of a default search with services, on a clock that only `reset` and the calls advance. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
@@ -15,14 +15,14 @@ type App = { op(text: string): unknown };
 const directory = mkdtempSync(join(tmpdir(), 'race-budget-'));
 const file = join(directory, 'log');
 const append = (text: string) => appendFile(file, text);
-let resets = 0;
+let [resets, callMs] = [0, 0];
 
 afterEach(() => void vi.restoreAllMocks());
 afterAll(() => rmSync(directory, { recursive: true }));
 
 function search(resetMs: number, op: App['op'], options: Partial<RaceOptions<App>> = {}) {
-  resets = 0;
-  vi.spyOn(performance, 'now').mockImplementation(() => resets * resetMs);
+  [resets, callMs] = [0, 0];
+  vi.spyOn(performance, 'now').mockImplementation(() => resets * resetMs + callMs);
   return race<App>({
     seed: 1,
     keep: false,
@@ -72,16 +72,17 @@ it('runs random calls even in the shortest search', async () => {
   expect(runBlind).toHaveBeenCalledTimes(2);
 });
 
-it('prefers random calls after the time limit if the planned ones cost much more', async () => {
-  const runBlind = vi.spyOn(Runner.prototype, 'randomSchedule');
+it('keeps its time limit if the planned calls cost much more than random ones', async () => {
   // Planned calls repeat their arguments, which random calls rarely do.
   let first: string | undefined;
   const op = async (text: string) => {
-    if (text === (first ??= text)) for (let count = 0; count < 8; count++) await append(text);
-    await append(text);
+    callMs += text === (first ??= text) ? 200 : 25;
+    await readFile(file).then(() => append(text));
   };
-  await search(1_000, op, { calls: { op: [fc.noBias(fc.nat()).map(String)] } });
-  expect(runBlind).toHaveBeenCalledTimes(14);
+  const { runs } = await search(0, op, { calls: { op: [fc.noBias(fc.nat()).map(String)] } });
+  expect(runs).toBeGreaterThanOrEqual(20);
+  // The last run may be a planned one.
+  expect(callMs).toBeLessThan(2_500 + 400);
 });
 
 it('is inconclusive without evidence, however little time there was', async () => {

@@ -241,7 +241,7 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
     it('names an unfinished job in a pass', async () => {
       const options = counted({ replay: '[["op"]]', invariant: () => true });
       const { limits } = await raceOn(withWorker(atomic, {}, 3_600_000), options);
-      expect(limits?.join()).toContain('a queue still had');
+      expect(limits?.join()).toContain('a queue seemed to have');
     });
 
     it('gives no verdict on a job that a crashed worker still has locked', async () => {

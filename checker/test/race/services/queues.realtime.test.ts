@@ -1,0 +1,193 @@
+/** Tests the workers of queues about which `race` knows nothing. */
+
+import { connect } from 'node:net';
+import { Redis } from 'ioredis';
+import pg from 'pg';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import type { RaceOptions } from '../../../src/race/index.ts';
+import { race } from '../../../src/race/index.ts';
+import { messageOf } from '../message-of.ts';
+import { PASSED, SEARCH } from './search.ts';
+import type { TestServer } from './servers.ts';
+import { PASSWORD, startPostgres, startRedis } from './servers.ts';
+
+type App = { op(): unknown; stop(): unknown };
+type Options = Partial<RaceOptions<App>>;
+
+const HOUR = 3_600_000;
+const NO_VERDICT = /^race: inconclusive: .*unfinished jobs in [^]*invariant does not hold/;
+const FAILED = /^the invariant does not hold/;
+const ONE_CALL = { replay: '[["op"]]' };
+const CRASH_IN_JOB = { crashes: true, replay: '[["op"]] @ object:pg.update.total?/crash' };
+
+/** Returns a function that stops the worker. */
+function poll(step: () => Promise<unknown>, ms = 20) {
+  const run = () =>
+    void step()
+      .catch(() => {})
+      .then(() => (timer &&= setTimeout(run, ms)));
+  let timer: NodeJS.Timeout | undefined = setTimeout(run, ms);
+  return () => void (timer = void clearTimeout(timer));
+}
+
+describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
+  let [database, cache]: TestServer[] = [];
+  let pool: pg.Pool;
+  let redis: Redis;
+  const sql = async (text: string, ...values: unknown[]) => (await pool.query(text, values)).rows;
+  beforeAll(async () => {
+    [database, cache] = await Promise.all([startPostgres(), startRedis()]);
+    pool = new pg.Pool({ connectionString: database.url }).on('error', () => {});
+    redis = new Redis(cache.url);
+    await sql(`create table total as select 0 as n;
+      create table jobs (id serial, phase text default 'new', at timestamptz default now())`);
+  });
+  afterAll(async () => {
+    redis.disconnect();
+    await pool.end();
+    await Promise.all([database?.stop(), cache?.stop()]);
+  });
+
+  const total = async (): Promise<number> => (await sql('select n from total'))[0].n;
+  const add = () => sql('update total set n = n + 1');
+  const addInTwoSteps = async () => sql('update total set n = $1', (await total()) + 1);
+  const raceOn = (object: () => App, options: Options) =>
+    race<App>({
+      ...(options.replay === undefined && { ...SEARCH, clients: 2 }),
+      services: [database?.url],
+      reset: () => Promise.all([sql('update total set n = 0; delete from jobs'), redis.flushdb()]),
+      object,
+      close: (app) => app.stop(),
+      calls: { op: [] },
+      invariant: async (_, calls) =>
+        (await total()) >= calls.filter(({ status }) => status === 'returned').length,
+      ...options,
+    });
+  const search = (...args: Parameters<typeof raceOn>) => messageOf(raceOn(...args));
+
+  const enqueue = (delayMs: number) =>
+    sql("insert into jobs (at) values (now() + $1 * interval '1 ms')", delayMs);
+  const inTable =
+    ({ due = "phase = 'new' and at <= now()", delayMs = 0, handle = add }) =>
+    (): App => ({
+      op: () => enqueue(delayMs),
+      stop: poll(async () => {
+        const [job] = await sql(`update jobs set phase = 'taken' where id =
+          (select id from jobs where ${due} order by id limit 1 for update skip locked) returning id`);
+        if (job)
+          await handle().then(() => sql("update jobs set phase = 'over' where id = $1", job.id));
+      }),
+    });
+  const withoutLease = inTable({ due: "phase = 'new'" });
+
+  describe('gives no verdict', () => {
+    it('on a job that is delayed for an hour', async () => {
+      expect(await search(inTable({ delayMs: HOUR }), ONE_CALL)).toMatch(NO_VERDICT);
+    });
+
+    it('on a job whose lease outlasts the run', async () => {
+      const due = "phase = 'new' or (phase = 'taken' and at < now() - interval '1 hour')";
+      expect(await search(inTable({ due }), CRASH_IN_JOB)).toMatch(NO_VERDICT);
+    });
+
+    it('on a job that a rare timer would recover', async () => {
+      const object = (): App => {
+        const app = withoutLease();
+        const stop = poll(() => sql("update jobs set phase = 'new' where phase = 'taken'"), HOUR);
+        return { ...app, stop: () => [app.stop(), stop()] };
+      };
+      expect(await search(object, CRASH_IN_JOB)).toMatch(NO_VERDICT);
+    });
+
+    it('on a delayed job in a sorted set', async () => {
+      const object = (): App => ({
+        op: () => redis.zadd('due', Date.now() + HOUR, 'job'),
+        stop: poll(async () => (await redis.zremrangebyscore('due', 0, Date.now())) && add()),
+      });
+      expect(await search(object, { ...ONE_CALL, services: [database?.url, cache?.url] })).toMatch(
+        NO_VERDICT,
+      );
+    });
+
+    it('on a job behind a rate limit, whose queue is no longer polled', async () => {
+      const object = (): App => ({
+        op: () => redis.rpush('list', 'job'),
+        stop: poll(async () => {
+          if (!(await redis.exists('limit')) && (await redis.lpop('list')))
+            await add().then(() => redis.set('limit', 1, 'PX', HOUR));
+        }),
+      });
+      const options = { replay: '[["op"],["op"]]', services: [database?.url, cache?.url] };
+      expect(await search(object, options)).toMatch(NO_VERDICT);
+    });
+
+    it('on a call that waits for a delayed job', async () => {
+      const object = (): App => {
+        let finish = () => {};
+        const app = inTable({ due: "at < '2000-01-01'", handle: () => add().finally(finish) })();
+        return {
+          ...app,
+          op: () => Promise.all([app.op(), new Promise<void>((done) => (finish = done))]),
+        };
+      };
+      expect(await search(object, ONE_CALL)).toMatch(/^race: inconclusive: .*unfinished jobs/);
+    });
+  });
+
+  it('waits for a job with a short delay', async () => {
+    const object = inTable({ delayMs: 600 });
+    expect(await search(object, ONE_CALL)).toBe(PASSED);
+  });
+
+  it.each([
+    [HOUR, true],
+    [0, false],
+  ])('with a delay of %i ms, a pass names unfinished jobs: %s', async (delayMs, isNamed) => {
+    const object = (): App => ({
+      op: () => enqueue(delayMs),
+      stop: poll(() => sql('delete from jobs where at <= now()')),
+    });
+    const { limits } = await raceOn(object, { invariant: () => true });
+    expect(limits?.join().includes('a queue seemed to have')).toBe(isNamed);
+  });
+
+  it('plans a crash inside a job, and reports the job that nothing will recover', async () => {
+    const message = await search(withoutLease, { crashes: true, clients: 1 });
+    expect(message).toMatch(FAILED);
+    expect(message).toMatch(/Found in run [1-5] [^]*object:pg.update.total\?\/crash/);
+  });
+
+  it('plans a lost connection inside a job', async () => {
+    const services = [{ url: String(database?.url), fails: ['lost' as const] }];
+    expect(await search(withoutLease, { services, clients: 1 })).toMatch(
+      /^the invariant[^]*Found in run [1-5] [^]*object:pg.update.jobs\?\/lost/,
+    );
+  });
+
+  it('plans the conflict between two jobs first, and ignores the rows of finished ones', async () => {
+    const message = await search(inTable({ handle: addInTwoSteps }), { instances: 2 });
+    expect(message).toMatch(FAILED);
+    expect(message).toContain('Found in run 1 ');
+  });
+
+  it('leaves no blocked client behind if a worker ends its connection', async () => {
+    const object = (): App => {
+      const socket = connect(Number(new URL(String(cache?.url)).port), '127.0.0.1');
+      const send = (...words: string[]) =>
+        socket.write(
+          `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
+        );
+      send('auth', PASSWORD);
+      socket.on('data', (reply) =>
+        reply.includes('job') ? void add() : send('blpop', 'list', '0'),
+      );
+      return {
+        op: () => redis.rpush('list', 'job'),
+        stop: () => socket.removeAllListeners('data').end(),
+      };
+    };
+    const services = [database?.url, cache?.url];
+    expect(await search(object, { ...ONE_CALL, services })).toBe(PASSED);
+  });
+});
