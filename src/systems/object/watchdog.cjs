@@ -17,15 +17,8 @@ const POLL_INTERVAL_MS = 50;
  */
 const STEPS_MAX = 1000;
 
-/**
- * Triggers Node's uncaught-exception cleanup, which clears its stack of active callbacks.
- * Terminated callbacks never report their completion, so Node would otherwise abort. The main
- * thread restores normal error handling afterward. A simulated module has its own `globalThis`.
- */
-const FORGET_CALLBACKS = `(({ process }) => {
-  process.setUncaughtExceptionCaptureCallback(() => undefined);
-  process._fatalException(new Error('an endless loop was stopped'));
-})(Function('return this')())`;
+/** Calls a function of the main thread. A simulated module has its own `globalThis` and `process`. */
+const FORGET_CALLBACKS = `Function('return this')()[Symbol.for('linlab.forgetCallbacks')]()`;
 
 /**
  * Returns the CPU time of the process. Wall-clock time would cause false alarms on an overloaded or

@@ -3,6 +3,7 @@
 
 import { url as debuggerUrl } from 'node:inspector';
 import { relative } from 'node:path';
+import process from 'node:process';
 import timers from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, Worker } from 'node:worker_threads';
@@ -60,6 +61,7 @@ export function startWatchdog(): void {
     longMsMax: LONG_BUSY_MS_MAX,
     againMsMax: REPEAT_BUSY_MS_MAX,
   };
+  Reflect.set(globalThis, Symbol.for('linlab.forgetCallbacks'), forgetCallbacks);
   thread = new Worker(WORKER_URL, { workerData: { counts, ...limits } });
   thread.on('message', (frames) => {
     // Restore normal error handling. The watchdog suppressed uncaught exceptions while it
@@ -69,6 +71,15 @@ export function startWatchdog(): void {
   });
   thread.unref();
   setRealInterval(() => Atomics.add(counts, HEARTBEATS, 1), HEARTBEAT_INTERVAL_MS).unref();
+}
+
+/**
+ * Triggers Node's uncaught-exception cleanup, which clears its stack of active callbacks.
+ * Terminated callbacks never report their completion, so Node would otherwise abort.
+ */
+function forgetCallbacks(): void {
+  process.setUncaughtExceptionCaptureCallback(() => undefined);
+  Reflect.get(process, '_fatalException')(new Error('an endless loop was stopped'));
 }
 
 /** Selects the limit for the code that runs next. A change of the limit starts a new measurement. */

@@ -1,6 +1,7 @@
 // Node's own JavaScript for files and sockets runs in the simulator, on replacements of its native
 // bindings. These are undocumented, so a member that the simulator does not know is refused.
 
+import process from 'node:process';
 import type { Replacement } from './patch.ts';
 import { patch } from './patch.ts';
 import { refuse } from './process.ts';

@@ -26,7 +26,6 @@ const LOCALS = [
   '__filename',
   '__dirname',
   'process',
-  'console',
   'global',
   'globalThis',
   '$meta',

@@ -1,6 +1,7 @@
 // Simulates `node:dns`, which knows `localhost` and the names of the nodes.
 
 import dns from 'node:dns';
+import process from 'node:process';
 import type { NativeRequest } from './bindings.ts';
 import { bindingOf, replaceBinding } from './bindings.ts';
 import { LOOPBACK, networkOf } from './network.ts';

@@ -23,7 +23,7 @@ import type { Caller, Path } from './file-paths.ts';
 import { encode, existing, notifyWatchers, textOf } from './file-paths.ts';
 import type { Setter } from './file-stats.ts';
 import { setMode, setOwner, setTimes, statfs, statsOf } from './file-stats.ts';
-import { requirePermission } from './file-permissions.ts';
+import { requireOwner, requirePermission } from './file-permissions.ts';
 
 const statAs =
   (syscall: 'stat' | 'lstat') =>
@@ -41,10 +41,11 @@ const statAs =
 const setAs =
   (syscall: string, set: Setter) =>
   (caller: Caller, file: Path | number, first: number, second: number): void => {
-    const { inode } =
+    const { disk, inode } =
       typeof file === 'number'
         ? fileOf(caller, file, syscall)
         : existing(caller, file, syscall, !syscall.startsWith('l'));
+    requireOwner(caller, disk, inode, syscall);
     set(caller, inode, first, second);
     inode.changedMs = Date.now();
     notifyWatchers(caller, inode);

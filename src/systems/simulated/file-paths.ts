@@ -2,6 +2,7 @@
 
 import type fs from 'node:fs';
 import { isUtf8 } from 'node:buffer';
+import process from 'node:process';
 import type { SystemCall } from '../../lab/faults/fault.ts';
 import type { Inode } from '../process/power/tree.ts';
 import { FILE_TYPE } from '../process/power/tree.ts';
@@ -11,7 +12,12 @@ import { fileError } from './errors.ts';
 import { toPath, toSimulatedPath } from './host-paths.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
-import { PERMISSION, requireChangeableEntry, requirePermission } from './file-permissions.ts';
+import {
+  PERMISSION,
+  requireChangeableEntry,
+  requirePermission,
+  userId,
+} from './file-permissions.ts';
 
 export type Path = fs.PathLike;
 export type Caller = SimulatedProcess;
@@ -83,8 +89,7 @@ export function create(
   }
   requireChangeableEntry(caller, place);
   disk.requireSpace(syscall, textOf(path));
-  const inode =
-    linked ?? disk.tree.createInode(mode, process.getuid?.() ?? 0, process.getgid?.() ?? 0);
+  const inode = linked ?? disk.tree.createInode(mode, userId(), process.getgid?.() ?? 0);
   disk.tree.setEntry(directory, name, inode);
   return inode;
 }

@@ -5,7 +5,7 @@ import { FILE_TYPE } from '../process/power/tree.ts';
 import { isDirectory, typeOf } from './disk.ts';
 import type { Caller, Path } from './file-paths.ts';
 import { existing } from './file-paths.ts';
-import { userId } from './file-permissions.ts';
+import { isInGroup, userId } from './file-permissions.ts';
 import { refuse } from './process.ts';
 
 const PAGE = 4096;
@@ -75,6 +75,8 @@ export const setMode: Setter = (_, inode, mode) =>
 export const setOwner: Setter = (_, inode, uid, gid) => {
   if (userId() !== 0 && ![-1, inode.uid, userId()].includes(uid | 0))
     refuse('fs.chown to another user without being root');
+  if (userId() !== 0 && ![-1, inode.gid].includes(gid | 0) && !isInGroup(gid))
+    refuse('fs.chown to another group without being root');
   if ((uid | 0) !== -1) inode.uid = uid;
   if ((gid | 0) !== -1) inode.gid = gid;
 };

@@ -3,9 +3,11 @@
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path/posix';
+import process from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { noticeEssentialAddons, loadAddon } from './addons.ts';
 import { refusingExports } from './builtins.ts';
+import { createEnv } from './environment-variables.ts';
 import { socketError } from './errors.ts';
 import { createGlobalObject } from './global-object.ts';
 import { convertIfPath } from './host-paths.ts';
@@ -142,6 +144,17 @@ function handleUncaught(
   };
 }
 
+const createEmitWarning =
+  (owner: SimulatedProcess, events: EventEmitter) =>
+  (cause: string | Error, options?: string | NodeJS.EmitWarningOptions, code?: string): void => {
+    const { type: name = 'Warning', ...details } =
+      typeof options === 'string' ? { type: options, code } : { ...options };
+    const warning =
+      typeof cause === 'string' ? Object.assign(new Error(cause), { name }, details) : cause;
+    owner.print(2, `${String(warning)}\n`);
+    process.nextTick(() => events.emit('warning', warning));
+  };
+
 export function createGlobals(
   owner: SimulatedProcess,
   { argv, env, onExit, onFatal }: ProgramSettings,
@@ -163,13 +176,13 @@ export function createGlobals(
     onExit(Number(code ?? 0));
     throw EXIT;
   };
-  const own = Object.assign(emitter, commonMembers(), {
+  const own: NodeJS.Process = Object.assign(emitter, commonMembers(), {
     [Symbol.toStringTag]: 'process',
     title: 'node',
     argv0: 'node',
     argv,
     execArgv: [],
-    env: new Proxy(env, { set: (_, name, value) => Reflect.set(env, name, String(value)) }),
+    env: createEnv(owner, env),
     pid: owner.main.pid,
     ppid: 1,
     stdout,
@@ -186,8 +199,8 @@ export function createGlobals(
     cwd: () => owner.cwd,
     chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, convertIfPath(path))),
     loadEnvFile: (path = '.env') =>
-      void Object.assign(env, parseEnv(fs.readFileSync(path, 'utf8')), { ...env }),
-    emitWarning: (warning: unknown) => owner.print(2, `Warning: ${String(warning)}\n`),
+      void Object.assign(own.env, parseEnv(fs.readFileSync(path, 'utf8')), { ...env }),
+    emitWarning: createEmitWarning(owner, emitter),
     dlopen: (module: { exports: unknown }, file: string) =>
       void (module.exports = loadAddon(owner, file)),
     kill(pid: number, signal: string | number = 'SIGTERM'): boolean {

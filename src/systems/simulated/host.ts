@@ -247,16 +247,19 @@ export async function startSimulated(
     async execute(scenario, options = {}) {
       assertSupported(scenario);
       const first = new SimulatedRun(definition, databases, scenario, options);
-      const outcome = await first.execute(isFirstCase ? 'audit' : 'case');
+      const attempt = first.execute(isFirstCase ? 'audit' : 'case');
+      // Release 0.3.0 ran some programs that are now refused.
+      const current = await attempt.catch(() => null);
       if (first.carriesUdp) onUdp();
       const savedHash = scenario.expected?.traceHash;
-      if (savedHash && savedHash !== outcome.traceHash) {
+      if (savedHash && savedHash !== current?.traceHash) {
         // A file does not say which release saved it, but an equal hash proves it.
         const legacy = new SimulatedRun(definition, databases, scenario, options);
         legacy.isLegacy = true;
         const replayed = await legacy.execute('case').catch(() => null);
         if (replayed?.traceHash === savedHash) return replayed;
       }
+      const outcome = await attempt;
       if (!isFirstCase) return outcome;
       isFirstCase = false;
       // A database may draw random values. A finding that depends on one gets a rate.

@@ -6,18 +6,26 @@ import os from 'node:os';
 import tls from 'node:tls';
 import { replaceBackgroundWork } from './background-work.ts';
 import { refuseUnlistedFunctions } from './builtins.ts';
+import { replaceDirectories } from './environment-variables.ts';
 import { replaceFiles } from './files.ts';
+import { routeRealGlobals, variablesOf } from './global-object.ts';
 import { replaceInternalTimers } from './internals.ts';
 import { replaceWindowsFiles } from './linux.ts';
 import { replaceMessagePorts } from './message-ports.ts';
 import { confineObservers } from './observers.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
 import { currentProcess, refuse } from './process.ts';
+import type { SimulatedProcess } from './process.ts';
 import { interfacesOf, replaceSockets } from './sockets.ts';
 import net from 'node:net';
 import tty from 'node:tty';
+import { replaceTimestamps } from './timestamps.ts';
+import { confineContexts } from './vm-contexts.ts';
 import { replaceWebClients } from './web-clients.ts';
 import { refuseFreezing } from './shared-objects.ts';
+
+const processOf = (owner: SimulatedProcess | null): NodeJS.Process | undefined =>
+  variablesOf(owner)?.get('process') as NodeJS.Process | undefined;
 
 /** Replaces Node.js state that would outlive a run or differ between runs. */
 function replaceSharedState(): void {
@@ -55,7 +63,15 @@ function replaceSharedState(): void {
       })),
   });
   // Node's own modules, such as `path` and `util.parseArgs`, read these from the real `process`.
-  patch(process, { cwd: ({ cwd }) => cwd });
+  patch(process, {
+    cwd: ({ cwd }) => cwd,
+    emitWarning(owner, warning: string, type?: string, code?: unknown) {
+      const own = processOf(owner);
+      // Node.js emits these only once, so a later run would lack them.
+      const isUnique = typeof code === 'string' || type === 'ExperimentalWarning';
+      return own === undefined || isUnique ? ORIGINAL : own.emitWarning(warning, type);
+    },
+  });
   let realArgv = process.argv;
   Object.defineProperty(process, 'argv', {
     configurable: true,
@@ -90,6 +106,10 @@ export function installReplacements(): void {
   replaceInternalTimers();
   replaceBackgroundWork();
   replaceSharedState();
+  replaceTimestamps();
+  replaceDirectories();
+  confineContexts();
+  routeRealGlobals();
   refuseFreezing();
   syncBuiltinESMExports();
 }
@@ -103,6 +123,9 @@ export function captureUncaughtErrors(): () => void {
   const emit = process.emit.bind(process) as (...args: unknown[]) => boolean;
   const routed = (event: string, ...args: unknown[]): boolean => {
     const current = currentProcess();
+    const node = event === 'rejectionHandled' ? processOf(current) : undefined;
+    if (node !== undefined)
+      return node.emit('rejectionHandled', args[0] as Promise<unknown>) || true;
     if (current === null || !/^(?:uncaughtException|unhandledRejection)/.test(event))
       return emit(event, ...args);
     if (event === 'unhandledRejection') current.onUncaught(args[0], args[1] as Promise<unknown>);

@@ -3,6 +3,7 @@
 
 import fs from 'node:fs';
 import { posix, win32 } from 'node:path';
+import process from 'node:process';
 import { isLinux, isWindows } from '../../platform/host.ts';
 import { convertIfPath, toPath, toSimulatedPath, urlOf } from './host-paths.ts';
 import { patch } from './patch.ts';

@@ -11,6 +11,7 @@ export interface LoadedModule {
   filename: string;
   loaded: boolean;
   require(specifier: string): unknown;
+  readonly children?: LoadedModule[];
   _compile(source: string, file: string): unknown;
 }
 
@@ -52,6 +53,7 @@ export function createModuleClass(
 
     constructor(file = '', parent: LoadedModule | null = null) {
       this.filename = file;
+      parent?.children?.push(this);
       const path = dirname(file);
       Object.assign(this, {
         id: file,

@@ -1,13 +1,16 @@
 // Loads modules into one simulated process, which gets its own copy of each.
 
 import { isBuiltin } from 'node:module';
+import { delimiter } from 'node:path';
 import { dirname, extname, join, resolve } from 'node:path/posix';
+import process from 'node:process';
 import { allowLongComputation } from '../object/watchdog.ts';
 import { isAddon, loadAddon } from './addons.ts';
 import { sharedBuiltin } from './builtins.ts';
 import type { CompiledModule } from './compile.ts';
 import { compileModule, resolveModule } from './compile.ts';
 import { isDirectory, tryOr } from './disk.ts';
+import { applyStartupVariables } from './environment-variables.ts';
 import { createGlobalObject } from './global-object.ts';
 import type { Globals } from './globals.ts';
 import { convertIfPath, toPath, toRealPath, urlOf } from './host-paths.ts';
@@ -138,7 +141,16 @@ export class ModuleLoader {
     if (isBuiltin(specifier)) return specifier;
     const path = isImport ? toPath(specifier) : convertIfPath(specifier);
     const file = outside(() => resolveModule(path, parent, isImport));
-    if (file !== null || !/^[./]/.test(path)) return file ?? undefined;
+    if (file !== null) return file;
+    if (!/^[./]/.test(path)) {
+      const folders = isImport
+        ? []
+        : (this.#globals.process.env['NODE_PATH']?.split(delimiter) ?? []);
+      return folders
+        .filter(Boolean)
+        .map((folder) => this.#find(resolve(convertIfPath(folder), path), parent, false))
+        .find(Boolean);
+    }
     return ['', '.js', '.json']
       .map((end) => resolve(dirname(parent), path + end))
       .find((written) => this.#read(written) !== undefined);
@@ -206,6 +218,8 @@ export class ModuleLoader {
       throw Object.assign(new Error(`require() cannot load ${file}, which uses top-level await`), {
         code: 'ERR_REQUIRE_ASYNC_MODULE',
       });
+    if (file === this.#entry && !compiled.isNativeModule)
+      Object.assign(this.#globals.process, { mainModule: module });
     return compiled.run({
       ...this.#globals,
       ...(compiled.selectsBinary && { process: withRealPlatform(this.#globals.process) }),
@@ -255,6 +269,9 @@ export class ModuleLoader {
 
   /** Runs the program's main file. */
   start(): void {
+    const parent = join(this.#process.cwd, 'index.js');
+    for (const name of applyStartupVariables(this.#process))
+      this.#load(this.#resolve(name, parent, false), null);
     void this.#evaluateInOrder(this.#resolve(this.#entry, this.#entry, false), []);
   }
 

@@ -80,6 +80,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
   usesWebAssembly = false;
   /** Called before each event. */
   onEvent: (() => void) | null = null;
+  /** Called after each event and its promise callbacks. */
+  readonly afterEvent = new Set<() => void>();
   #isDead = false;
   #deferred: Event[] | null = null;
   readonly uptimeMs: number = SimulatedProcess.UPTIME_MS;
@@ -150,6 +152,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
     // A node that has opened no socket is still initializing.
     allowLongComputation(this.usesWebAssembly || (isNode && this.resources.size === 0));
     this.onEvent?.();
+    // `RegExp.$1` would show the last match of another process.
+    /^/.test('');
     // A shared pool would hand the connections of one process to another.
     http.globalAgent = this.#agent ??= new http.Agent({
       keepAlive: true,
@@ -160,6 +164,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   leave(): void {
     this.#agent = http.globalAgent;
+    for (const action of this.afterEvent) action();
   }
 
   now(): number {

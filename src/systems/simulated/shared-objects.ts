@@ -9,6 +9,7 @@ import dns from 'node:dns';
 import { EventEmitter } from 'node:events';
 import net from 'node:net';
 import stream from 'node:stream';
+import { realTimeZone, setRealTimeZone } from './environment-variables.ts';
 import type { Actor } from './world.ts';
 import { runningActor } from './world.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
@@ -39,6 +40,7 @@ const SETTINGS: readonly Slot[] = [
     () => EventEmitter.captureRejections,
     (is) => (EventEmitter.captureRejections = is),
   ),
+  setting('time zone', realTimeZone, setRealTimeZone),
   setting('result order', dns.getDefaultResultOrder, dns.setDefaultResultOrder),
   setting('autoSelectFamily', net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily),
   setting(

@@ -8,6 +8,7 @@ import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchd
 import { noticeEssentialAddons } from './addons.ts';
 import { auditRealWork } from './audit.ts';
 import { Disk, tryOr } from './disk.ts';
+import { hideCallerGlobals } from './global-object.ts';
 import { captureUncaughtErrors, installReplacements } from './install.ts';
 import { loaderOf } from './modules.ts';
 import type { Environment } from './process.ts';
@@ -74,6 +75,7 @@ export function simulate<T>(
     const world = new World(seed, stepsMax);
     world.journal = journal;
     const sharedDisk = Disk.overlay();
+    const showCallerGlobals = hideCallerGlobals();
     const sharedObjects = new SharedObjects();
     const environment: Environment = {
       world,
@@ -110,7 +112,10 @@ export function simulate<T>(
     } finally {
       for (const action of [...undo, ...world.cleanups]) action();
       if (!sharedObjects.finish()) world.mustRepeat = true;
+      showCallerGlobals();
     }
+    // A repeated run would take the change for granted.
+    if (sharedObjects.permanent.length > 0) world.mustRepeat = false;
     for (const name of sharedObjects.permanent)
       world.refusal ??= new Error(
         `a node changes ${name} permanently, which linlab cannot isolate`,

@@ -5,6 +5,7 @@ import { url as debuggerUrl } from 'node:inspector';
 import { SourceMap } from 'node:module';
 import type { SourceMapPayload, SourceMapping } from 'node:module';
 import { join } from 'node:path';
+import process from 'node:process';
 import { pathToFileURL } from 'node:url';
 
 /** The source map of each compiled file, or null if its lines are unchanged. */

@@ -1,5 +1,6 @@
 // The native addon of better-sqlite3 for a simulated process. The package's JavaScript runs unchanged.
 
+import process from 'node:process';
 import { afterChange } from './file-paths.ts';
 import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';

@@ -14,7 +14,7 @@ import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 import type { World } from './world.ts';
 import { outside } from './world.ts';
-import { PERMISSION, requirePermission } from './file-permissions.ts';
+import { PERMISSION, requirePermission, userId } from './file-permissions.ts';
 
 /** SQLite rebuilds the `-shm` file from the write-ahead log. */
 const SUFFIXES = ['', '-wal', '-journal'] as const;
@@ -189,7 +189,7 @@ export class WorkingCopy {
       existing ?? directory,
       PERMISSION.write,
     );
-    const inode = existing ?? disk.tree.createInode(FILE_TYPE.file | 0o644, 0, 0);
+    const inode = existing ?? disk.tree.createInode(FILE_TYPE.file | 0o644, userId(), 0);
     if (existing === undefined) disk.tree.setEntry(directory, name, inode);
     const header = after.subarray(0, WAL_HEADER_BYTES);
     const startsLog = suffix === '-wal' && !header.equals(inode.content.read(0, header.length));

@@ -3,6 +3,7 @@
 
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path/posix';
+import process from 'node:process';
 import workerThreads from 'node:worker_threads';
 import type { Globals } from './globals.ts';
 import { createGlobals } from './globals.ts';

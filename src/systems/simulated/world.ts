@@ -2,6 +2,7 @@
 // immediate. Node.js empties its tick and promise queues after every immediate, so a plain variable
 // is enough to tell whose code is running.
 
+import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { hashInt, hashToUnitInterval, mix, mixBytes, mixString, newHash } from '../../base/hash.ts';
 import { push, pop } from '../../base/heap.ts';

@@ -4,20 +4,11 @@ import type { KeepAlive, Segment } from './connection.ts';
 import { Connection, DEFAULT_KEEP_ALIVE_MS } from './connection.ts';
 import type { Address } from './network.ts';
 import type { SimulatedProcess } from './process.ts';
+import { refuse } from './process.ts';
 import type { Event } from './world.ts';
+import type { Frames } from './zeromq-frames.ts';
+import { markArrived, readForSending } from './zeromq-frames.ts';
 import type { Settings } from './zeromq-options.ts';
-
-export type Frames = readonly Buffer[];
-
-const COPIED_BYTES_MAX = 128;
-
-export const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
-
-/** As in the addon, a small frame has its own memory, and a large one shares that of the sender. */
-export const frameOf = (bytes: Uint8Array): Buffer =>
-  bytes.length > COPIED_BYTES_MAX
-    ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    : copyOf(bytes);
 
 /** The valid peers of each socket type. The types are in the order of their numbers in libzmq. */
 export const PEER_TYPES = {
@@ -50,12 +41,21 @@ export interface PipeOwner {
 
 /** The sender of each greeting, whose only frame is the routing ID. */
 const greeters = new WeakMap<object, Pipe>();
-/** The frames from which each message on the network was copied. */
-const sources = new WeakMap<Frames, Frames>();
 const unwanted = new WeakSet<Frames>();
 
 /** Linux's defaults. */
 const PROBES = { count: 9, seconds: 75 } as const;
+
+/** Returns how long a connection may stall before the heartbeats of one end can break it. */
+function heartbeatLimitOf({
+  heartbeatInterval,
+  heartbeatTimeout,
+  heartbeatTimeToLive,
+}: Settings): number {
+  if (heartbeatInterval <= 0) return Infinity;
+  const timeoutMs = heartbeatTimeout < 0 ? heartbeatInterval : heartbeatTimeout;
+  return Math.min(timeoutMs || Infinity, heartbeatTimeToLive || Infinity);
+}
 
 export class Pipe {
   readonly owner: PipeOwner;
@@ -78,6 +78,8 @@ export class Pipe {
   #redial: (() => void) | null = null;
   /** The timeout of the current attempt to connect or to greet. */
   #deadline: Event | null = null;
+  /** While the receive queue is full, the event in which a heartbeat could expire. */
+  #stall: Event | null = null;
 
   constructor(owner: PipeOwner, endpoint: string, settings: Settings, isOutgoing: boolean) {
     [this.owner, this.endpoint, this.settings, this.isOutgoing] = [
@@ -121,20 +123,14 @@ export class Pipe {
         return this.connection.whenWritable(() => (this.#flush(), this.owner.onChange()));
       const frames = this.#outbox.shift() ?? [];
       if (this.connection === null) this.peer.#receive(frames);
-      else {
-        const copies = frames.map(copyOf);
-        sources.set(copies, frames);
-        this.connection.send(copies);
-      }
+      else this.connection.send(readForSending(this.owner.process, frames));
     }
     if (this.state === 'lingering' && this.#outbox.length === 0) this.terminate();
   }
 
   #receive(frames: Frames): void {
     if (this.state !== 'open' || unwanted.has(frames)) return;
-    // libzmq's thread may read a shared buffer later than the simulator did.
-    if (sources.get(frames)?.some((source, at) => !frames[at]?.equals(source)))
-      this.#note('changes to a buffer that ZeroMQ may still be sending');
+    markArrived(frames);
     this.#counts.received++;
     this.#regulate();
     this.owner.onMessage(this, frames);
@@ -150,20 +146,33 @@ export class Pipe {
   }
 
   #regulate(): void {
-    const { received, read } = this.#counts;
-    if (received - read < (this.owner.settings.receiveHighWaterMark || Infinity))
-      this.connection?.resumeReading();
+    const unread = this.#counts.received - this.#counts.read;
+    const limit = this.owner.settings.receiveHighWaterMark || Infinity;
+    // libzmq reads from a stalled connection again once half of the queue is free.
+    if (unread <= limit / 2) this.#endStall();
+    if (unread < limit) this.connection?.resumeReading();
     else if (this.connection !== null) {
       this.connection.isReading = false;
-      if (this.settings.heartbeatInterval || this.peer?.settings.heartbeatInterval)
-        this.#note('ZeroMQ heartbeats that expire behind a full queue');
+      if (unread > limit) this.#stall ??= this.#limitStall();
     }
   }
 
-  #note(gap: string): void {
-    (this.owner.process.machine.calls ?? this.peer?.owner.process.machine.calls)?.unobserved.add(
-      gap,
+  /** Heartbeats wait behind the unread messages. Which messages their expiry loses depends on kernel buffers. */
+  #limitStall(): Event | null {
+    const { process } = this.owner;
+    const ms = Math.min(
+      heartbeatLimitOf(this.settings),
+      heartbeatLimitOf((this.peer ?? this).settings),
     );
+    if (ms === Infinity || process.world.isLegacy) return null;
+    return process.after(ms, () =>
+      refuse('ZeroMQ heartbeats behind a full receive queue (`receiveHighWaterMark`)'),
+    );
+  }
+
+  #endStall(): void {
+    if (this.#stall !== null) this.#stall.run = null;
+    this.#stall = null;
   }
 
   #notify(): void {
@@ -278,6 +287,7 @@ export class Pipe {
 
   #disconnect(): void {
     this.isReady = false;
+    this.#endStall();
     this.#setDeadline(0);
     this.connection?.close();
   }

@@ -2,10 +2,11 @@
 // Like libzmq with ZMQ_DONTWAIT, `send` and `receive` throw if they cannot complete.
 
 import type { SimulatedProcess } from './process.ts';
+import type { Frames } from './zeromq-frames.ts';
+import { copyOf, frameOf } from './zeromq-frames.ts';
 import type { Settings } from './zeromq-options.ts';
 import { DEFAULTS, EMPTY, zeromqError } from './zeromq-options.ts';
-import type { Frames, Pipe, PipeOwner } from './zeromq-pipe.ts';
-import { copyOf, frameOf } from './zeromq-pipe.ts';
+import type { Pipe, PipeOwner } from './zeromq-pipe.ts';
 import { FairQueue } from './zeromq-queue.ts';
 
 const [UNSUBSCRIBE, SUBSCRIBE] = [0, 1];

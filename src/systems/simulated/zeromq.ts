@@ -6,6 +6,7 @@ import type { SimulatedProcess } from './process.ts';
 import { refuse } from './process.ts';
 import type { InprocRegistry } from './zeromq-endpoints.ts';
 import { Endpoints } from './zeromq-endpoints.ts';
+import { copyOf, frameOf } from './zeromq-frames.ts';
 import { BaseObserver } from './zeromq-observer.ts';
 import {
   busy,
@@ -15,7 +16,7 @@ import {
   writeOption,
   zeromqError,
 } from './zeromq-options.ts';
-import { PEER_TYPES, copyOf, frameOf } from './zeromq-pipe.ts';
+import { PEER_TYPES } from './zeromq-pipe.ts';
 import { Routing } from './zeromq-routing.ts';
 
 const TYPES = Object.keys(PEER_TYPES) as Routing['type'][];

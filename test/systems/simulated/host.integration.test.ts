@@ -74,6 +74,9 @@ it('a run that reaches its step limit keeps its history', async () => {
 });
 
 describe('an escape from the simulation', () => {
+  const real = process;
+  Object.defineProperty(globalThis, 'realProcess', { value: () => real, configurable: true });
+
   it.each([
     ['spawn', 'a child process (execSync)'],
     ['worker', 'the option stdin of a worker thread'],
@@ -84,6 +87,12 @@ describe('an escape from the simulation', () => {
     ['unlistedProcess', 'process.setUncaughtExceptionCaptureCallback'],
     ['moveDir', "fs.rename on a node's `dir` itself"],
     ['freeze', 'Object.freeze on globalThis.Array.prototype'],
+    ['fips', 'crypto.setFips'],
+    ['engine', 'crypto.setEngine'],
+    ['resourceTiming', 'the resource timing of `performance`'],
+    ['compiledBinding', "process.binding('tcp_wrap').TCP"],
+    ['globalConstant', 'runInThisContext of node:vm to declare'],
+    ['globalVariable', 'runInThisContext of node:vm to declare'],
     ['realIo', 'real I/O (TCPWRAP)'],
   ])(
     'is refused by name after the action "%s", although the program catches the error',

@@ -1,5 +1,6 @@
 // Tests the behavior that a real process shows only after minutes, by chance or under another user.
 
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Step } from './systems.ts';
 import { agents, runAgents } from './systems.ts';
@@ -50,15 +51,71 @@ it('a run that linlab 0.3.0 saved keeps its result and its trace hash', async ()
 });
 
 it.each([
-  ['reuseBuffer', ['changes to a buffer that ZeroMQ may still be sending']],
-  ['reuseBuffer/50', []],
-])('after %s, the result notes %j', async (action, notes) => {
+  ['reuseBuffer', [0, 1]],
+  ['reuseBuffer/5', [0]],
+])('after %s, a ZeroMQ peer receives the bytes %j', async (action, bytes) => {
   const steps: Step[] = [
     [0, 'pull', 1],
     [0, action],
-    [100, 'pid'],
+    [500, 'firstBytes', 1],
   ];
-  expect((await runAgents(steps)).activity?.unobserved).toEqual(notes);
+  expect((await runAgents(steps, { noise: { delayMsMax: 20 } })).results[2]).toEqual(bytes);
+});
+
+it('ZeroMQ heartbeats are refused only if a receive queue stays full until they could expire', async () => {
+  const readAfter = (ms: number) =>
+    runAgents([
+      [0, 'pull/2', 1],
+      [0, 'heartbeat/5'],
+      [ms, 'firstBytes', 1],
+      [2000, 'peerError'],
+    ]);
+  expect((await readAfter(300)).results.slice(2)).toEqual([[97], null]);
+  await expect(readAfter(700)).rejects.toThrow('n1 uses ZeroMQ heartbeats behind a full');
+});
+
+it('a loopback source for the address of another node is refused', () =>
+  expect(
+    runAgents([
+      [0, 'loopbackSource'],
+      [100, 'pid'],
+    ]),
+  ).rejects.toThrow('bound to 127.0.0.1'));
+
+it('a context of node:vm has the virtual time and the seeded random numbers', async () => {
+  const run = async () => (await runAgents<number[]>([[0, 'contextValues']])).results[0];
+  const values = await run();
+  expect(values.slice(0, 2).map((ms) => new Date(ms).toISOString().slice(0, 10))).toEqual([
+    '2025-01-01',
+    '2025-01-01',
+  ]);
+  expect(await run()).toEqual(values);
+});
+
+it.each([
+  [['readFileSync', '#'], null],
+  [['writeFileSync', '#.new', ''], null],
+  [['writeFileSync', '#', ''], 'an access that the file permissions deny'],
+  [['unlinkSync', '#'], 'an access that the file permissions deny'],
+  [['chmodSync', '#', 0o600], "chmod on another user's file"],
+  [['chownSync', '@', 54_322, -1], 'fs.chown to another user'],
+  [['chownSync', '@', -1, 54_322], 'fs.chown to another group'],
+])('the call %j by another user has the refusal %s', async (call, refusal) => {
+  const [{ geteuid }, folder] = [process, mkdtempSync('/tmp/linlab-owner-')];
+  onTestFinished(() => {
+    Object.assign(process, { geteuid });
+    rmSync(folder, { recursive: true });
+  });
+  writeFileSync(`${folder}/file`, '');
+  chmodSync(`${folder}/file`, 0o644);
+  chmodSync(folder, 0o1777);
+  process.geteuid = () => 54_321;
+  const text = JSON.stringify(call).replace('#', `${folder}/file`);
+  const outcome = await runAgents([[0, `callFs/${encodeURIComponent(text)}`]]).then(
+    ({ results }) => results[0],
+    String,
+  );
+  expect(outcome).toEqual(refusal && expect.stringContaining(refusal));
 });
 
 it.each([

@@ -5,7 +5,14 @@ import { expect, it } from 'vitest';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { agents, runAgents, scenarioWith } from './systems.ts';
 
-const system = agents({ entry: new URL('fixtures/runtime.mjs', import.meta.url) });
+const modules = `${import.meta.dirname}/fixtures/modules`;
+const system = agents({
+  entry: new URL('fixtures/runtime.mjs', import.meta.url),
+  env: ({ id }: { id: number }) =>
+    id === 1
+      ? { TZ: 'America/Lima' }
+      : { NODE_PATH: modules, NODE_OPTIONS: `--no-deprecation -r "${modules}/preload.cjs"` },
+});
 
 async function expectSameResults(...steps: [path: string, node: number][]) {
   const scenario = scenarioWith(
@@ -38,6 +45,31 @@ it('a change to a built-in object affects neither other nodes, later runs nor th
   expect(http.METHODS).not.toContain('PROBE');
 });
 
+it('a node does not see the global variables of the caller', async () => {
+  const { cachedClient } = Object.assign(globalThis, { cachedClient: ['caller'] });
+  await expectSameResults(['singleton', 0], ['singleton', 1], ['singleton', 0]);
+  expect(cachedClient).toEqual(['caller']);
+  expect(Object.getOwnPropertyDescriptor(globalThis, 'cachedClient')?.value).toBe(cachedClient);
+});
+
+it('each node has the time zone and the home directory of its own environment', async () => {
+  const hours = new Date(0).getHours();
+  await expectSameResults(
+    ['variables', 0],
+    ['setVariables', 0],
+    ['variables', 1],
+    ['variables', 0],
+  );
+  expect(new Date(0).getHours()).toBe(hours);
+});
+
+it.each([
+  [{ NODE_OPTIONS: '--max-http-header-size=99' }, '--max-http-header-size in NODE_OPTIONS'],
+  [{ LC_ALL: 'fo_FO.UTF-8' }, 'another locale'],
+])('the environment %j is refused', (env, name) =>
+  expect(agents({ env }).start('sim')).rejects.toThrow(`uses ${name}`),
+);
+
 it('the adapter keeps its own change to a built-in object', async () => {
   let isFirst = true;
   const env = () => {
@@ -50,6 +82,11 @@ it('the adapter keeps its own change to a built-in object', async () => {
 });
 
 it.each([
+  'compiledGlobals',
+  'startupVariables',
+  'globalObject',
+  'processEvents',
+  'timestamps',
   'writtenModules',
   'requireHooks',
   'envFile',
