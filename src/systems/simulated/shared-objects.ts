@@ -114,6 +114,9 @@ function keepRemovable(): () => void {
 /** Changes that were undone before it was known whether a program or linlab's caller had made them. */
 let unattributed = new Map<Slot, Property>();
 
+/** Each comparison takes a few milliseconds. */
+const INTERIM_CHECKS = 100;
+
 /** The built-in objects during one run. */
 export class SharedObjects {
   /** The names of the changes that could not be undone. */
@@ -124,18 +127,28 @@ export class SharedObjects {
   readonly #views = new Map<Actor | null, readonly Property[]>();
   readonly #undo = keepRemovable();
   #owner: Actor | null = null;
+  /** The changes that were seen during the run. A program may undo them before its end. */
+  readonly #interim = new Map<string, Slot>();
+  #checksLeft: number;
 
-  constructor() {
+  /** With `audits`, the objects are also compared after each of the nodes' first turns. */
+  constructor(audits: boolean) {
+    this.#checksLeft = audits ? INTERIM_CHECKS : 0;
     takeSnapshot();
     this.#initial = this.#slots.map((slot) => slot.read());
   }
 
   /** Null stands for the code around the simulation, which includes the adapter. */
   switchTo(owner: Actor | null): void {
-    if (owner === this.#owner || this.#slots.length === 0) return;
-    const current = this.#slots.map((slot) => slot.read());
-    this.#views.set(this.#owner, current);
+    const previous = this.#owner;
+    if (owner === previous) return;
     this.#owner = owner;
+    if (previous !== null && this.#checksLeft-- > 0)
+      for (const [slot] of this.#changes())
+        if (!changedSlots.has(slot.name)) this.#interim.set(slot.name, slot);
+    if (this.#slots.length === 0) return;
+    const current = this.#slots.map((slot) => slot.read());
+    this.#views.set(previous, current);
     for (const [index, property] of (this.#views.get(owner) ?? this.#initial).entries())
       if (!isSame(property, current[index])) this.#slots[index]?.write(property);
   }
@@ -170,9 +183,10 @@ export class SharedObjects {
       );
     });
     for (const [slot, property] of callers) slot.write(property);
-    for (const slot of found.keys()) changedSlots.set(slot.name, slot);
+    for (const slot of [...this.#interim.values(), ...found.keys()])
+      changedSlots.set(slot.name, slot);
     unattributed = found;
     this.#undo();
-    return found.size + callers.length === 0;
+    return found.size + this.#interim.size + callers.length === 0;
   }
 }

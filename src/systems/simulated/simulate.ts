@@ -20,7 +20,7 @@ export interface SimulationOptions {
   readonly seed: number;
   readonly cwd: string | undefined;
   readonly stepsMax: number;
-  /** Whether to look for real I/O in the adapter. The nodes are always audited. */
+  /** Whether to look for real I/O in the adapter, and for temporary changes to built-in objects. */
   readonly audits: boolean;
   /** Receives a description of every event, unless it is null. */
   readonly journal: string[] | null;
@@ -76,7 +76,7 @@ export function simulate<T>(
     world.journal = journal;
     const sharedDisk = Disk.overlay();
     const showCallerGlobals = hideCallerGlobals();
-    const sharedObjects = new SharedObjects();
+    const sharedObjects = new SharedObjects(audits);
     const environment: Environment = {
       world,
       cwd: tryOr(resolve(cwd), () => realpathSync(cwd)),

@@ -45,6 +45,9 @@ it('a change to a built-in object affects neither other nodes, later runs nor th
   expect(http.METHODS).not.toContain('PROBE');
 });
 
+it('a change that a node later undoes does not affect other nodes', () =>
+  expectSameResults(['borrow', 0], ['isBorrowed', 1]));
+
 it('a node does not see the global variables of the caller', async () => {
   const { cachedClient } = Object.assign(globalThis, { cachedClient: ['caller'] });
   await expectSameResults(['singleton', 0], ['singleton', 1], ['singleton', 0]);
