@@ -35,7 +35,7 @@ import { loadReplayString, testName } from './saved-failures.ts';
 import type { FailedRun, CheckedRun } from './shrink.ts';
 import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
-import { leavesJobs } from './unfinished-jobs.ts';
+import { findSurplus } from './unfinished-jobs.ts';
 import { validateRaceOptions } from './validate.ts';
 
 /**
@@ -154,8 +154,8 @@ class Search {
     await this.#reportDataFailure();
     this.#budget.counts.scheduled = result.runs;
     await this.#searchConcurrently();
-    await this.#reportDataFailure();
     await this.#noteUnfinishedJobs();
+    await this.#reportDataFailure();
     return this.#conclude({ ...result, runs: this.#budget.total }, progress);
   }
 
@@ -226,7 +226,13 @@ class Search {
     const [widest] = [...this.#passed.values()]
       .map(({ plan }) => plan)
       .sort((a, b) => methodsOf(b) - methodsOf(a));
-    if (widest !== undefined && (await leavesJobs(this.#runner, widest))) reached.add('jobs');
+    if (widest === undefined) return;
+    const probe = async (): Promise<CheckedRun> => {
+      const attempt = await this.#runner.attempt(withMode(widest, 'backlog'));
+      if (attempt.fault !== null) await this.#record(attempt, this.#budget.total);
+      return attempt;
+    };
+    if ((await findSurplus(this.#runner, probe, [])).length > 0) reached.add('jobs');
   }
 
   #gaps(): string[] {

@@ -42,11 +42,8 @@ export async function findUnfinishedJobs(
   return findSurplus(runner, repeat, controlsOf(run));
 }
 
-/** Returns whether the calls of a passing plan leave jobs behind, whose effects no run has checked. */
-export const leavesJobs = async (runner: Runner, plan: Plan): Promise<boolean> =>
-  (await findSurplus(runner, () => runner.attemptOnce(withMode(plan, 'backlog')), [])).length > 0;
-
-async function findSurplus(
+/** Names the places in which the run of `probe` leaves a backlog that no passing control leaves. */
+export async function findSurplus(
   runner: Runner,
   probe: () => Promise<CheckedRun>,
   controls: readonly Plan[],

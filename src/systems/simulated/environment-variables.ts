@@ -2,11 +2,11 @@
 
 import os from 'node:os';
 import process from 'node:process';
-import { isMainThread } from 'node:worker_threads';
+import { tryOr } from './disk.ts';
 import { toPath } from './host-paths.ts';
 import { ORIGINAL, patch } from './patch.ts';
 import type { SimulatedProcess } from './process.ts';
-import { refuse } from './process.ts';
+import { EPOCH_MS, refuse } from './process.ts';
 
 const environments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
 
@@ -18,12 +18,14 @@ export function setRealTimeZone(zone: string | undefined): void {
 }
 
 /** `owner` must be running. `SharedObjects` then keeps the zone from other processes. */
-function applyTimeZone(owner: SimulatedProcess): void {
+export function applyTimeZone(owner: SimulatedProcess): void {
   const zone = environments.get(owner.main)?.['TZ'];
   if (zone === realTimeZone() || owner.world.isLegacy) return;
-  if (isMainThread) setRealTimeZone(zone);
-  else if (zone !== new Intl.DateTimeFormat().resolvedOptions().timeZone)
-    refuse('its own TZ while linlab runs in a worker thread');
+  setRealTimeZone(zone);
+  // The variable has no effect in a worker thread or in Jest's sandbox.
+  const timeIn = (timeZone?: string): string =>
+    new Date(EPOCH_MS).toLocaleString('en', { timeZone });
+  if (tryOr(false, () => timeIn(zone) !== timeIn())) refuse('its own TZ under this test runner');
 }
 
 const OPTION = /(?:^|\s)(-[\w-]+)(?:(?:=|\s+(?!-))(?:"(.*?)"|(\S+)))?/g;

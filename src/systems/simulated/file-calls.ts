@@ -23,7 +23,7 @@ import type { Caller, Path } from './file-paths.ts';
 import { encode, existing, notifyWatchers, textOf } from './file-paths.ts';
 import type { Setter } from './file-stats.ts';
 import { setMode, setOwner, setTimes, statfs, statsOf } from './file-stats.ts';
-import { requireOwner, requirePermission } from './file-permissions.ts';
+import { hasPermission, requireOwner } from './file-permissions.ts';
 
 const statAs =
   (syscall: 'stat' | 'lstat') =>
@@ -117,11 +117,13 @@ export const FILE_CALLS = {
   internalModuleStat: (caller: Caller, ...args: Path[]) =>
     tryOr(-2, () => Number(isDirectory(existing(caller, args.at(-1) ?? '', '').inode))),
   access(caller: Caller, path: Path, mode: number): void {
-    const place = existing(caller, path, 'access');
-    const { inode } = place;
-    if ((mode & fs.constants.X_OK) !== 0 && !isDirectory(inode) && (inode.mode & 0o111) === 0)
+    const { disk, inode } = existing(caller, path, 'access');
+    const isExecutable = isDirectory(inode) || (inode.mode & 0o111) !== 0;
+    if (
+      ((mode & fs.constants.X_OK) !== 0 && !isExecutable) ||
+      !hasPermission(caller, disk, inode, mode | 0)
+    )
       throw fileError('EACCES', 'access', textOf(path));
-    requirePermission(caller, place, inode, mode | 0);
   },
   readFileUtf8: (caller: Caller, file: Path | number, flags: number) =>
     withFile(caller, file, flags, (descriptor) => readRest(caller, descriptor).toString()),

@@ -21,6 +21,18 @@ const isOwner = ({ environment, world }: SimulatedProcess, disk: Disk, { uid }: 
 
 const deny = (path: string): never => refuse(`an access that the file permissions deny (${path})`);
 
+export function hasPermission(
+  caller: SimulatedProcess,
+  disk: Disk,
+  inode: Inode,
+  bits: number,
+): boolean {
+  const { mode, gid } = inode;
+  if (((mode >> 6) & (mode >> 3) & mode & bits) === bits || userId() === 0) return true;
+  const granted = mode >> (isOwner(caller, disk, inode) ? 6 : isInGroup(gid) ? 3 : 0);
+  return (granted & bits) === bits;
+}
+
 /** `inode` is the file at the place, or one of the directories above it. */
 export function requirePermission(
   caller: SimulatedProcess,
@@ -28,10 +40,7 @@ export function requirePermission(
   inode: Inode,
   bits: number,
 ): void {
-  const { mode, gid } = inode;
-  if (((mode >> 6) & (mode >> 3) & mode & bits) === bits || userId() === 0) return;
-  const granted = mode >> (isOwner(caller, disk, inode) ? 6 : isInGroup(gid) ? 3 : 0);
-  if ((granted & bits) !== bits) deny(path);
+  if (!hasPermission(caller, disk, inode, bits)) deny(path);
 }
 
 export function requireChangeableEntry(caller: SimulatedProcess, place: Place): void {

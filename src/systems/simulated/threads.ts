@@ -5,6 +5,7 @@ import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path/posix';
 import process from 'node:process';
 import workerThreads from 'node:worker_threads';
+import { applyTimeZone } from './environment-variables.ts';
 import type { Globals } from './globals.ts';
 import { createGlobals } from './globals.ts';
 import { toPath } from './host-paths.ts';
@@ -86,10 +87,12 @@ class SimulatedWorker extends EventEmitter {
     owner.machine.calls?.unobserved.add(
       'races on shared memory inside the callbacks of worker threads',
     );
-    thread.onEvent = () =>
+    thread.onEvent = () => {
+      applyTimeZone(thread);
       world.schedule(world.nowMs, null, () => {
         if (thread.isIdle) thread.after(0, () => thread.isIdle && globals.process.exit());
       });
+    };
     const data = {
       parentPort,
       workerData,

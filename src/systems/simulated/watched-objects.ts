@@ -117,10 +117,17 @@ function readerOf(
   object: object,
   key: PropertyKey,
 ): ((owner: object) => unknown) | null {
-  const { get, enumerable } = propertyOf(object, key) ?? {};
+  const { value, get, enumerable } = propertyOf(object, key) ?? {};
   const isGlobal = object === globalThis;
   if (typeof key === 'symbol' ? key !== PROTOTYPE : UNWATCHED.test(`${name}.${key}`)) return null;
-  if (get === undefined) return (owner) => propertyOf(owner, key)?.value;
+  if (get === undefined)
+    // The enumerable global objects are those of linlab's caller.
+    return isGlobal &&
+      enumerable &&
+      typeof value !== 'function' &&
+      !/^(?:crypto|performance)$/.test(String(key))
+      ? null
+      : (owner) => propertyOf(owner, key)?.value;
   // Hidden members of a module are deprecated, and reading them prints a warning.
   const isPublic = isGlobal ? !isProcessVariable(key) : enumerable || key === 'defaultOptions';
   return isPublic && WATCHED_GETTER.test(String(key))

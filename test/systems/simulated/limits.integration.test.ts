@@ -96,11 +96,12 @@ it.each([
   [['readFileSync', '#'], null],
   [['writeFileSync', '#.new', ''], null],
   [['writeFileSync', '#', ''], 'an access that the file permissions deny'],
+  [['accessSync', '#', 2], 'EACCES'],
   [['unlinkSync', '#'], 'an access that the file permissions deny'],
   [['chmodSync', '#', 0o600], "chmod on another user's file"],
   [['chownSync', '@', 54_322, -1], 'fs.chown to another user'],
   [['chownSync', '@', -1, 54_322], 'fs.chown to another group'],
-])('the call %j by another user has the refusal %s', async (call, refusal) => {
+])('the call %j by another user ends with %s', async (call, refusal) => {
   const [{ geteuid }, folder] = [process, mkdtempSync('/tmp/linlab-owner-')];
   onTestFinished(() => {
     Object.assign(process, { geteuid });
