@@ -35,7 +35,7 @@ import { loadReplayString, testName } from './saved-failures.ts';
 import type { FailedRun, CheckedRun } from './shrink.ts';
 import type { Slow } from './slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
-import { findSurplus } from './unfinished-jobs.ts';
+import { JobSamples } from './unfinished-jobs.ts';
 import { validateRaceOptions } from './validate.ts';
 
 /**
@@ -93,6 +93,7 @@ class Search {
   readonly #cases: CaseGenerator;
   readonly #budget: Budget;
   readonly #blindCases: BlindCases;
+  readonly #jobSamples = new JobSamples();
   /** With services: the cases that have passed, with the time that each skipped. */
   readonly #passed = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
@@ -154,7 +155,7 @@ class Search {
     await this.#reportDataFailure();
     this.#budget.counts.scheduled = result.runs;
     await this.#searchConcurrently();
-    await this.#noteUnfinishedJobs();
+    await this.#jobSamples.examine(this.#runner, (run) => this.#record(run, this.#budget.total));
     await this.#reportDataFailure();
     return this.#conclude({ ...result, runs: this.#budget.total }, progress);
   }
@@ -215,24 +216,6 @@ class Search {
       limits: { value: limits },
       coverage: { value: coverage },
     });
-  }
-
-  /** Looks at the queues after the passed case that has the most methods. */
-  async #noteUnfinishedJobs(): Promise<void> {
-    const { reached } = this.#runner.limits;
-    if (!this.#runner.services?.deployment || reached.has('jobs')) return;
-    if (!reached.has('idle') && !reached.has('background')) return;
-    const methodsOf = ({ calls }: Plan): number => new Set(calls.map(({ call }) => call[0])).size;
-    const [widest] = [...this.#passed.values()]
-      .map(({ plan }) => plan)
-      .sort((a, b) => methodsOf(b) - methodsOf(a));
-    if (widest === undefined) return;
-    const probe = async (): Promise<CheckedRun> => {
-      const attempt = await this.#runner.attempt(withMode(widest, 'backlog'));
-      if (attempt.fault !== null) await this.#record(attempt, this.#budget.total);
-      return attempt;
-    };
-    if ((await findSurplus(this.#runner, probe, [])).length > 0) reached.add('jobs');
   }
 
   #gaps(): string[] {
@@ -355,6 +338,7 @@ class Search {
     const { varied } = runner.observations;
     runner.addPassedRun(run);
     if (runner.services === null || runNumber === null) return;
+    if (runner.services.deployment !== null) this.#jobSamples.add(run);
     const { calls, last } = run.plan;
     if (
       this.#test.clients === 1 ||

@@ -6,6 +6,7 @@ import { SETUP_CLIENT, withMode } from './plan.ts';
 import type { Run } from './run.ts';
 import type { Runner } from './runner.ts';
 import type { CheckedRun, FailedRun } from './shrink.ts';
+import { SETUP_OWNER } from './world.ts';
 
 const NO_CALLS: Plan = { calls: [], last: [], order: [] };
 
@@ -43,7 +44,7 @@ export async function findUnfinishedJobs(
 }
 
 /** Names the places in which the run of `probe` leaves a backlog that no passing control leaves. */
-export async function findSurplus(
+async function findSurplus(
   runner: Runner,
   probe: () => Promise<CheckedRun>,
   controls: readonly Plan[],
@@ -52,11 +53,45 @@ export async function findSurplus(
     const { run, fault } = await runner.attemptOnce(withMode(plan, 'backlog'));
     return (fault === null && run.backlog?.keys()) || [];
   };
-  // This run comes first, because it shows what the workers poll when nothing holds them back.
+  // This run comes first, because it reveals the queues of workers that no rate limit holds back.
   const initial = await statesOf(NO_CALLS);
   const backlog = new Map((await probe()).run.backlog);
   for (const state of initial) backlog.delete(state);
   for (const control of controls)
     for (const state of backlog.size === 0 ? [] : await statesOf(control)) backlog.delete(state);
   return [...new Set(backlog.values())];
+}
+
+/** Each repetition of a crash takes a second. */
+const FAULT_SAMPLES = 3;
+
+const countMethods = ({ calls }: Plan): number => new Set(calls.map(({ call }) => call[0])).size;
+
+/** The passed runs that are most likely to have left jobs behind, whose effects no run has checked. */
+export class JobSamples {
+  #widest: Plan = NO_CALLS;
+  /** By the worker's request that suffered a fault. */
+  readonly #faulty = new Map<string, Plan>();
+
+  add({ plan, trace, limitsReached }: Run): void {
+    if (!limitsReached.has('idle') && !limitsReached.has('background')) return;
+    const { turn } = trace.find(({ mishap }) => mishap !== null) ?? {};
+    if (turn === undefined && countMethods(plan) > countMethods(this.#widest)) this.#widest = plan;
+    if (turn?.owner === SETUP_OWNER && this.#faulty.size < FAULT_SAMPLES)
+      this.#faulty.set(turn.name, plan);
+  }
+
+  /** Repeats the runs until one adds the limit `jobs`. `record` receives any that fails this time. */
+  async examine(runner: Runner, record: (attempt: CheckedRun) => Promise<void>): Promise<void> {
+    const { reached } = runner.limits;
+    for (const plan of [this.#widest, ...this.#faulty.values()]) {
+      if (plan === NO_CALLS || reached.has('jobs')) continue;
+      const probe = async (): Promise<CheckedRun> => {
+        const attempt = await runner.attempt(withMode(plan, 'backlog'));
+        if (attempt.fault !== null) await record(attempt);
+        return attempt;
+      };
+      if ((await findSurplus(runner, probe, [])).length > 0) reached.add('jobs');
+    }
+  }
 }

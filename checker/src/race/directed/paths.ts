@@ -101,7 +101,7 @@ export function pathsOf({ history, trace }: Run): Path[] {
       previous: own[at - 1]?.turn.name.slice(id.length + 1),
       access: toFamiliesOnce(access),
     }));
-    // A call that feeds the workers conflicts with whatever their jobs conflict with.
+    // A call that enqueues a job inherits the job's conflicts.
     const feedsWorkers = direct.some(({ access }) =>
       jobs.some((job) => affects(access, job.access)),
     );

@@ -43,7 +43,7 @@ const isFinished = (row: Row): boolean =>
 const withoutTimes = (row: Row): Row =>
   Object.fromEntries(Object.entries(row).filter(([, value]) => !TIME.test(String(value))));
 
-/** Keeps what could be the state of a job: nulls, flags, words and single digits. */
+/** Keeps the values that could be the state of a job: nulls, flags, words and single digits. */
 function stateOf(row: Row, { name, sql }: Polled): string {
   const words = new Set([...sql].join(' ').toLowerCase().match(/\w+/g));
   // A stored routine or the application itself may select the jobs.

@@ -152,6 +152,17 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     expect(limits?.join().includes('a queue seemed to have')).toBe(isNamed);
   });
 
+  it('names a job that is still leased after a crash in a pass', async () => {
+    const lease = "update jobs set at = now() + interval '1 hour' where at <= now() returning id";
+    const object = (): App => ({
+      op: () => enqueue(0),
+      stop: poll(async () => (await sql(lease)).length > 0 && sql('delete from jobs')),
+    });
+    const options = { crashes: true, clients: 1, runs: 6, allowInconclusive: true };
+    const { limits } = await raceOn(object, { ...options, invariant: () => true });
+    expect(limits?.join()).toContain('a queue seemed to have');
+  });
+
   it('plans a crash inside a job, and reports the job that nothing will recover', async () => {
     const message = await search(withoutLease, { crashes: true, clients: 1 });
     expect(message).toMatch(FAILED);
