@@ -70,7 +70,7 @@ const countMethods = ({ calls }: Plan): number => new Set(calls.map(({ call }) =
 /** The passed runs that are most likely to have left jobs behind, whose effects no run has checked. */
 export class JobSamples {
   #widest: Plan = NO_CALLS;
-  /** By the worker's request that suffered a fault. */
+  /** The key is the name of the worker's request that had the fault. */
   readonly #faulty = new Map<string, Plan>();
 
   add({ plan, trace, limitsReached }: Run): void {
@@ -89,7 +89,8 @@ export class JobSamples {
       const probe = async (): Promise<CheckedRun> => {
         const attempt = await runner.attempt(withMode(plan, 'backlog'));
         if (attempt.fault !== null) await record(attempt);
-        return attempt;
+        // A repetition with higher step limits does not keep the mode.
+        return attempt.run.backlog ? attempt : runner.attemptOnce(withMode(plan, 'backlog'));
       };
       if ((await findSurplus(runner, probe, [])).length > 0) reached.add('jobs');
     }

@@ -32,11 +32,15 @@ const COUNTERS: Readonly<Record<string, string>> = {
   hash: 'hlen',
 };
 
+/** A column such as `published_at` may hold the time at which a job is due. */
+const hasHappened = (value: string): boolean =>
+  /^(t|true|y|yes|1)$/i.test(value) || (TIME.test(value) && Date.parse(value) <= Date.now());
+
 const isFinished = (row: Row): boolean =>
   Object.entries(row).some(([column, value]) =>
     STATE_COLUMN.test(column)
       ? FINISHED.test(String(value))
-      : FINISHED.test(column) && !/^(null|f|false|0|)$/.test(String(value)),
+      : FINISHED.test(column) && hasHappened(String(value)),
   );
 
 /** A new time alone is only a heartbeat. */
@@ -134,6 +138,11 @@ export class BacklogReader {
     this.isReading = true;
     const hasSkippedTime = await fireEveryTimer(world).finally(() => (this.isReading = false));
     const backlog = new Map<string, string>();
+    // Each call and each fault may have left a job in a service that cannot be read.
+    const cause = `${world.requests.size} ${earlier.some(({ mishap }) => mishap !== null)}`;
+    for (const { turn } of world.trace.slice(earlier.length))
+      if (turn.kind === 'question' && this.#isReadable.get(turn.of) !== true)
+        backlog.set(`${turn.of} ${cause}`, turn.of);
     // Workers that ignore the time would keep getting the same responses.
     if (!hasSkippedTime && !world.looked && !this.#usesClock) return backlog;
     for (const [id, polled] of this.#polled) {
@@ -142,11 +151,6 @@ export class BacklogReader {
       if (subtract(later.map(withoutTimes), rows.map(withoutTimes)).length > 0)
         backlog.set(`${id} changes`, polled.name);
     }
-    // Each call and each fault may have left a job in a service that cannot be read.
-    const cause = `${world.requests.size} ${earlier.some(({ mishap }) => mishap !== null)}`;
-    for (const { turn } of world.trace.slice(earlier.length))
-      if (turn.kind === 'question' && this.#isReadable.get(turn.of) !== true)
-        backlog.set(`${turn.of} ${cause}`, turn.of);
     return backlog;
   }
 }

@@ -1,9 +1,13 @@
 /** Tests the workers of queues about which `race` knows nothing. */
 
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { connect } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
@@ -41,7 +45,8 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     pool = new pg.Pool({ connectionString: database.url }).on('error', () => {});
     redis = new Redis(cache.url);
     await sql(`create table total as select 0 as n;
-      create table jobs (id serial, phase text default 'new', at timestamptz default now())`);
+      create table jobs (id serial, phase text default 'new', at timestamptz default now(),
+        sent text, published_at timestamptz)`);
   });
   afterAll(async () => {
     redis.disconnect();
@@ -122,6 +127,34 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
       expect(await search(object, options)).toMatch(NO_VERDICT);
     });
 
+    it.each([
+      ['sent', "'no'"],
+      ['published_at', "now() + interval '1 hour'"],
+    ])('on a delayed job whose column %s is %s', async (column, value) => {
+      const op = () =>
+        sql(`insert into jobs (at, ${column}) values (now() + interval '1 hour', ${value})`);
+      expect(await search(() => ({ ...inTable({})(), op }), ONE_CALL)).toMatch(NO_VERDICT);
+    });
+
+    it('on a job that an HTTP server delays by its own clock', async () => {
+      const program = `let due = Infinity;
+        http.createServer(({ url }, response) => {
+          if (url === '/send') due = Date.now() + ${HOUR};
+          response.end(Date.now() < due ? '' : 'job');
+        }).listen(0, '127.0.0.1', function () { console.log('http://127.0.0.1:' + this.address().port); })`;
+      const server = spawn(process.execPath, ['-e', program]);
+      onTestFinished(() => void server.kill());
+      const url = String(await once(server.stdout, 'data')).trim();
+      const ask = async (path: string) => readText((await once(get(url + path), 'response'))[0]);
+      const object = (): App => ({
+        op: () => ask('/send'),
+        stop: poll(async () => (await ask('/receive')) && add()),
+      });
+      expect(await search(object, { ...ONE_CALL, services: [database?.url, url] })).toMatch(
+        NO_VERDICT,
+      );
+    });
+
     it('on a call that waits for a delayed job', async () => {
       const object = (): App => {
         let finish = () => {};
@@ -134,6 +167,14 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
       expect(await search(object, ONE_CALL)).toMatch(/^race: inconclusive: .*unfinished jobs/);
     });
   });
+
+  it.each(["sent = 'yes'", 'published_at = now()'])(
+    'reports a wrong job that ends with %s',
+    async (mark) => {
+      const object = inTable({ handle: () => sql(`update jobs set ${mark}`) });
+      expect(await search(object, ONE_CALL)).toMatch(FAILED);
+    },
+  );
 
   it('waits for a job with a short delay', async () => {
     const object = inTable({ delayMs: 600 });
