@@ -1,4 +1,4 @@
-/** Chooses the random calls of blind runs, which ignore what the search has learned about conflicts. */
+/** Chooses the random calls of blind runs, which ignore the learned conflicts. */
 
 import type { Budget } from './budget.ts';
 import { decidesOnData } from './conclusion.ts';

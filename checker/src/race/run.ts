@@ -17,14 +17,15 @@ import type { Call, Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, clientsOf, formatCall, hasMode, isSetup } from './plan.ts';
 import type { RealCall } from './real-calls.ts';
 import type { Backlog } from './real-services.ts';
+import { RecordedPlan } from './recorded-plan.ts';
 import type { Reference } from './references.ts';
 import { Results, referencesIn } from './references.ts';
 import { describeServerError, toPlainResult } from './service-results.ts';
 import { drain, finishBackground, runCalls, runOption } from './settle.ts';
 import type { KnownFacts, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
-import type { Schedule, Step, PendingEvent } from './pending-event.ts';
-import { ExecutedStep, defaultSchedule } from './pending-event.ts';
+import type { ExecutedStep, Schedule, PendingEvent } from './pending-event.ts';
+import { defaultSchedule } from './pending-event.ts';
 import { isReference, isThenable, unwrap } from './values.ts';
 import { World, currentWorld } from './world.ts';
 
@@ -132,7 +133,7 @@ export async function execute(subject: Subject, plan: Plan, schedule: Schedule):
   }
 }
 
-/** Background work matters if the final state is checked, or if the run learns what workers do. */
+/** Background work matters if the final state is checked, or if the run records the workers' requests. */
 const needsBackground = (subject: Subject, { calls, last }: Plan, { services }: World): boolean =>
   last.length > 0 ||
   subject.invariant !== undefined ||
@@ -207,42 +208,6 @@ async function executeOnce(
     timedOut: clients.activeCount > 0 ? realCalls.timedOut : null,
   };
 }
-
-/**
- * A plan with the event order that a run actually followed. The order is computed lazily, because
- * most passing runs never need it.
- */
-class RecordedPlan implements Plan {
-  readonly calls: Plan['calls'];
-  readonly last: Plan['last'];
-  readonly #trace: readonly ExecutedStep[];
-  readonly #pendingEvents: readonly PendingEvent[];
-  #order: Plan['order'] | undefined;
-
-  constructor(
-    { calls, last }: Plan,
-    trace: readonly ExecutedStep[],
-    pendingEvents: readonly PendingEvent[],
-  ) {
-    this.calls = calls;
-    this.last = last;
-    this.#trace = trace;
-    this.#pendingEvents = pendingEvents;
-  }
-
-  get order(): Plan['order'] {
-    // Events that were still pending go last, so that a replay delays them too.
-    this.#order ??= [...this.#trace, ...this.#pendingEvents].map(stepOf);
-    return this.#order;
-  }
-}
-
-const stepOf = (event: ExecutedStep | PendingEvent): Step => {
-  if (!(event instanceof ExecutedStep))
-    return { name: event.name, ticks: null, lateMs: 0, mishap: null };
-  const { name, ticks, lateMs, mishap } = event;
-  return { name, ticks, lateMs, mishap };
-};
 
 let newestWorld: World | undefined;
 

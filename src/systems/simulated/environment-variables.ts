@@ -29,7 +29,7 @@ export function applyTimeZone(owner: SimulatedProcess): void {
 }
 
 const OPTION = /(?:^|\s)(-[\w-]+)(?:(?:=|\s+(?!-))(?:"(.*?)"|(\S+)))?/g;
-/** These options change only diagnostics and memory limits, or enable what the simulator always provides. */
+/** These options change only diagnostics and memory limits, or enable features that are always on. */
 const HARMLESS_OPTION =
   /^--(?:max.(?:old|semi).space|trace|inspect|enable-source-maps|no-warnings|no-deprecation|disable-warning|stack.trace.limit|experimental-(?:sqlite|strip-types|transform-types))/;
 /** linlab compiles TypeScript itself. */

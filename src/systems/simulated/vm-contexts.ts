@@ -24,6 +24,7 @@ function prepare(context: vm.Context | undefined): symbol {
   const replace = (name: string, value: unknown): unknown =>
     Reflect.defineProperty(global, name, { value, writable: true, configurable: true });
   for (const name of SHARED.filter(isBuiltIn)) replace(name, Reflect.get(globalThis, name));
+  // The main context's `Math.random` is seeded for each process.
   if (isBuiltIn('Math')) global.Math.random = () => Math.random();
   if (!isBuiltIn('Date')) return ORIGINAL;
   const date = new Proxy(global.Date, {

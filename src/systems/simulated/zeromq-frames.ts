@@ -22,7 +22,7 @@ const arrived = new WeakSet<Frames>();
 
 export const markArrived = (frames: Frames): void => void arrived.add(frames);
 
-/** Returns the copy that goes on the network. It may include the changes that the sender is about to make. */
+/** Copies frames for the network. The copy may be updated if the sender changes them within `READ_MS`. */
 export function readForSending(sender: SimulatedProcess, frames: Frames): Frames {
   const [copies, { world, afterEvent }] = [frames.map(copyOf), sender];
   const endMs = world.nowMs + READ_MS;

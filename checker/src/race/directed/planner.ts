@@ -257,7 +257,7 @@ export class Planner {
     this.#keepsRequestOrder ||= isGuess && isFutile(decisions);
     if (clients.length === 1) {
       if (deviations.length > 0) return;
-      // A client's retry does not change what a fault does to a job.
+      // The case without a retry already covers the faults of the job.
       const jobEvents = findJobEvents(clients.flat().length === 1 ? decisions : []);
       const ofCall = findFaults(decisions.filter(({ turn }) => turn.owner === 'A1'));
       const ofJob = findFaults(decisions.filter(({ turn }) => jobEvents.has(turn)));
