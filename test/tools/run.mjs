@@ -13,6 +13,7 @@ const COMMANDS = {
   bench: {
     backends: bench('backends'),
     bounded: bench('bounded'),
+    campaign: bench('campaign'),
     'catch-up': bench('catching-up'),
     checker: checkerBench('bench'),
     cold: checkerBench('cold'),
@@ -29,7 +30,6 @@ const COMMANDS = {
     services: [...TSX, 'checker/bench/services.ts'],
     repeats: checkerBench('repeats'),
     report: bench('report'),
-    sim: simulatorBench('simulator'),
     soak: ['unshare', '--map-root-user', '--net', '--mount', '--', ...bench('soak')],
     store: bench('store'),
     strategies: simulatorBench('strategies'),
