@@ -4,7 +4,9 @@
 import type { RunCheckResult } from '../lab/run/check-run.ts';
 import type { GuaranteeResult } from '../lab/run/guarantees.ts';
 import { checkGuarantees, sessionMapping } from '../lab/run/guarantees.ts';
+import type { Guarantee } from '../lab/scenario/guarantee.ts';
 import { GUARANTEES } from '../lab/scenario/guarantee.ts';
+import { linearizabilityStatesMax, weakGuaranteeStatesMax } from './analysis-limits.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import { asSentence } from './verdict.ts';
@@ -43,19 +45,28 @@ export const GUARANTEE_COLUMNS = ['Guarantee', 'This run', 'Why'] as const;
 
 type GuaranteeRow = readonly [guarantee: string, result: string, reason: string];
 
+/** Adds the guarantees that the run did not request. That requires the system's model. */
+function allResults({
+  plugin,
+  history,
+  scenario,
+  judgement,
+}: ReportedRun): readonly GuaranteeResult[] {
+  const recorded = recordedResults(judgement);
+  if (plugin.modelOf === undefined) return recorded;
+  const model = plugin.modelOf(history);
+  const check = (names: readonly Guarantee[], limit: number, known: readonly GuaranteeResult[]) => {
+    const statesMax = Math.min(limit, judgement.gaveUp?.statesMax ?? limit);
+    return checkGuarantees(history, names, sessionMapping(scenario), statesMax, known, model);
+  };
+  const strongest = check(['linearizable'], linearizabilityStatesMax(history.length), recorded);
+  return check(GUARANTEES, weakGuaranteeStatesMax(history.length), [...recorded, ...strongest]);
+}
+
 /** Returns one row per guarantee, stating whether the run satisfied it. */
 export function guaranteeRows(record: ReportedRun): GuaranteeRow[] {
-  const { plugin, history, scenario, judgement, property } = record;
-  if (property !== undefined && judgement.guarantees === undefined) return [];
-  const statesMax = judgement.gaveUp?.statesMax;
-  const recorded = recordedResults(judgement);
-  // Further guarantees can be checked only if the system's model is known.
-  const guarantees = plugin.modelOf ? GUARANTEES : recorded.map(({ guarantee }) => guarantee);
-  const results = checkGuarantees(
-    ...([history, guarantees, sessionMapping(scenario), statesMax, recorded] as const),
-    plugin.modelOf?.(history),
-  );
-  return results.map(({ guarantee, verdict, explanation }) => {
+  if (record.property !== undefined && record.judgement.guarantees === undefined) return [];
+  return allResults(record).map(({ guarantee, verdict, explanation }) => {
     return [guarantee, RESULT_LABELS[verdict], verdict === 'holds' ? '' : asSentence(explanation)];
   });
 }
@@ -75,6 +86,11 @@ function summarizeRows(rows: readonly GuaranteeRow[]): string {
   return nonEmpty.map(([label, names]) => `${label}: ${names}`).join(' · ');
 }
 
+const LIMIT_NOTE = html`<p>
+  A report checks further guarantees only briefly. For a longer search, pass the run file to
+  <code>linlab recheck</code> with <code>--guarantee</code> and <code>--check-budget</code>.
+</p>`;
+
 /** Renders the guarantee table in a collapsed section. */
 export function guaranteesMarkup(record: ReportedRun): Markup {
   const rows = guaranteeRows(record);
@@ -87,6 +103,7 @@ export function guaranteesMarkup(record: ReportedRun): Markup {
         <td>${reason}</td>
       </tr>`,
   );
+  const isUndecided = rows.some(([, result]) => result === RESULT_LABELS.unknown);
   const headers = GUARANTEE_COLUMNS.map((header) => html`<th scope="col">${header}</th>`);
   return html`<details class="table kept">
     <summary>Guarantees <span class="gist">${summarizeRows(rows)}</span></summary>
@@ -100,5 +117,6 @@ export function guaranteesMarkup(record: ReportedRun): Markup {
         ${lines}
       </tbody>
     </table>
+    ${isUndecided ? LIMIT_NOTE : NOTHING}
   </details>`;
 }

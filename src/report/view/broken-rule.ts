@@ -20,7 +20,8 @@ export interface RuleBreach {
   readonly note: string | null;
   /**
    * Describes how the run would have ended if the rule had returned the correct result at this
-   * step. Null if correcting only this step does not remove the failure.
+   * step, or says that this is undecided. Null if correcting only this step does not remove the
+   * failure.
    */
   readonly without: string | null;
 }

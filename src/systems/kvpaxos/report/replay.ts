@@ -8,6 +8,10 @@ import type { RunRecord } from '../../../lab/run/record.ts';
 import { MESSAGE_STORM } from '../../../lab/run/storm.ts';
 import { runRecord } from '../../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../../lab/run/system.ts';
+import {
+  linearizabilityStatesMax,
+  weakGuaranteeStatesMax,
+} from '../../../report/analysis-limits.ts';
 import type { RunReportOptions } from '../../../report/run-section.ts';
 import type { ReplicaStateSource } from '../../../report/run-views.ts';
 import { REPLAY_MISMATCH_NOTE } from '../../../report/run-views.ts';
@@ -77,6 +81,12 @@ function statesOf(record: RunRecord, code: ProtocolRules | null): ReplicaStateSo
 function runOnUnmodifiedStore({ system, scenario }: RunRecord): { sound?: RunRecord } {
   if (system === CORRECT_STORE.name) return {};
   const outcome = simulate(scenario, CORRECT_STORE.code, { trace: true });
+  const guarantees = scenario.expected?.guarantees;
+  const statesMax = (
+    guarantees?.some((name) => name !== 'linearizable')
+      ? weakGuaranteeStatesMax
+      : linearizabilityStatesMax
+  )(outcome.history.length);
   const target = {
     system: CORRECT_STORE.name,
     host: 'sim',
@@ -87,7 +97,7 @@ function runOnUnmodifiedStore({ system, scenario }: RunRecord): { sound?: RunRec
       target,
       scenario,
       outcome,
-      checkRun(outcome, scenario.expected?.guarantees, sessionMapping(scenario)),
+      checkRun(outcome, guarantees, sessionMapping(scenario), statesMax),
     ),
   };
 }

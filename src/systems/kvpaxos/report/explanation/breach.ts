@@ -149,9 +149,9 @@ export function describeMutantBug({
 
 /**
  * Which failures disappear when the run is replayed with one rule result corrected: all of them,
- * only the invariant violation being explained (`this`), or none.
+ * only the invariant violation being explained (`this`), or none. The check may also be undecided.
  */
-export type FixedFailures = 'all' | 'this' | 'nothing';
+export type FixedFailures = 'all' | 'this' | 'nothing' | 'unknown';
 
 /** The failure whose cause is being searched for. */
 export interface TargetFailure {
@@ -165,6 +165,8 @@ export interface TargetFailure {
    * so the earliest such step is reported as the cause.
    */
   readonly isStuck: boolean;
+  /** The length of the failing run. */
+  readonly steps: number;
   /** Reports which failures have disappeared in a counterfactual run. */
   readonly fixedIn: (outcome: RunOutcome) => FixedFailures;
 }
@@ -206,6 +208,9 @@ function findDifferences(code: ProtocolRules, scenario: Scenario): Difference[] 
  */
 const COUNTERFACTUAL_RUNS_MAX = 60;
 
+/** Runs with more steps than this are too long to replay repeatedly. */
+const COUNTERFACTUAL_STEPS_MAX = 5000;
+
 interface Cause extends CounterfactualRun {
   readonly difference: Difference;
   readonly fixed: FixedFailures;
@@ -218,14 +223,15 @@ interface Cause extends CounterfactualRun {
  * If several corrections make the run pass, the latest in virtual time is chosen, with ties going
  * to the earliest step. For a liveness failure, the earliest correction is chosen instead. If no
  * correction makes the run pass, falls back to a correction that removes only the failure being
- * explained.
+ * explained. Returns `unknown` if a limit ended the search before it found either.
  */
 function findCause(
   differences: readonly Difference[],
   code: ProtocolRules,
   scenario: Scenario,
-  { untilStep, isStuck, fixedIn }: TargetFailure,
-): Cause | null {
+  { untilStep, isStuck, steps, fixedIn }: TargetFailure,
+): Cause | 'unknown' | null {
+  if (steps > COUNTERFACTUAL_STEPS_MAX) return 'unknown';
   const before = differences.filter(({ step }) => untilStep === null || step <= untilStep);
   const candidates = isStuck
     ? before.slice(0, COUNTERFACTUAL_RUNS_MAX)
@@ -236,10 +242,12 @@ function findCause(
     if (best?.fixed === 'all' && (isStuck || atMs < best.difference.atMs)) break;
     const counterfactual = simulateCounterfactual(scenario, code, { step, rule: differs.rule });
     const candidate = { ...counterfactual, difference, fixed: fixedIn(counterfactual.outcome) };
+    // The remaining histories are similar, and each would exhaust the checker's budget too.
+    if (candidate.fixed === 'unknown') return best ?? 'unknown';
     if (candidate.fixed === 'all' || (candidate.fixed === 'this' && best === null))
       best = candidate;
   }
-  return best;
+  return best ?? (candidates.length < before.length ? 'unknown' : null);
 }
 
 /** Sentences that report the effect of correcting a single rule result. */
@@ -247,6 +255,8 @@ const FIX_DESCRIPTIONS: Readonly<Record<FixedFailures, string | null>> = {
   all: 'If the correct rule is used at this step only, the run has no violation.',
   this: 'If the correct rule is used at this step only, this violation does not occur.',
   nothing: null,
+  unknown:
+    'This is the first incorrect result. The search for the one that caused the failure stopped at its limit.',
 };
 
 /**
@@ -262,7 +272,8 @@ export function findBreach(
   const differences = findDifferences(code, scenario);
   const [first] = differences;
   if (first === undefined) return null;
-  const cause = target === null ? null : findCause(differences, code, scenario, target);
+  const found = target === null ? null : findCause(differences, code, scenario, target);
+  const cause = found === 'unknown' ? null : found;
   const { nth, atMs, replica, differs } = cause?.difference ?? first;
   const { rule, answer: result, other } = differs;
   const args = cause?.args ?? null;
@@ -276,7 +287,7 @@ export function findBreach(
     mine: describeRuleResult(rule, result),
     sound: describeRuleResult(rule, other),
     note: describeQuorumRules(code.rules)[rule] ?? null,
-    without: cause === null ? null : FIX_DESCRIPTIONS[cause.fixed],
+    without: found === null ? null : FIX_DESCRIPTIONS[cause?.fixed ?? 'unknown'],
   };
 }
 

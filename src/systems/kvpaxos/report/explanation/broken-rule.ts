@@ -1,6 +1,7 @@
 // Explains which protocol rule a mutant breaks and where a run shows the bug.
 
 import type { RunFailure, RunOutcome } from '../../../../lab/run/outcome.ts';
+import { linearizabilityStatesMax } from '../../../../report/analysis-limits.ts';
 import type { BrokenRule } from '../../../../report/view/broken-rule.ts';
 import type { ProtocolRules } from '../../testing/protocol-rules.ts';
 import { simulate } from '../../testing/sim/simulate.ts';
@@ -16,12 +17,6 @@ import { isKvpaxosSystem } from '../../testing/system.ts';
  * 0.5 ms per step and produces a lot of output.
  */
 export const WATCHED_STEPS_MAX = 20_000;
-
-/**
- * Runs with more steps than this skip the search for the causal step, which needs one replay for
- * every incorrect rule result.
- */
-const COUNTERFACTUAL_STEPS_MAX = 5000;
 
 type Run = Pick<RunRecord, 'host' | 'steps' | 'scenario' | 'failures' | 'judgement'>;
 type InvariantFailure = RunFailure & { readonly kind: 'invariant' };
@@ -41,23 +36,25 @@ function isSameViolation(failure: RunFailure, { id, replica, detail }: Invariant
   return failure.replica === replica && failure.detail === detail;
 }
 
-/** Returns the failure to explain, or null if the run has no violation or is too long to search. */
+/** Returns the failure to explain, or null if the run has no violation. */
 function targetFailureOf(run: Run, rules: ProtocolRules): TargetFailure | null {
   const { steps, scenario, failures, judgement } = run;
-  if (steps > COUNTERFACTUAL_STEPS_MAX || judgement.verdict !== 'violation') return null;
+  if (judgement.verdict !== 'violation') return null;
   // Violations are compared by their text, and the record may have another version's wording.
   const violation = failures.some(isInvariantFailure)
     ? simulate(scenario, rules).failures.find(isInvariantFailure)
     : undefined;
   const fixedIn = (outcome: RunOutcome): FixedFailures => {
-    if (checkRun(outcome).verdict !== 'violation') return 'all';
+    const statesMax = linearizabilityStatesMax(outcome.history.length);
+    const { verdict } = checkRun(outcome, undefined, undefined, statesMax);
+    if (verdict !== 'violation') return verdict === 'unknown' ? 'unknown' : 'all';
     const isStillPresent =
       violation === undefined ||
       outcome.failures.some((failure) => isSameViolation(failure, violation));
     return isStillPresent ? 'nothing' : 'this';
   };
   const isStuck = judgement.anomaly === 'liveness';
-  return { untilStep: violation?.step ?? null, isStuck, fixedIn };
+  return { untilStep: violation?.step ?? null, isStuck, steps, fixedIn };
 }
 
 /**

@@ -2,6 +2,7 @@
 // `source|group|label`: `m|Log|decided #3` is in memory, and `d|Acceptor|promised` would be
 // recovered from disk.
 
+import { isDeepStrictEqual } from 'node:util';
 import type { DurableState, ObservedReplica, ReplicaState } from '../../testing/observed-run.ts';
 import { describeConfiguration } from '../narrative/cluster-descriptions.ts';
 import { joinWithAnd, replicaName, voterName } from '../narrative/names.ts';
@@ -228,6 +229,22 @@ const STATUS_LABELS: Readonly<Record<ObservedReplica['status'], string>> = {
   'stands still': 'paused',
   down: 'down',
 };
+
+/** Returns true only if both observations have the same rows, and is cheaper than formatting them. */
+export function hasSameRows(before: ObservedReplica, after: ObservedReplica): boolean {
+  const { state, relies, clockMs } = after;
+  const deadlines = [
+    state?.lease?.untilMs,
+    state?.boundUntilMs,
+    relies?.untilMs,
+    relies?.otherUntilMs,
+  ];
+  return (
+    before.state === state &&
+    deadlines.every((ms) => typeof ms !== 'number' || before.clockMs < ms === clockMs < ms) &&
+    isDeepStrictEqual({ ...before, clockMs }, after)
+  );
+}
 
 /** Returns the rows for a replica's memory, disk and timers. */
 export function replicaRowsOf(observation: ObservedReplica): Rows {

@@ -9,7 +9,7 @@ import type { OperationView } from '../../../../report/view/run-view.ts';
 import type { Rows } from './state-rows.ts';
 import { describeRuleDifference } from './rule-results.ts';
 import { sessionRowsOf } from './session-rows.ts';
-import { replicaRowsOf } from './state-rows.ts';
+import { hasSameRows, replicaRowsOf } from './state-rows.ts';
 import {
   describeCompletion,
   describeEffects,
@@ -25,6 +25,8 @@ export interface StepRecorder {
   readonly steps: StepView[];
   /** The current state rows of each replica and session, keyed by lane. */
   readonly rows: Map<string, Rows>;
+  /** The observations from which `rows` were made. */
+  observed: Pick<ObservedStep, 'seen' | 'clients'>;
   readonly frames: Map<number, string>;
   /** The operations that clients invoked, keyed by request name. */
   readonly operations: Map<string, KvOperation>;
@@ -53,6 +55,7 @@ export function newStepRecorder(
     record,
     steps: [],
     rows: new Map(),
+    observed: { seen: [], clients: [] },
     frames: new Map(),
     operations: new Map(),
     attempts: new Map(),
@@ -66,6 +69,7 @@ export function newStepRecorder(
 }
 
 function diffRows(before: Rows, after: Rows): StateChanges | null {
+  if (before === after) return null;
   const changes: Record<string, string | null> = {};
   let isEmpty = true;
   const set = (path: string, value: string | null): void => {
@@ -95,15 +99,24 @@ function recordStates(
   recorder: StepRecorder,
   { seen, clients }: ObservedStep,
 ): StepView['changes'] {
-  const { rows, attempts, lastResults, record } = recorder;
+  const { rows, attempts, lastResults, record, observed } = recorder;
   if (seen.length === 0) return {};
   const activity = { attempts, lastResults, clients: record.scenario.clients.length };
-  const currentRows = new Map<string, Rows>([
-    ...seen.map((replica) => [replicaName(replica.replica), replicaRowsOf(replica)] as const),
-    ...clients.map(
-      (client) => [processName(client.session), sessionRowsOf(client, activity)] as const,
-    ),
-  ]);
+  // Most actors are idle in a step, and keep their rows.
+  const currentRows = new Map<string, Rows>();
+  for (const replica of seen) {
+    const [lane, before] = [replicaName(replica.replica), observed.seen[replica.replica]];
+    const kept = before !== undefined && hasSameRows(before, replica) ? rows.get(lane) : undefined;
+    currentRows.set(lane, kept ?? replicaRowsOf(replica));
+  }
+  for (const client of clients) {
+    const [lane, before] = [processName(client.session), observed.clients[client.client]];
+    const isSame =
+      before?.state === client.state &&
+      JSON.stringify(before.timers) === JSON.stringify(client.timers);
+    currentRows.set(lane, (isSame ? rows.get(lane) : undefined) ?? sessionRowsOf(client, activity));
+  }
+  recorder.observed = { seen, clients };
   const changesByLane: Record<string, StateChanges> = {};
   for (const lane of new Set([...rows.keys(), ...currentRows.keys()])) {
     const after = currentRows.get(lane) ?? NO_ROWS;

@@ -38,13 +38,27 @@ function statusOf(node: Node): ObservedReplica['status'] {
   return node.pauses > 0 ? 'stands still' : 'runs';
 }
 
-function timersOf({ heap }: World, { id, timers }: Node): ObservedReplica['timers'] {
-  return heap
-    .flatMap(({ atMs, event }) => {
-      if (event.kind !== 'replica-timer' || event.replica !== id) return [];
-      return timers[event.timer] === event.setting ? [{ timer: event.timer, atMs }] : [];
-    })
-    .sort((left, right) => left.timer.localeCompare(right.timer));
+/** The pending timers, by replica and by session. */
+interface Timers {
+  readonly replicas: ObservedReplica['timers'][number][][];
+  readonly sessions: Map<number, ObservedSession['timers'][number][]>;
+}
+
+function timersOf({ heap, nodes, clients }: World): Timers {
+  const replicas: Timers['replicas'] = nodes.map(() => []);
+  const sessions: Timers['sessions'] = new Map(clients.map(({ session }) => [session, []]));
+  for (const { atMs, event } of heap) {
+    if (event.kind === 'replica-timer') {
+      const { replica, timer, setting } = event;
+      if (nodes[replica]?.timers[timer] === setting) replicas[replica]?.push({ timer, atMs });
+    } else if (event.kind === 'client-timer') {
+      const { client, session, timer, request, setting } = event;
+      if (clients[client]?.timers.get(timerKey(timer, request)) === setting)
+        sessions.get(session)?.push({ timer, request, atMs });
+    }
+  }
+  for (const timers of replicas) timers.sort((left, right) => (left.timer < right.timer ? -1 : 1));
+  return { replicas, sessions };
 }
 
 /** Computes a replica's lease expiry under both the tested rules and the reference rules. */
@@ -59,13 +73,23 @@ function leaseOf(
   return untilMs === null || otherUntilMs === null ? null : { untilMs, otherUntilMs };
 }
 
+/** The moment after an action. Only the memory of its actor differs from `previous`. */
+interface Moment {
+  readonly world: World;
+  readonly actors: Actors;
+  readonly action: ScheduledAction;
+  readonly timers: Timers;
+  readonly previous: ActorStates;
+}
+
 function observeReplica(
-  world: World,
-  actors: Actors,
+  { world, actors, action, timers, previous }: Moment,
   node: Node,
   code: ProtocolRules,
   reference: ProtocolRules,
 ): ObservedReplica {
+  const isIdle = action.kind === 'client' || action.replica !== node.id;
+  const kept = isIdle ? previous.seen[node.id]?.state : null;
   const replica = actors.replicas[node.id];
   const { records, findings, snapshots, compactedTo } = readBack(node.disk);
   const snapshot = snapshots[0]?.snapshot ?? null;
@@ -74,11 +98,11 @@ function observeReplica(
   return {
     replica: node.id,
     status: statusOf(node),
-    state: replica === undefined ? null : describeReplica(replica),
+    state: replica === undefined ? null : (kept ?? describeReplica(replica)),
     disk: describeDisk({ records, snapshot, compactedTo, isDoubtful }),
     isDoubtful,
     unsynced: unsyncedWrites(node.disk).map(({ ticket, write }) => ({ ticket, write })),
-    timers: timersOf(world, node),
+    timers: timers.replicas[node.id] ?? [],
     clockMs,
     clockPerMille: node.clockPerMille,
     relies: replica === undefined ? null : leaseOf(replica, clockMs, code, reference),
@@ -86,19 +110,19 @@ function observeReplica(
 }
 
 function observeClient(
-  { heap }: World,
-  { sessions, libraries }: Actors,
-  client: Client,
+  { actors, action, timers, previous }: Moment,
+  { index, session: name }: Client,
 ): ObservedSession {
-  const session = sessions.get(client.session) ?? libraries.get(client.session)?.core.session;
-  const timers = heap.flatMap(({ atMs, event }) => {
-    if (event.kind !== 'client-timer' || event.session !== client.session) return [];
-    const { timer, request, setting } = event;
-    const isSet = client.timers.get(timerKey(timer, request)) === setting;
-    return isSet && session?.inFlight.has(request) === true ? [{ timer, request, atMs }] : [];
-  });
-  const state = session === undefined ? null : describeSession(session);
-  return { client: client.index, session: client.session, state, timers };
+  const session = actors.sessions.get(name) ?? actors.libraries.get(name)?.core.session;
+  const isIdle = action.kind !== 'client' || action.client !== index;
+  const kept = isIdle ? previous.clients[index]?.state : null;
+  return {
+    client: index,
+    session: name,
+    state: session === undefined ? null : (kept ?? describeSession(session)),
+    timers:
+      timers.sessions.get(name)?.filter(({ request }) => session?.inFlight.has(request)) ?? [],
+  };
 }
 
 /**
@@ -153,6 +177,7 @@ export function* observeRun(
    */
   let pendingStep: ObservedStep | null = null;
   let entriesRead = 0;
+  let states: ActorStates = { seen: [], clients: [] };
   for (let action = nextAction(world); action !== null; action = nextAction(world)) {
     if (action.kind === 'digest') {
       applyResult(world, action, performAction(actors, plan, action));
@@ -168,14 +193,13 @@ export function* observeRun(
     if (errorEntry !== null) entries.push(errorEntry);
     // Capture every replica, because disk activity and faults can change a replica that did not
     // take a step.
-    const states: ActorStates = {
-      seen: omitsStates
-        ? []
-        : world.nodes.map((node) => observeReplica(world, actors, node, code, reference)),
-      clients: omitsStates
-        ? []
-        : world.clients.map((client) => observeClient(world, actors, client)),
-    };
+    if (!omitsStates) {
+      const moment: Moment = { world, actors, action, timers: timersOf(world), previous: states };
+      states = {
+        seen: world.nodes.map((node) => observeReplica(moment, node, code, reference)),
+        clients: world.clients.map((client) => observeClient(moment, client)),
+      };
+    }
     if (entries.length === 0 && pendingStep !== null) pendingStep = withStates(pendingStep, states);
     for (const [index, entry] of entries.entries()) {
       if (pendingStep !== null) yield pendingStep;
