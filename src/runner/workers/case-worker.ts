@@ -1,5 +1,6 @@
 // Executes a batch of cases inside a worker process.
 
+import { tuneProcessFor } from '../../builtin/systems.ts';
 import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
 import { executeBatch } from '../../lab/campaign/batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
@@ -48,6 +49,7 @@ const runners = new Map<string, Promise<CaseRunner>>();
 async function startRunner(task: CaseTask): Promise<CaseRunner> {
   const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
   const system = await loadSystem({ cwd }, systemArg);
+  tuneProcessFor(system);
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
