@@ -101,6 +101,14 @@ export function writeU32(writer: Writer, value: number): void {
   writer.length += 4;
 }
 
+/** Appends the bytes of another writer. For short data, a loop is faster than creating a view. */
+export function writeBytes(writer: Writer, { bytes, length }: Writer): void {
+  reserve(writer, length);
+  const { bytes: target, length: start } = writer;
+  for (let at = 0; at < length; at++) target[start + at] = bytes[at] as number;
+  writer.length += length;
+}
+
 function throwInvalidInteger(value: number): never {
   throw new AssertionError(`${String(value)} cannot be written as an integer`);
 }

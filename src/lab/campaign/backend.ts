@@ -47,13 +47,48 @@ export function localBackend(
   statesMax: number | null = null,
   shouldStop?: () => boolean,
 ): Backend {
+  const run: Backend['run'] = (cases, plans) =>
+    executeBatch(running, generator, seed, cases, guarantees, plans, statesMax, shouldStop);
+  const { concurrency = 1 } = running;
+  if (concurrency > 1) return overlappingBackend(run, concurrency);
   return {
     width: 1,
     ahead: 1,
     batchSize,
-    run: (cases, plans) =>
-      executeBatch(running, generator, seed, cases, guarantees, plans, statesMax, shouldStop),
+    run,
     withdraw: () => undefined,
+    stop: () => Promise.resolve(),
+  };
+}
+
+/** A campaign starts with this many pending cases, so that an early finding wastes little work. */
+const FIRST_WIDTH = 8;
+
+/** Keeps up to `concurrency` cases pending. The campaign still counts them one by one. */
+function overlappingBackend(run: Backend['run'], concurrency: number): Backend {
+  const pending = new Map<Promise<unknown>, (result: null) => void>();
+  let width = Math.min(FIRST_WIDTH, concurrency);
+  return {
+    width: concurrency,
+    get ahead() {
+      return width;
+    },
+    batchSize: 1,
+    run: (cases, plans) =>
+      new Promise((resolve, reject) => {
+        const settled: Promise<unknown> = run(cases, plans)
+          .then(resolve, reject)
+          .then(() => {
+            pending.delete(settled);
+            width = Math.min(width + 2, concurrency);
+          });
+        pending.set(settled, resolve);
+      }),
+    // The oldest case still counts, and so do those that finish together with it.
+    withdraw() {
+      const [oldest] = pending.keys();
+      void oldest?.then(() => setImmediate(() => pending.forEach((cancel) => cancel(null))));
+    },
     stop: () => Promise.resolve(),
   };
 }

@@ -65,6 +65,7 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
   const wrapRunning = async (running: Promise<RunningSystem>): Promise<RunningSystem> => {
     const inner = await normalizeErrors(running);
     return {
+      concurrency: inner.concurrency ?? 1,
       execute: (scenario, options) =>
         normalizeErrors(inner.execute(scenario, options)).then(withUncaughtError),
       stop: () => inner.stop(),

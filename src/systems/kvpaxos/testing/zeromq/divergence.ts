@@ -1,9 +1,9 @@
-// Compares each step of a worker process with the simulator and reports the first divergence.
+// Describes the first step at which a worker process differs from the simulator.
 
 import { HostError } from '../../../../lab/run/system.ts';
-import type { ScheduledAction, ActionResult } from '../world/action.ts';
-import type { Ack } from './control.ts';
-import { sameJson } from './json.ts';
+import type { ScheduledAction } from '../world/action.ts';
+import type { Mismatch } from './control.ts';
+import type { SimulatedStep } from './script-writer.ts';
 
 /** The result of an action in either the simulator or a worker. */
 interface StepView {
@@ -35,7 +35,16 @@ interface Divergence {
 export class DivergenceError extends HostError {
   readonly divergence: Divergence;
 
-  constructor(divergence: Divergence) {
+  constructor({ step, action, result }: SimulatedStep, mismatch: Mismatch) {
+    const hasFrame = action.kind !== 'digest' && action.frame !== null;
+    const divergence: Divergence = {
+      step,
+      actor: actorOf(action),
+      grant: action,
+      expected: viewOf(result),
+      actual: viewOf(mismatch.result),
+      inputHash: hasFrame ? { expected: action.payloadHash, actual: mismatch.inputHash } : null,
+    };
     super('divergence', describeDivergence(divergence));
     this.divergence = divergence;
   }
@@ -63,58 +72,15 @@ function describeDivergence({ step, actor, expected, actual, inputHash }: Diverg
 }
 
 /** Returns the name of the replica or client that performs an action. */
-export function actorOf(action: ScheduledAction): string {
+function actorOf(action: ScheduledAction): string {
   return action.kind === 'client' ? `c${String(action.session)}` : `r${String(action.replica)}`;
 }
 
-function viewOf(result: ActionResult): StepView {
+function viewOf(result: Mismatch['result']): StepView {
   return {
     outcome: result.kind,
     effects: 'effects' in result ? result.effects : null,
     digest: 'digest' in result ? result.digest : null,
     detail: 'detail' in result ? result.detail : null,
   };
-}
-
-function parseJsonOrText(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
-
-/**
- * Throws `DivergenceError` if a worker's acknowledgment differs from the simulator's result for the
- * same action. `step` is used for actions that have no step number.
- */
-export function assertSameResult(
-  action: ScheduledAction,
-  step: number,
-  result: ActionResult,
-  ack: Ack,
-  effects: string,
-): void {
-  const expected = viewOf(result);
-  const expectedHash = 'frame' in action && action.frame !== null ? action.payloadHash : null;
-  const isSame =
-    ack.outcome === expected.outcome &&
-    ack.digest === expected.digest &&
-    ack.detail === expected.detail &&
-    ack.inputHash === expectedHash &&
-    sameJson(effects, JSON.stringify(expected.effects ?? []));
-  if (isSame) return;
-  throw new DivergenceError({
-    step: 'step' in action ? action.step : step,
-    actor: actorOf(action),
-    grant: action,
-    expected,
-    actual: {
-      outcome: ack.outcome,
-      effects: expected.effects === null ? null : parseJsonOrText(effects),
-      digest: ack.digest,
-      detail: ack.detail,
-    },
-    inputHash: expectedHash === null ? null : { expected: expectedHash, actual: ack.inputHash },
-  });
 }

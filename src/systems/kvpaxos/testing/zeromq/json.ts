@@ -1,4 +1,4 @@
-// JSON helpers: an object type guard and a comparison that ignores key order.
+// JSON helpers: an object type guard and a serialization that ignores key order.
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -11,16 +11,6 @@ function sortKeys(_key: string, value: unknown): unknown {
 }
 
 /** Serializes a value with the keys of every object sorted. */
-function canonicalJson(value: unknown): string {
+export function canonicalJson(value: unknown): string {
   return JSON.stringify(value, sortKeys);
-}
-
-/** Returns whether two JSON strings encode equal values. Identical strings are not parsed. */
-export function sameJson(left: string, right: string): boolean {
-  if (left === right) return true;
-  try {
-    return canonicalJson(JSON.parse(left)) === canonicalJson(JSON.parse(right));
-  } catch {
-    return false;
-  }
 }

@@ -1,62 +1,55 @@
-// Buffers a worker's incoming frames until an action consumes them. Frames of a run that has not
+// Buffers a worker's incoming frames until a step consumes them. Frames of a run that has not
 // started yet are also kept, because the data and control sockets are not synchronized.
 
 import { DecodeError } from '../../../../base/bytes.ts';
-import type { FrameHeader } from './wire.ts';
-import { decodeFrame } from './wire.ts';
+import { readFrames } from './wire.ts';
 
-type FrameName = Omit<FrameHeader, 'run'>;
-
-export interface Mailbox {
-  /** The current run number, starting at 1. It is 0 before the first run. */
-  run: number;
+/** The frames of one run. */
+export interface Inbox {
+  /** Payloads by frame. They stay after delivery, because a message can be delivered twice. */
+  readonly payloads: Map<number, Uint8Array>;
   /**
-   * Payloads keyed by run and then by frame. They are kept after delivery because a duplicated
-   * message is delivered twice.
+   * Frames from this number on may never come, because a worker has abandoned the run. It
+   * announces that with an empty frame.
    */
-  readonly payloads: Map<number, Map<string, Uint8Array>>;
-  /** Number of invalid frames and undecodable messages since the process started. */
-  undecodable: number;
-  /** Number of frames that arrived after their run had ended. */
-  stale: number;
+  cutoff: number | null;
 }
 
-export function newMailbox(): Mailbox {
-  return { run: 0, payloads: new Map(), undecodable: 0, stale: 0 };
-}
+export class Mailbox {
+  /** Number of invalid packets and undecodable messages since the process started. */
+  undecodable = 0;
+  readonly #inboxes = new Map<number, Inbox>();
+  #firstRun = 0;
 
-function frameKey(frame: FrameName): string {
-  return `${frame.from}/${String(frame.fromIncarnation)}>${frame.to}#${String(frame.linkSeq)}`;
-}
-
-/** Switches to a new run and discards the frames of earlier runs. */
-export function openRun(mailbox: Mailbox, run: number): void {
-  mailbox.run = run;
-  for (const other of mailbox.payloads.keys()) if (other < run) mailbox.payloads.delete(other);
-}
-
-/** Buffers a frame from the data socket. Malformed and stale frames are counted and dropped. */
-export function bufferFrame(mailbox: Mailbox, bytes: Uint8Array): void {
-  try {
-    const { header, payload } = decodeFrame(bytes);
-    if (header.run < mailbox.run) {
-      mailbox.stale++;
-      return;
-    }
-    let frames = mailbox.payloads.get(header.run);
-    if (frames === undefined) {
-      frames = new Map();
-      mailbox.payloads.set(header.run, frames);
-    }
-    const name = frameKey(header);
-    if (!frames.has(name)) frames.set(name, payload);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    mailbox.undecodable++;
+  /** Discards the frames of all runs before `run`, including those that arrive later. */
+  discardBefore(run: number): void {
+    this.#firstRun = run;
+    for (const other of this.#inboxes.keys()) if (other < run) this.#inboxes.delete(other);
   }
-}
 
-/** Returns the payload of a frame in the current run, or `undefined` if it has not arrived. */
-export function bufferedPayload(mailbox: Mailbox, frame: FrameName): Uint8Array | undefined {
-  return mailbox.payloads.get(mailbox.run)?.get(frameKey(frame));
+  inboxOf(run: number): Inbox {
+    let inbox = this.#inboxes.get(run);
+    if (inbox === undefined) {
+      inbox = { payloads: new Map(), cutoff: null };
+      this.#inboxes.set(run, inbox);
+    }
+    return inbox;
+  }
+
+  readonly #onFrame = (run: number, frame: number, payload: Uint8Array): void => {
+    if (run < this.#firstRun) return;
+    const inbox = this.inboxOf(run);
+    if (payload.length > 0) inbox.payloads.set(frame, payload);
+    else inbox.cutoff = Math.min(frame, inbox.cutoff ?? frame);
+  };
+
+  /** Buffers a packet from the data socket, up to its first invalid frame. */
+  receive(packet: Uint8Array): void {
+    try {
+      readFrames(packet, this.#onFrame);
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      this.undecodable++;
+    }
+  }
 }

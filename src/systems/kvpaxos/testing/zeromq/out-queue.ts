@@ -35,15 +35,3 @@ export class OutQueue<Parts> {
     this.#busy = false;
   }
 }
-
-/**
- * Returns a function that collects items and flushes them once per event loop iteration. Each
- * ZeroMQ message wakes two threads in both the sender and the receiver, which costs more than a
- * replica step.
- */
-export function createBatcher<Item>(flush: (items: Item[]) => void): (item: Item) => void {
-  const items: Item[] = [];
-  return (item) => {
-    if (items.push(item) === 1) setImmediate(() => flush(items.splice(0)));
-  };
-}

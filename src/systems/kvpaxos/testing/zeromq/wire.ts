@@ -1,87 +1,43 @@
-// The format of frames between workers: an identifying header followed by one encoded message. The
-// header has its own checksum, so a corrupted frame is never mistaken for another frame. Corruption
-// of the message is detected by comparing its hash at every delivery.
+// The format of packets between workers. A packet is one ZeroMQ message with the frames of many
+// runs, because each ZeroMQ message costs more than several steps of a replica.
+//
+// A frame is a header and one encoded message. The header has its own checksum, so a corrupted
+// frame is never mistaken for another. The step that receives a message checks the message's hash.
 
-import {
-  DecodeError,
-  newReader,
-  newWriter,
-  readString,
-  readU32,
-  readU8,
-  writeString,
-  writeU32,
-  writeU8,
-  copyWrittenBytes,
-} from '../../../../base/bytes.ts';
 import type { Writer } from '../../../../base/bytes.ts';
-import { hashNumber, mixBytes, newHash } from '../../../../base/hash.ts';
-import { encodeMessage } from '../../protocol/codec/message.ts';
-import type { Format } from '../../protocol/configuration.ts';
-import type { Message } from '../../protocol/message.ts';
+import { DecodeError, newReader, readU32, writeBytes, writeU32 } from '../../../../base/bytes.ts';
+import { mixInt } from '../../../../base/hash.ts';
 
-const MAGIC = 0xb5;
+const CHECKSUM_SEED = 0xb5;
 
-/**
- * Identifies a frame by run, sender, sender incarnation, receiver and sequence number on that link.
- */
-export interface FrameHeader {
-  readonly run: number;
-  readonly from: string;
-  readonly fromIncarnation: number;
-  readonly to: string;
-  readonly linkSeq: number;
+const checksumOf = (run: number, frame: number, length: number): number =>
+  mixInt(mixInt(mixInt(CHECKSUM_SEED, run), frame), length) >>> 2;
+
+/** Appends the frame with the given number in the given run. */
+export function writeFrame(packet: Writer, run: number, frame: number, payload: Writer): void {
+  writeU32(packet, run);
+  writeU32(packet, frame);
+  writeU32(packet, payload.length);
+  writeU32(packet, checksumOf(run, frame, payload.length));
+  writeBytes(packet, payload);
 }
 
-interface Frame {
-  readonly header: FrameHeader;
-  /** The encoded message. */
-  readonly payload: Uint8Array;
-}
-
-function headerChecksum(bytes: Uint8Array, length: number): number {
-  const hash = newHash();
-  mixBytes(hash, bytes, length);
-  return hashNumber(hash) >>> 0;
-}
-
-const scratch: Writer = newWriter();
-
-/** Encodes a frame. Returns its bytes and the offset at which the message starts. */
-export function encodeFrame(
-  header: FrameHeader,
-  message: Message,
-  format: Format,
-): { readonly bytes: Uint8Array; readonly payloadAt: number } {
-  scratch.length = 0;
-  writeU8(scratch, MAGIC);
-  writeU32(scratch, header.run);
-  writeString(scratch, header.from);
-  writeU32(scratch, header.fromIncarnation);
-  writeString(scratch, header.to);
-  writeU32(scratch, header.linkSeq);
-  writeU32(scratch, headerChecksum(scratch.bytes, scratch.length));
-  const payloadAt = scratch.length;
-  encodeMessage(scratch, message, format);
-  return { bytes: copyWrittenBytes(scratch), payloadAt };
-}
-
-/**
- * Splits a frame into its header and undecoded payload. Throws `DecodeError` if the header is
- * invalid.
- */
-export function decodeFrame(bytes: Uint8Array): Frame {
-  const reader = newReader(bytes);
-  if (readU8(reader) !== MAGIC) throw new DecodeError('not a frame', 0);
-  const run = readU32(reader);
-  const from = readString(reader);
-  const fromIncarnation = readU32(reader);
-  const to = readString(reader);
-  const linkSeq = readU32(reader);
-  const checksumOffset = reader.offset;
-  if (readU32(reader) !== headerChecksum(bytes, checksumOffset)) {
-    throw new DecodeError('damaged frame header', checksumOffset);
-  }
-  const header = { run, from, fromIncarnation, to, linkSeq };
-  return { header, payload: bytes.subarray(reader.offset) };
+/** Calls `onFrame` for each frame of a packet. Throws `DecodeError` at the first invalid one. */
+export function readFrames(
+  packet: Uint8Array,
+  onFrame: (run: number, frame: number, payload: Uint8Array) => void,
+): void {
+  // The decoders are faster if they never see a Buffer.
+  const { buffer, byteOffset } = packet;
+  const reader = newReader(new Uint8Array(buffer, byteOffset, packet.length));
+  do {
+    const run = readU32(reader);
+    const frame = readU32(reader);
+    const length = readU32(reader);
+    const isIntact = readU32(reader) === checksumOf(run, frame, length);
+    if (!isIntact || reader.offset + length > packet.length)
+      throw new DecodeError('damaged frame', reader.offset);
+    onFrame(run, frame, new Uint8Array(buffer, byteOffset + reader.offset, length));
+    reader.offset += length;
+  } while (reader.offset < packet.length);
 }

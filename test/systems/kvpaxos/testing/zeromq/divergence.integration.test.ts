@@ -4,12 +4,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RunOutcome, TraceEntry } from '../../../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../../../src/systems/kvpaxos/testing/sim/simulate.ts';
-import type { Tamper } from '../../../../../src/systems/kvpaxos/testing/zeromq/control.ts';
 import { DivergenceError } from '../../../../../src/systems/kvpaxos/testing/zeromq/divergence.ts';
-import type {
-  LockstepHost,
-  LockstepRunOptions,
-} from '../../../../../src/systems/kvpaxos/testing/zeromq/host.ts';
+import type { LockstepRunOptions } from '../../../../../src/systems/kvpaxos/testing/zeromq/script-writer.ts';
+import type { LockstepHost } from '../../../../../src/systems/kvpaxos/testing/zeromq/host.ts';
 import { startLockstep } from '../../../../../src/systems/kvpaxos/testing/zeromq/host.ts';
 import { CORRECT_CODE } from '../../../../../src/systems/kvpaxos/testing/protocol-rules.ts';
 import type { KvpaxosSystem } from '../../../../../src/systems/kvpaxos/testing/system.ts';
@@ -28,18 +25,19 @@ afterEach(async () => {
   host = null;
 });
 
-async function startHost(system: KvpaxosSystem, window: number): Promise<LockstepHost> {
+async function startHost(system: KvpaxosSystem): Promise<LockstepHost> {
   const source = { module: system.module ?? '', name: system.name };
-  host = await startLockstep(source, system.code, { ackTimeoutMs: ACK_TIMEOUT_MS, window });
+  host = await startLockstep(source, system.code, { ackTimeoutMs: ACK_TIMEOUT_MS });
   return host;
 }
 
 async function runUntilDivergence(
   system: KvpaxosSystem,
   options: LockstepRunOptions = {},
-  window = 1,
 ): Promise<DivergenceError['divergence']> {
-  const lockstep = await startHost(system, window);
+  const lockstep = await startHost(system);
+  // The first run of a search is as thorough as a replay.
+  if (options.hash === false) await lockstep.execute(SCENARIO, options).catch(() => undefined);
   const error: unknown = await lockstep.execute(SCENARIO, options).then(
     () => 'no error',
     (reason: unknown) => reason,
@@ -65,59 +63,43 @@ const referenceRun = simulate(SCENARIO, CORRECT_CODE, { trace: true });
 const receivesAccept = ({ replica, input }: ReplicaEntry): boolean =>
   replica === 1 && input.kind === 'message' && input.message.kind === 'accept';
 
-/** Returns the sender, receiver and per-link sequence number of a frame in the reference run. */
-function findFrameAddress(frame: number | null): Omit<Tamper, 'byte'> {
-  const next = new Map<string, number>();
-  for (const entry of referenceRun.trace ?? []) {
-    if (entry.kind !== 'replica' && entry.kind !== 'client') continue;
-    const from =
-      entry.kind === 'replica' ? `r${String(entry.replica)}` : `c${String(entry.session)}`;
-    for (const sent of entry.sent) {
-      const linkSeq = next.get(`${from}>${sent.to}`) ?? 0;
-      next.set(`${from}>${sent.to}`, linkSeq + 1);
-      if (sent.frame === frame) return { from, to: sent.to, linkSeq };
-    }
-  }
-  throw new Error('the frame was not sent');
-}
+describe.each([
+  ['a replay', {}],
+  ['a search', { hash: false }],
+])('detecting a worker that diverges from the simulator in %s', (_, options) => {
+  it('reports the first divergent step when a rule reads the real clock', async () => {
+    const persistStep = firstStep(referenceRun, ({ effects }) =>
+      effects.some(({ kind }) => kind === 'persist'),
+    );
+    const divergence = await runUntilDivergence(clockReader, options);
+    expect(divergence.step).toBe(persistStep.step);
+    expect(divergence.actor).toBe(`r${String(persistStep.replica)}`);
+    expect(divergence.expected.effects).not.toEqual(divergence.actual.effects);
+    expect(divergence.expected.digest).toMatch(/^[0-9a-f]{16}$/);
+    expect(divergence.actual.digest).toMatch(/^[0-9a-f]{16}$/);
+  });
 
-describe.each([1, 16])(
-  'detecting a worker that diverges from the simulator, with up to %i steps in flight',
-  (window) => {
-    it('reports the first divergent step when a rule reads the real clock', async () => {
-      const persistStep = firstStep(referenceRun, ({ effects }) =>
-        effects.some(({ kind }) => kind === 'persist'),
-      );
-      const divergence = await runUntilDivergence(clockReader, {}, window);
-      expect(divergence.step).toBe(persistStep.step);
-      expect(divergence.actor).toBe(`r${String(persistStep.replica)}`);
-      expect(divergence.expected.effects).not.toEqual(divergence.actual.effects);
-      expect(divergence.expected.digest).toMatch(/^[0-9a-f]{16}$/);
-      expect(divergence.actual.digest).toMatch(/^[0-9a-f]{16}$/);
-    });
+  it('reports the first divergent step when one process uses a different rule', async () => {
+    const acceptStep = firstStep(referenceRun, receivesAccept);
+    const divergence = await runUntilDivergence(rejectingWorker, options);
+    expect(divergence).toMatchObject({ step: acceptStep.step, actor: 'r1' });
+    expect(divergence.actual.effects).toContainEqual({ kind: 'mark', mark: 'refused-accept' });
+  });
 
-    it('reports the first divergent step when one process uses a different rule', async () => {
-      const acceptStep = firstStep(referenceRun, receivesAccept);
-      const divergence = await runUntilDivergence(rejectingWorker, {}, window);
-      expect(divergence).toMatchObject({ step: acceptStep.step, actor: 'r1' });
-      expect(divergence.actual.effects).toContainEqual({ kind: 'mark', mark: 'refused-accept' });
+  it('reports a divergence when the effects match but the replica state differs', async () => {
+    const applyStep = firstStep(referenceRun, ({ replica, effects }) => {
+      return replica === 1 && effects.some(({ kind }) => kind === 'apply');
     });
-
-    it('reports a divergence when the effects match but the replica state differs', async () => {
-      const applyStep = firstStep(referenceRun, ({ replica, effects }) => {
-        return replica === 1 && effects.some(({ kind }) => kind === 'apply');
-      });
-      const divergence = await runUntilDivergence(silentDifference, {}, window);
-      expect(divergence).toMatchObject({ step: applyStep.step, actor: 'r1' });
-      expect(divergence.actual.effects).toEqual(divergence.expected.effects);
-      expect(divergence.actual.digest).not.toBe(divergence.expected.digest);
-    });
-  },
-);
+    const divergence = await runUntilDivergence(silentDifference, options);
+    expect(divergence).toMatchObject({ step: applyStep.step, actor: 'r1' });
+    expect(divergence.actual.effects).toEqual(divergence.expected.effects);
+    expect(divergence.actual.digest).not.toBe(divergence.expected.digest);
+  });
+});
 
 describe('one bit flipped on the wire', () => {
   const acceptStep = firstStep(referenceRun, receivesAccept);
-  const address = findFrameAddress(acceptStep.frame);
+  const address = { frame: acceptStep.frame ?? -1 };
 
   it('a corrupted message is reported as a divergence at the step that receives it', async () => {
     const divergence = await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: 2 } });
@@ -146,7 +128,7 @@ describe('one bit flipped on the wire', () => {
   });
 
   it('steps still in flight when a worker diverges from the simulator do not cause timeouts in later cases', async () => {
-    await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: -6 } }, 64);
+    await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: -6 } });
     const { traceHash } = simulate(SCENARIO, CORRECT_CODE);
     for (const untilMs = performance.now() + 1.5 * ACK_TIMEOUT_MS; performance.now() < untilMs;) {
       expect((await host?.execute(SCENARIO))?.traceHash).toBe(traceHash);

@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Push } from 'zeromq';
@@ -49,8 +50,6 @@ function isAlive(pid: number): boolean {
   }
 }
 
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 describe('worker failures', () => {
   it.each([0, 1, 3])(
     'killing worker %i fails the current case, and the next case runs normally',
@@ -59,7 +58,7 @@ describe('worker failures', () => {
       await expectMatchesSimulator(lockstep);
       const running = lockstep.execute(LONG_SCENARIO);
       const failure = expect(running).rejects.toMatchObject({ code: 'process-died' });
-      await sleep(50);
+      await nextTurn();
       const victim = lockstep.processes()[index];
       expect(victim?.serving).toBe(true);
       process.kill(victim?.pid ?? 0, 'SIGKILL');
@@ -70,11 +69,11 @@ describe('worker failures', () => {
   );
 
   it('a paused worker makes the current case time out, and the next case runs normally', async () => {
-    const lockstep = await startHost({ ackTimeoutMs: 500 });
+    const lockstep = await startHost({ ackTimeoutMs: 2000 });
     await expectMatchesSimulator(lockstep);
     const running = lockstep.execute(LONG_SCENARIO);
     const failure = expect(running).rejects.toMatchObject({ code: 'timeout' });
-    await sleep(50);
+    await nextTurn();
     const activePids = lockstep.processes().flatMap(({ pid, serving }) => (serving ? [pid] : []));
     process.kill(activePids[0] ?? 0, 'SIGSTOP');
     await failure;
@@ -136,12 +135,11 @@ it('a worker counts undecodable frames and keeps running', async () => {
   rawSocket.close();
 });
 
-it('the host starts spare workers only from the second run, because a single replay does not need them', async () => {
-  const lockstep = await startHost({ spares: 2 });
+it('the host starts no spare workers for runs without crashes', async () => {
+  const lockstep = await startHost();
+  await expectMatchesSimulator(lockstep);
   await expectMatchesSimulator(lockstep);
   expect(lockstep.processes()).toHaveLength(4);
-  await expectMatchesSimulator(lockstep);
-  expect(lockstep.processes()).toHaveLength(6);
 });
 
 describe('zeromq host cleanup', () => {
