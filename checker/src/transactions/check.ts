@@ -14,7 +14,7 @@ import type { TransactionLog } from './log.ts';
 import { NONE, STATUS, STEP } from './log.ts';
 import { decideOrders } from './orders/decide.ts';
 import { isScalar, readEvents, rejectMixedValue } from './read-events.ts';
-import { inferRegisters } from './registers.ts';
+import { addWriteOrder, inferRegisters } from './registers.ts';
 import type {
   DependencyKind,
   IsolationOptions,
@@ -37,10 +37,10 @@ const CLASSES: readonly Omit<CycleClass, 'order'>[] = [
 const CAUSAL_WORK_MAX = 10_000_000;
 
 /** Returns an example of each class of cycle, under the weakest order with which the class has one. */
-function findCycles(log: TransactionLog, graph: Graph): TransactionAnomaly[] {
+function findCycles(log: TransactionLog, graph: Graph, classes = CLASSES): TransactionAnomaly[] {
   const anomalies = new Map<string, TransactionAnomaly>();
   let scope: Uint8Array | null = null;
-  for (const cycleClass of CLASSES) {
+  for (const cycleClass of classes) {
     let weakest: Components | null = null;
     for (const order of [ORDER.realtime, ORDER.process, ORDER.none]) {
       const components: Components = new Components(
@@ -145,6 +145,11 @@ export function checkTransactions(
   const found = [...describeFindings(inference), ...findCycles(log, graph)];
   const isViolated = (level: IsolationLevel): boolean =>
     found.some((anomaly) => includesLevel(level, anomaly.level));
+  // Each ww edge of a register repeats a wr edge, so only a history with a G1c cycle needs them.
+  if (!log.isList && isViolated('strong-session-read-committed')) {
+    addWriteOrder(inference);
+    found.push(...findCycles(log, inference.graph.build(), CLASSES.slice(-1)));
+  }
   let isCausalSkipped = false;
   for (const level of ['read-atomic', 'strong-session-read-atomic', 'causal'] as const) {
     // In a list-append history, each violation of these levels is also a G-single cycle.

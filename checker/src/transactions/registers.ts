@@ -7,7 +7,7 @@
 
 import { at } from '../base/ints.ts';
 import { addTo } from './columns.ts';
-import { ORDER } from './graph.ts';
+import { EDGE, ORDER } from './graph.ts';
 import type { Inference } from './inference.ts';
 import { NONE, STATUS, STEP } from './log.ts';
 import { visitSources } from './visibility.ts';
@@ -106,6 +106,22 @@ export function inferRegisters(inference: Inference): void {
   link(overwriters, ORDER.none);
   for (const order of [ORDER.process, ORDER.realtime])
     for (const list of accesses) link(findSuccessors(inference, list, order, readers), order);
+}
+
+/**
+ * Adds a ww edge wherever a transaction wrote a key after reading another's value of it. A read after
+ * its own write implies no order, because a store that buffers writes may return an older value.
+ */
+export function addWriteOrder({ log, graph, source }: Inference): void {
+  /** For each key, the owner of its next write. */
+  const nextWriter = new Int32Array(log.keys.items.length).fill(NONE);
+  for (let step = source.length - 1; step >= 0; step--) {
+    const [key, id, writer] = [log.stepKey.get(step), log.stepOwner.get(step), at(source, step)];
+    if (log.stepKind.get(step) === STEP.write) nextWriter[key] = id;
+    // A dirty read does not show that an indeterminate writer committed.
+    else if (nextWriter[key] === id && writer >= 0 && log.status.get(writer) === STATUS.committed)
+      graph.add(writer, id, EDGE.ww);
+  }
 }
 
 /**

@@ -101,9 +101,10 @@ export class Verifier {
             `${name(from, read[1])} ${describeWrite(write)}, and ${name(to, read[1])} ${describeRead(read)}`,
         );
       case 'ww':
-        return isList
-          ? this.#findAppendOrder(from, to)
-          : this.#findObservedOrder(from, to, observers ?? []);
+        if (isList) return this.#findAppendOrder(from, to);
+        return observers
+          ? this.#findObservedOrder(from, to, observers)
+          : this.#findWriteAfterRead(from, to);
       case 'rw':
         if (!isList) return this.#findOverwrite(from, to, order);
         return this.#findPair(
@@ -166,6 +167,20 @@ export class Verifier {
         if (reader !== undefined)
           return `${name(from, key)} ${describeWrite(first)} before ${name(to, key)} appended ${formatValue(second[2])}, as the read of ${name(reader, key)} shows`;
       }
+    }
+    return undefined;
+  }
+
+  #findWriteAfterRead(from: number, to: number): string | undefined {
+    const { name, transaction } = this.#records;
+    const { steps } = transaction(to);
+    for (const first of writesOf(transaction(from))) {
+      const key = first[1];
+      const own = steps.filter((step) => step[1] === key);
+      const read = own.findIndex((step) => step[0] === 'r' && contains(step, first));
+      const second = own.find(([action], index) => action === 'w' && index > read);
+      if (read >= 0 && second !== undefined)
+        return `${name(from, key)} ${describeWrite(first)}, which ${name(to, key)} read before it wrote ${formatValue(second[2])}`;
     }
     return undefined;
   }
