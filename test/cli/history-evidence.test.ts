@@ -20,7 +20,7 @@ describe.each(['check --spec kv', 'recheck'])('%s', (command) => {
 
   it('warns when no operation completed and when --clients has no effect', async () => {
     const { code, stdout } = await run('--clients', '2');
-    expect(code).toBe(0);
+    expect(code).toBe(2);
     expect(stdout).toMatch(
       /evidence: 0 of 1 .*--clients has no effect.*no get operation ever completed/s,
     );

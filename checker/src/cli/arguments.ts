@@ -4,7 +4,14 @@
  */
 
 import { parseArgs } from 'node:util';
-import { FORMATS, MODEL_NAMES, ORDERS, OUTPUT_FORMATS, parseRename } from '../formats/index.ts';
+import {
+  FORMATS,
+  MODEL_NAMES,
+  ORDERS,
+  OUTPUT_FORMATS,
+  parseOutcomes,
+  parseRename,
+} from '../formats/index.ts';
 import type {
   FormatName,
   ModelName,
@@ -29,6 +36,7 @@ const FLAGS = {
   'no-independent': { type: 'boolean' },
   order: { type: 'string' },
   rename: { type: 'string' },
+  outcomes: { type: 'string' },
   eventual: { type: 'boolean' },
   'max-states': { type: 'string' },
   'max-ms': { type: 'string' },
@@ -54,6 +62,7 @@ const INPUT_FLAGS: readonly Flag[] = [
   'no-independent',
   'order',
   'rename',
+  'outcomes',
 ];
 const ISOLATION_FLAGS: readonly Flag[] = [
   'isolation',
@@ -263,6 +272,7 @@ function parseReadOptions(values: FlagValues): ReadOptions {
   const order = parseChoice(values, 'order', ORDERS);
   const initial = values.get('initial');
   const rename = values.get('rename');
+  const outcomes = values.get('outcomes');
   return {
     ...(model !== null && { model }),
     ...(format !== null && { format }),
@@ -272,15 +282,18 @@ function parseReadOptions(values: FlagValues): ReadOptions {
     ...(values.has('independent') && { independent: true }),
     ...(values.has('no-independent') && { independent: false }),
     ...(initial !== undefined && { initial: parseInitialValue(initial) }),
-    ...(rename !== undefined && { rename: parseRenameFlag(rename) }),
+    ...(rename !== undefined && { rename: parseMapping('--rename', parseRename, rename) }),
+    ...(outcomes !== undefined && {
+      outcomes: parseMapping('--outcomes', parseOutcomes, outcomes),
+    }),
   };
 }
 
-function parseRenameFlag(text: string): Readonly<Record<string, string>> {
+function parseMapping<T>(flag: string, parse: (text: string) => T, text: string): T {
   try {
-    return parseRename(text);
+    return parse(text);
   } catch (error) {
-    throw argumentError(`--rename ${(error as RangeError).message}`, '--rename');
+    throw argumentError(`${flag} ${(error as RangeError).message}`, flag);
   }
 }
 

@@ -3,8 +3,8 @@
  * thread so that the main thread can respond to interrupts.
  */
 
-import { checkable, nilWarnings, readSources } from '../formats/index.ts';
-import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
+import { checkable, nilWarnings, readSources, reviewVerdict } from '../formats/index.ts';
+import type { HistoryFile, Note, ReadOptions, Source, VerdictDoubt } from '../formats/index.ts';
 import { headOf, positionIn } from '../formats/streamed-source.ts';
 import {
   checkOperations,
@@ -187,34 +187,37 @@ export async function checkSources(
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
   const decision = decide(request, history, { model, operations }, observer);
   const { result } = decision;
+  const doubt = reviewVerdict(history, result.verdict, {
+    ...request,
+    sources,
+    check: (other) => decide(request, other, checkable(other), observer).result.verdict,
+  });
   const checkMs = msSoFar();
   const isPass = result.verdict === 'linearizable';
   const evidence = isPass
     ? evidenceOfOperations<unknown, unknown>(operations, history.failed)
     : null;
-  const buildReport = (
-    diagnosis: Diagnosis,
-    ms: number,
-    extraWarnings: readonly string[] = [],
-  ): CheckReport => ({
-    output: buildOutput({ model, operations }, diagnosis, {
-      request,
-      history,
-      sources,
-      ms,
-      evidence,
-      extraWarnings,
-    }),
-    sentences: diagnosis.sentences,
+  const context = { request, history, sources, evidence };
+  const buildReport = (found: Diagnosis, ms: number, warnings: string[] = []): CheckReport => ({
+    output: buildOutput({ model, operations }, found, { ...context, ms, extraWarnings: warnings }),
+    sentences: found.sentences,
     page: null,
   });
   const verdict = buildReport(decision, checkMs);
+  const { faults = [] } = history;
+  const limits = { ...request.limits, signal: observer.signal };
+  const withPage = async (report: CheckReport, diagnosis: Diagnosis): Promise<CheckReport> => {
+    const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
+    return request.wantsPage
+      ? { ...report, page: await renderCheckReport({ ...content, doubt }) }
+      : report;
+  };
+  if (doubt) return withPage(withdraw(verdict, doubt), decision);
   const shouldExplain = request.shouldExplain && !isPass && decision.anomaly === null;
   if (!shouldExplain && !request.wantsPage && history.nil === undefined) return verdict;
   observer.onVerdict(verdict);
   observer.onPhase({ kind: 'explaining' });
   const { maxMs = Infinity } = request.limits;
-  const limits = { ...request.limits, signal: observer.signal };
   const remainingLimits = (): CheckOptions => ({
     ...limits,
     maxMs: Math.min(EXPLANATION_MS_MAX, maxMs - msSoFar()),
@@ -231,10 +234,16 @@ export async function checkSources(
     ms,
     nilWarnings(history, result.verdict, reread, remainingLimits()),
   );
-  if (!request.wantsPage) return report;
-  const { faults = [] } = history;
-  const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
-  return { ...report, page: await renderCheckReport(content) };
+  return withPage(report, diagnosis);
+}
+
+function withdraw({ output }: CheckReport, { cause, explanation }: VerdictDoubt): CheckReport {
+  const inconclusive = output.verdict !== 'violation';
+  return {
+    output: { ...output, verdict: 'unknown', cause, explanation, inconclusive },
+    sentences: [explanation],
+    page: null,
+  };
 }
 
 function reportEventual(
@@ -265,7 +274,10 @@ function reportEventual(
     inconclusive,
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
-  return { output, sentences, page: null };
+  const report = { output, sentences, page: null };
+  const check = (other: HistoryFile): string => checkEventualFile(other).verdict;
+  const doubt = reviewVerdict(history, verdict, { ...request, sources, check });
+  return doubt ? withdraw(report, doubt) : report;
 }
 
 function rejectRaceFiles(sources: readonly Source[]): void {

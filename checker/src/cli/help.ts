@@ -32,12 +32,16 @@ Input
   --failures observed|ignored
                      With observed, a failed cas proves that its precondition was false, and a
                      failed dequeue proves that the queue was empty.
-                     Default: observed for etcd-log; otherwise ignored.
+                     Default: observed for etcd-log; otherwise ignored. A failed read that reports
+                     a missing key is checked unless you pass ignored.
   --order lines|time|index
                      Event order to use when :time or :index contradicts the line order.
                      Default: index if every event has a unique :index; otherwise lines.
   --rename OLD=NEW,...
                      Map operation names to those of the model, for example fetch=get,store=put.
+  --outcomes TEXT=MEANING,...
+                     State what a status, error or flag means: ok, missing, refused, fail or
+                     unknown. For example 'E42=missing,get:false=missing,shard*=unknown'.
 
 Eventual consistency
   --eventual         Check that the final reads of a grow-only set (broadcast) or a counter reflect
@@ -60,7 +64,8 @@ Limits
 Output
   --json             Print exactly one JSON object per history, including for errors.
   --strict           Exit with code 2 if a pass lacks evidence: an operation type never completed,
-                     or clients never overlapped. Default: print a warning and exit with code 0.
+                     clients never overlapped, or the pass depends on the default of --nil or
+                     --failures. Default: exit with code 0.
   --html FILE        Write the history to FILE as a standalone HTML page.
   --no-explain       Print the verdict without an explanation.
   --to NAME          Output format for convert: ${OUTPUT_FORMATS.join(', ')}

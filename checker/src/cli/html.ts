@@ -1,6 +1,6 @@
 /** Renders the HTML report for `check --html`. */
 
-import type { Fault } from '../formats/index.ts';
+import type { Fault, VerdictDoubt } from '../formats/index.ts';
 import { partialLinearizations } from '../index.ts';
 import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
 import { renderPage } from '../page/index.ts';
@@ -17,6 +17,7 @@ interface ReportInput {
   readonly operations: readonly Operation<unknown, unknown>[];
   readonly faults: readonly Fault[];
   readonly limits: CheckOptions;
+  readonly doubt: VerdictDoubt | undefined;
 }
 
 /**
@@ -32,8 +33,26 @@ export function renderCheckReport({
   sentences,
   core,
   closeUp,
+  doubt,
   ...rest
 }: ReportInput): Promise<string> {
+  if (doubt) {
+    // The page shows only the verdict of this result, and the explanation in place of its cause.
+    const result = {
+      verdict: 'unknown',
+      cause: 'aborted',
+      partition: '',
+      openPartitions: 0,
+      states: 0,
+    } as const;
+    const explanation = {
+      anomaly: doubt.cause,
+      sentences: [doubt.explanation],
+      core: [],
+      closeUp: null,
+    };
+    return renderPage({ ...rest, result, explanation });
+  }
   const content = { ...rest, partials: findPartials(rest) };
   if (anomaly === null) return renderPage(content);
   return renderPage({ ...content, explanation: { anomaly, sentences, core, closeUp } });

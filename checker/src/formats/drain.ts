@@ -1,6 +1,6 @@
 /**
  * Expands drain operations, which empty a queue and return its elements, into one dequeue per
- * element.
+ * element and a last one that finds the queue empty.
  *
  * Source: expand-queue-drain-ops in jepsen.checker.
  */
@@ -29,8 +29,7 @@ export function expandDrains(
   const expandedOperations = operations.flatMap((operation) => {
     if (operation.invocation.f !== 'drain' || operation.completion?.type !== 'ok')
       return [operation];
-    tally.count('drains, treated as one dequeue per element');
-    tally.count('assumption: a drain may leave elements behind, so it does not reveal a lost one');
+    tally.count('drains, treated as one dequeue per element and one that finds the queue empty');
     return splitIntoDequeues(
       operation,
       operation.completion,
@@ -68,20 +67,24 @@ function drainedElements(
 }
 
 /**
- * Returns one dequeue per element. The dequeues are sequential if no other event occurred during
+ * Returns the dequeues of a completed drain. They are sequential if no other event occurred during
  * the drain, and concurrent otherwise.
  */
 function splitIntoDequeues(
   drain: RawOperation,
   completion: RawEvent,
-  elements: readonly Edn[],
+  drained: readonly Edn[],
   isIndependent: boolean,
   tally: Tally,
 ): RawOperation[] {
   const isUninterrupted = drain.return === drain.call + 1;
-  if (!isUninterrupted && elements.length > 1) {
+  if (!isUninterrupted && drained.length > 1) {
     tally.count('drains concurrent with other operations, so the element order was not checked');
   }
+  // A numeric argument limits the batch, so a full batch may leave elements behind.
+  const limit = resultOf(drain.invocation.value, isIndependent);
+  const isFull = typeof limit === 'number' && limit > 0 && drained.length >= limit;
+  const elements = isFull ? drained : [...drained, null];
   const template = asDequeue(drain, isIndependent);
   const key = keyOf(drain.invocation, isIndependent);
   return elements.map((element, index) => ({

@@ -57,6 +57,14 @@ export function isList(value: unknown): value is readonly Edn[] {
   return Array.isArray(value);
 }
 
+/** Returns the name of a keyword, which JSON writes as a string with or without its colon. */
+export function nameOf(value: Edn | undefined): string | undefined {
+  if (typeof value === 'string') return value.startsWith(':') ? value.slice(1) : value;
+  return typeof value === 'object' && value !== null && !isList(value) && value.kind === 'keyword'
+    ? value.name
+    : undefined;
+}
+
 /** The characters that can start the string encoding of a non-string EDN value. */
 const RESERVED_PREFIXES = ':[{(#\\\'"';
 

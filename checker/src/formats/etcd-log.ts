@@ -6,13 +6,14 @@
  * false.
  */
 
-import { readForms } from './edn-reader.ts';
+import { namedEvent, splitProcesses } from './clients.ts';
+import type { ProcessEvent } from './clients.ts';
 import { isList } from './edn.ts';
-import type { Edn } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
+import { parseValueAndError } from './jepsen-lines.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import { nonBlankLines } from './lines.ts';
 import type { SourceLine } from './lines.ts';
@@ -20,17 +21,18 @@ import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { RawEvent } from './pairing.ts';
 
 export const ETCD_LOG_MARKER = 'jepsen.util - ';
-const LINE = /^(\d+)(\s+:(\w+)\s+:([\w-]+)\s+)(\S.*)$/;
+const LINE = /^(\S+)(\s+:(\w+)\s+:([\w-]+)\s+)(\S.*)$/;
 
 /** Parses an etcd test log. Throws `FormatError` for invalid input. */
 export function readEtcdLog(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
-  const events: RawEvent[] = [];
+  const all: ProcessEvent[] = [];
   for (const line of nonBlankLines(source)) {
     const event = parseLine(line);
-    if (event !== null) events.push(event);
+    if (event !== null) all.push(event);
     else tally.count('lines without a client operation');
   }
+  const { events } = splitProcesses(all, { model: 'cas-register', ...options }, tally);
   if (events.length === 0 && tally.notes().length > 0) {
     throw errorAt(source, 0, 'no line with an operation', `lines with "${ETCD_LOG_MARKER}"`);
   }
@@ -45,32 +47,35 @@ export function readEtcdLog(source: Source, options: ReadOptions): HistoryFile {
   );
 }
 
-function parseLine({ line, at, part: source, from }: SourceLine): RawEvent | null {
+function parseLine({ line, at, part: source, from }: SourceLine): ProcessEvent | null {
   const markerIndex = line.indexOf(ETCD_LOG_MARKER);
   if (markerIndex < 0) return null;
   const offset = from + markerIndex + ETCD_LOG_MARKER.length;
   const eventText = source.text.slice(offset, from + line.length);
-  if (!/^\d/.test(eventText)) return null;
   const [, process = '', between = '', name, f = '', value = ''] = LINE.exec(eventText) ?? [];
   const type = EVENT_KINDS.find((kind) => kind === name);
+  if (!/^\d/.test(eventText) && (type === undefined || process === ':nemesis')) return null;
   if (type === undefined) {
     throw errorAt(source, offset, previewValue(eventText), 'process, type, function and value');
   }
   const begin = offset + process.length + between.length;
-  const forms = readForms(source, begin, begin + value.length);
-  return {
+  const parse = (): RawEvent => ({
     process: Number(process),
     type,
     f,
     key: undefined,
-    ...toValueOrError(forms[0] ?? null),
+    ...toValueOrError(parseValueAndError(source, begin, begin + value.length)),
     at: at + offset - from,
-  };
+  });
+  return /^\d+$/.test(process) ? parse() : namedEvent(process.replace(/^:|"/g, ''), type, f, parse);
 }
 
 /** Treats a keyword in the value position, such as `:timed-out`, as the event's error. */
-function toValueOrError(form: Edn): { readonly value: Edn; readonly error: Edn } {
+function toValueOrError({
+  value: form,
+  error,
+}: Pick<RawEvent, 'value' | 'error'>): Pick<RawEvent, 'value' | 'error'> {
   const isError =
     form !== null && typeof form === 'object' && !isList(form) && form.kind === 'keyword';
-  return isError ? { value: null, error: form } : { value: form, error: null };
+  return isError ? { value: null, error: form } : { value: form, error };
 }

@@ -6,8 +6,6 @@
  * `:start` and `:stop` are the defaults in jepsen.checker.perf.
  */
 
-import { isList } from './edn.ts';
-import type { Edn } from './edn.ts';
 import type { Fault, HistoryFile } from './history-file.ts';
 import type { RawEvent } from './pairing.ts';
 
@@ -15,30 +13,8 @@ export interface NemesisEvent {
   readonly f: string;
   /** The number of client events that precede this event in the file. */
   readonly eventsBefore: number;
-  /** The name of the process, if the event is an `:ok`. */
+  /** The name of the process, if the event is an `:ok` and the process is not the nemesis. */
   readonly completedBy: string | undefined;
-}
-
-function nameOf(value: Edn | undefined): string {
-  if (typeof value === 'string') return value;
-  const isKeyword =
-    value !== null && typeof value === 'object' && !isList(value) && value.kind === 'keyword';
-  return isKeyword ? value.name : '';
-}
-
-/**
- * Creates the event of a non-client process. The action name is empty unless `f` is a string or a
- * keyword.
- */
-export function toNemesisEvent(
-  { process, type, f }: Record<'process' | 'type' | 'f', Edn | undefined>,
-  eventsBefore: number,
-): NemesisEvent {
-  return {
-    f: nameOf(f),
-    eventsBefore,
-    completedBy: nameOf(type) === 'ok' ? nameOf(process) : undefined,
-  };
 }
 
 /**
@@ -71,12 +47,10 @@ export function withFaults(
   const faults = buildFaults(nemesisEvents, events, ordered);
   const result = faults.length === 0 ? history : { ...history, faults };
   const skipped = new Set(
-    nemesisEvents.flatMap(({ completedBy: name }) =>
-      name === undefined || /nemesis/i.test(name) ? [] : `:${name}`,
-    ),
+    nemesisEvents.flatMap(({ completedBy: name }) => (name === undefined ? [] : `:${name}`)),
   );
   if (skipped.size === 0) return result;
-  const warning = `the completed operations of ${[...skipped].join(', ').slice(0, 200)} were not checked. If they access the data, the verdict may be wrong: give each client an integer :process.`;
+  const warning = `the completed operations of ${[...skipped].join(', ').slice(0, 200)} were not checked. If they access the data, the verdict may be wrong: record their invocations, and map their names to the model's with --rename.`;
   return { ...result, warnings: [...(history.warnings ?? []), warning] };
 }
 

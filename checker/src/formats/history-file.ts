@@ -148,6 +148,10 @@ export interface HistoryOf<M extends ModelName> {
   readonly finalCalls?: readonly number[];
   /** How reads of nil were interpreted. Absent if the `nil` option cannot affect this history. */
   readonly nil?: 'absent' | 'anything';
+  /** Present if a failed cas or dequeue that states its reason was ignored by default. */
+  readonly failures?: 'ignored';
+  /** Describes the first ambiguous outcomes, if there are any. See `reviewVerdict`. */
+  readonly ambiguous?: readonly string[];
   /** Warnings about options that had no effect and assumptions that may make the verdict wrong. */
   readonly warnings?: readonly string[];
 }
@@ -180,7 +184,8 @@ export interface ReadOptions {
   /**
    * With `observed`, a compare-and-set that failed its precondition and a dequeue that failed on an
    * empty queue are checked as observations of the state. Default: `observed` for etcd logs, as in
-   * Porcupine, and `ignored` otherwise, as in Jepsen.
+   * Porcupine, and `ignored` otherwise, as in Jepsen. A failed read that reports a missing key is
+   * checked unless `ignored` is given.
    */
   readonly failures?: 'observed' | 'ignored';
   /**
@@ -199,6 +204,12 @@ export interface ReadOptions {
    * Default: `{}`.
    */
   readonly rename?: Readonly<Record<string, string>>;
+  /**
+   * States what the texts of statuses, errors and flags mean, for example `{ E42: 'missing' }`. A name
+   * may contain the wildcard `*`, and start with an operation, as in `get:false`. The name `*` stands
+   * for every ambiguous outcome. Default: `{}`.
+   */
+  readonly outcomes?: Readonly<Record<string, 'ok' | 'missing' | 'refused' | 'fail' | 'unknown'>>;
 }
 
 /**

@@ -4,14 +4,16 @@
  */
 
 import { digitsOf } from '../text/json-token.ts';
+import { splitProcesses } from './clients.ts';
+import type { ProcessEvent } from './clients.ts';
 import { keyword } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
-import { toNemesisEvent, withFaults } from './faults.ts';
-import type { NemesisEvent } from './faults.ts';
+import { withFaults } from './faults.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
+import { READ_OPERATIONS } from './infer.ts';
 import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import { endOfValue } from './json-offsets.ts';
@@ -19,7 +21,8 @@ import type { Located } from './json-stream.ts';
 import { BLANK, DUPLICATE_FIELD, isMap, readItem, streamArray, streamKeys } from './json-stream.ts';
 import { orderEvents } from './order.ts';
 import { pairRawEvents } from './pairing.ts';
-import type { RawEvent } from './pairing.ts';
+import { newRoleCache, toReports } from './reports.ts';
+import type { Report } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
 
@@ -31,31 +34,43 @@ export function looksLikeJepsenJson(head: string): boolean {
 /** Parses a Jepsen history in JSON. Throws `FormatError` for invalid input. */
 export function readJepsenJson(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
-  const events: RawEvent[] = [];
-  const nemesisEvents: NemesisEvent[] = [];
+  const all: ProcessEvent[] = [];
+  const roleOf = newRoleCache();
   for (const [offset, value] of windowOf(source).read((window) => streamEvents(window, tally))) {
     if (!isMap(value))
       throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
     const { process, type, f, key, error, time, index } = value;
+    let reports: Report[] | undefined;
+    for (const name of type === 'invoke' ? [] : Object.keys(value)) {
+      const role = name === 'error' ? null : roleOf(name);
+      if (role !== null) (reports ??= []).push(...toReports(role, jsonToEdn(value[name])));
+    }
+    const isAnswer = type === 'ok' && READ_OPERATIONS.includes(f as string);
     const fields = {
+      reports,
       process: toKeyword(process),
       type: toKeyword(type),
       f: toKeyword(f),
       key: key === undefined ? undefined : jsonToEdn(key),
-      value: jsonToEdn(value['value']),
+      value: jsonToEdn(value['value'] ?? (isAnswer ? resultOf(value) : null)),
       error: jsonToEdn(error),
       time: jsonToEdn(time),
       index: jsonToEdn(index),
       'final?': jsonToEdn(value['final?']),
     };
-    const event = parseJepsenEvent(source, offset, fields, tally);
-    if (event !== null) events.push(event);
-    else nemesisEvents.push(toNemesisEvent(fields, events.length));
+    all.push(parseJepsenEvent(source, offset, fields, tally));
   }
+  const { events, nemesisEvents } = splitProcesses(all, options, tally);
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
   const history = buildJepsenHistory(source, 'jepsen-json', operations, options, tally);
   return withFaults(history, nemesisEvents, events, ordered);
+}
+
+/** Returns a read's result from a field other than `value`, unless that field holds a status. */
+function resultOf({ result, output }: Readonly<Record<string, unknown>>): unknown {
+  const found = result ?? output;
+  return isMap(found) || /^(?:ok|success|true)$/i.test(String(found)) ? null : found;
 }
 
 const isEvent = (value: unknown): boolean =>

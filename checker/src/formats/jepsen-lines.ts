@@ -5,10 +5,11 @@
  * Source: op->str and prn-op in jepsen.print, and the log pattern in jepsen.store.
  */
 
+import { namedEvent, splitProcesses } from './clients.ts';
+import type { ProcessEvent } from './clients.ts';
 import { readFirstForm, readForms } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
-import { toNemesisEvent, withFaults } from './faults.ts';
-import type { NemesisEvent } from './faults.ts';
+import { withFaults } from './faults.ts';
 import { errorAt, FormatError, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
@@ -25,7 +26,7 @@ import { detach } from './text-window.ts';
  * logger.
  */
 const OPERATION =
-  /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/;
+  /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(:?\w[\w.:@/-]*|"[^"\n]+")\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/;
 const ANY_OPERATION = new RegExp(OPERATION, 'm');
 const EVENT_START = /^\d+\s+:\w|^\s+\d+\s+:(?:invoke|ok|fail|info)/;
 const LOG_LINE = /^(?:\d{4}-\d\d-\d\d[ T][\d:,.]+\S*\s+)?(?:INFO|WARN|ERROR|DEBUG)\s+\[/;
@@ -38,8 +39,7 @@ export function looksLikeJepsenText(head: string): boolean {
 /** Parses `history.txt` or `jepsen.log`. Throws `FormatError` for invalid input. */
 export function readJepsenLines(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
-  const events: RawEvent[] = [];
-  const nemesisEvents: NemesisEvent[] = [];
+  const all: ProcessEvent[] = [];
   const isLog = LOG_LINE.test(headOf(source));
   let hasError = false;
   for (const { line, at, part, from } of nonBlankLines(source)) {
@@ -51,30 +51,28 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
       tally.count('lines without an operation');
       continue;
     }
-    const [prefix, , process = '', type, name = ''] = match;
+    const [prefix, , process = '', type = '', name = ''] = match;
     const f = detach(name);
-    if (process.startsWith(':')) {
-      tally.count(`events of the non-client process ${process}`);
-      nemesisEvents.push(
-        toNemesisEvent({ process: detach(process.slice(1)), type, f }, events.length),
-      );
-      hasError = true;
-      continue;
-    }
     const valueOffset = from + match.index + prefix.length;
-    const { value, error } = parseValueAndError(part, valueOffset, from + line.length);
-    hasError = error !== null;
-    const kind = type as EventKind;
-    events.push({
-      process: Number(process),
-      type: kind,
-      f,
-      key: undefined,
-      value,
-      error,
-      at,
-    });
+    const parse = (): RawEvent => {
+      const { value, error } = parseValueAndError(part, valueOffset, from + line.length);
+      return {
+        process: Number(process),
+        type: type as EventKind,
+        f,
+        key: undefined,
+        value,
+        error,
+        at,
+      };
+    };
+    const event = /^\d+$/.test(process)
+      ? parse()
+      : namedEvent(detach(process.replace(/^:|"/g, '')), type, f, parse);
+    hasError = 'name' in event || event.error !== null;
+    all.push(event);
   }
+  const { events, nemesisEvents } = splitProcesses(all, options, tally);
   if (events.length === 0 && tally.notes().length > 0) {
     throw errorAt(source, 0, 'no client operations', EXPECTED_LINE);
   }
@@ -96,12 +94,18 @@ function invalidLineError(source: Source, from: number, line: string): FormatErr
  * Parses an event's value and the optional error that follows it. The error may be free text
  * instead of EDN.
  */
-function parseValueAndError(source: Source, from: number, to: number): { value: Edn; error: Edn } {
+export function parseValueAndError(
+  source: Source,
+  from: number,
+  to: number,
+): { value: Edn; error: Edn } {
   const { form: value, end } = readFirstForm(source, from, to);
   const rest = source.text.slice(end, to).trim();
   if (rest === '') return { value, error: null };
   try {
-    return { value, error: readForms({ name: source.name, text: rest })[0] ?? null };
+    const forms = readForms({ name: source.name, text: rest });
+    const isText = forms.length > 1 && !/^[:[]/.test(rest);
+    return { value, error: isText ? detach(rest) : (forms[0] ?? null) };
   } catch (error) {
     if (error instanceof FormatError) return { value, error: detach(rest) };
     throw error;

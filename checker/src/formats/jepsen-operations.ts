@@ -18,11 +18,12 @@ import {
   inferModel,
   READ_OPERATIONS,
   rejectTransactions,
-  TAKE_OPERATIONS,
   unwrapValue,
 } from './infer.ts';
 import { NIL_MODELS, NAMED_ARGUMENT_MODELS } from './history-file.ts';
 import type { FormatName, HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
+import { resolveOutcomes } from './jepsen-outcomes.ts';
+import { CONDITIONAL_OPERATIONS, missingResult, OutcomeReader } from './outcomes.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
 import { isTransaction, encodeKeyName, parseTransaction } from './transaction.ts';
 import { resolveWriteValues, WRITE_OPERATIONS } from './written-values.ts';
@@ -54,8 +55,10 @@ export function buildJepsenHistory(
   tally: Tally,
 ): HistoryFile {
   const isIndependent = options.independent ?? looksIndependent(rawOperations);
-  if (isIndependent) for (const operation of rawOperations) validateResponseKey(source, operation);
-  const resolvedOperations = resolveWriteValues(source, rawOperations, isIndependent, tally);
+  const outcomes = new OutcomeReader(options);
+  const decided = resolveOutcomes(rawOperations, isIndependent, outcomes, options);
+  if (isIndependent) for (const operation of decided) validateResponseKey(source, operation);
+  const resolvedOperations = resolveWriteValues(source, decided, isIndependent, tally);
   const operations = expandDrains(source, resolvedOperations, isIndependent, tally);
   const model = options.model ?? inferModel(source, operations, isIndependent, tally);
   rejectTransactions(source, model, operations, isIndependent);
@@ -89,12 +92,12 @@ export function buildJepsenHistory(
   const finalCalls = operations
     .filter(({ invocation, completion }) => invocation.isFinal || completion?.isFinal)
     .map(({ call }) => call);
-  return {
+  return outcomes.annotate(source, {
     ...history,
     ...(finalCalls.length > 0 && { finalCalls }),
     ...(context.hasNilRead && { nil }),
     ...(ignoresKeys && { warnings: [warning] }),
-  };
+  });
 }
 
 function hasSeveralKeys(operations: readonly RawOperation[]): boolean {
@@ -164,42 +167,15 @@ function convertOperation(context: ParseContext, operation: RawOperation): Parse
  */
 type Outcome = 'ok' | 'fail' | 'pending' | 'refused';
 
-function outcomeOf(
-  { options, tally }: ParseContext,
-  { invocation, completion }: RawOperation,
-): Outcome {
-  switch (completion?.type) {
-    case undefined:
-    case 'info':
-    case 'invoke':
-      return 'pending';
-    case 'ok':
-      return 'ok';
-    case 'fail': {
-      const isObserved = options.failures === 'observed' && revealsState(invocation.f, completion);
-      if (!isObserved) tally.count('failed operations, which had no effect');
-      return isObserved ? 'refused' : 'fail';
-    }
+function outcomeOf({ model, tally }: ParseContext, { completion }: RawOperation): Outcome {
+  if (completion === null || completion.type === 'info') return 'pending';
+  if (completion.type === 'fail') {
+    tally.count('failed operations, which had no effect');
+    return 'fail';
   }
-}
-
-/** Matches the error names, and Maelstrom's error code, for a failed precondition. */
-const PRECONDITION_ERROR = /^[:"]*(?:nil|precondition-failed|did-not-succeed|22)"?$/;
-const KEY_ABSENT = '20';
-
-/** Matches an empty-queue error. Some clients report this error in the value field. */
-const EMPTY_QUEUE_ERROR = /^[:"](?:queue-)?(?:empty|exhausted)"?$/;
-
-/**
- * Whether a failure shows that a precondition was false, as opposed to the operation never being
- * attempted.
- */
-function revealsState(f: string, { error, value }: RawEvent): boolean {
-  const reason = formatEdn(isList(error) ? (error[0] ?? null) : error);
-  if (TAKE_OPERATIONS.includes(f))
-    return EMPTY_QUEUE_ERROR.test(reason) || EMPTY_QUEUE_ERROR.test(formatEdn(value));
-  if (READ_OPERATIONS.includes(f)) return reason === KEY_ABSENT;
-  return f === 'cas' && (reason === KEY_ABSENT || PRECONDITION_ERROR.test(reason));
+  if (!completion.isNegative) return 'ok';
+  // A read of all accounts does not say which one is missing.
+  return model === 'bank' && completion.f === 'read' ? 'pending' : 'refused';
 }
 
 function keyOf({ isPairs: isIndependent }: ParseContext, { value, key }: RawEvent): Edn {
@@ -235,7 +211,7 @@ function buildPayload(
     argument: convertValue(context, invocation.f, request),
     result:
       outcome === 'refused'
-        ? failureResult(invocation.f)
+        ? failureResult(context, invocation.f)
         : extractResult(context, invocation.f, request, response),
     hasResult: outcome === 'ok' || outcome === 'refused',
   };
@@ -293,8 +269,8 @@ function toKvString(
   );
 }
 
-function failureResult(f: string): PlainValue {
-  return f === 'cas' ? false : null;
+function failureResult({ model, options }: ParseContext, f: string): PlainValue {
+  return CONDITIONAL_OPERATIONS.includes(f) ? false : missingResult(model, options.initial);
 }
 
 /**

@@ -6,11 +6,12 @@
  * Source: Jepsen's history format, and knossos.model for the meaning of a nil result.
  */
 
+import { namedEvent, splitProcesses } from './clients.ts';
+import type { ProcessEvent } from './clients.ts';
 import { keyword, streamMaps } from './edn-reader.ts';
-import { formatEdn, isList } from './edn.ts';
+import { formatEdn, isList, nameOf } from './edn.ts';
 import type { Edn, EdnMap } from './edn.ts';
-import { toNemesisEvent, withFaults } from './faults.ts';
-import type { NemesisEvent } from './faults.ts';
+import { withFaults } from './faults.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
@@ -19,6 +20,9 @@ import { buildJepsenHistory } from './jepsen-operations.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
 import type { EventKind, RawEvent, RawOperation } from './pairing.ts';
+import { newRoleCache, toReports } from './reports.ts';
+import type { RoleCache } from './reports.ts';
+import type { Report } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 
 const FIELDS = [
@@ -47,15 +51,14 @@ export function readJepsen(
   const tally = newTally();
   // The operations retain their events anyway, so collecting the events in an array costs little
   // extra memory.
-  const events: RawEvent[] = [];
-  const nemesisEvents: NemesisEvent[] = [];
+  const all: ProcessEvent[] = [];
+  const roleOf = newRoleCache();
   const window = windowOf(source);
   for (const map of window.read(() => streamMaps(window, 'an event map'))) {
-    const fields = extractFields(window.part, map);
-    const event = parseJepsenEvent(source, window.offset + map.at, fields, tally);
-    if (event !== null) events.push(event);
-    else nemesisEvents.push(toNemesisEvent(fields, events.length));
+    const fields = extractFields(window.part, map, roleOf);
+    all.push(parseJepsenEvent(source, window.offset + map.at, fields, tally));
   }
+  const { events, nemesisEvents } = splitProcesses(all, options, tally);
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
   const defaults: ReadOptions =
@@ -92,17 +95,37 @@ export function hasKeys(text: string): boolean {
   return first >= 0 && /:key[\s,]/.test(text.slice(first, end < 0 ? undefined : end));
 }
 
-type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & { 'final?'?: Edn | undefined };
+type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & {
+  'final?'?: Edn | undefined;
+  reports?: Report[] | undefined;
+};
 
-/** Builds an event from its fields. Returns null if the process is not a client. */
+/** Builds an event from its fields. Throws `FormatError` for an invalid one. */
 export function parseJepsenEvent(
   source: Source,
   offset: number,
   fields: Fields,
   tally: Tally,
-): RawEvent | null {
-  const process = parseProcess(source, offset, fields, tally);
-  if (process === null) return null;
+): ProcessEvent {
+  const { process, type, f } = fields;
+  if (typeof process === 'number' && Number.isInteger(process))
+    return parseClientEvent(source, offset, process, fields, tally);
+  const name = nameOf(process);
+  if (name)
+    return namedEvent(name, nameOf(type) ?? '', nameOf(f) ?? '', () =>
+      parseClientEvent(source, offset, 0, fields, tally),
+    );
+  const found = process === undefined ? 'an event without :process' : formatEdn(process);
+  throw errorAt(source, offset, found.slice(0, 60), ':process with an integer client ID or a name');
+}
+
+function parseClientEvent(
+  source: Source,
+  offset: number,
+  process: number,
+  fields: Fields,
+  tally: Tally,
+): RawEvent {
   return {
     process,
     type: parseEventKind(source, offset, fields.type),
@@ -110,6 +133,7 @@ export function parseJepsenEvent(
     key: fields.key,
     value: fields.value ?? null,
     error: fields.error ?? null,
+    reports: fields.reports,
     time: parseTimestamp(fields.time, 'time', tally),
     index: parseTimestamp(fields.index, 'index', tally),
     isFinal: fields['final?'] === true,
@@ -117,7 +141,7 @@ export function parseJepsenEvent(
   };
 }
 
-function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields {
+function extractFields(source: Source, { entries, at: offset }: EdnMap, roleOf: RoleCache): Fields {
   const fields: Fields = {
     process: undefined,
     type: undefined,
@@ -128,36 +152,20 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap): Fields 
     time: undefined,
     index: undefined,
     'final?': undefined,
+    reports: undefined,
   };
   for (let i = 0; i < entries.length; i += 2) {
     const name = FIELD_BY_KEYWORD.get(entries[i]);
-    if (name === undefined) continue;
+    if (name === undefined) {
+      const role = roleOf(nameOf(entries[i]) ?? '');
+      if (role !== null) (fields.reports ??= []).push(...toReports(role, entries[i + 1] ?? null));
+      continue;
+    }
     if (fields[name] !== undefined)
       throw errorAt(source, offset, `duplicate :${name}`, 'each field at most once');
     fields[name] = entries[i + 1] ?? null;
   }
   return fields;
-}
-
-/**
- * Returns the client's process number, or null for a process named by a keyword, such as
- * `:nemesis`.
- */
-function parseProcess(
-  source: Source,
-  offset: number,
-  { process }: Fields,
-  tally: Tally,
-): number | null {
-  if (typeof process === 'number' && Number.isInteger(process)) return process;
-  if (process !== null && typeof process === 'object' && !isList(process)) {
-    if (process.kind === 'keyword') {
-      tally.count(`events of the non-client process :${process.name}`);
-      return null;
-    }
-  }
-  const found = process === undefined ? 'an event without :process' : formatEdn(process);
-  throw errorAt(source, offset, found.slice(0, 60), ':process with an integer client ID');
 }
 
 function parseEventKind(source: Source, offset: number, type: Edn | undefined): EventKind {

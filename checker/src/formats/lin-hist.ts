@@ -4,9 +4,10 @@
  * process may have several operations in flight, because recorded histories contain such overlaps.
  */
 
-import { selectJsonParser } from '../text/json-token.ts';
+import { digitsOf, selectJsonParser } from '../text/json-token.ts';
 import { buildHistory } from './build.ts';
 import type { ParsedOperation } from './build.ts';
+import { numberClients } from './clients.ts';
 import { newClock } from './clock.ts';
 import type { Clock } from './clock.ts';
 import { describeValue, isScalar } from './payload.ts';
@@ -16,9 +17,12 @@ import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { parseJson } from './json-offsets.ts';
+import { OutcomeReader } from './outcomes.ts';
 import { renameOperation } from './rename.ts';
+import { FAILURE_REMARK } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
+import { WRITE_OPERATIONS } from './written-values.ts';
 
 const ROW = '[process, operation, key, input, output, call, return]';
 export const EXPECTED_HEADER = 'a header line such as {"format":"lin-hist/1","model":"kv"}';
@@ -37,7 +41,9 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
     isKeyed: options.independent ?? header.isKeyed,
     notes: () => tally.notes(),
   };
-  return buildHistory(
+  const outcomes = new OutcomeReader(options);
+  let numbers: ReadonlyMap<string, number> | undefined;
+  const history = buildHistory(
     model,
     parseRows({
       source,
@@ -46,8 +52,16 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
       clock: newClock(tally),
       tally,
       rename: options.rename,
+      outcomes,
+      numberOf: (name) => (numbers ??= numberNames(source, tally)).get(name) ?? 0,
     }),
     metadata,
+  );
+  // Tables share the name of this format, and use the option.
+  const warning = '--failures has no effect: the lin-hist format does not use it';
+  return outcomes.annotate(
+    source,
+    options.failures ? { ...history, warnings: [warning] } : history,
   );
 }
 
@@ -107,6 +121,19 @@ interface RowContext {
   readonly clock: Clock;
   readonly tally: Tally;
   readonly rename: ReadOptions['rename'];
+  readonly outcomes: OutcomeReader;
+  readonly numberOf: (name: string) => number;
+}
+
+function numberNames(source: Source, tally: Tally): ReadonlyMap<string, number> {
+  const names = new Set<string>();
+  let first = 0;
+  for (const [, row] of windowOf(source).read(parseLines)) {
+    const process: unknown = Array.isArray(row) ? row[0] : null;
+    if (typeof process === 'string') names.add(process);
+    if (typeof process === 'number') first = Math.max(first, process + 1);
+  }
+  return numberClients([...names], first, tally);
 }
 
 function* parseRows(context: RowContext): Generator<ParsedOperation> {
@@ -115,14 +142,19 @@ function* parseRows(context: RowContext): Generator<ParsedOperation> {
 }
 
 function parseRow(
-  { source, isKeyed, ignoresKeys, clock, tally, rename }: RowContext,
+  { source, isKeyed, ignoresKeys, clock, tally, rename, outcomes, numberOf }: RowContext,
   offset: number,
   row: unknown,
 ): ParsedOperation {
   if (!Array.isArray(row) || row.length !== 7) throw rowError(source, offset, row as PlainValue);
   const [process, f, key, argument, result, from, to] = row as readonly PlainValue[];
-  if (typeof process !== 'number') {
-    throw errorAt(source, offset, `the process ${describeValue(process)}`, 'a number up to 2^53');
+  if (typeof process !== 'number' && (typeof process !== 'string' || digitsOf(process))) {
+    throw errorAt(
+      source,
+      offset,
+      `the process ${describeValue(process)}`,
+      'a number up to 2^53, or a name',
+    );
   }
   if (typeof f !== 'string')
     throw errorAt(source, offset, `the operation ${describeValue(f)}`, 'a string such as "get"');
@@ -142,16 +174,32 @@ function parseRow(
       `a return time of ${describeValue(to)}`,
       `a time at or after the call time ${describeValue(from)}`,
     );
+  const name = renameOperation(f, rename);
+  const mayHaveFailed =
+    hasResult &&
+    typeof result === 'string' &&
+    WRITE_OPERATIONS.includes(name) &&
+    result !== argument &&
+    FAILURE_REMARK.test(result);
+  const outcome = mayHaveFailed
+    ? outcomes.read({
+        f: name,
+        key: '',
+        reports: [['remark', result]],
+        hasValue: false,
+        at: offset,
+      })
+    : 'ok';
   return {
-    process,
+    process: typeof process === 'string' ? numberOf(process) : process,
     payload: {
-      f: renameOperation(f, rename),
+      f: name,
       key: key ?? null,
       argument: argument ?? null,
       result: result ?? null,
       hasResult,
     },
-    outcome: hasResult ? 'ok' : 'pending',
+    outcome: outcome === 'fail' ? outcome : hasResult && outcome === 'ok' ? 'ok' : 'pending',
     call,
     return: end,
     callOffset: offset,

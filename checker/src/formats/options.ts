@@ -17,14 +17,15 @@ const CHOICES: Readonly<Record<OptionName, readonly unknown[] | null>> = {
   independent: null,
   initial: null,
   rename: null,
+  outcomes: null,
 };
 
 const UNUSED_BY_FORMAT: Readonly<Partial<Record<FormatName, readonly OptionName[]>>> = {
   'etcd-log': ['order', 'rename'],
   'jepsen-text': ['order'],
-  'lin-hist': ['nil', 'failures', 'order'],
-  linlab: ['nil', 'failures', 'order', 'independent', 'rename'],
-  'etcd-report': ['nil', 'failures', 'order', 'independent', 'model', 'rename'],
+  'lin-hist': ['nil', 'order'],
+  linlab: ['nil', 'failures', 'order', 'independent', 'rename', 'outcomes'],
+  'etcd-report': ['nil', 'failures', 'order', 'independent', 'model', 'rename', 'outcomes'],
 };
 
 /** Operations whose failure can reveal the state. */

@@ -8,6 +8,7 @@ import { errorAt, positionIn } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { ReadOptions } from './history-file.ts';
 import { renameOperation } from './rename.ts';
+import type { Report } from './spellings.ts';
 
 export type EventKind = 'invoke' | 'ok' | 'fail' | 'info';
 
@@ -22,6 +23,12 @@ export interface RawEvent {
   readonly key: Edn | undefined;
   readonly value: Edn;
   readonly error: Edn;
+  /** The other fields that report the outcome. */
+  readonly reports?: readonly Report[] | undefined;
+  /** Whether an `ok` event stands for a missing value or a false precondition. */
+  readonly isNegative?: boolean;
+  /** The name that the file has in place of `process`. */
+  readonly client?: string;
   /** The `:time` field, if the file records one. */
   readonly time?: number | undefined;
   readonly index?: number | undefined;
@@ -77,7 +84,8 @@ export function pairRawEvents(
       operation.completion = event;
       operation.return = index;
       pending.delete(event.process);
-      if (event.type === 'info') crashed.add(event.process);
+      // Jepsen replaces the number of a crashed process, but a client keeps its name.
+      if (event.type === 'info' && event.client === undefined) crashed.add(event.process);
     }
     index++;
   }
@@ -93,12 +101,12 @@ function overlapError(
     operation === undefined
       ? 'after its previous operation ended with info'
       : `while its operation from line ${positionIn(source, operation.invocation.at).line} is still pending`;
-  const found = `process ${event.process} invokes an operation ${circumstance}`;
+  const found = `process ${event.client ?? event.process} invokes an operation ${circumstance}`;
   return errorAt(source, event.at, found, 'at most one pending operation per process');
 }
 
 function unpairedError(source: Source, event: RawEvent): Error {
-  const found = `${event.type} event of process ${event.process} without a pending invocation`;
+  const found = `${event.type} event of process ${event.client ?? event.process} without a pending invocation`;
   return errorAt(source, event.at, found, 'an invocation before its completion');
 }
 

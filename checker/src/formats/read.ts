@@ -13,6 +13,8 @@ import { endOfValue } from './json-offsets.ts';
 import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
+import type { ReaderOptions } from './outcomes.ts';
+import { resolvePlaceholders } from './placeholders.ts';
 import { checkSums } from './sums.ts';
 import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
 import { readTable } from './table.ts';
@@ -46,7 +48,7 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
   if (source === undefined)
     throw new TypeError('readSources requires at least one source, but received an empty array');
   const validOptions = validateOptions(options);
-  const history = readFormat(source, sources, validOptions);
+  const history = readFormat(sources, validOptions);
   const warnings = [
     ...unusedOptionWarnings(validOptions, history),
     ...(history.warnings ?? []),
@@ -55,7 +57,20 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
   return warnings.length === 0 ? history : { ...history, warnings };
 }
 
-function readFormat(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
+/** Parses a history from at least one source. `overrides` selects another reading of it. */
+export function readFormat(
+  sources: readonly Source[],
+  options: ReadOptions,
+  overrides: ReaderOptions = {},
+): HistoryFile {
+  const history = runParser(sources[0] as Source, sources, {
+    ...validateOptions(options),
+    ...overrides,
+  });
+  return resolvePlaceholders(history, options);
+}
+
+function runParser(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
   const second = sources[1];
   const format = options.format ?? detectFormat(source, source.name);
   if (second !== undefined && format !== 'etcd-report') {

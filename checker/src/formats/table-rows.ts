@@ -7,8 +7,12 @@
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
-import { streamEvents } from './jepsen-json.ts';
+import { jsonToEdn, streamEvents } from './jepsen-json.ts';
 import { nonBlankLines } from './lines.ts';
+import { newRoleCache, toReports } from './reports.ts';
+import type { RoleCache } from './reports.ts';
+import { FAILURE_REMARK } from './spellings.ts';
+import type { Report } from './spellings.ts';
 import { headOf, windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
 import { detach } from './text-window.ts';
@@ -26,9 +30,6 @@ const NAMES = {
   to: 'to new newvalue',
   start: 'start call invoke invoked invocation begin started called',
   end: 'end return ret finish finished complete completed completion stop ended',
-  status: 'status outcome ok success succeeded',
-  error: 'error err exception unknown timedout',
-  found: 'found exists',
 };
 type Field = keyof typeof NAMES;
 const FIELDS = new Map(
@@ -68,7 +69,7 @@ function rejectMixedUnits(source: Source, columns: Iterable<string>): void {
 }
 
 /** The cells of one operation, and its offset in the text. CSV cells are strings. */
-export type Row = { [F in Field]?: unknown } & { readonly at: number };
+export type Row = { [F in Field]?: unknown } & { readonly at: number; reports?: Report[] };
 
 const ETCD_REQUEST = /"type"\s*:\s*"(?:range|txn|lease\w+|defragment|compact)"/i;
 
@@ -258,49 +259,70 @@ function* csvCells(source: Source, tally: Tally): Generator<readonly [at: number
 const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const RESPONSE_FIELDS: readonly unknown[] = ['value', 'output', 'status', 'error', 'found'];
-
 /** Lifts the fields of a nested request or response into the row. */
-function flatten([column, value]: Cells[number]): Cells {
-  const field = fieldOf(column);
+function flatten([column, value]: Cells[number], roleOf: RoleCache): Cells {
   if (!isObject(value)) return [[column, value]];
+  const field = fieldOf(column);
   const entries = Object.entries(value);
   const fields = entries.map(([name]) => fieldOf(name));
   if (field === 'input' && fields.some((name) => name === 'op' || name === 'type')) return entries;
   if (field !== 'output') return [[column, value]];
-  if (entries.length > 0 && !fields.some((name) => RESPONSE_FIELDS.includes(name)))
-    return [[column, value]];
+  const isKnown = entries.map(
+    ([name], index) =>
+      fields[index] === 'value' || fields[index] === 'output' || roleOf(name) !== null,
+  );
+  if (entries.length > 0 && !isKnown.includes(true)) return [[column, value]];
   const lifted = entries.map(([name, cell], index): Cells[number] => {
     if (fields[index] === 'value') return ['output', cell];
-    return [RESPONSE_FIELDS.includes(fields[index]) ? name : `${column}.${name}`, cell];
+    return [isKnown[index] ? name : `${column}.${name}`, cell];
   });
   return lifted.some(([name]) => fieldOf(name) === 'output')
     ? lifted
     : [...lifted, ['output', null]];
 }
 
-function* jsonCells(source: Source, tally: Tally): Generator<readonly [at: number, cells: Cells]> {
+function* jsonCells(
+  source: Source,
+  roleOf: RoleCache,
+  tally: Tally,
+): Generator<readonly [at: number, cells: Cells]> {
   const window = windowOf(source);
   window.skip('\ufeff');
   for (const [at, row] of window.read(() => streamEvents(window, tally))) {
     if (!isObject(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
-    yield [at, Object.entries(row).flatMap(flatten)];
+    yield [at, Object.entries(row).flatMap((cell) => flatten(cell, roleOf))];
   }
+}
+
+function addReports(
+  row: Row,
+  column: string,
+  cell: unknown,
+  roleOf: RoleCache,
+  tally: Tally,
+): void {
+  const role = roleOf(column);
+  if (role === null) {
+    tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+    if (typeof cell !== 'string' || !FAILURE_REMARK.test(cell)) return;
+  } else if (cell === '' || cell === null) return;
+  const reports = toReports(role ?? 'remark', jsonToEdn(cell));
+  row.reports = row.reports?.concat(reports) ?? reports;
 }
 
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
   const fields = new Map<string, Field | undefined>();
+  const roleOf = newRoleCache();
   const rows = Array.from(
-    isJson ? jsonCells(source, tally) : csvCells(source, tally),
+    isJson ? jsonCells(source, roleOf, tally) : csvCells(source, tally),
     ([at, cells]) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
         if (!fields.has(column)) fields.set(column, fieldOf(column));
         const field = fields.get(column);
-        if (field === undefined)
-          tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+        if (field === undefined) addReports(row, column, value, roleOf, tally);
         else if (field in row)
           throw errorAt(
             source,

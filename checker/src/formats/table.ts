@@ -1,8 +1,8 @@
 /** Reads a CSV or JSON table that has one row for each operation. */
 
-import { digitsOf, parseExactly } from '../text/json-token.ts';
 import { buildHistory, withLocation } from './build.ts';
 import type { ParsedOperation } from './build.ts';
+import { numberClients } from './clients.ts';
 import { newClock, parseTime } from './clock.ts';
 import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from './decoders.ts';
@@ -11,28 +11,19 @@ import { errorAt, positionIn, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
-import { inferModel, READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import { inferModel } from './infer.ts';
 import { jsonToEdn } from './jepsen-json.ts';
+import { missingResult, OutcomeReader } from './outcomes.ts';
 import type { RawOperation } from './pairing.ts';
 import { expectScalar, isScalar, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
 import { renameOperation } from './rename.ts';
+import { CallReader, isNull, parseCell, QUERIES, textOf } from './table-calls.ts';
+import type { Call } from './table-calls.ts';
 import { looksLikeJsonRows, readRows } from './table-rows.ts';
 import type { Row } from './table-rows.ts';
 import { isTransaction, parseTransaction } from './transaction.ts';
-import { WRITE_OPERATIONS } from './written-values.ts';
 import { headOf } from './streamed-source.ts';
-
-type Outcome = ParsedOperation['outcome'];
-
-/** The spellings of a missing value. */
-const NULL = /^(?:|null|nil|none|nan|nat|\\N)$/i;
-const OUTCOMES: readonly (readonly [RegExp, Outcome])[] = [
-  [/^(?:ok|true|success|succeeded|completed?|done)$/i, 'ok'],
-  [/^(?:fail|failed|failure|false|aborted|rejected)$/i, 'fail'],
-  [/^(?:info|unknown|pending|error|time[ _-]?out|timed[ _-]?out)$/i, 'pending'],
-];
-const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
 
 /** Other models only compare values, and `1,1` may differ from `1,10`. */
 const NUMERIC_MODELS: readonly ModelName[] = ['counter', 'pqueue', 'bank'];
@@ -49,12 +40,6 @@ function isNumeric(
     rows.some(({ output, value }) => String(output || value).startsWith('['));
   return !isSet && names.some((f) => ARITHMETIC.includes(f));
 }
-
-const textOf = (cell: unknown): string =>
-  digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
-const isNull = (cell: unknown): boolean => NULL.test(textOf(cell ?? ''));
-const outcomeNamed = (cell: unknown): Outcome | undefined =>
-  isScalar(cell) ? OUTCOMES.find(([pattern]) => pattern.test(String(cell)))?.[1] : undefined;
 
 /** Parses a table. Throws `FormatError` for invalid input. */
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
@@ -76,8 +61,9 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     names.every((f) => decoders.kv.operationNames.includes(f));
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
   if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
-  const toValue = newCellParser(rows, names, isJson, chosen === 'kv');
-  const calls = mapRows((row, index) => toCall(row, names[index] ?? '', toValue));
+  const outcomes = new OutcomeReader(options);
+  const reader = new CallReader(rows, names, isJson, chosen === 'kv', outcomes);
+  const calls = mapRows((row, index) => reader.read(row, names[index] ?? ''));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
   const initial = model === 'kv' ? kvInitial(calls, options.initial) : options.initial;
   // A key names an independent object, unless it is the argument of the operation.
@@ -117,7 +103,10 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     notes: () => tally.notes(),
   });
   const overlap = describeOverlap(source, operations);
-  return overlap === undefined ? history : { ...history, warnings: [overlap] };
+  return outcomes.annotate(
+    source,
+    overlap === undefined ? history : { ...history, warnings: [overlap] },
+  );
 }
 
 function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, tally: Tally): void {
@@ -125,7 +114,12 @@ function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, ta
   if (!QUERIES.includes(f)) return;
   if (outcome === 'pending' && result !== null)
     tally.count('results of reads with an unknown outcome, not checked');
-  if (!isNull(value) && !isNull(output) && textOf(value) !== textOf(output))
+  if (
+    !isNull(value) &&
+    !isNull(output) &&
+    textOf(value) !== textOf(result) &&
+    textOf(value) !== textOf(output)
+  )
     tally.count('reads whose value and output differ: only the output was checked');
 }
 
@@ -180,74 +174,6 @@ function requireColumns(source: Source, rows: readonly Row[], names: readonly st
     );
 }
 
-type CellParser = (cell: unknown, isText?: boolean) => PlainValue;
-
-/** Reads a CSV cell as JSON where possible. Keys, and the values of the kv model, stay text. */
-function newCellParser(
-  rows: readonly Row[],
-  names: readonly string[],
-  isJson: boolean,
-  isKv: boolean,
-): CellParser {
-  // In a kv history that writes a word such as "none", the word is a value.
-  const written = new Set(
-    rows.flatMap((row, index) =>
-      isKv && !QUERIES.includes(names[index] ?? '') ? [row.input, row.value, row.to] : [],
-    ),
-  );
-  return (cell, isText = isKv) => {
-    if (isJson || typeof cell !== 'string') return (cell ?? null) as PlainValue;
-    if (cell === '' || (isNull(cell) && !written.has(cell))) return null;
-    if (isText || !/^(?:[-\d[{]|true$|false$)/i.test(cell)) return cell;
-    try {
-      return parseExactly(/^[tf]/i.test(cell) ? cell.toLowerCase() : cell) as PlainValue;
-    } catch {
-      return cell;
-    }
-  };
-}
-
-/** An operation whose cells are parsed, but not yet converted to the types of a model. */
-interface Call extends Omit<OperationPayload, 'hasResult'> {
-  readonly outcome: Outcome;
-  readonly at: number;
-}
-
-function toCall(row: Row, f: string, toValue: CellParser): Call {
-  const isQuery = QUERIES.includes(f);
-  const value = toValue(row.value);
-  const key = toValue(row.key, true);
-  let argument = toValue(row.input, f === 'cas' ? false : undefined) ?? value;
-  if (f === 'balance') argument = toValue(row.input) ?? key;
-  else if (isQuery) argument = toValue(row.input);
-  else if (f === 'transfer' && isScalar(argument))
-    argument = { from: toValue(row.from), to: toValue(row.to), amount: argument };
-  else if (f === 'cas' && ('from' in row || 'to' in row))
-    argument = [toValue(row.from), toValue(row.to) ?? argument];
-  else if (f === 'cas') argument = toValue(row.input, false) ?? toValue(row.value, false);
-  let result = toValue(row.output) ?? (isQuery ? value : null);
-  if (isQuery && outcomeNamed(row.found) === 'fail') result = null;
-  const status = row.status ?? (row.op === undefined || !outcomeNamed(row.type) ? null : row.type);
-  // A flag such as `success: false` does not say whether the operation had an effect.
-  const isUnsure = /^false$/i.test(textOf(status));
-  let outcome = isNull(status) ? 'ok' : isUnsure ? 'pending' : outcomeNamed(status);
-  if (outcome === undefined)
-    throw new PhraseError(`the status ${previewValue(status)}`, 'ok, fail or unknown');
-  // The result of an update is often a word for its outcome, unless it repeats the argument.
-  const reported =
-    isQuery || f === 'swap' || result === argument ? undefined : outcomeNamed(result);
-  if (
-    reported === 'pending' ||
-    (reported === 'fail' && (WRITE_OPERATIONS.includes(f) || !/^false$/i.test(textOf(result))))
-  )
-    outcome = reported;
-  else if (reported !== undefined) result = reported === 'ok';
-  else if (f === 'cas' && result === null && !isNull(status)) result = true;
-  const hasError = !isNull(row.error) && !/^(?:false|0|ok)$/i.test(textOf(row.error));
-  if (outcome === 'ok' && (hasError || isNull(row.end))) outcome = 'pending';
-  return { f, key, argument, result, outcome, at: row.at };
-}
-
 function toRawOperation({ f, argument, result, outcome, at }: Call): RawOperation {
   const event = { process: 0, f, key: undefined, error: null, at };
   return {
@@ -280,7 +206,8 @@ function toPayload(
   call: Call,
   initial: PlainValue | undefined,
 ): OperationPayload {
-  const { f, key, argument, result } = call;
+  const { f, key, argument } = call;
+  const result = call.isMissing ? missingResult(model, initial) : call.result;
   const hasResult = call.outcome === 'ok';
   if (model === 'multi-register' && isTransaction(jsonToEdn(argument))) {
     const payload = parseTransaction(
@@ -299,18 +226,11 @@ function toPayload(
   return { ...text, f, result: f === 'cas' ? result : toText(result ?? '') };
 }
 
-const CLIENTS_LISTED = 20;
-
 /** Keeps integer client IDs. Numbers other IDs in order of appearance, and lists them in a note. */
 function newProcessNumbering(rows: readonly Row[], tally: Tally): (id: string) => number {
   if (rows.every(({ process = 0 }) => /^\d{1,15}$/.test(textOf(process)))) return Number;
   const ids = [...new Set(rows.map(({ process }, index) => textOf(process ?? index)))];
-  const legend = ids
-    .slice(0, CLIENTS_LISTED)
-    .map((id, number) => `${number} is ${previewValue(id)}`);
-  const rest = ids.length > CLIENTS_LISTED ? ', and so on in order of appearance' : '';
-  tally.count(`assumption: process ${legend.join(', ')}${rest}`);
-  const numbers = new Map(ids.map((id, number) => [id, number]));
+  const numbers = numberClients(ids, 0, tally);
   return (id) => numbers.get(id) ?? 0;
 }
 
@@ -319,10 +239,8 @@ function newTimeParser(
   rows: readonly Row[],
   tally: Tally,
 ): (cell: unknown, field: string) => number {
-  const toNumber = newCellParser([], [], false, false);
-  const exact = (cell: unknown): PlainValue => toNumber(cell);
   const cells = rows.flatMap(({ start, end }) => [start, end]).filter((cell) => !isNull(cell));
-  const isPlain = cells.every((cell) => typeof exact(cell) === 'number');
+  const isPlain = cells.every((cell) => typeof parseCell(cell) === 'number');
   const unit = cells.every((cell) => /^-?\d+$/.test(textOf(cell))) ? 1_000_000_000n : 1n;
   const first = parseTime(textOf(cells[0]));
   const clock = newClock(newTally());
@@ -331,7 +249,7 @@ function newTimeParser(
       `assumption: times are shown in ${unit === 1n ? 'nanoseconds' : 'their own unit'} since ${textOf(cells[0])}`,
     );
   return (cell, field) => {
-    if (isPlain && !isNull(cell)) return exact(cell) as number;
+    if (isPlain && !isNull(cell)) return parseCell(cell) as number;
     const time = parseTime(textOf(cell));
     const found = `the ${field} time ${previewValue(cell)}`;
     if (time === undefined)

@@ -3,13 +3,16 @@
 import type { TransactionEvent } from '../index.ts';
 import { streamMaps } from './edn-reader.ts';
 import type { Edn } from './edn.ts';
-import { ednToScalar, formatEdn, isList } from './edn.ts';
+import { ednToScalar, formatEdn, isList, nameOf } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
+import type { Source } from './format-error.ts';
 import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
 import { jsonToEdn, streamEvents } from './jepsen-json.ts';
 import { DUPLICATE_FIELD } from './json-stream.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
+import { toReports } from './reports.ts';
+import { meaningOf } from './spellings.ts';
 import { TextWindow } from './text-window.ts';
 
 /** An event with the fields that determine its order. */
@@ -20,7 +23,7 @@ export interface RecordedTransactionEvent extends TransactionEvent {
   readonly at: number;
 }
 
-const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
+const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index', 'error'] as const;
 type Fields = Partial<Record<(typeof FIELDS)[number], Edn | undefined>>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
@@ -31,14 +34,6 @@ const UPDATE_NAME = /^(?:txn|w|write|append|put|cas|delete)$/i;
 const ACTIONS = new Map(
   Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }),
 );
-
-/** Returns the name of a keyword, which JSON writes as a string with or without its colon. */
-function nameOf(value: Edn | undefined): string | undefined {
-  if (typeof value === 'string') return value.startsWith(':') ? value.slice(1) : value;
-  return typeof value === 'object' && value !== null && !isList(value) && value.kind === 'keyword'
-    ? value.name
-    : undefined;
-}
 
 const isNumber = (value: Edn | undefined): value is number => typeof value === 'number';
 
@@ -72,6 +67,15 @@ function toStep(step: Edn): unknown {
   return [name, ednToScalar(key), value.every(isNumber) ? value : value.map(ednToScalar)];
 }
 
+/** Throws `FormatError` unless the error of an `ok` event says that there was none. */
+function rejectError(source: Source, at: number, error: Edn): void {
+  for (const [, text] of toReports('error', error)) {
+    if (['none', 'false', 'ok', 'missing'].includes(meaningOf(text) ?? '')) continue;
+    const expected = 'the type info or fail. If the transaction committed, remove the error.';
+    throw errorAt(source, at, `an ok event with the error ${previewValue(text)}`, expected);
+  }
+}
+
 /** Yields each event with its offset in the current part of the window. */
 function* readFields(
   window: TextWindow,
@@ -102,8 +106,8 @@ function* readFields(
       values[field] = form.entries[entry + 1];
     }
     if (hasDuplicate) tally.count(DUPLICATE_FIELD, true);
-    const [process, type, f, value, time, index] = values;
-    yield [form.at, { process, type, f, value, time, index }];
+    const [process, type, f, value, time, index, error] = values;
+    yield [form.at, { process, type, f, value, time, index, error }];
   }
 }
 
@@ -159,6 +163,7 @@ export function* parseTransactions(
       );
       continue;
     }
+    if (type === 'ok' && fields.error) rejectError(part, at, fields.error);
     for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = part.text.indexOf('\n', lineEnd + 1);
     // A read of all keys does not know its steps in advance.
     const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);

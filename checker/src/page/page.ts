@@ -101,7 +101,7 @@ function renderHeadline<S, I, O>({
   const heading = {
     linearizable: 'Linearizable: a valid order of operations produces every result',
     violation: `Not linearizable: ${reason}`,
-    unknown: 'Unknown: the search reached a limit before finding a verdict',
+    unknown: `Unknown: ${rest.explanation?.anomaly ?? 'the search reached a limit before finding a verdict'}`,
   }[result.verdict];
   return (
     `<h1 class="verdict ${result.verdict}">${escapeHtml(heading)}</h1>` +

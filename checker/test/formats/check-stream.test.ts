@@ -20,9 +20,9 @@ it.each([
   ['a list of records', `(${LINES.map((line) => `#jepsen.history.Op${line}`).join('')})`],
   [
     'brackets in comments, strings and characters',
-    `; "{[\n#_[{:a 1}]${LINES.join('').replaceAll('{', '{:error ["}\\";" \\} \\"] ')}`,
+    `; "{[\n#_[{:a 1}]${LINES.join('').replaceAll('{', '{:note ["}\\";" \\} \\"] ')}`,
   ],
-  ['a brace in a string', LINES.join('').replaceAll('{', '{:error "}" ')],
+  ['a brace in a string', LINES.join('').replaceAll('{', '{:note "}" ')],
   ['several vectors', LINES.map((line) => `[${line}]`).join('')],
   ['reversed lines', LINES.toReversed().join('')],
   ['indented JSON', JSON.stringify(EVENTS, null, 2)],
@@ -41,7 +41,7 @@ it('locates the end of a file that is cut off', () => {
 it('stops reading soon after an event that is never closed', () => {
   function* open(): Generator<string> {
     yield '{:type :ok :value []}\n{:type :ok';
-    for (let count = 0; count < 10; count++) yield `\n{:error "${'x'.repeat(2 ** 20)}"}`;
+    for (let count = 0; count < 10; count++) yield `\n{:note "${'x'.repeat(2 ** 20)}"}`;
     throw new Error('read too far');
   }
   expect(() => checkTransactionText(open, 'h', {})).toThrow('h:2:1: unclosed "{"');

@@ -162,7 +162,7 @@ describe('queues', () => {
       'linearizable',
     );
     expect(verdict(edn([...TWO_ENQUEUES, ...okEvents(0, 'drain', 'nil', '[]')]))).toBe(
-      'linearizable',
+      'lost-value',
     );
     const wrong = edn([...TWO_ENQUEUES, ...okEvents(0, 'drain', 'nil', '7')]);
     expect(() => read(wrong)).toThrow('x:6:1: 7; expected the elements that were drained, a list');

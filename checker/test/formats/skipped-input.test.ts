@@ -115,7 +115,7 @@ describe('a history of operations', () => {
   });
 
   it.each([
-    call('write', '1') + call('read', 'nil', '2', 'ok', ':final'),
+    call('write', '1') + call('audit', 'nil', '2', 'ok', ':final'),
     '0 :invoke :write 1\n:final :ok :read 2',
     `${INVOKE}{"process":"final","type":"ok","f":"read"}`,
   ])('warns about a named process other than the nemesis in %j', (text) => {
@@ -136,7 +136,7 @@ describe('a history of operations', () => {
     ['op,value,output,start,end\nwrite,1,,0,1\nread,7,1,2,3', 'value and output differ'],
     [call('inc', '1', '7'), 'response is another number'],
     [call('txn', '[[:w 1 1]]') + call('txn', '[]'), 'without a step'],
-    [call('enqueue', '1') + call('drain', 'nil', '[]'), 'does not reveal a lost one'],
+    [call('enqueue', '1') + call('drain', 'nil', '[]'), 'finds the queue empty'],
   ])('has a note for %j', (text, note) => {
     expect(readHistory(text, 'h').notes).toContainEqual({
       count: 1,

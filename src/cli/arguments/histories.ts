@@ -54,6 +54,16 @@ function addCheck(program: Command, context: Context): void {
       '--rename <old=new,...>',
       'map the operation names of the file, for example fetch=get,store=put',
     )
+    .option(
+      '--outcomes <text=meaning,...>',
+      'state what a status, error or flag of the file means: ok, missing, refused, fail or unknown',
+    )
+    .addOption(
+      new Option(
+        '--failures <use>',
+        'whether a failed cas proves that its precondition was false (default: observed for etcd logs, otherwise ignored)',
+      ).choices(['observed', 'ignored']),
+    )
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())

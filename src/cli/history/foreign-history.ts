@@ -1,12 +1,6 @@
 // Reads histories written by other tools and converts them to linlab's format.
 
-import {
-  detectFormat,
-  FormatError,
-  parseRename,
-  readSources,
-  streamHistory,
-} from 'linlab/porcupine/formats';
+import { detectFormat, FormatError, readSources, streamHistory } from 'linlab/porcupine/formats';
 import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { CliError } from '../../runner/errors.ts';
@@ -22,12 +16,12 @@ export function* toLinlabHistory(history: HistoryFile, name: string): Generator<
   }
 }
 
-/** Parses the value of `--rename`. Throws CliError if it is invalid. */
-export function parseRenameFlag(text: string): Readonly<Record<string, string>> {
+/** Parses the value of `--rename` or `--outcomes`. Throws CliError if it is invalid. */
+export function parseMappingFlag<T>(flag: string, parse: (text: string) => T, text: string): T {
   try {
-    return parseRename(text);
+    return parse(text);
   } catch (error) {
-    throw new CliError('arguments', `--rename ${(error as RangeError).message}`, '--rename');
+    throw new CliError('arguments', `${flag} ${(error as RangeError).message}`, flag);
   }
 }
 

@@ -10,8 +10,8 @@ import {
   pairEvents,
   explain,
 } from 'linlab/porcupine';
-import type { HistoryFile, Note, ReadOptions } from 'linlab/porcupine/formats';
-import { nilWarnings, openSource } from 'linlab/porcupine/formats';
+import type { HistoryFile, Note, ReadOptions, VerdictDoubt } from 'linlab/porcupine/formats';
+import { nilWarnings, openSource, reviewVerdict } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
 import { pluralize } from '../../base/numbers.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
@@ -107,6 +107,7 @@ export interface CheckedHistory {
    * failed operations.
    */
   readonly foreign?: HistoryFile;
+  readonly doubt?: VerdictDoubt;
   readonly warnings?: readonly string[];
 }
 
@@ -172,7 +173,8 @@ export function checkHistoryText(
   fileName: string,
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
-  readOptions: Pick<ReadOptions, 'nil' | 'rename'> = {},
+  readOptions: Pick<ReadOptions, 'nil' | 'failures' | 'rename' | 'outcomes'> = {},
+  isStrict = false,
 ): CheckedHistory {
   const source = openSource(fileName, text);
   if (!isForeignHistory(source)) {
@@ -185,13 +187,17 @@ export function checkHistoryText(
   const read = (options: ReadOptions): HistoryFile =>
     readForeignHistory(source, { model: spec, ...readOptions, ...options });
   const foreign = read({});
-  const checked = checkLinlabText(
-    () => toLinlabHistory(foreign, fileName),
-    fileName,
-    spec,
-    checkOptions,
-  );
+  const check = (history: HistoryFile): CheckedHistory =>
+    checkLinlabText(() => toLinlabHistory(history, fileName), fileName, spec, checkOptions);
+  const checked = check(foreign);
   const { verdict } = checked.output;
+  const doubt = reviewVerdict(foreign, verdict, {
+    sources: [source],
+    readOptions: { model: spec, ...readOptions },
+    isStrict,
+    check: (other) => check(other).output.verdict,
+  });
+  if (doubt) return { ...checked, foreign, doubt, warnings: foreign.warnings ?? [] };
   const nilReadWarnings: string[] = [];
   if (isLinearizabilityOnly(checkOptions.guarantees) && verdict !== 'holds') {
     nilReadWarnings.push(
@@ -355,16 +361,37 @@ function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags)
     warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
   }
   const isPass = output.verdict === 'linearizable' || output.verdict === 'holds';
-  if (!isPass) return { ...output, inconclusive: false, warnings };
+  const { doubt } = checked;
+  if (!isPass) {
+    const result = { ...output, inconclusive: false, warnings };
+    return doubt ? withdraw(result, doubt.explanation) : result;
+  }
   const { evidence, warnings: gaps } = evidenceOf(checked);
-  const inconclusive = gaps.length > 0;
+  const inconclusive = gaps.length > 0 || doubt !== undefined;
   const pass = { ...output, evidence, inconclusive, warnings: [...warnings, ...gaps] };
+  if (doubt) return withdraw(pass, doubt.explanation);
+  if (evidence.calls > 0 && evidence.completed === 0)
+    return withdraw(pass, 'no operation completed, so nothing was checked');
   if (!inconclusive || !strict) return pass;
   return {
     ...pass,
     verdict: 'unknown',
     explanation:
       'no violation was found, but the history has too little evidence for a conclusive pass',
+  };
+}
+
+/** Replaces the verdict, and that of each guarantee, with `unknown`. */
+function withdraw(
+  { classification: _, guarantees, ...output }: CheckOutput,
+  explanation: string,
+): CheckOutput {
+  const unknown = { verdict: 'unknown', explanation, conflict: [] } as const;
+  return {
+    ...output,
+    ...unknown,
+    anomaly: null,
+    ...(guarantees && { guarantees: guarantees.map((each) => ({ ...each, ...unknown })) }),
   };
 }
 
@@ -390,7 +417,7 @@ export function printCheckedHistory(
   for (const { text, count } of output.notes ?? [])
     print(io, /^(hint|assumption):/.test(text) ? text : `note: ${text}: ${String(count)}`);
   for (const warning of output.warnings ?? []) print(io, `warning: ${warning}`);
-  if (output.inconclusive && !flags.strict)
+  if (output.inconclusive && verdict !== 'unknown')
     print(io, 'With --strict, an inconclusive pass exits with code 2.');
   return exitCodeOfVerdict(verdict);
 }

@@ -1,0 +1,124 @@
+/** Interprets results that no operation wrote, and that may stand for a missing value or an error. */
+
+import type { Operation, Scalar } from '../index.ts';
+import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
+import { newOutcomeLookup } from './outcome-option.ts';
+import type { Outcome } from './outcome-option.ts';
+import { missingResult } from './outcomes.ts';
+import { meaningOf, troubleOf } from './spellings.ts';
+
+type Input = { kind: string; key?: string; value?: Scalar | null; to?: Scalar | null };
+type Operations = readonly Operation<Input, Scalar | null>[];
+
+/** The models whose reads return null or something that was written. */
+const MODELS: readonly ModelName[] = [
+  'register',
+  'cas-register',
+  'swap-register',
+  'kv',
+  'queue',
+  'stack',
+  'pqueue',
+];
+
+/** A cheap test that spares most histories a search for their written values. */
+const MAY_BE_KNOWN = /no|nil|miss|absent|empty|err|time|fail/i;
+
+const textOf = (value: Scalar): string => String(value).replace(/^:|^"(.*)"$/s, '$1');
+
+/** Returns a test of whether the operations or the initial state may have produced a value. */
+function newWrittenTest(history: HistoryFile): (value: Scalar) => boolean {
+  const inputs = [...history.operations, ...history.failed].map(({ input }) => input as Input);
+  const written = new Set<unknown>(inputs.map(({ value, to }) => value ?? to)).add(history.initial);
+  const appended = new Set(
+    inputs.flatMap(({ kind, value }) => (kind === 'append' && value ? String(value) : [])),
+  );
+  const lengths = [...new Set(Array.from(appended, ({ length }) => length))];
+  return (value) =>
+    written.has(value) || lengths.some((length) => appended.has(String(value).slice(-length)));
+}
+
+/** Applies `interpret` to the unwritten results that `isCandidate` selects, and counts their texts. */
+function replaceResults(
+  history: HistoryFile,
+  isCandidate: (result: Scalar) => boolean,
+  interpret: (text: string, input: Input) => Outcome | undefined,
+): { history: HistoryFile; texts: Map<string, number> } {
+  const texts = new Map<string, number>();
+  // These formats define how a missing value is written.
+  if (['linlab', 'etcd-report'].includes(history.format) || !MODELS.includes(history.model))
+    return { history, texts };
+  let isWritten: ((value: Scalar) => boolean) | undefined;
+  const operations = (history.operations as Operations).map((operation) => {
+    if (operation.return === null) return operation;
+    const { process, input, call, output } = operation;
+    if (output === null || input.kind === 'cas' || !isCandidate(output)) return operation;
+    if ((isWritten ??= newWrittenTest(history))(output)) return operation;
+    const text = textOf(output);
+    const outcome = interpret(text, input) ?? 'ok';
+    if (outcome === 'ok') return operation;
+    texts.set(text, (texts.get(text) ?? 0) + 1);
+    return outcome === 'missing'
+      ? { ...operation, output: missingResult(history.model, history.initial) }
+      : { process, input, call, return: null };
+  });
+  return {
+    history: texts.size === 0 ? history : ({ ...history, operations } as HistoryFile),
+    texts,
+  };
+}
+
+/** Replaces the placeholders whose meaning is known, or stated in the options. */
+export function resolvePlaceholders(recorded: HistoryFile, { outcomes }: ReadOptions): HistoryFile {
+  const lookup = newOutcomeLookup(outcomes);
+  const { history, texts } = replaceResults(
+    recorded,
+    (result) =>
+      outcomes !== undefined ||
+      (typeof result === 'string' && result.length < 100 && MAY_BE_KNOWN.test(result)),
+    (text, { kind, key }) => {
+      const [stated, meaning] = [lookup(kind, text), meaningOf(text, key)];
+      if (stated !== undefined || !MAY_BE_KNOWN.test(text)) return stated;
+      if (meaning === 'missing' || meaning === 'empty') return 'missing';
+      // A text such as "undefined" stays ambiguous, because it may be corrupt data.
+      return meaning === 'unknown' || meaning === 'error' || meaning === 'fail'
+        ? 'unknown'
+        : undefined;
+    },
+  );
+  const notes = [...texts].slice(0, 10).map(([text, count]) => ({
+    text: `results of ${JSON.stringify(text.slice(0, 100))}, read as an outcome because nothing wrote that value`,
+    count,
+  }));
+  return notes.length === 0 ? history : { ...history, notes: [...history.notes, ...notes] };
+}
+
+/** Returns a text that `v1` shares with `v23`, and `a` with `b`. */
+const shapeOf = (text: string): string => text.replace(/\d+/g, '0').replace(/^[a-z]$/, 'a');
+
+/** Returns the history in which the results that do not resemble written data are placeholders too. */
+export function assumePlaceholders(
+  history: HistoryFile,
+  { outcomes }: ReadOptions,
+): ReturnType<typeof replaceResults> {
+  const lookup = newOutcomeLookup(outcomes);
+  // A register that starts at 0 is a matter for the `initial` option.
+  const numbers = history.model.endsWith('register') ? ['-1'] : ['-1', '0', '404'];
+  let shapes: ReadonlySet<string> | undefined;
+  return replaceResults(
+    history,
+    (result) => typeof result !== 'number' || result <= 0,
+    (text, { kind, key }) => {
+      if (lookup(kind, text) !== undefined) return undefined;
+      if (!/\p{L}/u.test(text) && /\d/.test(text))
+        return numbers.includes(text) ? 'missing' : undefined;
+      shapes ??= new Set(
+        (history.operations as Operations).flatMap(({ input }) =>
+          input.value ? shapeOf(textOf(input.value)) : [],
+        ),
+      );
+      if (shapes.has(shapeOf(text))) return undefined;
+      return troubleOf(text, key) ? 'unknown' : 'missing';
+    },
+  );
+}

@@ -1,0 +1,30 @@
+/** Checks the text of a history file as the command line does. */
+
+import { checkable, readSources, reviewVerdict } from '../../src/formats/index.ts';
+import type { HistoryFile, ReadOptions } from '../../src/formats/index.ts';
+import { checkOperations } from '../../src/index.ts';
+
+function check(history: HistoryFile): string {
+  const { model, operations } = checkable(history);
+  return checkOperations(model, operations).verdict;
+}
+
+/** Returns the verdict, or the cause for which it was withdrawn. */
+export function verdictOf(text: string, readOptions: ReadOptions = {}, isStrict = false): string {
+  const sources = [{ name: 'h', text }];
+  const history = readSources(sources, readOptions);
+  const verdict = check(history);
+  return (
+    reviewVerdict(history, verdict, { sources, readOptions, isStrict, check })?.cause ?? verdict
+  );
+}
+
+/** Returns the two EDN events of an operation. */
+export const call = (
+  process: number | string,
+  f: string,
+  request: string,
+  response = request,
+  type = 'ok',
+): string =>
+  `{:process ${process} :type :invoke :f :${f} :value ${request}}\n{:process ${process} :type :${type} :f :${f} :value ${response}}\n`;
