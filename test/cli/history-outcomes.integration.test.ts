@@ -1,12 +1,15 @@
 // Tests that `linlab check` and `porcupine-ts check` withdraw the same verdicts.
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../checker/test/cli/run.ts';
 import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
+
+const write = (name: string, text: string): string => join(cli.folder, cli.write(name, text));
 
 const HEADER = 'op,value,start,end,error\n';
 const AMBIGUOUS = `${HEADER}write,1,0,1,\nread,,2,3,E42`;
@@ -25,13 +28,13 @@ describe.each([
     [0, 'With --nil absent', LOST, []],
     [2, 'choose --nil absent', LOST, ['--strict']],
   ])('exits with %i and prints %j', async (code, message, text, flags) => {
-    const result = await run(['check', cli.write('history', text), ...flags]);
+    const result = await run(['check', write('history', text), ...flags]);
     expect(result).toMatchObject({ code, stdout: expect.stringContaining(message) });
   });
 });
 
 it('shows a withdrawn verdict on the HTML page', async () => {
-  const page = cli.write('page.html', '');
-  await runInProcess(['check', cli.write('history', AMBIGUOUS), '--html', page]);
+  const page = write('page.html', '');
+  await runInProcess(['check', write('history', AMBIGUOUS), '--html', page]);
   expect(readFileSync(page, 'utf8')).toMatch(/Unknown: ambiguous.*E42/s);
 });

@@ -32,19 +32,14 @@ const TYPES = { ok: 'ok', missing: 'ok', refused: 'ok', fail: 'fail', unknown: '
 
 function reportsOf(
   { type, error, reports = [] }: RawEvent,
-  result: Edn,
+
   isObserved: boolean,
 ): Report[] {
   const head = isList(error) ? error[0] : error;
   // A bare number may be the code of any harness, unless the user asks to observe failures.
   const isConventional = type !== 'ok' && (typeof error !== 'number' || isObserved);
   const known = !isConventional ? undefined : KNOWN_ERRORS.get(nameOf(head) ?? head);
-  return [
-    ...toReports('error', known ?? error),
-    // Some clients put the reason for a failure in place of the result.
-    ...(type !== 'ok' && nameOf(result) ? toReports('error', result) : []),
-    ...reports,
-  ];
+  return [...toReports('error', known ?? error), ...reports];
 }
 
 /** Gives each completion the type that its error and flags imply, and marks negative answers. */
@@ -67,7 +62,8 @@ export function resolveOutcomes(
       f: isTransaction(unwrapValue(invocation.value, isIndependent)) ? 'txn' : f,
       key: nameOf(key) ?? formatEdn(key),
       type,
-      reports: reportsOf(completion, result, failures === 'observed'),
+      reports: reportsOf(completion, failures === 'observed'),
+      detail: nameOf(result),
       hasValue: type === 'ok' && Boolean(result),
       at,
     });

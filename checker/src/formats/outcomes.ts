@@ -14,7 +14,7 @@ import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
 import { newOutcomeLookup } from './outcome-option.ts';
 import type { Outcome, OutcomeLookup } from './outcome-option.ts';
 import { PhraseError } from './payload.ts';
-import { FAILURE_REMARK, meaningOf, troubleOf } from './spellings.ts';
+import { FAILURE_REMARK, meaningOf, NULL_WORD, troubleOf } from './spellings.ts';
 import type { Meaning, Report, Role } from './spellings.ts';
 
 export interface ReaderOptions extends ReadOptions {
@@ -30,6 +30,8 @@ export interface Response {
   readonly reports: readonly Report[];
   /** Whether a read has a result other than a default value. */
   readonly hasValue: boolean;
+  /** A text in place of a read's result. If the read failed, it is the reason. */
+  readonly detail?: string | undefined;
   readonly at: number;
 }
 
@@ -134,7 +136,8 @@ export class OutcomeReader {
 
   #signalOf(report: Report, { f, key }: Response): Signal {
     const [role, text] = report;
-    if (text === '' && role !== 'unclear') return 'none';
+    if (role !== 'unclear' && (text === '' || NULL_WORD.test(text))) return 'none';
+    if (role === 'status' && text === 'ok') return text;
     const id = `${role} ${f} ${text.includes(key) ? key : ''}\n${text}`;
     let signal = this.#signals.get(id);
     if (signal !== undefined) return signal;
@@ -145,24 +148,33 @@ export class OutcomeReader {
 
   /** Throws `PhraseError` if the response has no reading that is safe to check. */
   read(response: Response): Outcome {
-    const { f, type, reports, at } = response;
+    const { f, type, reports, detail, at } = response;
     const { outcomes, reading } = this.#options;
     const stated = (outcome: Outcome): Outcome =>
       outcome === 'missing' || outcome === 'refused' ? (negativeAnswer(f) ?? 'fail') : outcome;
     const found: Partial<Record<Signal, Report>> = {};
     let setting: Outcome | undefined;
+    let unsetEntry: Outcome | undefined;
     for (const report of reports) {
       const signal = this.#signalOf(report, response);
       // An entry for `false` or `0` must not apply to a second column in which it means "no error".
       const isQuiet = signal === 'none' && (report[1] === '' || reports.length > 1);
       const entry = isQuiet ? undefined : this.#lookup(f, report[1]);
-      if (entry === undefined || (signal === 'unset' && !response.hasValue))
-        found[signal] ??= report;
+      if (entry === undefined || signal === 'unset') found[signal] ??= report;
       else if (entry === 'ok') continue;
       else if (signal === 'false') setting = entry;
       else return stated(entry);
+      if (signal === 'unset') unsetEntry = entry;
       if (entry === undefined && type === undefined) this.#requireKnown(report, signal);
     }
+    const hasFailed = (type ?? 'ok') !== 'ok' || found.fail || found.error || found.missing;
+    if (detail && hasFailed)
+      return this.read({
+        ...response,
+        reports: [...reports, ['error', detail]],
+        hasValue: false,
+        detail: undefined,
+      });
     // An error explains a false flag better than an entry for all false flags does.
     if (setting !== undefined) {
       if (!(found.unknown ?? found.error ?? found.unclear ?? found.code)) return stated(setting);
@@ -171,7 +183,7 @@ export class OutcomeReader {
     const decision = this.#decide(response, found);
     if (typeof decision === 'string') return decision;
     const [weak, strong, cause] = decision;
-    const fallback = outcomes?.['*'];
+    const fallback = (cause === 'unset' ? unsetEntry : undefined) ?? outcomes?.['*'];
     if (fallback !== undefined)
       return weak === 'fail' && fallback !== 'missing' && fallback !== 'refused'
         ? weak
@@ -195,18 +207,16 @@ export class OutcomeReader {
   #decide({ f, type, hasValue }: Response, found: Partial<Record<Signal, Report>>): Decision {
     const negative = negativeAnswer(f);
     const answer = found.missing ? 'missing' : found.refused && 'refused';
-    const unclear = found.unclear
-      ? 'unclear'
-      : answer
-        ? undefined
-        : found.remark && !found.ok
-          ? 'remark'
-          : found.code && 'code';
+    const hint = found.remark && !found.ok ? 'remark' : found.code && 'code';
+    const unclear = found.unclear ? 'unclear' : answer ? undefined : hint;
     const hasFailed = type === 'fail' || found.fail !== undefined;
     const weak = hasFailed ? 'fail' : 'unknown';
     if (hasFailed) {
+      if (type === 'ok' && !answer) return ['unknown', isQuery(f) ? 'missing' : 'fail', 'fail'];
       // Only Jepsen defines a failure as having had no effect. Other harnesses include timeouts.
-      const doubt = found.unknown ? 'unknown' : unclear;
+      const doubt = found.unknown
+        ? 'unknown'
+        : (unclear ?? (answer ? undefined : found.error && 'error'));
       const isRead = READ_OPERATIONS.includes(f);
       if (type !== 'fail' && doubt && !isRead) return ['unknown', 'fail', doubt];
       const { failures, reading } = this.#options;
@@ -215,7 +225,7 @@ export class OutcomeReader {
         this.#ignoresAnswers ||= answer !== undefined;
         if (!answer || reading !== 'strongest') return 'fail';
       }
-      if (f === 'cas' && !doubt && !found.error) return 'refused';
+      if (f === 'cas' && !doubt) return 'refused';
     }
     if (answer) {
       if (negative === undefined) return weak;
@@ -227,7 +237,8 @@ export class OutcomeReader {
     const isFalse = found.false && this.#flagged.has(f);
     if (hasFailed || type === 'info' || found.error || (isFalse && negative === undefined)) {
       if (type === 'ok') return [weak, success, found.error ? 'error' : 'false'];
-      return unclear && negative ? [weak, negative, unclear] : weak;
+      const doubt = unclear ?? (type === 'info' ? undefined : found.unset && 'unset');
+      return doubt && negative ? [weak, negative, doubt] : weak;
     }
     if (found.false) return [weak, hasValue ? 'ok' : (negative ?? 'ok'), unclear ?? 'false'];
     if (found.unset && hasValue) return [weak, 'missing', 'unset'];

@@ -118,15 +118,21 @@ export const FAILURE_REMARK =
 
 const ROLES: readonly (readonly [Role, RegExp])[] = [
   ['status', whole('(?:http|grpc|response)?status(?:code)? (?:http|response)code outcome')],
-  ['flag', whole('(?:is|was)?(?:ok|success(?:ful)?|succeeded|acked|acknowledged|swapped)')],
+  [
+    'flag',
+    whole(
+      '(?:is|was)?(?:ok|success(?:ful)?|succeeded|acked|acknowledged|swapped|applied|committed)',
+    ),
+  ],
   [
     'error',
     whole(`(?:is|has)?(?:err|errors?|exc|exception|failed|failure|fail)(?:msg|message|text|str|string|code|type|name|kind|class|reason)?
-      errno code rc`),
+      errno code rc reason`),
   ],
   ['timeout', whole('(?:is|was)?(?:unknown|timedout|timeout|indeterminate)')],
   ['found', whole('(?:is|was|key)?(?:found|exists|present) hasvalue')],
   ['missing', whole('(?:is|was|key)?(?:notfound|missing|absent) isnil isnull nokey')],
+  ['remark', whole('result output response')],
 ];
 
 /** Returns the role of a column or field that reports the outcome. */

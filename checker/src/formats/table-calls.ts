@@ -200,10 +200,12 @@ export class CallReader {
     )
       result = this.#toValue(row.value);
     const hasValue = isQuery && !isDefault(result) && textOf(result) !== '-1';
+    const isUnwritten = hasValue && reports.length > 0 && !this.#written.has(result);
+    const detail = isUnwritten && typeof result === 'string' ? result : undefined;
     const outcome =
       reports.length === 0
         ? 'ok'
-        : this.#outcomes.read({ f, key: textOf(key ?? ''), reports, hasValue, at });
+        : this.#outcomes.read({ f, key: textOf(key ?? ''), reports, hasValue, detail, at });
     if (outcome === 'missing') result = null;
     else if (outcome === 'refused') result = false;
     else if (

@@ -15,10 +15,10 @@ it('prints the numbers of completed and overlapping operations after a pass', as
   expect(stdout).toMatch(/\nevidence: 2 of 2 operations completed, 1 overlapped\n$/);
 });
 
-it('warns and exits with 0 if every operation timed out', async () => {
+it('warns and exits with 2 if every operation timed out', async () => {
   const { code, stdout } = await run(['check', '-'], { input: twoWrites('info') });
-  expect(code).toBe(0);
-  expect(stdout).toMatch(/warning: .* no write operation ever completed.*--strict/s);
+  expect(code).toBe(2);
+  expect(stdout).toMatch(/warning: .* no write operation ever completed/s);
 });
 
 it('exits with 2 under --strict if every operation timed out', async () => {
