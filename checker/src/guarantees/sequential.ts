@@ -98,7 +98,9 @@ function checkEachPartition<S, I, O>(check: Check<S, I, O>): SequentialResult | 
   const partitions = new Map<PartitionKey, number[]>();
   operations.forEach(({ input }, id) => {
     const key = model.partition?.(input) ?? '';
-    partitions.set(key, [...(partitions.get(key) ?? []), id]);
+    const ids = partitions.get(key);
+    if (ids === undefined) partitions.set(key, [id]);
+    else ids.push(id);
   });
   if (partitions.size < 2) return undefined;
   const smallestFirst = [...partitions].sort(([, a], [, b]) => a.length - b.length);

@@ -1,6 +1,7 @@
 // Executes a batch of cases inside a worker process.
 
-import { tuneProcessFor } from '../../builtin/systems.ts';
+import { isKvpaxosSystem } from '../../builtin/systems.ts';
+import { tuneV8 } from '../../platform/tune-v8.ts';
 import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
 import { executeBatch } from '../../lab/campaign/batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
@@ -49,7 +50,7 @@ const runners = new Map<string, Promise<CaseRunner>>();
 async function startRunner(task: CaseTask): Promise<CaseRunner> {
   const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
   const system = await loadSystem({ cwd }, systemArg);
-  tuneProcessFor(system);
+  if (isKvpaxosSystem(system)) tuneV8();
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
