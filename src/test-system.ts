@@ -53,8 +53,9 @@ export interface TestOptions {
   /** The directory for the files of a failure. A pass writes nothing. Default: `reports/NAME-SEED`. */
   readonly out?: string | undefined;
   /**
-   * Runs this scenario file instead of generated cases. If its failure does not recur, nearby schedules
-   * are searched for 1 second, or within `cases` and `seconds`. Default: none.
+   * Runs this scenario file instead of generated cases. If its failure does not recur, linlab tries the
+   * program's current crash points and a fixed number of nearby schedules. `cases` and `seconds` set
+   * another limit for those schedules. Default: none.
    */
   readonly replay?: string | undefined;
   /** Stops the campaign after the current case. The promise then rejects. Default: none. */
@@ -106,8 +107,6 @@ const OPTIONS = Object.keys({
 
 /** A failure on real processes may not recur in every run. */
 const REAL_TIME_REPLAYS = 10;
-/** The search near a saved failure must fit into a test runner's default timeout. */
-const SEARCH_SECONDS = 1;
 
 function validate(system: SystemUnderTest, options: TestOptions): void {
   if (typeof system?.start !== 'function')
@@ -233,13 +232,7 @@ async function violationError(
 }
 
 async function replay(system: SystemUnderTest, file: string, options: TestOptions): Promise<void> {
-  const {
-    host = defaultHost(system),
-    guarantees,
-    signal,
-    cases,
-    seconds = cases === undefined ? SEARCH_SECONDS : Infinity,
-  } = options;
+  const { host = defaultHost(system), guarantees, signal, cases, seconds } = options;
   const io = workspace();
   const scenario = await loadScenario(io, file);
   checkScenarioNames(io, scenario, system);
@@ -251,7 +244,8 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     signal,
     times: host === 'live' ? REAL_TIME_REPLAYS : 1,
     runsMax: cases,
-    msMax: 1000 * seconds,
+    msMax: 1000 * (seconds ?? Infinity),
+    isBrief: cases === undefined && seconds === undefined,
   });
   const { anomaly, explanation } = record.judgement;
   if (verdict === 'violation') {
@@ -265,7 +259,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   signal?.throwIfAborted();
   if (verdict === 'unknown')
     throw new Error(
-      `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'}`,
+      `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : (nearby.undecided ?? (nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'))}`,
     );
 }
 

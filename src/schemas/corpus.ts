@@ -32,14 +32,19 @@ export const nearbySchema = z
   .strictObject({
     verdict: z
       .enum(['holds', 'violation', 'unknown'])
-      .describe('violation: a variation failed. unknown: no variation reached a verdict.'),
+      .describe('violation: a variation failed. unknown: the search is inconclusive.'),
     signature: z.string().nullable().describe('Why a variation failed; null if none did.'),
     variations: count('Variations that ran.'),
     passed: count('Variations that passed.'),
+    undecided: z.string().optional().describe('Why the saved faults could not be tested.'),
   })
   .describe(
     'The search of nearby schedules, present when a saved failure passed its exact replay.',
   );
+
+export const unappliedSchema = z
+  .array(z.string())
+  .describe('The saved faults that did not occur in the exact replay, if it found no violation.');
 
 export const corpusSchema = z.strictObject({
   scenario: z.string().describe('Path of the scenario, as given on the command line.'),
@@ -55,5 +60,6 @@ export const corpusSchema = z.strictObject({
     .optional()
     .describe('Host error that prevented the run from finishing. Absent if the run finished.'),
   status: corpusStatusSchema.optional(),
+  unapplied: unappliedSchema.optional(),
   nearby: nearbySchema.optional(),
 });

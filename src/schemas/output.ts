@@ -1,7 +1,7 @@
 // Schemas and parsers for the CLI's `--json` output and for saved campaign results.
 
 import * as z from 'zod';
-import { corpusSchema, corpusStatusSchema, nearbySchema } from './corpus.ts';
+import { corpusSchema, corpusStatusSchema, nearbySchema, unappliedSchema } from './corpus.ts';
 import { mixSchema } from './counts.ts';
 import { assessmentFields } from './evidence.ts';
 import {
@@ -216,6 +216,7 @@ export const replaySchema = z
         'Present if the trace hash was not compared because the expected hash is for another protocol version.',
       ),
     rate: rateSchema.optional(),
+    unapplied: unappliedSchema.optional(),
     nearby: nearbySchema.optional(),
   })
   .meta({ title: 'linlab replay' });

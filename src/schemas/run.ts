@@ -176,6 +176,9 @@ export const createRunSchema = <
     faultPeriods: z
       .exactOptional(z.array(periodSchema))
       .describe('Intervals in which faults were active, for runs without a trace.'),
+    unusedOverrides: z
+      .exactOptional(z.array(count('Index in the scenario.')))
+      .describe('Overrides that affected no message, for replays without a trace.'),
     nodeNames: z
       .exactOptional(z.array(z.string()))
       .describe('Name of each node, by its index in the scenario.'),

@@ -10,6 +10,8 @@ import { ownProgram } from '../../runner/workers/own-program.ts';
 import type { ProgramResult } from '../../runner/run-program.ts';
 import { sourceFlags } from '../../runner/workers/source-flags.ts';
 import type { Worktree } from './worktree.ts';
+import type { NearbyOutput } from '../../schemas/output.ts';
+import { describeNearby } from '../output/nearby.ts';
 
 export type ProbeResult =
   | { readonly kind: 'passes' }
@@ -23,6 +25,8 @@ export interface ProbeOptions {
   readonly host: HostName;
   /** Absolute path of the scenario. */
   readonly scenario: string;
+  /** Whether a fault waits for a crash point, whose location may differ in every commit. */
+  readonly hasPoints?: boolean;
   /**
    * A shell command that prepares a checkout, or null to link the working tree's packages instead.
    */
@@ -31,6 +35,9 @@ export interface ProbeOptions {
 
 /** The `live` host is nondeterministic, so a commit must pass this many runs. */
 const LIVE_RUNS = 10;
+
+/** The number of random variations on a commit to which the saved faults may not apply. */
+const VARIATIONS = { live: 3, sim: 100, zeromq: 100 } as const;
 
 const LINLAB_ENTRY = 'src/cli/linlab.ts';
 
@@ -102,18 +109,18 @@ export async function probeCommit(worktree: Worktree, options: ProbeOptions): Pr
   // In linlab's own repository, the checked-out version runs the replay and may be too old to
   // support --exact.
   const exactArgs = isLinlabRepository(worktree.root) ? [] : ['--exact'];
-  const args = [
-    'replay',
-    scenario,
-    '--system',
-    system,
-    '--host',
-    host,
-    ...timesArgs,
-    ...exactArgs,
-    '--json',
-  ];
-  return parseProbeResult(
-    await worktree.exec(process.execPath, ...linlabEntryArgs(worktree), ...args),
-  );
+  const args = ['replay', scenario, '--system', system, '--host', host, ...timesArgs, '--json'];
+  const replay = (...flags: string[]): Promise<ProgramResult> =>
+    worktree.exec(process.execPath, ...linlabEntryArgs(worktree), ...args, ...flags);
+  const exact = await replay(...exactArgs);
+  const result = parseProbeResult(exact);
+  const needsSubstitutes =
+    result.kind === 'passes' ? options.hasPoints : 'unapplied' in parseJsonOutput(exact.stdout);
+  if (needsSubstitutes !== true) return result;
+  const searched = await replay('--budget', String(VARIATIONS[host]));
+  const nearby = parseJsonOutput(searched.stdout)['nearby'] as NearbyOutput | undefined;
+  if (nearby === undefined || nearby.verdict === 'holds') return parseProbeResult(searched);
+  return nearby.signature === null
+    ? { kind: 'unclear', reason: describeNearby(nearby, null) }
+    : { kind: 'fails', signature: nearby.signature };
 }

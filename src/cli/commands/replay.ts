@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
-import type { NearbyResult, ReplayResult } from '../../lab/replay/replay.ts';
+import type { ReplayResult } from '../../lab/replay/replay.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
 import { isSavedFailure } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';
@@ -45,6 +45,7 @@ import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts'
 import { withExpected, withSchedule, expectationOf } from '../scenario/update-expected.ts';
 import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
 import { verdictLabel } from '../../lab/run/check-run.ts';
+import { stopPointOf } from '../../lab/faults/fault.ts';
 
 export interface ReplayFlags {
   readonly system?: string;
@@ -77,7 +78,7 @@ interface Replay {
 function replayOutput(
   record: RunRecord,
   { expected }: Scenario,
-  nearby: NearbyResult | null,
+  { nearby, unapplied }: ReplayResult,
 ): ReplayOutput {
   const { verdict, anomaly } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
@@ -97,6 +98,7 @@ function replayOutput(
     matchesExpected: matches,
     ...(guarantees === undefined ? {} : { guarantees }),
     ...(isHashSkipped ? { hashCompared: false } : {}),
+    ...(unapplied.length === 0 ? {} : { unapplied: [...unapplied] }),
     ...(nearby === null ? {} : { nearby }),
   };
 }
@@ -219,6 +221,7 @@ async function checkFlags(replay: Replay): Promise<void> {
   if (
     flags.budget !== undefined &&
     flags.emitTest === undefined &&
+    !scenario.faults.some(stopPointOf) &&
     !isSavedFailure(scenario, host, flags.guarantee)
   ) {
     warnNoEffect(
@@ -229,10 +232,10 @@ async function checkFlags(replay: Replay): Promise<void> {
   }
 }
 
-async function printNearby(replay: Replay, nearby: NearbyResult | null): Promise<void> {
+async function printNearby(replay: Replay, { nearby, unapplied }: ReplayResult): Promise<void> {
   const { io, flags, scenario, signal } = replay;
   if (nearby === null || signal.aborted) return;
-  print(io, describeNearby(nearby, scenario.expected?.signature ?? null));
+  print(io, describeNearby(nearby, scenario.expected?.signature ?? null, unapplied.length > 0));
   if (nearby.verdict !== 'violation' || flags.update === true || !(await isUpdatable(replay)))
     return;
   const instead =
@@ -246,9 +249,12 @@ async function printNearby(replay: Replay, nearby: NearbyResult | null): Promise
 
 function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
   const { verdict, signature } = record.judgement;
-  const isFailure = verdict === 'violation' || isSavedFailure(scenario, host, flags.guarantee);
+  const needsFaults =
+    verdict === 'violation' ||
+    scenario.faults.some((fault) => stopPointOf(fault)?.stack) ||
+    isSavedFailure(scenario, host, flags.guarantee);
   const search = { signature: signature ?? scenario.expected?.signature ?? null, ...flags.budget };
-  if (!isFailure && flags.budget !== undefined) {
+  if (!needsFaults && flags.budget !== undefined) {
     warnNoEffect(
       io,
       '--budget',
@@ -263,7 +269,8 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       module: flags.system,
       statesMax: flags.checkBudget,
       stepsMax: flags.stepBudget,
-      search: isFailure && flags.exact !== true ? search : null,
+      requiresFaults: needsFaults && flags.exact === true,
+      search: needsFaults && flags.exact !== true ? search : null,
     },
   );
   const description =
@@ -277,10 +284,14 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
  */
 function updateObstacle(
   { scenario, host, signal }: Replay,
-  { verdict, exact, nearby }: ReplayResult,
+  { verdict, exact, nearby, unapplied }: ReplayResult,
 ): string | null {
   if (signal.aborted) return 'the replay was interrupted';
-  if (!isSavedFailure(scenario, host) || nearby?.verdict === 'violation') return null;
+  if (
+    (!isSavedFailure(scenario, host) && unapplied.length === 0) ||
+    nearby?.verdict === 'violation'
+  )
+    return null;
   if (verdict === 'unknown') return 'the replay was inconclusive';
   return exact.traceHash === null
     ? 'there is no new schedule, and these runs have no trace hash'
@@ -290,15 +301,15 @@ function updateObstacle(
 /** Applies `--update` and prints the result. */
 async function finishReplay(replay: Replay, result: ReplayResult): Promise<ReplayOutput> {
   const { io, file, flags, scenario, system } = replay;
-  const { exact, record: displayedRun, nearby, rate, signatures, broken } = result;
+  const { exact, record: displayedRun, rate, signatures, broken } = result;
   const failure = displayedRun === exact ? null : displayedRun;
   const obstacle = updateObstacle(replay, result);
   const updated =
     flags.update === true && obstacle === null ? await updateFile(replay, exact, failure) : null;
   const output =
     updated === null
-      ? replayOutput(exact, scenario, nearby)
-      : replayOutput(displayedRun, updated, nearby);
+      ? replayOutput(exact, scenario, result)
+      : replayOutput(displayedRun, updated, result);
   for (const line of flags.logs === true ? logLines(displayedRun, result.output) : [])
     (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
@@ -309,7 +320,7 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
       for (const [signature, runs] of signatures)
         print(io, `  ${signature}: ${pluralize(runs, 'run')}`);
     }
-    await printNearby(replay, nearby);
+    await printNearby(replay, result);
   }
   if (broken > 0) printStderr(io, `${pluralize(broken, 'run')} without a verdict: the host failed`);
   if (flags.update === true) {
@@ -360,11 +371,11 @@ export async function replayCommand(
     isExact: flags.exact,
     ...flags.budget,
     signal,
-    onSearch() {
+    onSearch(unapplied) {
       if (flags.json !== true)
         printStderr(
           io,
-          'the saved schedule passes; searching nearby schedules (--exact skips this)',
+          `${unapplied.join('; ') || 'the saved schedule passes'}; searching nearby schedules (--exact skips this)`,
         );
     },
   });

@@ -18,7 +18,7 @@ import { renderCampaignPage } from '../../runner/campaign/page.ts';
 import { rebaseCampaignPaths } from '../../runner/campaign/summary.ts';
 import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
-import { executeOnce } from '../../lab/replay/execute.ts';
+import { replayScenario } from '../../lab/replay/replay.ts';
 import { isFolder, isSameFile, readText, displayPath, writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printStderr, warnNoEffect } from '../io/io.ts';
@@ -113,7 +113,8 @@ function runScenario(
   scenario: Scenario,
   { checkBudget }: ReportFlags,
 ): Promise<RunRecord> {
-  return executeOnce(system, defaultHost(system), scenario, undefined, checkBudget ?? null);
+  const request = { system, host: defaultHost(system), scenario, statesMax: checkBudget };
+  return (await replayScenario({ ...request, isExact: true })).record;
 }
 
 async function buildPage(

@@ -6,10 +6,15 @@ import type { NearbyOutput } from '../../schemas/output.ts';
 
 /**
  * Describes a search result in one line. `expectedSignature` is the signature of the saved failure,
- * if the file has one.
+ * if the file has one. `lacksFault` means that a saved fault did not occur in the exact replay.
  */
-export function describeNearby(nearby: NearbyOutput, expectedSignature: string | null): string {
-  const { verdict, signature, variations, passed } = nearby;
+export function describeNearby(
+  nearby: NearbyOutput,
+  expectedSignature: string | null,
+  lacksFault = false,
+): string {
+  const { verdict, signature, variations, passed, undecided } = nearby;
+  if (undecided !== undefined) return `inconclusive: ${undecided}`;
   const variationCount = pluralize(variations, 'variation');
   if (verdict === 'unknown' && passed > 0)
     return `inconclusive: the saved schedule passes, but ${String(variations - passed)} of ${variationCount} had no verdict; set \`settleMs\`, or skip the search with --exact`;
@@ -18,11 +23,12 @@ export function describeNearby(nearby: NearbyOutput, expectedSignature: string |
   }
   if (signature === null) {
     const rest = variations === passed ? '' : `; ${String(variations - passed)} had no verdict`;
-    return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${rest}`;
+    const substitutes = lacksFault ? ', with substitutes for the faults that did not occur' : '';
+    return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${substitutes}${rest}`;
   }
   const mismatch =
     expectedSignature === null || expectedSignature === signature
       ? ''
       : `, although the file expects ${expectedSignature}`;
-  return `still failing: the saved schedule passes, but a nearby one fails with ${signature}${mismatch} (${variationCount} tried)`;
+  return `still failing: the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a nearby one fails with ${signature}${mismatch} (${variationCount} tried)`;
 }

@@ -96,14 +96,14 @@ function printCorpus(io: Io, output: CampaignOutput): void {
     const statusNote = status === undefined ? '' : `; ${describeStatus(status)}`;
     print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${nearbyNote}${statusNote}`));
   }
-  for (const { scenario, broken, nearby } of undecided) {
+  for (const { scenario, broken, nearby, unapplied } of undecided) {
     const reason =
       nearby === undefined
-        ? 'the checker could not reach a verdict'
+        ? (unapplied?.join('; ') ?? 'the checker could not reach a verdict')
         : nearby.passed > 0
           ? 'some nearby schedules had no verdict'
           : 'no nearby schedule reached a verdict';
-    const [line = ''] = (broken?.message ?? reason).split('\n');
+    const [line = ''] = (broken?.message ?? nearby?.undecided ?? reason).split('\n');
     const detail = broken === undefined ? line : `${broken.code}: ${line}`;
     print(io, colors.yellow(`    ? ${scenario}: ${detail}`));
   }

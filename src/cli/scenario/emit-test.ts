@@ -31,6 +31,8 @@ export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsM
    * that still fails. Null skips that search.
    */
   readonly search: Pick<VariationSearch, 'signature' | 'runsMax' | 'msMax'> | null;
+  /** Whether the test fails if a saved fault does not occur. */
+  readonly requiresFaults?: boolean;
 }
 
 /**
@@ -41,9 +43,9 @@ function importLines(
   io: Io,
   out: string,
   record: RunRecord,
-  { module: modulePath, search }: TestOptions,
+  { module: modulePath, search, requiresFaults }: TestOptions,
 ): string[] {
-  const names = `checkRun, parseScenario, ${search === null ? '' : 'searchVariations, '}sessionMapping`;
+  const names = `checkRun, ${requiresFaults ? 'describeUnapplied, ' : ''}parseScenario, ${search === null ? '' : 'searchVariations, '}sessionMapping`;
   const { system } = record;
   const name = JSON.stringify(system);
   const toSpecifier = (path: string): string => {
@@ -127,30 +129,42 @@ function generateTestSource(io: Io, out: string, record: RunRecord, options: Tes
 /** Generates an assertion message without the final period, because vitest appends a colon. */
 const messageOf = (variable: string): string => `${variable}?.explanation.replace(/[.]$/, '')`;
 
+const UNAPPLIED = 'outcome && describeUnapplied(scenario, outcome)';
+const UNAPPLIED_MESSAGE = "'inconclusive: a saved fault did not occur'";
+
 function singleRunLines(guarantees: readonly Guarantee[], options: TestOptions): string[] {
-  const { stepsMax } = options;
-  const limit = stepsMax === undefined ? '' : `, { stepsMax: ${String(stepsMax)} }`;
+  const { stepsMax, requiresFaults } = options;
+  const fields = [
+    ...(stepsMax === undefined ? [] : [`stepsMax: ${String(stepsMax)}`]),
+    ...(requiresFaults ? ['deviations: true'] : []),
+  ];
+  const runOptions = fields.length === 0 ? '' : `, { ${fields.join(', ')} }`;
   return [
-    `  const outcome = await running?.execute(scenario${limit});`,
+    `  const outcome = await running?.execute(scenario${runOptions});`,
     '  await running?.stop();',
     `  ${checkLine(guarantees, options)}`,
     `  expect(result?.verdict, ${messageOf('result')}).toBe('${isLinearizabilityOnly(guarantees) ? 'linearizable' : 'holds'}');`,
+    ...(requiresFaults ? [`  expect(${UNAPPLIED}, ${UNAPPLIED_MESSAGE}).toEqual([]);`] : []),
   ];
 }
 
 /** Generates a test body that repeats the scenario, because the bug appears only in some runs. */
 function repeatedRunLines(guarantees: readonly Guarantee[], options: TestOptions): string[] {
+  const ifRequired = (line: string): string[] => (options.requiresFaults ? [line] : []);
   return [
+    ...ifRequired('  const unapplied = [];'),
     '  try {',
     `    for (let run = 0; run < ${String(RUNS)}; run++) {`,
     '      const outcome = await running?.execute(scenario);',
     `      ${checkLine(guarantees, options)}`,
     // Accept `unknown`: on a busy machine a run may not complete, which is not a bug.
     `      expect(result?.verdict, ${messageOf('result')}).not.toBe('violation');`,
+    ...ifRequired(`      unapplied.push(${UNAPPLIED});`),
     '    }',
     '  } finally {',
     '    await running?.stop();',
     '  }',
+    ...ifRequired(`  expect(unapplied, ${UNAPPLIED_MESSAGE}).toContainEqual([]);`),
   ];
 }
 
@@ -173,6 +187,7 @@ function searchLines(
     `  const nearby = system && (await searchVariations({ system, scenario, ${fields.join(', ')} }));`,
     '  const failure = nearby?.failure?.judgement;',
     `  expect(failure?.signature, 'a nearby schedule fails: ' + ${messageOf('failure')}).toBeUndefined();`,
+    "  expect(nearby?.undecided, 'inconclusive').toBeUndefined();",
     "  expect(nearby?.passed, 'inconclusive: no nearby schedule reached a verdict').toBeGreaterThan(0);",
   ];
 }

@@ -257,6 +257,20 @@ export const cutsPower = (kind: string): boolean => kind === 'tear' || kind === 
 export const crashPointOf = (fault: Fault): CrashPoint | undefined =>
   'point' in fault ? fault.point : undefined;
 
+/** Returns the call that a crash or a pause waits for. */
+export const stopPointOf = (fault: Fault): CrashPoint | undefined =>
+  fault.kind === 'pause' && fault.statement !== undefined
+    ? { call: 'send', stack: [fault.statement] }
+    : crashPointOf(fault);
+
+/** Replaces or removes the call that a crash or a pause waits for. A pause keeps only the statement. */
+export function withStopPoint(fault: Fault, point: CrashPoint | undefined): Fault {
+  const [field, value] =
+    fault.kind === 'pause' ? ['statement', point?.stack?.[0]] : ['point', point];
+  const others = Object.entries(fault).filter(([name]) => name !== field);
+  return Object.fromEntries(value === undefined ? others : [...others, [field, value]]) as Fault;
+}
+
 /** Returns the index of the node that a target names in a cluster of `size` nodes. */
 export function resolveTarget(
   target: Target,

@@ -126,7 +126,7 @@ function ordinal(index: number): string {
 }
 
 /** Describes the event that triggers a fault, such as `r2 sends its second promise`. */
-function describeTrigger(trigger: Trigger): string {
+export function describeTrigger(trigger: Trigger): string {
   const nth = ordinal(trigger.nth - 1);
   if (trigger.event === 'answers') return `the ${nth} operation has ended`;
   const { replica } = trigger;
@@ -176,7 +176,7 @@ export function describeNoise(noise: Noise | null, hasElections = true): string 
   return joinWithAnd(parts);
 }
 
-function showAddress(address: MessageAddress, nameOf: (endpoint: string) => string): string {
+export function showAddress(address: MessageAddress, nameOf: (endpoint: string) => string): string {
   const { message, about, occurrence } = address;
   const [from, to] = [nameOf(address.from), nameOf(address.to)];
   // In tests of in-process objects, a message name with a dot is a call to a dependency, and a name

@@ -2,8 +2,8 @@
 // their actual times if those were recorded, otherwise their planned times.
 
 import type { Fault } from '../faults/fault.ts';
-import { targetOf } from '../faults/fault.ts';
-import { describeTarget, replicaName } from '../faults/describe.ts';
+import { stopPointOf, targetOf } from '../faults/fault.ts';
+import { describeTarget } from '../faults/describe.ts';
 import type { NarratedRun } from './narrator.ts';
 import { clusterSize } from '../scenario/size.ts';
 import type { RunEvent, RunOperation } from './events.ts';
@@ -11,9 +11,13 @@ import {
   describeFaultEffect,
   describeOverride,
   describeFaultDuration,
+  describeTrigger,
   describeTriggerTime,
 } from './descriptions.ts';
 import { nodeName, withNodeNames } from './names.ts';
+import { faultPeriodsOf } from '../run/record.ts';
+import { faultAsApplied } from '../run/unapplied.ts';
+import { describeUnstartedFault, describeUnusedOverride } from './unapplied.ts';
 
 function clientEvents(record: NarratedRun, operations: readonly RunOperation[]): RunEvent[] {
   const timeOf = (index: number): number => record.history[index]?.time ?? 0;
@@ -37,34 +41,53 @@ function clientEvents(record: NarratedRun, operations: readonly RunOperation[]):
   return indexedEvents.sort((left, right) => left.index - right.index).map(({ event }) => event);
 }
 
+const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
+  kind: 'other',
+  atMs: 0,
+  timeLabel,
+  text,
+  isFailure: false,
+});
+
 function faultEvents(record: NarratedRun): RunEvent[] {
-  const { scenario, virtualMs, faultPeriods } = record;
+  const { scenario, virtualMs, judgement } = record;
   const size = clusterSize(scenario);
-  const toEvent = (fault: Fault, targetName: string, planned = fault): RunEvent => {
+  const toEvent = (fault: Fault, target = targetOf(fault), planned = fault): RunEvent => {
     const { after, atMs: delayMs } = planned;
-    const trigger = after === undefined ? '' : `, ${describeTriggerTime(after, delayMs)}`;
-    const effect = describeFaultEffect(record.plugin, fault, targetName, size);
+    // A point prolongs the delay, and the end of the last operation cuts it short.
+    const isOnTime = stopPointOf(fault) === undefined && (delayMs === 0 || fault.atMs < virtualMs);
+    const trigger =
+      after === undefined
+        ? ''
+        : `, ${isOnTime ? describeTriggerTime(after, delayMs) : `after ${describeTrigger(after)}`}`;
+    const effect = describeFaultEffect(
+      record.plugin,
+      fault,
+      target === null ? '' : describeTarget(target),
+      size,
+    );
     const text = withNodeNames(
       record,
       effect + describeFaultDuration(record.plugin, fault) + trigger,
     );
     return { kind: 'other', atMs: fault.atMs, text, isFailure: false };
   };
-  if (faultPeriods !== undefined) {
-    return faultPeriods.flatMap(({ fault: index, fromMs, toMs, replica = null, point }) => {
-      const fault = scenario.faults[index];
-      if (fault === undefined) return [];
-      const forMs = Math.round((toMs ?? virtualMs) - fromMs);
-      const targetName = replica === null ? '' : replicaName(replica);
-      return toEvent({ ...fault, ...(point && { point }), atMs: fromMs, forMs }, targetName, fault);
-    });
-  }
-  return scenario.faults
-    .filter(({ atMs }) => atMs <= virtualMs)
-    .map((fault) => {
-      const target = targetOf(fault);
-      return toEvent(fault, target === null ? '' : describeTarget(target));
-    });
+  const periods = faultPeriodsOf(record);
+  if (periods === undefined)
+    return scenario.faults.filter(({ atMs }) => atMs <= virtualMs).map((fault) => toEvent(fault));
+  const started = periods.flatMap((period) => {
+    const { fault: index, fromMs, toMs, replica } = period;
+    const fault = scenario.faults[index];
+    if (fault === undefined) return [];
+    const forMs = replica === undefined ? fault.forMs : Math.round((toMs ?? virtualMs) - fromMs);
+    return toEvent({ ...faultAsApplied(fault, period), atMs: fromMs, forMs }, replica, fault);
+  });
+  // A fault that did not occur plays no part in a violation.
+  if (judgement.verdict === 'violation') return started;
+  const skipped = scenario.faults
+    .filter((_, index) => !periods.some(({ fault }) => fault === index))
+    .map((fault) => untimedEvent('skipped', withNodeNames(record, describeUnstartedFault(fault))));
+  return [...skipped, ...started];
 }
 
 function leaderEvents(record: NarratedRun): RunEvent[] {
@@ -92,10 +115,12 @@ export function eventsFromHistory(
   record: NarratedRun,
   operations: readonly RunOperation[],
 ): RunEvent[] {
-  const overrides = record.scenario.overrides.map((override): RunEvent => {
-    const text = describeOverride(override, (endpoint) => withNodeNames(record, endpoint));
-    return { kind: 'other', atMs: 0, timeLabel: 'injected', text, isFailure: false };
-  });
+  const nameOf = (endpoint: string): string => withNodeNames(record, endpoint);
+  const overrides = record.scenario.overrides.map((override, index) =>
+    record.unusedOverrides?.includes(index)
+      ? untimedEvent('skipped', describeUnusedOverride(override, nameOf))
+      : untimedEvent('injected', describeOverride(override, nameOf)),
+  );
   return [
     ...overrides,
     ...faultEvents(record),

@@ -1,16 +1,21 @@
 // Replays a saved scenario, and decides whether its failure is fixed.
 
 import type { Verdict } from '../run/check-run.ts';
+import { downgradeToUnknown } from '../run/check-run.ts';
+import type { RunOutcome } from '../run/outcome.ts';
 import type { RunLog } from '../run/log.ts';
 import type { Rate } from '../run/rate.ts';
 import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
-import { HostError } from '../run/system.ts';
+import { capabilitiesOf, HostError } from '../run/system.ts';
 import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
 import { isEventual } from '../scenario/guarantee.ts';
+import { stopPointOf } from '../faults/fault.ts';
+import { describeUnapplied } from '../narrative/unapplied.ts';
+import { unappliedFaults } from '../run/unapplied.ts';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -18,9 +23,11 @@ export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly times?: number | undefined;
   /** Skips the search of nearby schedules. */
   readonly isExact?: boolean | undefined;
+  /** Replaces the budget with a small number of variations that is the same on every machine. */
+  readonly isBrief?: boolean;
   /** Default: only for a single run. */
   readonly needsTrace?: boolean;
-  readonly onSearch?: () => void;
+  readonly onSearch?: (unapplied: readonly string[]) => void;
 }
 
 /** The result of searching the schedules near a saved failure. */
@@ -37,6 +44,8 @@ export interface ReplayResult {
   readonly exact: RunRecord;
   /** The nodes' output in the run to show. A record keeps only an excerpt. */
   readonly output: RunLog;
+  /** Describes the faults that `exact` lacked, if it cannot pass without them. */
+  readonly unapplied: readonly string[];
   /** Null if no search was needed or wanted. */
   readonly nearby: NearbyResult | null;
   readonly rate: Rate;
@@ -44,6 +53,21 @@ export interface ReplayResult {
   readonly signatures: ReadonlyMap<string, number>;
   /** The number of runs that ended in a host error. */
   readonly broken: number;
+}
+
+/**
+ * A saved failure needs all of its faults. Other scenarios often plan more faults than a run has time
+ * for, so they need only those that name a location in the program.
+ */
+function missingFaults(
+  { scenario, host, guarantees }: ReplayRequest,
+  outcome: RunOutcome,
+): string[] {
+  const unapplied = unappliedFaults(scenario, outcome);
+  const isNeeded =
+    isSavedFailure(scenario, host, guarantees) ||
+    scenario.faults.some((fault, index) => unapplied.includes(index) && stopPointOf(fault)?.stack);
+  return isNeeded ? describeUnapplied(scenario, outcome) : [];
 }
 
 /** Runs only the saved schedule. Rejects with the last HostError if no run completes. */
@@ -55,10 +79,14 @@ export async function replayExactly(
   const scenario = withGuarantees(system, request.scenario, guarantees);
   const options = {
     trace: request.needsTrace ?? times === 1,
+    deviations: scenario.overrides.length > 0,
     ...(stepsMax !== undefined && { stepsMax }),
   };
   const signatures = new Map<string, number>();
-  const firstRuns = new Map<Verdict | 'reproduced', { exact: RunRecord; output: RunLog }>();
+  const firstRuns = new Map<
+    Verdict | 'reproduced',
+    Pick<ReplayResult, 'exact' | 'output' | 'unapplied'>
+  >();
   const errors: HostError[] = [];
   const runOnce = async (): Promise<boolean | null> => {
     try {
@@ -67,7 +95,9 @@ export async function replayExactly(
       const { signature, verdict } = record.judgement;
       const reproduced = isReproduced(record.judgement, scenario.expected?.signature ?? null);
       const kind = reproduced ? 'reproduced' : verdict;
-      if (!firstRuns.has(kind)) firstRuns.set(kind, { exact: record, output: outcome });
+      const unapplied = isPass(verdict) ? missingFaults(request, outcome) : [];
+      if (unapplied.length < (firstRuns.get(kind)?.unapplied.length ?? Infinity))
+        firstRuns.set(kind, { exact: record, output: outcome, unapplied });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
       return reproduced;
     } catch (error) {
@@ -82,23 +112,46 @@ export async function replayExactly(
   ).flatMap((kind) => firstRuns.get(kind) ?? []);
   if (first === undefined)
     throw errors.at(-1) ?? new HostError('interrupted', 'interrupted before any run completed');
-  const { exact, output } = first;
+  const { exact } = first;
   const broken = errors.length;
   const verdict =
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;
-  return { verdict, record: exact, exact, output, nearby: null, rate, signatures, broken };
+  return { ...first, verdict, record: exact, nearby: null, rate, signatures, broken };
 }
 
 /** An unrelated change can move the schedule away from a bug, so a pass of a saved failure proves little. */
 export function needsSearch(
   { scenario, host, guarantees, isExact }: ReplayRequest,
-  { exact }: ReplayResult,
+  { exact, unapplied }: ReplayResult,
 ): boolean {
   return (
     isExact !== true &&
     isPass(exact.judgement.verdict) &&
-    isSavedFailure(scenario, host, guarantees)
+    (unapplied.length > 0 || isSavedFailure(scenario, host, guarantees))
   );
+}
+
+/** A brief search takes about a second on most simulated systems, which suits a test runner's timeout. */
+const BRIEF = { steps: 100_000, runsMin: 3, runsMax: 1000, expensiveRunsMax: 20 } as const;
+
+function briefBudget(
+  { system, host }: ReplayRequest,
+  { steps }: RunRecord,
+): Pick<VariationSearch, 'runsMax' | 'msMax'> {
+  const { isExpensive, runsServers } = capabilitiesOf(system, host);
+  const most = isExpensive || runsServers ? BRIEF.expensiveRunsMax : BRIEF.runsMax;
+  const runs = host === 'live' ? 0 : Math.min(most, Math.floor(BRIEF.steps / steps));
+  return { runsMax: Math.max(BRIEF.runsMin, runs), msMax: Infinity };
+}
+
+/** Withdraws the pass of a run that lacked a saved fault. */
+function requireFaults(replay: ReplayResult): ReplayResult {
+  if (replay.unapplied.length === 0) return replay;
+  const remedy = replay.nearby === null ? '. To try substitutes, run linlab replay without --exact' : '';
+  const undecided = replay.unapplied.join('; ') + remedy;
+  const judgement = downgradeToUnknown(replay.exact.judgement, undecided);
+  const exact = { ...replay.exact, judgement, undecided };
+  return { ...replay, verdict: 'unknown', exact, record: exact };
 }
 
 /** Completes a replay with a search, if it needs one. An interrupted search counts no variations. */
@@ -106,13 +159,14 @@ export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
-  if (!needsSearch(request, replay)) return replay;
+  if (!needsSearch(request, replay)) return requireFaults(replay);
   const isAborted = (): boolean => request.signal?.aborted === true;
-  if (!isAborted()) request.onSearch?.();
-  let found = isAborted() ? null : await searchVariations(request);
+  if (!isAborted()) request.onSearch?.(replay.unapplied);
+  const budget = request.isBrief === true ? briefBudget(request, replay.exact) : {};
+  let found = isAborted() ? null : await searchVariations({ ...request, ...budget });
   if (found === null || (isAborted() && found.failure === null))
     found = { variations: 0, passed: 0, failure: null };
-  const { variations, passed, failure } = found;
+  const { variations, passed, failure, undecided } = found;
   // A run without a verdict on convergence or delivery may be the saved failure with too short a wait.
   const { guarantees = guaranteesFor(request.scenario, request.system) } = request;
   const isFixed = passed > 0 && (passed === variations || !guarantees.some(isEventual));
@@ -122,14 +176,16 @@ export async function searchNearby(
     signature: failure?.judgement.signature ?? null,
     variations,
     passed,
+    ...(undecided !== undefined && { undecided }),
   };
-  return {
+  const result = {
     ...replay,
     nearby,
     record: failure ?? replay.exact,
     output: failure ?? replay.output,
     verdict: verdict === 'holds' ? replay.verdict : verdict,
   };
+  return verdict === 'unknown' ? requireFaults(result) : result;
 }
 
 /** Runs a saved scenario. If it was saved as a failure and now passes, also searches nearby schedules. */

@@ -6,7 +6,7 @@ import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/gene
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { Verdict } from '../run/check-run.ts';
 import { mayBeSameFailure } from '../run/check-run.ts';
-import type { RunOptions } from '../run/outcome.ts';
+import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { defaultHost, HostError, capabilitiesOf } from '../run/system.ts';
@@ -19,6 +19,11 @@ import { spansOf } from '../shrink/times.ts';
 import { guaranteesFor, buildCheckedRecord, withGuarantees } from './execute.ts';
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
+import { isDisarmed } from './points.ts';
+import { substitutesFor } from './substitutes.ts';
+import { unappliedFaults } from '../run/unapplied.ts';
+import { stopPointOf } from '../faults/fault.ts';
+import { describeCrashPoint } from '../faults/server-faults.ts';
 
 /** The options of `searchVariations`. */
 export interface VariationSearch {
@@ -40,11 +45,14 @@ export interface VariationSearch {
    * scenario's `expected` field.
    */
   readonly signature?: string | null | undefined;
-  /** The maximum number of variations to run. Default: `5000`. */
+  /**
+   * The maximum number of random variations. The substitutes for saved faults, such as the program's
+   * current crash points, always run in addition. Default: `5000`.
+   */
   readonly runsMax?: number | undefined;
   /**
-   * The time in milliseconds after which no further variation starts. Default: `10000`, or `30000`
-   * on the `live` host.
+   * The time in milliseconds after which no further random variation starts. Default: `10000`, or
+   * `30000` on the `live` host.
    */
   readonly msMax?: number | undefined;
   /**
@@ -62,7 +70,10 @@ export interface VariationSearch {
 export interface VariationResult {
   /** The number of variations that ran, including those without a verdict. */
   readonly variations: number;
+  /** The number of variations that passed. None counts if the search is `undecided`. */
   readonly passed: number;
+  /** If present, the reason why the search does not show a fix although no variation failed. */
+  readonly undecided?: string;
   /**
    * The run of a failing variation, or null if none failed. A run with the requested failure
    * signature is preferred.
@@ -77,6 +88,9 @@ const RUNS_MAX = 5000;
  * found.
  */
 const RUNS_AFTER_OTHER_FAILURE = 500;
+
+/** Real processes may fail in only some runs, so the likeliest substitutes share this many more. */
+const LIVE_REPEATS = { runs: 9, substitutes: 3 } as const;
 
 export const defaultSearchMs = (host: HostName): number => (host === 'live' ? 30_000 : 10_000);
 
@@ -103,25 +117,6 @@ export function isSavedFailure(
   return (
     provenance !== undefined && (host === 'live' || (format as string) === SYSTEM_SCENARIO_FORMAT)
   );
-}
-
-/** Runs and checks a variation. Returns null if the host failed. */
-type Run = (scenario: Scenario, options: RunOptions) => Promise<RunRecord | null>;
-
-function runnerFor(search: VariationSearch, host: HostName, running: RunningSystem): Run {
-  const { system, statesMax = null, stepsMax } = search;
-  const { guarantees = guaranteesFor(search.scenario, system) } = search;
-  const limits = stepsMax === undefined ? {} : { stepsMax };
-  return async (variation, options) => {
-    const scenario = withGuarantees(system, variation, guarantees);
-    try {
-      const outcome = await running.execute(scenario, { ...options, ...limits });
-      return buildCheckedRecord(system, host, scenario, outcome, guarantees, statesMax);
-    } catch (error) {
-      if (error instanceof HostError) return null;
-      throw error;
-    }
-  };
 }
 
 /** The number of generated cases sampled to find the longest message delay that a campaign uses. */
@@ -168,10 +163,12 @@ function* candidates(
   search: VariationSearch,
   host: HostName,
   baseline: Baseline,
+  origins: readonly Scenario[],
 ): Generator<Scenario> {
-  const { scenario, signal, runsMax = RUNS_MAX, msMax = defaultSearchMs(host) } = search;
+  const { runsMax = RUNS_MAX, msMax = defaultSearchMs(host) } = search;
   const deadline = performance.now() + msMax;
-  for (let attempt = 1; attempt <= runsMax && signal?.aborted !== true; attempt++) {
+  for (let attempt = 1; attempt <= runsMax; attempt++) {
+    const scenario = origins[Math.floor((attempt - 1) / 3) % origins.length] as Scenario;
     // The timing of real processes differs between runs anyway, so every third attempt repeats the
     // saved scenario unchanged.
     yield host === 'live' && attempt % 3 === 0
@@ -186,42 +183,169 @@ function hasEvidence({ history }: RunRecord): boolean {
   return history.length === 0 || history.some(({ type }) => type === 'ok' || type === 'fail');
 }
 
-async function findFailure(
-  search: VariationSearch,
-  host: HostName,
-  run: Run,
-): Promise<VariationResult> {
-  const { signature: wanted = search.scenario.expected?.signature ?? null } = search;
-  const isWanted = (signature: string): boolean =>
-    wanted === null ||
-    (host === 'live' ? mayBeSameFailure(signature, wanted) : signature === wanted);
-  let [variations, passed] = [0, 0];
-  let failure: RunRecord | null = null;
-  const { expected: _expected, ...scenario } = search.scenario;
-  const options = { hash: false, trace: host === 'live' };
-  const replay = await run(scenario, options);
-  // A nondeterministic system may fail now, although the caller's replay passed.
-  if (replay?.judgement.verdict === 'violation') return { variations: 1, passed, failure: replay };
-  const baseline = await baselineOf(search, host, replay);
-  let lastVariation = Infinity;
-  for (const candidate of candidates({ ...search, scenario }, host, baseline)) {
-    if (variations >= lastVariation) break;
-    variations++;
-    const record = await run(candidate, options);
-    if (record === null) continue;
-    const { verdict, signature } = record.judgement;
-    if (isPass(verdict) && hasEvidence(record)) passed++;
-    if (signature === null) continue;
-    if (isWanted(signature)) return { variations, passed, failure: record };
-    failure ??= record;
-    lastVariation = Math.min(lastVariation, variations + RUNS_AFTER_OTHER_FAILURE);
+interface CheckedVariation {
+  readonly outcome: RunOutcome;
+  readonly record: RunRecord;
+}
+
+type Attempt = CheckedVariation | HostError;
+
+/** Returns null if a substitute has a verdict. A crash that leaves a server unable to start has none. */
+function whyUndecided(attempt: Attempt): string | null {
+  if (attempt instanceof HostError) return `the host failed: ${attempt.message}`;
+  const { verdict, explanation } = attempt.record.judgement;
+  if (verdict !== 'unknown') return null;
+  const point = attempt.outcome.faultPeriods.findLast((period) => period.point)?.point;
+  const fault = point
+    ? `the fault just after ${describeCrashPoint(point)}`
+    : 'a substitute for a saved fault';
+  return `a run with ${fault} has no verdict: ${explanation}`;
+}
+
+class Search {
+  readonly #request: VariationSearch;
+  readonly #host: HostName;
+  #running: RunningSystem | null = null;
+  #variations = 0;
+  #passed = 0;
+  #failure: RunRecord | null = null;
+  #undecided: string | null = null;
+  #lastVariation = Infinity;
+
+  constructor(request: VariationSearch) {
+    this.#request = request;
+    this.#host = request.host === 'live' ? 'live' : defaultHost(request.system);
   }
-  return { variations, passed, failure };
+
+  async stop(): Promise<void> {
+    await this.#running?.stop();
+    this.#running = null;
+  }
+
+  async result(): Promise<VariationResult> {
+    await this.#explore();
+    const [variations, passed, failure, undecided] = [
+      this.#variations,
+      this.#passed,
+      this.#failure,
+      this.#undecided,
+    ];
+    if (failure === null && undecided !== null)
+      return { variations, passed: 0, failure, undecided };
+    if (failure === null) return { variations, passed, failure };
+    const faults = failure.scenario.faults.filter((fault) => !isDisarmed(fault));
+    if (this.#host === 'live' && faults.length === failure.scenario.faults.length)
+      return { variations, passed, failure };
+    const traced = await this.#run({ ...failure.scenario, faults }, { trace: true });
+    // A nondeterministic system may pass when it is rerun with tracing. In that case, report the
+    // original failure without a trace.
+    const hasRecurred =
+      !(traced instanceof HostError) && traced.record.judgement.verdict === 'violation';
+    return { variations, passed, failure: hasRecurred ? traced.record : failure };
+  }
+
+  get #isOver(): boolean {
+    return this.#variations >= this.#lastVariation || this.#request.signal?.aborted === true;
+  }
+
+  async #run(
+    variation: Scenario,
+    options: RunOptions = { hash: false, trace: this.#host === 'live' },
+  ): Promise<Attempt> {
+    const { system, scenario: saved, statesMax = null, stepsMax } = this.#request;
+    const { guarantees = guaranteesFor(saved, system) } = this.#request;
+    const scenario = withGuarantees(system, variation, guarantees);
+    this.#running ??= await system.start(this.#host);
+    try {
+      const outcome = await this.#running.execute(scenario, {
+        ...options,
+        deviations: saved.overrides.length > 0,
+        ...(stepsMax !== undefined && { stepsMax }),
+      });
+      return {
+        outcome,
+        record: buildCheckedRecord(system, this.#host, scenario, outcome, guarantees, statesMax),
+      };
+    } catch (error) {
+      if (error instanceof HostError) return error;
+      throw error;
+    }
+  }
+
+  /** Real processes keep their files between runs, which changes the calls that they make. */
+  async #runAfresh(scenario: Scenario): Promise<Attempt> {
+    if (this.#host !== 'live') return this.#run(scenario);
+    await this.stop();
+    const attempt = await this.#run(scenario);
+    if (whyUndecided(attempt) === null) return attempt;
+    // A busy machine can leave one run without a verdict.
+    await this.stop();
+    return this.#run(scenario);
+  }
+
+  #count(attempt: Attempt): void {
+    this.#variations++;
+    if (attempt instanceof HostError) return;
+    const { verdict, signature } = attempt.record.judgement;
+    if (isPass(verdict) && hasEvidence(attempt.record)) this.#passed++;
+    if (signature === null) return;
+    const { signature: wanted = this.#request.scenario.expected?.signature ?? null } =
+      this.#request;
+    const isWanted =
+      wanted === null ||
+      (this.#host === 'live' ? mayBeSameFailure(signature, wanted) : signature === wanted);
+    if (isWanted || this.#failure === null) this.#failure = attempt.record;
+    this.#lastVariation = Math.min(
+      this.#lastVariation,
+      this.#variations + (isWanted ? 0 : RUNS_AFTER_OTHER_FAILURE),
+    );
+  }
+
+  /** Returns the substitutes in which every fault occurred, the likeliest first. */
+  async #trySubstitutes(scenario: Scenario, replay: RunOutcome): Promise<Scenario[]> {
+    const complete: Scenario[] = [];
+    const trials = substitutesFor(scenario, replay);
+    let next = trials.next();
+    while (next.done !== true && !this.#isOver) {
+      const attempt = await this.#runAfresh(next.value);
+      this.#count(attempt);
+      this.#undecided ??= whyUndecided(attempt);
+      const outcome = attempt instanceof HostError ? null : attempt.outcome;
+      if (outcome && unappliedFaults(next.value, outcome).length === 0) complete.push(next.value);
+      next = trials.next(outcome);
+    }
+    if (next.done !== true) this.#undecided ??= 'the search was interrupted';
+    else if (next.value.length > 0)
+      this.#undecided ??= `${next.value.join('; ')}. No substitute took effect either. If the fault no longer applies to this system, remove it from the file`;
+    return complete;
+  }
+
+  async #explore(): Promise<void> {
+    const { expected: _, ...scenario } = this.#request.scenario;
+    const first = await this.#runAfresh(scenario);
+    const replay = first instanceof HostError ? null : first;
+    // A nondeterministic system may fail now, although the caller's replay passed.
+    if (replay?.record.judgement.verdict === 'violation') return this.#count(replay);
+    const hasPoints = scenario.faults.some(stopPointOf);
+    if (hasPoints) this.#undecided = whyUndecided(first);
+    const substitutes = replay === null ? [] : await this.#trySubstitutes(scenario, replay.outcome);
+    const likeliest = this.#host === 'live' ? substitutes.slice(0, LIVE_REPEATS.substitutes) : [];
+    for (let run = 0; likeliest.length > 0 && run < LIVE_REPEATS.runs && !this.#isOver; run++)
+      this.#count(await this.#run(likeliest[run % likeliest.length] as Scenario));
+    if (this.#isOver) return;
+    const baseline = await baselineOf(this.#request, this.#host, replay?.record ?? null);
+    const origins = hasPoints && substitutes.length > 0 ? substitutes : [scenario];
+    for (const candidate of candidates(this.#request, this.#host, baseline, origins)) {
+      if (this.#isOver) return;
+      this.#count(await this.#run(candidate));
+    }
+  }
 }
 
 /**
  * Starts the system and runs variations of a scenario's schedule until one fails or the budget is
- * spent. Use it to verify that a fix removed a bug and did not just change its timing.
+ * spent. Use it to verify that a fix removed a bug and did not just change its timing or move its
+ * crash point. The search shows a fix only if `failure` is null and `passed` is positive.
  *
  * @example
  * ```ts
@@ -230,18 +354,10 @@ async function findFailure(
  * ```
  */
 export async function searchVariations(search: VariationSearch): Promise<VariationResult> {
-  const { system } = search;
-  const host = search.host === 'live' ? 'live' : defaultHost(system);
-  const running = await system.start(host);
+  const started = new Search(search);
   try {
-    const run = runnerFor(search, host, running);
-    const result = await findFailure(search, host, run);
-    if (result.failure === null || host === 'live') return result;
-    const traced = await run(result.failure.scenario, { trace: true });
-    // A nondeterministic system may pass when it is rerun with tracing. In that case, report the
-    // original failure without a trace.
-    return traced?.judgement.verdict === 'violation' ? { ...result, failure: traced } : result;
+    return await started.result();
   } finally {
-    await running.stop();
+    await started.stop();
   }
 }

@@ -83,7 +83,7 @@ const shiftFaults: Edit = (scenario, random) => ({
   })),
 });
 
-/** An edit of the program moves its lines, so a variation crashes at any of the next system calls. */
+/** A change in timing reorders the system calls, so a variation may crash at any of the next ones. */
 const shiftCrashPoints: Edit = (scenario, { choose }) => ({
   ...scenario,
   faults: scenario.faults.map((fault) => {
@@ -92,7 +92,10 @@ const shiftCrashPoints: Edit = (scenario, { choose }) => ({
     const { stack: _, ...sameCall } = point;
     const nth = choose([1, 2, 3, 4, 5, 6, 7, 8]);
     const anyCall = { nth, ...(point.firstStart && { firstStart: point.firstStart }) };
-    return { ...fault, point: choose<CrashPoint>([sameCall, { ...sameCall, nth }, anyCall]) };
+    return {
+      ...fault,
+      point: choose<CrashPoint>([point, sameCall, { ...sameCall, nth }, anyCall]),
+    };
   }),
 });
 

@@ -6,6 +6,9 @@ import type { CrashPoint } from '../faults/fault.ts';
 /** This many stack frames tell the callers of a shared helper apart. */
 export const SITE_FRAMES = 3;
 
+/** A host records the times of this many calls from each site. */
+export const CALL_TIMES_MAX = 200;
+
 export type CallSite = Required<Pick<CrashPoint, 'call' | 'stack'>>;
 
 export interface SeenCall extends CallSite {

@@ -334,7 +334,10 @@ function undecidedReason({ isCutShort, undecided, steps = 0 }: CheckableOutcome)
 }
 
 /** Downgrades a pass to `unknown`. An incomplete run can prove a violation, but not correctness. */
-function downgradeToUnknown(checkResult: RunCheckResult, explanation: string): RunCheckResult {
+export function downgradeToUnknown(
+  checkResult: RunCheckResult,
+  explanation: string,
+): RunCheckResult {
   if (checkResult.verdict === 'violation' || checkResult.verdict === 'unknown') return checkResult;
   return { ...checkResult, verdict: 'unknown', explanation, witness: null };
 }

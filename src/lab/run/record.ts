@@ -1,5 +1,6 @@
 // Builds the serializable record of a run.
 
+import type { Fault } from '../faults/fault.ts';
 import type { FaultPeriod, RunFailure, RunOutcome, TraceEntry } from './outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { RecordedMessage } from './recorded-message.ts';
@@ -11,6 +12,7 @@ import type { HostName, SystemUnderTest } from './system.ts';
 import type { Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
+import { listsFaults, unusedOverrides } from './unapplied.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
@@ -45,10 +47,12 @@ export interface RunRecord extends RunLog, Observations {
   /** All network messages as they were sent, for a system whose protocol is opaque to linlab. */
   readonly messages?: readonly RecordedMessage[];
   /**
-   * The active periods and targets of the faults. Present if there is no trace and the host reports
-   * targets.
+   * The active periods and targets of the faults. Present if there is no trace, unless the host
+   * reports no targets and every fault started at a planned time.
    */
   readonly faultPeriods?: readonly FaultPeriod[];
+  /** The indices of the overrides that affected no message, in a replay without a trace. */
+  readonly unusedOverrides?: readonly number[];
 }
 
 /** Identifies the system, host and protocol version that produced a run. */
@@ -79,8 +83,12 @@ export function runRecord(
   judgement: RunCheckResult,
 ): RunRecord {
   const { history, failures, traceHash, steps, virtualMs, trace, messages, faultPeriods } = outcome;
+  const isAsPlanned = ({ after }: Fault, index: number): boolean =>
+    after === undefined &&
+    faultPeriods.some(({ fault, replica }) => fault === index && replica === undefined);
   const includesFaultPeriods =
-    trace === null && faultPeriods.some(({ replica }) => replica !== undefined);
+    trace === null && listsFaults(outcome) && !scenario.faults.every(isAsPlanned);
+  const unused = trace === null ? unusedOverrides(scenario, outcome) : [];
   return {
     format: formatFor(scenario),
     ...environment,
@@ -96,10 +104,15 @@ export function runRecord(
     trace,
     ...(messages === undefined ? {} : { messages }),
     ...(includesFaultPeriods ? { faultPeriods } : {}),
+    ...(unused.length > 0 ? { unusedOverrides: unused } : {}),
     ...observationsOf(outcome),
     ...truncateRunLog(outcome, judgement.core),
   };
 }
+
+/** Releases up to 0.4.0 left out the periods of servers if no fault had started. */
+export const faultPeriodsOf = ({ faultPeriods, nodeNames }: RunRecord): RunRecord['faultPeriods'] =>
+  faultPeriods ?? (nodeNames && []);
 
 export function recordOf(
   system: SystemUnderTest,

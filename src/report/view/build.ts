@@ -21,6 +21,8 @@ import { showFault, escapeInvisible } from './format.ts';
 import type { ReportedRun } from '../plugin.ts';
 import { nodeName, withNodeNames } from '../../lab/narrative/names.ts';
 import { buildStateLog } from './state-log.ts';
+import { describeUnusedOverride } from '../../lab/narrative/unapplied.ts';
+import { faultAsApplied } from '../../lab/run/unapplied.ts';
 
 /**
  * Limits on the messages and events embedded for one run. The report displays a note if any were
@@ -55,7 +57,13 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
     const fromMs = starts.get(id)?.atMs ?? fault.atMs;
     const plannedEndMs = fromMs + fault.forMs;
     const actualEndMs = entries === null ? plannedEndMs : (endTimes.get(id) ?? healMs ?? endMs);
-    const { label, sentence } = showFault(record.plugin, fault, affectedReplica, hasLeader);
+    const period = record.faultPeriods?.find((each) => each.fault === id);
+    const { label, sentence } = showFault(
+      record.plugin,
+      faultAsApplied(fault, period),
+      affectedReplica,
+      hasLeader,
+    );
     return {
       id,
       kind: fault.kind,
@@ -73,7 +81,12 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
 function overrideViews(record: ReportedRun, messages: readonly MessageView[]): OverrideView[] {
   return record.scenario.overrides.map((override, id) => ({
     id,
-    sentence: escapeInvisible(describeOverride(override, (name) => withNodeNames(record, name))),
+    sentence: escapeInvisible(
+      (record.unusedOverrides?.includes(id) ? describeUnusedOverride : describeOverride)(
+        override,
+        (name) => withNodeNames(record, name),
+      ),
+    ),
     messages: messages.filter((message) => message.override === id).map((message) => message.id),
   }));
 }

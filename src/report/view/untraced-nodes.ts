@@ -13,13 +13,15 @@ import { nodeName } from '../../lab/narrative/names.ts';
 import { failureEndMs } from './failure-view.ts';
 import { opaqueMessageViews, selectDisturbedMessages } from './opaque-messages.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
+import { faultPeriodsOf } from '../../lab/run/record.ts';
 
 type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
 
 /**
  * Returns the recorded start and end of each fault, or null if only the planned schedule is known.
  */
-export function faultEntries({ trace, faultPeriods }: ReportedRun): readonly FaultEntry[] | null {
+export function faultEntries(record: ReportedRun): readonly FaultEntry[] | null {
+  const [{ trace }, faultPeriods] = [record, faultPeriodsOf(record)];
   if (trace !== null) return trace.filter((entry) => entry.kind === 'fault');
   if (faultPeriods === undefined) return null;
   return faultPeriods.flatMap(({ fault, fromMs, toMs, replica = null }): FaultEntry[] => {

@@ -125,9 +125,14 @@ async function replayAll(
       results.push({ verdict: 'unknown', signature: null, broken: { code, message } });
       continue;
     }
-    const { verdict, signature } = replay.exact.judgement;
-    const { nearby } = await searchNearby({ ...request, msMax }, replay);
-    results.push({ verdict, signature, ...(nearby && { nearby }) });
+    const { exact, nearby, unapplied } = await searchNearby({ ...request, msMax }, replay);
+    const { verdict, signature } = exact.judgement;
+    results.push({
+      verdict,
+      signature,
+      ...(unapplied.length > 0 && { unapplied: [...unapplied] }),
+      ...(nearby && { nearby }),
+    });
   }
   return results;
 }

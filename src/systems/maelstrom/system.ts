@@ -16,6 +16,7 @@ import { Run } from './run.ts';
 import type { Sandbox } from './process-pool.ts';
 import { ProcessPool } from './process-pool.ts';
 import { propertyOf } from './workload.ts';
+import { withFixedKeyOrder } from '../shared/key-order.ts';
 
 /**
  * The shrinking budget is small, because runs start processes and most bugs need only a few
@@ -158,7 +159,7 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
         await running.stop();
         throw error;
       }
-      return running;
+      return withFixedKeyOrder(operations, running);
     },
   };
 }

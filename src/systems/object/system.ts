@@ -12,6 +12,7 @@ import type { AnyObject } from './definition.ts';
 import { execute } from './run.ts';
 import { startWatchdog } from './watchdog.ts';
 import { triggersFor } from '../shared/triggers.ts';
+import { withFixedKeyOrder } from '../shared/key-order.ts';
 
 /** The normalized fields that all kinds of system definition share. */
 export interface SystemDescription extends Pick<
@@ -73,14 +74,16 @@ export function createObjectSystem(
       }
       if (isBun) throw new BunError('the virtual time of an object system');
       startWatchdog();
-      return Promise.resolve({
-        execute: async (scenario, options) => {
-          checkOperations(definition, scenario);
-          checkFaults(definition, scenario);
-          return execute(object, definition, scenario, options);
-        },
-        stop: () => Promise.resolve(),
-      });
+      return Promise.resolve(
+        withFixedKeyOrder(definition.operations, {
+          execute: async (scenario, options) => {
+            checkOperations(definition, scenario);
+            checkFaults(definition, scenario);
+            return execute(object, definition, scenario, options);
+          },
+          stop: () => Promise.resolve(),
+        }),
+      );
     },
   };
 }

@@ -3,7 +3,7 @@
 
 import { setMaxListeners } from 'node:events';
 import type { Fault, FaultKind, Target, Trigger, CrashPoint } from '../../lab/faults/fault.ts';
-import { CRASH_KINDS, targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
+import { CRASH_KINDS, targetOf, resolveTarget, stopPointOf } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { CallSite } from '../../lab/run/activity.ts';
 import { isStatementSite } from '../../lab/run/activity.ts';
@@ -53,11 +53,6 @@ function isolatesLeader(
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
 }
-
-const stopPointOf = (fault: Fault): CrashPoint | undefined =>
-  fault.kind === 'pause' && fault.statement !== undefined
-    ? { call: 'send', stack: [fault.statement] }
-    : crashPointOf(fault);
 
 /** The longest that a fault continues after the clients have finished. */
 const FAULT_GRACE_MS = 3000;

@@ -15,8 +15,9 @@ import { buildUrl, campaignUrl, form, HOME } from './components.ts';
 
 const HOSTS = { sim: ' in the simulator', zeromq: ' over ZeroMQ' } as const;
 
-function expectedText({ matchesExpected, hashCompared, nearby }: ReplayOutput): string {
-  if (nearby !== undefined) return `Result: ${escapeInvisible(describeNearby(nearby, null))}.`;
+function expectedText({ matchesExpected, hashCompared, nearby, unapplied }: ReplayOutput): string {
+  if (nearby !== undefined)
+    return `Result: ${escapeInvisible(describeNearby(nearby, null, unapplied !== undefined))}.`;
   if (matchesExpected === null) return 'The scenario file has no recorded result.';
   if (!matchesExpected) return 'The run does NOT match the recorded result.';
   const hash = hashCompared === false ? '' : ', including the trace hash';
