@@ -25,8 +25,6 @@ export interface ProbeOptions {
   readonly host: HostName;
   /** Absolute path of the scenario. */
   readonly scenario: string;
-  /** Whether a fault waits for a crash point, whose location may differ in every commit. */
-  readonly hasPoints?: boolean;
   /**
    * A shell command that prepares a checkout, or null to link the working tree's packages instead.
    */
@@ -36,7 +34,7 @@ export interface ProbeOptions {
 /** The `live` host is nondeterministic, so a commit must pass this many runs. */
 const LIVE_RUNS = 10;
 
-/** The number of random variations on a commit to which the saved faults may not apply. */
+/** The number of random variations on a commit to which the saved faults do not apply. */
 const VARIATIONS = { live: 3, sim: 100, zeromq: 100 } as const;
 
 const LINLAB_ENTRY = 'src/cli/linlab.ts';
@@ -113,10 +111,7 @@ export async function probeCommit(worktree: Worktree, options: ProbeOptions): Pr
   const replay = (...flags: string[]): Promise<ProgramResult> =>
     worktree.exec(process.execPath, ...linlabEntryArgs(worktree), ...args, ...flags);
   const exact = await replay(...exactArgs);
-  const result = parseProbeResult(exact);
-  const needsSubstitutes =
-    result.kind === 'passes' ? options.hasPoints : 'unapplied' in parseJsonOutput(exact.stdout);
-  if (needsSubstitutes !== true) return result;
+  if (!('unapplied' in parseJsonOutput(exact.stdout))) return parseProbeResult(exact);
   const searched = await replay('--budget', String(VARIATIONS[host]));
   const nearby = parseJsonOutput(searched.stdout)['nearby'] as NearbyOutput | undefined;
   if (nearby === undefined || nearby.verdict === 'holds') return parseProbeResult(searched);

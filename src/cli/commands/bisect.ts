@@ -18,7 +18,6 @@ import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
 import { checkScenarioNames, loadScenario } from '../../runner/load/load-file.ts';
 import { loadSystem } from '../../runner/load/load-system.ts';
-import { stopPointOf } from '../../lab/faults/fault.ts';
 
 export interface BisectFlags {
   readonly good: string;
@@ -65,7 +64,7 @@ async function runBisect(
     const loadedSystem = builtIn ?? (await loadSystem(io, specifier).catch(() => null));
     const host = loadedSystem === null ? 'sim' : defaultHost(loadedSystem);
     const copy = worktree.writeTempFile('scenario.json', formatScenario(scenario));
-    const probeOptions = { system, host, scenario: copy, hasPoints: scenario.faults.some(stopPointOf), prepare: flags.run ?? null };
+    const probeOptions = { system, host, scenario: copy, prepare: flags.run ?? null };
     const good = await worktree.commit(flags.good, '--good');
     const bad = await worktree.commit(flags.bad, '--bad');
     const result = await bisect({

@@ -261,6 +261,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       'a test generated from a passing scenario does not search nearby schedules',
     );
   }
+  const pointsOnly = scenario.faults.some(stopPointOf) ? { runsMax: 0 } : null;
   emitTest(
     io,
     out,
@@ -270,7 +271,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       statesMax: flags.checkBudget,
       stepsMax: flags.stepBudget,
       requiresFaults: needsFaults && flags.exact === true,
-      search: needsFaults && flags.exact !== true ? search : null,
+      search: needsFaults ? (flags.exact === true ? pointsOnly : search) : null,
     },
   );
   const description =

@@ -108,7 +108,7 @@ async function buildRunPage(
   return { html: await renderRunReport(record, extra), path: join('reports', `${name}.html`) };
 }
 
-function runScenario(
+async function runScenario(
   system: SystemUnderTest,
   scenario: Scenario,
   { checkBudget }: ReportFlags,

@@ -188,7 +188,11 @@ function searchLines(
     '  const failure = nearby?.failure?.judgement;',
     `  expect(failure?.signature, 'a nearby schedule fails: ' + ${messageOf('failure')}).toBeUndefined();`,
     "  expect(nearby?.undecided, 'inconclusive').toBeUndefined();",
-    "  expect(nearby?.passed, 'inconclusive: no nearby schedule reached a verdict').toBeGreaterThan(0);",
+    ...(search.runsMax === 0
+      ? []
+      : [
+          "  expect(nearby?.passed, 'inconclusive: no nearby schedule reached a verdict').toBeGreaterThan(0);",
+        ]),
   ];
 }
 

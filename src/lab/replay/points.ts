@@ -30,7 +30,8 @@ interface Move {
 
 export const isDisarmed = (fault: Fault): boolean => stopPointOf(fault)?.nth === NEVER;
 
-const hasStruck = ({ faultPeriods }: RunOutcome, index: number): boolean => faultPeriods.some(({ fault }) => fault === index);
+const hasStruck = ({ faultPeriods }: RunOutcome, index: number): boolean =>
+  faultPeriods.some(({ fault }) => fault === index);
 
 const siteKey = ({ call, stack }: CrashPoint): string => JSON.stringify([call, stack]);
 
@@ -147,7 +148,9 @@ class PointSearch {
   }
 
   #hasAllStruck(): boolean {
-    return [...this.hits.values()].some((outcome) => this.#group.every((index) => hasStruck(outcome, index)));
+    return [...this.hits.values()].some((outcome) =>
+      this.#group.every((index) => hasStruck(outcome, index)),
+    );
   }
 
   #isSameCall({ call }: CrashPoint): boolean {

@@ -147,11 +147,31 @@ function briefBudget(
 /** Withdraws the pass of a run that lacked a saved fault. */
 function requireFaults(replay: ReplayResult): ReplayResult {
   if (replay.unapplied.length === 0) return replay;
-  const remedy = replay.nearby === null ? '. To try substitutes, run linlab replay without --exact' : '';
+  const remedy = replay.nearby === null ? '. Run linlab replay without --exact' : '';
   const undecided = replay.unapplied.join('; ') + remedy;
   const judgement = downgradeToUnknown(replay.exact.judgement, undecided);
   const exact = { ...replay.exact, judgement, undecided };
   return { ...replay, verdict: 'unknown', exact, record: exact };
+}
+
+/** A saved location may name a different call after an edit, so a pass there needs the other points to pass too. */
+async function verifyPoints(request: ReplayRequest, replay: ReplayResult): Promise<ReplayResult> {
+  const isInDoubt =
+    replay.unapplied.length === 0 &&
+    request.scenario.faults.some(stopPointOf) &&
+    needsSearch({ ...request, isExact: false }, replay);
+  if (!isInDoubt) return replay;
+  const { failure, undecided } = await searchVariations({
+    ...request,
+    signature: null,
+    runsMax: 0,
+  });
+  const reason = failure === null ? undecided : 'a substitute for it fails';
+  if (reason === undefined) return replay;
+  return {
+    ...replay,
+    unapplied: [`the saved crash point may now name a different call, and ${reason}`],
+  };
 }
 
 /** Completes a replay with a search, if it needs one. An interrupted search counts no variations. */
@@ -159,7 +179,7 @@ export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
-  if (!needsSearch(request, replay)) return requireFaults(replay);
+  if (!needsSearch(request, replay)) return requireFaults(await verifyPoints(request, replay));
   const isAborted = (): boolean => request.signal?.aborted === true;
   if (!isAborted()) request.onSearch?.(replay.unapplied);
   const budget = request.isBrief === true ? briefBudget(request, replay.exact) : {};
