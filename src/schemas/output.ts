@@ -216,6 +216,7 @@ export const replaySchema = z
         'Present if the trace hash was not compared because the expected hash is for another protocol version.',
       ),
     rate: rateSchema.optional(),
+    signature: z.string().optional().describe('Failure signature, if it differs from `anomaly`.'),
     unapplied: unappliedSchema.optional(),
     nearby: nearbySchema.optional(),
   })

@@ -73,15 +73,15 @@ function parseJsonOutput(stdout: string): Readonly<Record<string, unknown>> {
 }
 
 function parseProbeResult({ code, stdout, stderr }: ProgramResult): ProbeResult {
-  const { anomaly, verdict, message, nearby } = parseJsonOutput(stdout);
+  const { anomaly, signature = anomaly, verdict, message, nearby } = parseJsonOutput(stdout);
   // After the saved schedule passes, `linlab replay` may try similar schedules, which also affect
   // its exit code. Bisection needs only the saved schedule's verdict, so ignore the exit code in
   // that case.
   const isConclusive = code === EXIT.linearizable || nearby !== undefined;
   if (isConclusive && (verdict === 'linearizable' || verdict === 'holds'))
     return { kind: 'passes' };
-  if (code === EXIT.violation && typeof anomaly === 'string') {
-    return { kind: 'fails', signature: anomaly };
+  if (code === EXIT.violation && typeof signature === 'string') {
+    return { kind: 'fails', signature };
   }
   if (verdict === 'unknown') return { kind: 'unclear', reason: 'the verdict is unknown' };
   const detail = typeof message === 'string' ? message : lastLine(stderr);

@@ -80,7 +80,7 @@ function replayOutput(
   { expected }: Scenario,
   { nearby, unapplied }: ReplayResult,
 ): ReplayOutput {
-  const { verdict, anomaly } = record.judgement;
+  const { verdict, anomaly, signature } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
   const { traceHash, host } = record;
   const guarantees = record.judgement.guarantees?.map(
@@ -93,6 +93,7 @@ function replayOutput(
     format: 'linlab/replay@1',
     verdict,
     anomaly,
+    ...(signature === null || signature === anomaly ? {} : { signature }),
     traceHash,
     host,
     matchesExpected: matches,
@@ -310,7 +311,11 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
   const output =
     updated === null
       ? replayOutput(exact, scenario, result)
-      : replayOutput(displayedRun, updated, result);
+      : replayOutput(
+          displayedRun,
+          updated,
+          failure === null ? result : { ...result, unapplied: [] },
+        );
   for (const line of flags.logs === true ? logLines(displayedRun, result.output) : [])
     (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });

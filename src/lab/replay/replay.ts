@@ -131,7 +131,7 @@ export function needsSearch(
   );
 }
 
-/** A brief search takes about a second on most simulated systems, which suits a test runner's timeout. */
+/** A brief search has to fit into a test runner's timeout, so longer runs get fewer variations. */
 const BRIEF = { steps: 100_000, runsMin: 3, runsMax: 1000, expensiveRunsMax: 20 } as const;
 
 function briefBudget(
@@ -198,14 +198,9 @@ export async function searchNearby(
     passed,
     ...(undecided !== undefined && { undecided }),
   };
-  const result = {
-    ...replay,
-    nearby,
-    record: failure ?? replay.exact,
-    output: failure ?? replay.output,
-    verdict: verdict === 'holds' ? replay.verdict : verdict,
-  };
-  return verdict === 'unknown' ? requireFaults(result) : result;
+  if (verdict === 'holds') return { ...replay, nearby };
+  const result = { ...requireFaults({ ...replay, nearby }), verdict } as const;
+  return failure === null ? result : { ...result, record: failure, output: failure };
 }
 
 /** Runs a saved scenario. If it was saved as a failure and now passes, also searches nearby schedules. */

@@ -21,7 +21,7 @@ import { showFault, escapeInvisible } from './format.ts';
 import type { ReportedRun } from '../plugin.ts';
 import { nodeName, withNodeNames } from '../../lab/narrative/names.ts';
 import { buildStateLog } from './state-log.ts';
-import { describeUnusedOverride } from '../../lab/narrative/unapplied.ts';
+import { describeUnstartedFault, describeUnusedOverride } from '../../lab/narrative/unapplied.ts';
 import { faultAsApplied } from '../../lab/run/unapplied.ts';
 
 /**
@@ -68,7 +68,10 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
       id,
       kind: fault.kind,
       label: withNodeNames(record, label),
-      sentence: withNodeNames(record, sentence),
+      sentence: withNodeNames(
+        record,
+        isRealTime && !hasStarted ? escapeInvisible(describeUnstartedFault(fault)) : sentence,
+      ),
       fromMs,
       // Injecting and healing a fault takes time on real processes, so use the measured end time.
       toMs: isRealTime ? actualEndMs : Math.min(plannedEndMs, Math.max(actualEndMs, fromMs)),
