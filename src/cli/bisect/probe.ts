@@ -10,6 +10,8 @@ import { ownProgram } from '../../runner/workers/own-program.ts';
 import type { ProgramResult } from '../../runner/run-program.ts';
 import { sourceFlags } from '../../runner/workers/source-flags.ts';
 import type { Worktree } from './worktree.ts';
+import type { NearbyOutput } from '../../schemas/output.ts';
+import { describeNearby } from '../output/nearby.ts';
 
 export type ProbeResult =
   | { readonly kind: 'passes' }
@@ -31,6 +33,9 @@ export interface ProbeOptions {
 
 /** The `live` host is nondeterministic, so a commit must pass this many runs. */
 const LIVE_RUNS = 10;
+
+/** The number of random variations on a commit to which the saved faults do not apply. */
+const VARIATIONS = { live: 3, sim: 100, zeromq: 100 } as const;
 
 const LINLAB_ENTRY = 'src/cli/linlab.ts';
 
@@ -68,15 +73,15 @@ function parseJsonOutput(stdout: string): Readonly<Record<string, unknown>> {
 }
 
 function parseProbeResult({ code, stdout, stderr }: ProgramResult): ProbeResult {
-  const { anomaly, verdict, message, nearby } = parseJsonOutput(stdout);
+  const { anomaly, signature = anomaly, verdict, message, nearby } = parseJsonOutput(stdout);
   // After the saved schedule passes, `linlab replay` may try similar schedules, which also affect
   // its exit code. Bisection needs only the saved schedule's verdict, so ignore the exit code in
   // that case.
   const isConclusive = code === EXIT.linearizable || nearby !== undefined;
   if (isConclusive && (verdict === 'linearizable' || verdict === 'holds'))
     return { kind: 'passes' };
-  if (code === EXIT.violation && typeof anomaly === 'string') {
-    return { kind: 'fails', signature: anomaly };
+  if (code === EXIT.violation && typeof signature === 'string') {
+    return { kind: 'fails', signature };
   }
   if (verdict === 'unknown') return { kind: 'unclear', reason: 'the verdict is unknown' };
   const detail = typeof message === 'string' ? message : lastLine(stderr);
@@ -102,18 +107,15 @@ export async function probeCommit(worktree: Worktree, options: ProbeOptions): Pr
   // In linlab's own repository, the checked-out version runs the replay and may be too old to
   // support --exact.
   const exactArgs = isLinlabRepository(worktree.root) ? [] : ['--exact'];
-  const args = [
-    'replay',
-    scenario,
-    '--system',
-    system,
-    '--host',
-    host,
-    ...timesArgs,
-    ...exactArgs,
-    '--json',
-  ];
-  return parseProbeResult(
-    await worktree.exec(process.execPath, ...linlabEntryArgs(worktree), ...args),
-  );
+  const args = ['replay', scenario, '--system', system, '--host', host, ...timesArgs, '--json'];
+  const replay = (...flags: string[]): Promise<ProgramResult> =>
+    worktree.exec(process.execPath, ...linlabEntryArgs(worktree), ...args, ...flags);
+  const exact = await replay(...exactArgs);
+  if (!('unapplied' in parseJsonOutput(exact.stdout))) return parseProbeResult(exact);
+  const searched = await replay('--budget', String(VARIATIONS[host]));
+  const nearby = parseJsonOutput(searched.stdout)['nearby'] as NearbyOutput | undefined;
+  if (nearby === undefined || nearby.verdict === 'holds') return parseProbeResult(searched);
+  return nearby.signature === null
+    ? { kind: 'unclear', reason: describeNearby(nearby, null) }
+    : { kind: 'fails', signature: nearby.signature };
 }
