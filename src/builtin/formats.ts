@@ -5,6 +5,7 @@ import * as z from 'zod';
 import type { BatchResult } from '../lab/campaign/batch.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
+import { withSavedKeyOrder } from '../lab/scenario/key-order.ts';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
@@ -38,7 +39,9 @@ export const scenarioSchema = z.discriminatedUnion('format', [
 export function parseScenario(text: string, fileName: string): Scenario {
   const isCustomSystem = declaredFormat(text, fileName) === SYSTEM_SCENARIO_FORMAT;
   const schema = isCustomSystem ? systemScenarioSchema : storeScenarioSchema;
-  return parseWithSchema(schema as unknown as z.ZodType<Scenario>, text, fileName);
+  return withSavedKeyOrder(
+    parseWithSchema(schema as unknown as z.ZodType<Scenario>, text, fileName),
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 // Builds the serializable record of a run.
 
+import { keyOrderOf } from '../scenario/key-order.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { FaultPeriod, RunFailure, RunOutcome, TraceEntry } from './outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -134,6 +135,7 @@ export function withExpectation(record: RunRecord): RunRecord {
   if (traceHash === null) return record;
   const { verdict, signature } = judgement;
   const guarantees = judgement.guarantees?.map(({ guarantee }) => guarantee);
+  const keyOrder = keyOrderOf(record.scenario);
   const expected = {
     system,
     verdict,
@@ -141,6 +143,7 @@ export function withExpectation(record: RunRecord): RunRecord {
     traceHash,
     protocolVersion,
     ...(guarantees && { guarantees }),
+    ...(keyOrder.length > 0 && { keyOrder }),
   };
   return { ...record, scenario: { ...record.scenario, expected } };
 }

@@ -141,6 +141,8 @@ export interface Expectation {
   readonly protocolVersion: number;
   /** The guarantees to check. Default: linearizability only. */
   readonly guarantees?: readonly Guarantee[];
+  /** The key order of each commit's `if` and `set` that has several keys. Default: as written. */
+  readonly keyOrder?: readonly (readonly string[])[];
 }
 
 /** The campaign seed and case that produced a scenario. This does not affect execution. */

@@ -60,6 +60,13 @@ const expectationSchema = z
     traceHash: traceHashSchema,
     protocolVersion: count('Protocol version for which the trace hash is valid.'),
     guarantees: z.exactOptional(guaranteesSchema),
+    keyOrder: z.exactOptional(
+      z
+        .array(z.array(z.string()))
+        .describe(
+          "Key order of each commit's if and set that has several keys. Default: as written.",
+        ),
+    ),
   })
   .describe('Expected result of replaying the scenario.');
 
