@@ -1,5 +1,5 @@
-// A test file's suffix, such as `.integration.test.ts`, selects its Vitest project. CONTRIBUTING.md
-// describes the three test tiers.
+// A test's Vitest project follows from its file's suffix, such as `.integration.test.ts`, and from the
+// tag `slow`. CONTRIBUTING.md describes the three test tiers.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
@@ -31,16 +31,23 @@ const sourceResolution = {
 const filesEndingIn = (suffix: string): string[] =>
   ['test', 'checker/test'].map((directory) => `${directory}/**/*${suffix}.test.ts`);
 
-/** The deep tier repeats these files with their full samples. */
-const SAMPLED_FILES = ['test', 'checker/test'].flatMap((directory) =>
+const TEST_FILES = ['test', 'checker/test'].flatMap((directory) =>
   readdirSync(`${import.meta.dirname}/${directory}`, { recursive: true, encoding: 'utf8' })
-    .map((file) => `${directory}/${file}`)
-    .filter(
-      (file) =>
-        file.endsWith('.test.ts') &&
-        readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes("/runs.ts'"),
-    ),
+    .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
+    .map((file) => `${directory}/${file.replaceAll('\\', '/')}`)
+    .map((path) => ({ path, text: readFileSync(`${import.meta.dirname}/${path}`, 'utf8') })),
 );
+
+const filesContaining = (pattern: RegExp): string[] =>
+  TEST_FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
+
+/** The deep tier repeats these files with their full samples and with random seeds. */
+const SAMPLED_FILES = filesContaining(/\/runs\.ts'|\bfc\.assert\(/);
+
+const FILES_WITH_SUFFIX = filesEndingIn('.{integration,realtime,long}');
+
+/** Simulated servers patch Node.js permanently, so their tests cannot share a process with others. */
+const ISOLATED_FILES = 'test/systems/simulated/*.test.ts';
 
 /**
  * Few objects outlive a simulated case, so a large young generation in V8's heap reduces garbage
@@ -53,8 +60,18 @@ const PROJECTS: readonly InlineConfig[] = [
   {
     name: 'unit',
     include: filesEndingIn(''),
-    exclude: filesEndingIn('.{integration,realtime,long}'),
+    exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES, ...filesContaining(/@module-tag\s+slow/)],
+    provide: { slowTests: 'none' },
+    setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
     // Loading the sources again for each file would take longer than most of these tests.
+    isolate: false,
+  },
+  { name: 'unit-isolated', include: [ISOLATED_FILES], exclude: FILES_WITH_SUFFIX },
+  {
+    name: 'integration-slow',
+    include: filesContaining(/@module-tag\s+slow|\btags:[^}]*['"]slow['"]/),
+    exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES],
+    provide: { slowTests: 'only' },
     isolate: false,
   },
   { name: 'integration', include: filesEndingIn('.integration') },
@@ -78,9 +95,10 @@ function project(settings: InlineConfig, groupOrder: number): TestProjectInlineC
   return {
     ...sourceResolution,
     test: {
-      maxWorkers: '100%',
       execArgv: [LARGE_YOUNG_GENERATION, ...SHORT_LIVED_FLAGS, MAIN_THREAD_JIT_FLAG],
       sequence: { groupOrder },
+      runner: `${SETUP}/runner.ts`,
+      tags: [{ name: 'slow', description: 'Searches, uses large inputs or needs real time.' }],
       setupFiles: `${SETUP}/capture-stderr.ts`,
       // The timeouts only detect hangs, so they allow for a heavily loaded machine.
       testTimeout: 240_000,
@@ -96,6 +114,8 @@ const outputFile = process.env['LINLAB_TEST_RESULTS'];
 export const config = defineConfig({
   ...sourceResolution,
   test: {
+    // `--maxWorkers` overrides this setting, but not a project's own.
+    maxWorkers: '100%',
     globalSetup: `${SETUP}/programs.ts`,
     sequence: { sequencer: LongestFirst },
     silent: 'passed-only',

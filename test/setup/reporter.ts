@@ -25,6 +25,23 @@ export class SummaryReporter extends DefaultReporter {
   override onTestRunEnd(...args: Parameters<DefaultReporter['onTestRunEnd']>): void {
     super.onTestRunEnd(...args);
     if (this.#finishedFiles === 0) return;
+    if (process.env['LINLAB_TEST_CPU']) this.#printCpuTimes(args[0]);
     for (const name of missingInThisRun()) this.log(` Skipped the tests that need ${name}.`);
+  }
+
+  #printCpuTimes(modules: readonly TestModule[]): void {
+    const { user, system } = process.cpuUsage();
+    const rows = modules
+      .map((module) => ({
+        name: `${module.relativeModuleId} (${module.project.name})`,
+        ms: module.meta().cpuMs ?? 0,
+      }))
+      .sort((left, right) => left.ms - right.ms);
+    rows.push(
+      { name: 'all test files', ms: rows.reduce((sum, { ms }) => sum + ms, 0) },
+      { name: "Vitest's main process", ms: (user + system) / 1000 },
+    );
+    for (const { name, ms } of rows)
+      this.log(`${(ms / 1000).toFixed(2).padStart(8)} CPU s  ${name}`);
   }
 }

@@ -94,8 +94,14 @@ export const compiledSourcesPlugin: VitestPlugin = {
   enforce: 'pre',
   async resolveId(path, importer, options) {
     const directory = process.env[COMPILED_SOURCES_ENV];
-    const resolution = await this.resolve(path, importer, { ...options, skipSelf: true });
-    if (directory === undefined || resolution === null) return resolution;
+    if (directory === undefined) return null;
+    // Most imports name a source file by its relative path, which needs no resolver.
+    const file = path.startsWith('.') && importer ? resolve(importer, '..', path) : undefined;
+    const resolution =
+      file !== undefined && isSource(file)
+        ? { id: file }
+        : await this.resolve(path, importer, { ...options, skipSelf: true });
+    if (resolution === null) return null;
     const isCompiled = isSource(resolution.id) || resolve(resolution.id) === OWN_PROGRAM;
     if (!isCompiled) return resolution;
     return {

@@ -29,6 +29,9 @@ const expect = Object.assign(
   globalThis[ASYMMETRIC_MATCHERS_OBJECT],
 );
 
+/** Finds the function of a test or suite, which may follow options such as tags. */
+const bodyOf = (args) => args.find((arg) => typeof arg === 'function');
+
 /** Creates a minimal vitest API that appends each declared test to `tests`. */
 function createVitestShim(tests) {
   let names = [];
@@ -39,13 +42,14 @@ function createVitestShim(tests) {
     afterwards = [];
     collect();
   };
-  const describe = (name, collect) => {
-    const outer = names;
+  const describe = (name, ...rest) => {
+    const [outer, collect] = [names, bodyOf(rest)];
     names = [...outer, name];
     collect();
     names = outer;
   };
-  const it = (name, run) => {
+  const it = (name, ...rest) => {
+    const run = bodyOf(rest);
     const id = [...names, name].join(' > ');
     const duplicateCount = tests.filter(
       (test) => test.id === id || test.id.startsWith(`${id} #`),
@@ -55,12 +59,14 @@ function createVitestShim(tests) {
   const noop = () => undefined;
   const withModifiers = (declare) =>
     Object.assign(declare, {
-      each: (rows) => (name, run) => {
-        for (const row of rows) {
-          const list = Array.isArray(row) ? row : [row];
-          declare(formatTitle(name, list), () => run(...list));
-        }
-      },
+      each:
+        (rows) =>
+        (name, ...rest) => {
+          for (const row of rows) {
+            const list = Array.isArray(row) ? row : [row];
+            declare(formatTitle(name, list), () => bodyOf(rest)(...list));
+          }
+        },
       skip: noop,
       skipIf: (condition) => (condition ? noop : declare),
     });
