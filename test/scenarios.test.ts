@@ -58,8 +58,12 @@ test.each([...mutants, ...passingScenarios])('the correct store passes %s', (_, 
   expect(checkRun(simulate(scenario, CORRECT_STORE.code)).verdict).toBe('linearizable');
 });
 
-test('a saved failure has the same trace over ZeroMQ as in the simulator', async () => {
-  const scenario = new Map(mutants).get('mutants/local-reads.json');
-  if (scenario === undefined) throw new Error('The scenario local-reads.json is missing');
-  await expectSameOverZeromq('kvpaxos:local-reads', [scenario]);
-});
+test(
+  'a saved failure has the same trace over ZeroMQ as in the simulator',
+  { tags: 'slow' },
+  async () => {
+    const scenario = new Map(mutants).get('mutants/local-reads.json');
+    if (scenario === undefined) throw new Error('The scenario local-reads.json is missing');
+    await expectSameOverZeromq('kvpaxos:local-reads', [scenario]);
+  },
+);

@@ -4,6 +4,8 @@
  * produces every kind of history.
  */
 
+// @module-tag slow
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {

@@ -140,7 +140,7 @@ describe('search limits', () => {
     expect(result.states).toBeGreaterThan(0);
   });
 
-  it('stops promptly when the signal is aborted during a fast path', () => {
+  it('stops promptly when the signal is aborted during a fast path', { tags: 'slow' }, () => {
     const operations = historyWithFailedCas(3000);
     let polls = 0;
     const abortAfter = (end: number) => ({

@@ -1,5 +1,7 @@
 /** Metamorphic tests: each transforms a history in a way that has a known effect on its verdict. */
 
+// @module-tag slow
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, kvModel } from '../src/index.ts';

@@ -24,7 +24,7 @@ const asciiString = fc
   .tuple(fc.string({ unit: 'grapheme-ascii', minLength: 1 }), fc.constantFrom(...LENGTHS))
   .map(([part, length]) => part.repeat(length).slice(0, length));
 
-it('mixStrings matches mixString for ASCII strings of various lengths', () => {
+it('mixStrings matches mixString for ASCII strings of various lengths', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(asciiString, { maxLength: HASH_LANES }), (texts) => {
       expect(hashBatch(texts)).toEqual(texts.map(hashSingle));

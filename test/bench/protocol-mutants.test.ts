@@ -1,5 +1,7 @@
 // Tests the one-line source mutations that the protocol-mutants benchmark generates.
 
+// @module-tag slow
+
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { applyEdit, listEdits } from './protocol-mutants/edits.ts';

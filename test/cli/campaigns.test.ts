@@ -39,7 +39,7 @@ describe('linlab run on a correct system', () => {
     expect(html.startsWith('<!doctype html>')).toBe(true);
   });
 
-  it('includes the randomly chosen seed in the rerun command', async () => {
+  it('includes the randomly chosen seed in the rerun command', { tags: 'slow' }, async () => {
     const result = await cli.run('run', ...SIM, '--cases', '2', '--out', 'chosen');
     const { seed } = parseCampaign(cli.read('chosen/campaign.json'), 'campaign.json');
     const rerunFlags = `--seed ${String(seed)} --replicas 3 --cases 2`;
@@ -47,13 +47,13 @@ describe('linlab run on a correct system', () => {
     expect(result.stderr).toContain(`seed ${String(seed)}`);
   });
 
-  it('passes without injected faults when the system supports none', async () => {
+  it('passes without injected faults when the system supports none', { tags: 'slow' }, async () => {
     const system = resolve(import.meta.dirname, 'fixtures/without-faults.ts');
     const flags = ['--system', system, '--cases', '20', '--seed', '1', '--out', 'safe'];
     expect((await cli.run('run', ...SIM, ...flags)).code).toBe(0);
   });
 
-  it('reports an inconclusive result when no fault was injected', async () => {
+  it('reports an inconclusive result when no fault was injected', { tags: 'slow' }, async () => {
     const system = resolve(import.meta.dirname, 'fixtures/ignores-faults.ts');
     const argv = [
       'run',
@@ -77,22 +77,32 @@ describe('linlab run on a correct system', () => {
     expect(cli.read('idle/report.html')).toContain('but low coverage');
   });
 
-  it('reports too few cases as inconclusive for a whole or merged campaign, but not for a shard', async () => {
-    const argv = ['run', ...SIM, '--seed', '321', '--cases', '3'];
-    const result = await cli.run(...argv, '--out', 'calm');
-    expect(result.code).toBe(2);
-    expect(result.stdout).toContain('inconclusive: the leader never changed');
-    for (const shard of ['1', '2']) {
-      const shardResult = await cli.run(...argv, '--shard', `${shard}/2`, '--out', `calm-${shard}`);
-      expect(shardResult.code).toBe(0);
-      expect(shardResult.stdout).toContain(`shard ${shard} of 2: run linlab merge on all shards`);
-    }
-    const mergeResult = await cli.run('merge', 'calm-1', 'calm-2', '--out', 'calm-all');
-    expect(mergeResult.code).toBe(2);
-    expect(mergeResult.stdout).toContain('inconclusive: the leader never changed');
-  });
+  it(
+    'reports too few cases as inconclusive for a whole or merged campaign, but not for a shard',
+    { tags: 'slow' },
+    async () => {
+      const argv = ['run', ...SIM, '--seed', '321', '--cases', '3'];
+      const result = await cli.run(...argv, '--out', 'calm');
+      expect(result.code).toBe(2);
+      expect(result.stdout).toContain('inconclusive: the leader never changed');
+      for (const shard of ['1', '2']) {
+        const shardResult = await cli.run(
+          ...argv,
+          '--shard',
+          `${shard}/2`,
+          '--out',
+          `calm-${shard}`,
+        );
+        expect(shardResult.code).toBe(0);
+        expect(shardResult.stdout).toContain(`shard ${shard} of 2: run linlab merge on all shards`);
+      }
+      const mergeResult = await cli.run('merge', 'calm-1', 'calm-2', '--out', 'calm-all');
+      expect(mergeResult.code).toBe(2);
+      expect(mergeResult.stdout).toContain('inconclusive: the leader never changed');
+    },
+  );
 
-  it('stops at the --time limit', async () => {
+  it('stops at the --time limit', { tags: 'slow' }, async () => {
     const result = await cli.run(
       'run',
       ...SIM,
@@ -108,18 +118,22 @@ describe('linlab run on a correct system', () => {
     expect(parseJsonOutput(result)['cases']).toBeGreaterThan(0);
   });
 
-  it('generates the same cases for the same seed and different cases for another seed', async () => {
-    const counts: unknown[] = [];
-    for (const seed of ['5', '5', '6']) {
-      const argv = ['run', ...SIM, '--cases', '5', '--seed', seed, '--out', 'same', '--json'];
-      counts.push(parseJsonOutput(await cli.run(...argv))['operations']);
-    }
-    expect(counts[0]).toBe(counts[1]);
-    expect(counts[0]).not.toBe(counts[2]);
-  });
+  it(
+    'generates the same cases for the same seed and different cases for another seed',
+    { tags: 'slow' },
+    async () => {
+      const counts: unknown[] = [];
+      for (const seed of ['5', '5', '6']) {
+        const argv = ['run', ...SIM, '--cases', '5', '--seed', seed, '--out', 'same', '--json'];
+        counts.push(parseJsonOutput(await cli.run(...argv))['operations']);
+      }
+      expect(counts[0]).toBe(counts[1]);
+      expect(counts[0]).not.toBe(counts[2]);
+    },
+  );
 });
 
-describe('linlab run on a mutant', () => {
+describe('linlab run on a mutant', { tags: 'slow' }, () => {
   let result: CliResult;
   beforeAll(async () => {
     const argv = ['run', ...SIM, '--system', MUTANT, '--cases', '4', '--seed', '3'];
@@ -161,7 +175,7 @@ describe('linlab run on a mutant', () => {
 });
 
 describe('campaign interrupts and errors', () => {
-  it('keeps the findings and exits with code 130 when interrupted', async () => {
+  it('keeps the findings and exits with code 130 when interrupted', { tags: 'slow' }, async () => {
     const stop = new AbortController();
     const argv = [
       'run',

@@ -42,16 +42,20 @@ describe('--check-budget', () => {
     expect(parseReplay(largeBudgetResult.stdout, 'stdout').verdict).toBe('linearizable');
   });
 
-  it('the report of an undecided run explains the unknown verdict and suggests a larger budget', async () => {
-    const result = await cli.run('report', 'storm.json', ...SMALL_BUDGET, '--out', 'storm.html');
-    expect(result.code).toBe(0);
-    const page = cli.read('storm.html');
-    expect(page).toContain('<title>unknown: kvpaxos</title>');
-    const pageText = page.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ');
-    expect(pageText).toContain(`npx linlab replay storm.json ${LARGE_BUDGET.join(' ')}`);
-    expect(pageText).toMatch(/linearizable \? not known The checker stopped after 20 states/);
-    expect(pageText).not.toContain('✓ holds');
-  });
+  it(
+    'the report of an undecided run explains the unknown verdict and suggests a larger budget',
+    { tags: 'slow' },
+    async () => {
+      const result = await cli.run('report', 'storm.json', ...SMALL_BUDGET, '--out', 'storm.html');
+      expect(result.code).toBe(0);
+      const page = cli.read('storm.html');
+      expect(page).toContain('<title>unknown: kvpaxos</title>');
+      const pageText = page.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ');
+      expect(pageText).toContain(`npx linlab replay storm.json ${LARGE_BUDGET.join(' ')}`);
+      expect(pageText).toMatch(/linearizable \? not known The checker stopped after 20 states/);
+      expect(pageText).not.toContain('✓ holds');
+    },
+  );
 
   it.each([
     [[], 0, 'linearizable'],

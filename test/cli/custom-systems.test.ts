@@ -75,20 +75,24 @@ describe('a job queue that can dequeue a job twice', () => {
 
 // The system module loads its own copy of the checker. Both copies must agree on the meaning of the
 // model's return values.
-it('finds and replays a violation of a user-defined model', async () => {
+it('finds and replays a violation of a user-defined model', { tags: 'slow' }, async () => {
   const counterSystem = ['--system', resolve(import.meta.dirname, 'fixtures/loses-increments.ts')];
   const scenarioPath = await findFailingScenario(counterSystem, 1, 'counting');
   expect((await cli.run('replay', scenarioPath, ...counterSystem, '--expected')).code).toBe(0);
 });
 
-it('shrinks a cache failure to three operations and one delayed response', async () => {
-  const scenarioPath = await findFailingScenario(CACHE, 3, 'cache');
-  const { faults, overrides, clients } = JSON.parse(cli.read(scenarioPath));
-  expect(faults).toEqual([]);
-  expect(overrides).toHaveLength(1);
-  expect(clients.flatMap(({ operations }: { operations: unknown[] }) => operations)).toHaveLength(
-    3,
-  );
-  const shrinkResult = await cli.run('shrink', scenarioPath, ...CACHE, '--out', 'small.json');
-  expect(shrinkResult.stderr).toContain('3 operations');
-});
+it(
+  'shrinks a cache failure to three operations and one delayed response',
+  { tags: 'slow' },
+  async () => {
+    const scenarioPath = await findFailingScenario(CACHE, 3, 'cache');
+    const { faults, overrides, clients } = JSON.parse(cli.read(scenarioPath));
+    expect(faults).toEqual([]);
+    expect(overrides).toHaveLength(1);
+    expect(clients.flatMap(({ operations }: { operations: unknown[] }) => operations)).toHaveLength(
+      3,
+    );
+    const shrinkResult = await cli.run('shrink', scenarioPath, ...CACHE, '--out', 'small.json');
+    expect(shrinkResult.stderr).toContain('3 operations');
+  },
+);

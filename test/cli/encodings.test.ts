@@ -25,7 +25,7 @@ describe('scenario file encodings', () => {
     ['utf16.json', utf16],
     ['utf16-big.json', Buffer.from(utf16).swap16()],
     ['packed.json', gzipSync(SCENARIO)],
-  ])('decodes and replays %s', async (name, bytes) => {
+  ])('decodes and replays %s', { tags: 'slow' }, async (name, bytes) => {
     const { code, stdout } = await cli.run('replay', save(name, bytes));
     expect(stdout).toContain('stale-read');
     expect(code).toBe(1);

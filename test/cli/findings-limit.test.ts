@@ -1,6 +1,8 @@
 // Tests that --findings limits the number of findings, and that additional failures are still
 // saved.
 
+// @module-tag slow
+
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -56,7 +56,7 @@ it('loads a CommonJS module', async () => {
   expect(system).toEqual({ name: join(folder, 'x'), loaded: 1 });
 });
 
-it("maps stack traces to the lines of the user's TypeScript source", async () => {
+it("maps stack traces to the lines of the user's TypeScript source", { tags: 'slow' }, async () => {
   const text = 'interface Lost {\n  readonly a: 1;\n}\nconsole.error(new Error("lost").stack);';
   write('throws.ts', text);
   const child = spawnLinlab(folder, 'run', '--system', 'throws.ts');

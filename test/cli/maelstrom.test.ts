@@ -29,14 +29,19 @@ async function runCampaign(workers: number) {
   return { code, operations, verdicts, virtualSeconds };
 }
 
-it.skipIf(missing('proc'))('executes the same cases with two workers as with one', async () => {
-  const baseline = await runCampaign(1);
-  expect(baseline).toMatchObject({ code: 0, verdicts: { linearizable: 12 } });
-  expect(await runCampaign(2)).toEqual(baseline);
-});
+it.skipIf(missing('proc'))(
+  'executes the same cases with two workers as with one',
+  { tags: 'slow' },
+  async () => {
+    const baseline = await runCampaign(1);
+    expect(baseline).toMatchObject({ code: 0, verdicts: { linearizable: 12 } });
+    expect(await runCampaign(2)).toEqual(baseline);
+  },
+);
 
 it.skipIf(missing('proc'))(
   'runs a generated case after full tests that outlast the time limit',
+  { tags: 'slow' },
   async () => {
     // Real time jumps past the limit at the end of each full test.
     const [now, { execute }] = [performance.now.bind(performance), Run.prototype];

@@ -108,22 +108,31 @@ describe('scenario entries that can never take effect', () => {
   });
 });
 
-it('the kvpaxos vocabulary contains every name used by client messages and by generated and saved scenarios', () => {
-  const { replicasSend = [], clientsSend = [] } = STORE_VOCABULARY;
-  const all = new Set([...replicasSend, ...clientsSend]);
-  expect(Object.keys(CLIENT_CODECS).filter((kind) => !all.has(kind))).toEqual([]);
-  const settings = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS, strategies: STRATEGIES };
-  const generator = newGenerator(settings);
-  const generatedScenarios = Array.from({ length: 300 }, (_, index) =>
-    generateScenario(generator, 5, index),
-  );
-  const savedScenarios = readdirSync(MUTANTS).map((name) =>
-    parseScenario(readFileSync(new URL(name, MUTANTS), 'utf8'), name),
-  );
-  for (const scenario of [...generatedScenarios, ...savedScenarios]) {
-    expect(findUnknownNames(scenario, STORE_VOCABULARY)).toEqual([]);
-  }
-});
+it(
+  'the kvpaxos vocabulary contains every name used by client messages and by generated and saved scenarios',
+  { tags: 'slow' },
+  () => {
+    const { replicasSend = [], clientsSend = [] } = STORE_VOCABULARY;
+    const all = new Set([...replicasSend, ...clientsSend]);
+    expect(Object.keys(CLIENT_CODECS).filter((kind) => !all.has(kind))).toEqual([]);
+    const settings = {
+      ...DEFAULT_LIMITS,
+      replicas: 3,
+      faults: FAULT_KINDS,
+      strategies: STRATEGIES,
+    };
+    const generator = newGenerator(settings);
+    const generatedScenarios = Array.from({ length: 300 }, (_, index) =>
+      generateScenario(generator, 5, index),
+    );
+    const savedScenarios = readdirSync(MUTANTS).map((name) =>
+      parseScenario(readFileSync(new URL(name, MUTANTS), 'utf8'), name),
+    );
+    for (const scenario of [...generatedScenarios, ...savedScenarios]) {
+      expect(findUnknownNames(scenario, STORE_VOCABULARY)).toEqual([]);
+    }
+  },
+);
 
 describe('names on the command line', () => {
   it.each([

@@ -1,5 +1,7 @@
 // Tests that `run --no-shrink` saves and reports failures as they were generated.
 
+// @module-tag slow
+
 import { resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';

@@ -1,7 +1,7 @@
 // Tests the outputs derived from campaigns and runs: comparisons, tables, SVG diagrams and the
 // mutation benchmark report.
 
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseCompare } from '../../src/schemas/compare.ts';
@@ -34,27 +34,21 @@ let githubResult: CliResult;
 
 beforeAll(async () => {
   const argv = ['run', '--host', 'sim', '--workers', '1'];
-  await cli.run(...argv, '--seed', '1', '--cases', '60', '--out', 'sound');
-  const mutant = [
-    '--system',
-    'kvpaxos:local-reads',
-    '--findings',
-    '1',
-    '--cases',
-    '80',
-    '--no-shrink',
-  ];
+  await cli.run(...argv, '--seed', '1', '--cases', '4', '--out', 'sound');
+  // The first case of this seed fails.
+  const mutant = ['--system', 'kvpaxos:no-dedup', '--seed', '17', '--cases', '1', '--no-shrink'];
   const onGithub = { env: { GITHUB_ACTIONS: 'true' } };
-  githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--seed', '1', '--out', 'mutant');
+  githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--out', 'mutant');
   cli.write('risky.yaml', FORMULA_SCENARIO);
+  copyFileSync(join(ROOT, 'test/released/0.3.0/files/zoo.json'), join(cli.folder, 'zoo.json'));
 });
 
 describe('linlab compare', () => {
   it('lists the findings unique to each campaign and exits with code 1 only for new ones in the second', async () => {
     const result = await cli.run('compare', 'sound', 'mutant', '--out', 'compare.html');
     expect(result.code).toBe(1);
-    expect(result.stdout).toContain('only the second has 1 finding: stale-read');
-    expect(result.stdout).toMatch(/^Cases +60 +\d+ /m);
+    expect(result.stdout).toContain('only the second has 1 finding: non-linearizable');
+    expect(result.stdout).toMatch(/^Cases +4 +\d+ /m);
     expect(result.stdout).toMatch(/^no fault +\d/m);
     expect(cli.read('compare.html')).toContain('1 new finding');
     expect(cli.read('compare.html')).toMatch(/<h1>Only kvpaxos:[a-z-]+ fails, with [^<]+<\/h1>/);
@@ -63,7 +57,7 @@ describe('linlab compare', () => {
     );
     const reversedResult = await cli.run('compare', 'mutant', 'sound');
     expect(reversedResult.code).toBe(0);
-    expect(reversedResult.stdout).toContain('only the first has 1 finding: stale-read');
+    expect(reversedResult.stdout).toContain('only the first has 1 finding: non-linearizable');
   });
 
   it('prints the shared coverage and the comparison tables with --json', async () => {
@@ -78,7 +72,7 @@ describe('linlab compare', () => {
     });
     expect(comparison.marks.both).toEqual(Object.keys(campaign.coverage?.marks ?? {}).sort());
     const numbers = comparison.tables.find(({ id }) => id === 'numbers');
-    expect(numbers?.rows[0]).toEqual(['Cases', 60, 60, 0]);
+    expect(numbers?.rows[0]).toEqual(['Cases', 4, 4, 0]);
   });
 
   it('rejects a path that contains no campaign', async () => {
@@ -114,7 +108,7 @@ describe('linlab tables', () => {
 
   it('exports the comparison of two campaigns and the replica states of a run', async () => {
     const { stdout } = await cli.run('tables', 'sound', 'mutant', '--table', 'numbers');
-    expect(stdout).toMatch(/^What,First,Second,Change \(%\)\r\nCases,60,\d+,/);
+    expect(stdout).toMatch(/^What,First,Second,Change \(%\)\r\nCases,4,\d+,/);
     const states = await cli.run('tables', SHRUNK_SCENARIO, '--table', 'states');
     expect(states.stdout).toMatch(/^Step,Where,Kept,Group,Row,Value\r$/m);
     expect(states.stdout).toMatch(/^\d+,r0,on disk,Acceptor,[^,]+,/m);
@@ -168,11 +162,6 @@ describe('linlab tables', () => {
     );
   });
 
-  beforeAll(async () => {
-    const argv = ['--mutants', 'no-dedup', '--trials', '1', '--cases', '200'];
-    await cli.run('zoo', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
-  });
-
   it('compares mutation benchmark results with --baseline and flags regressions', async () => {
     type Benchmark = { rows: { cases: { median: number } }[] };
     const benchmark = JSON.parse(cli.read('zoo.json')) as Benchmark;
@@ -188,7 +177,7 @@ describe('linlab tables', () => {
       const { stdout } = await cli.run('tables', file, ...table, '--baseline', 'earlier.json');
       return (JSON.parse(stdout) as unknown[])[0];
     };
-    const name = { 'Planted bug': 'no-dedup', 'Median before': 1 };
+    const name = { 'Planted bug': 'minority-quorum', 'Median before': 1 };
     expect(await firstRowOf('slower.json')).toMatchObject({
       ...name,
       'Cases, median': 1000,
@@ -208,14 +197,20 @@ describe('linlab tables', () => {
     ]);
   });
 
-  it('renders mutation benchmark results as a table and a chart, but linlab report rejects them', async () => {
-    const { stdout } = await cli.run('tables', 'zoo.json', '--table', 'zoo');
-    expect(stdout).toMatch(/^no-dedup,\w+,1,1,\d+/m);
-    expect(cli.read('zoo.html')).toContain('number of cases needed to detect each');
-    const result = await cli.run('report', 'zoo.json');
-    expect(result.code).toBe(254);
-    expect(result.stderr).toContain('Use "linlab mutants --html"');
-  });
+  it(
+    'renders mutation benchmark results as a table and a chart, but linlab report rejects them',
+    { tags: 'slow' },
+    async () => {
+      const argv = ['--mutants', 'no-dedup', '--trials', '1', '--cases', '200'];
+      await cli.run('zoo', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
+      const { stdout } = await cli.run('tables', 'zoo.json', '--table', 'zoo');
+      expect(stdout).toMatch(/^no-dedup,\w+,1,1,\d+/m);
+      expect(cli.read('zoo.html')).toContain('number of cases needed to detect each');
+      const result = await cli.run('report', 'zoo.json');
+      expect(result.code).toBe(254);
+      expect(result.stderr).toContain('Use "linlab mutants --html"');
+    },
+  );
 });
 
 describe('GitHub Actions annotations', () => {
@@ -225,12 +220,12 @@ describe('GitHub Actions annotations', () => {
     const lines = githubResult.stdout.split('\n').filter((line) => /^::(error|warning)/.test(line));
     const errors = lines.filter((line) => line.startsWith('::error'));
     expect(errors.length).toBe(findings.length);
-    expect(errors[0]).toMatch(/^::error title=kvpaxos%3Alocal-reads%3A stale-read::/);
+    expect(errors[0]).toMatch(/^::error title=kvpaxos%3Ano-dedup%3A non-linearizable::/);
     expect(errors[0]).toMatch(/%0Anpx linlab replay mutant\/findings\/\S+$/);
     expect(githubResult.stdout.trimEnd().split('\n').slice(-lines.length)).toEqual(lines);
   });
 
-  it('prints no annotations outside GitHub Actions', async () => {
+  it('prints no annotations outside GitHub Actions', { tags: 'slow' }, async () => {
     const mutantFlags = ['--host', 'sim', '--system', MUTANT, '--seed', '1'];
     const result = await cli.run('run', ...mutantFlags, '--cases', '1', '--out', 'plain');
     expect(result.code).toBe(1);

@@ -32,7 +32,7 @@ describe.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
       expect(output).toMatchObject({ matchesExpected: true, hashCompared: false });
     });
 
-    it('the report of a run record includes the replica states', async () => {
+    it('the report of a run record includes the replica states', { tags: 'slow' }, async () => {
       const result = await cli.run(
         'report',
         copyFixture('stale-read.run.json'),
@@ -43,15 +43,19 @@ describe.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12])(
       expect(cli.read('old.html')).not.toContain('executes the scenario differently');
     });
 
-    it('the report omits the replica states when the current code produces a different history', async () => {
-      const record = JSON.parse(cli.read(copyFixture('stale-read.run.json'))) as {
-        history: object[];
-      };
-      record.history.pop();
-      cli.write('other.run.json', JSON.stringify(record));
-      const result = await cli.run('report', 'other.run.json', '--out', 'other.html');
-      expect(result.code).toBe(0);
-      expect(cli.read('other.html')).toContain('executes the scenario differently');
-    });
+    it(
+      'the report omits the replica states when the current code produces a different history',
+      { tags: 'slow' },
+      async () => {
+        const record = JSON.parse(cli.read(copyFixture('stale-read.run.json'))) as {
+          history: object[];
+        };
+        record.history.pop();
+        cli.write('other.run.json', JSON.stringify(record));
+        const result = await cli.run('report', 'other.run.json', '--out', 'other.html');
+        expect(result.code).toBe(0);
+        expect(cli.read('other.html')).toContain('executes the scenario differently');
+      },
+    );
   },
 );

@@ -13,30 +13,34 @@ afterAll(cli.clear);
 
 const SIM = ['--host', 'sim'];
 
-it('replay reports an exhausted step budget and suggests a larger one', async () => {
-  cli.write('run.json', formatScenario(LOST_WRITE));
-  const smallBudgetResult = await cli.run(
-    'replay',
-    'run.json',
-    ...SIM,
-    '--step-budget',
-    '50',
-    '--report',
-    'a.html',
-  );
-  expect(smallBudgetResult.code).toBe(2);
-  expect(smallBudgetResult.stdout).toContain('The run reached its limit of 50 steps');
-  expect(smallBudgetResult.stdout).toContain(
-    'a larger budget may produce a verdict: --step-budget 500',
-  );
-  const pageText = cli
-    .read('a.html')
-    .replace(/<[^>]*>/g, '')
-    .replace(/\s+/g, ' ');
-  expect(pageText).toContain('npx linlab replay run.json --step-budget 500');
-  const largeBudgetResult = await cli.run('replay', 'run.json', ...SIM, '--step-budget', '50000');
-  expect(largeBudgetResult.code).toBe(0);
-});
+it(
+  'replay reports an exhausted step budget and suggests a larger one',
+  { tags: 'slow' },
+  async () => {
+    cli.write('run.json', formatScenario(LOST_WRITE));
+    const smallBudgetResult = await cli.run(
+      'replay',
+      'run.json',
+      ...SIM,
+      '--step-budget',
+      '50',
+      '--report',
+      'a.html',
+    );
+    expect(smallBudgetResult.code).toBe(2);
+    expect(smallBudgetResult.stdout).toContain('The run reached its limit of 50 steps');
+    expect(smallBudgetResult.stdout).toContain(
+      'a larger budget may produce a verdict: --step-budget 500',
+    );
+    const pageText = cli
+      .read('a.html')
+      .replace(/<[^>]*>/g, '')
+      .replace(/\s+/g, ' ');
+    expect(pageText).toContain('npx linlab replay run.json --step-budget 500');
+    const largeBudgetResult = await cli.run('replay', 'run.json', ...SIM, '--step-budget', '50000');
+    expect(largeBudgetResult.code).toBe(0);
+  },
+);
 
 it('replay --expected exits with code 2 when the step budget runs out', async () => {
   await cli.run('replay', cli.write('kept.json', formatScenario(LOST_WRITE)), ...SIM, '--update');

@@ -24,10 +24,14 @@ describe('large-report benchmark', () => {
     ]);
   });
 
-  it('largeRun repeats a shorter run to build a long one whose linearization includes every operation', () => {
-    const { judgement, history } = largeRun(5000, 20, 2000);
-    expect(history.length / 2).toBeGreaterThanOrEqual(5000);
-    expect(judgement.verdict).toBe('linearizable');
-    expect(judgement.witness?.length).toBe(history.length / 2);
-  });
+  it(
+    'largeRun repeats a shorter run to build a long one whose linearization includes every operation',
+    { tags: 'slow' },
+    () => {
+      const { judgement, history } = largeRun(5000, 20, 2000);
+      expect(history.length / 2).toBeGreaterThanOrEqual(5000);
+      expect(judgement.verdict).toBe('linearizable');
+      expect(judgement.witness?.length).toBe(history.length / 2);
+    },
+  );
 });

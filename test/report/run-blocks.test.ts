@@ -2,7 +2,7 @@
 // every zoom level.
 
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { EVERY_MESSAGE } from '../../src/report/view/message-filter.ts';
 import type { DisplayOptions } from '../../src/report/draw/layout.ts';
 import { computeLayout } from '../../src/report/draw/layout.ts';
@@ -73,8 +73,9 @@ describe.each([
   ['a run with mixed faults', () => buildRunView(simulateRecord(mixedFaultScenario(6, 60), null))],
   ['a run with a reconfiguration', () => buildRunView(simulateRecord(RECONFIGURATION, null))],
   ['a long run', () => buildRunView(largeRun(1000, 20))],
-])('encoded blocks of %s', (_name, createView) => {
-  const view = createView();
+])('encoded blocks of %s', { tags: 'slow' }, (_name, createView) => {
+  let view: RunView;
+  beforeAll(() => void (view = createView()));
 
   it('round-trips every message, event and operation', () => {
     const decodeBlocks = (
@@ -121,7 +122,7 @@ function countDrawnOperations(
   return { alone: countIndividualOperations(plot), together };
 }
 
-describe('diagram of a long run', () => {
+describe('diagram of a long run', { tags: 'slow' }, () => {
   it.each([0.01, 0.1, 1, 10])(
     'draws every operation, individually or merged, at %d pixels per millisecond',
     (pxPerUnit) => {

@@ -1,4 +1,4 @@
-// Tests the step logs behind the report's stepper: state reconstruction, truncation, navigation,
+// Tests the step logs behind the report's stepper: state reconstruction, truncation,
 // and the first divergence between a mutant and unmodified kvpaxos.
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -6,16 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { buildRunView } from './with-plugin.ts';
-import { itemsOf } from '../../src/report/view/items.ts';
-import {
-  matchingBaselineStep,
-  firstStep,
-  messagesInFlight,
-  nextChange,
-  stepAt,
-  stepOfItem,
-  withSharedSteps,
-} from '../../src/report/view/step-navigation.ts';
+import { firstStep, stepAt, withSharedSteps } from '../../src/report/view/step-navigation.ts';
 import { replicaRowsOf } from '../../src/systems/kvpaxos/report/panels/state-rows.ts';
 import type { StepLogs } from '../../src/report/plugin.ts';
 import { buildStepLogs } from '../../src/systems/kvpaxos/report/view/build-step-log.ts';
@@ -45,19 +36,23 @@ describe('step log', () => {
   it.each([
     ['mixed faults', mixedFaultScenario(3, 5)],
     ['reconfiguration', RECONFIGURATION],
-  ])('reconstructs every replica state from the recorded changes (%s)', (_name, scenario) => {
-    const { main: stepLog } = simulateStepLogs(scenario, null);
-    let stepNumber = 0;
-    for (const { seen: observations } of observeRun(scenario, CORRECT_CODE, CORRECT_CODE)) {
-      stepNumber++;
-      if (observations.length === 0 || stepLog === null) continue;
-      const states = statesAt(stepLog, stepNumber);
-      for (const observation of observations) {
-        expect(states.get(`r${String(observation.replica)}`)).toEqual(replicaRowsOf(observation));
+  ])(
+    'reconstructs every replica state from the recorded changes (%s)',
+    { tags: 'slow' },
+    (_name, scenario) => {
+      const { main: stepLog } = simulateStepLogs(scenario, null);
+      let stepNumber = 0;
+      for (const { seen: observations } of observeRun(scenario, CORRECT_CODE, CORRECT_CODE)) {
+        stepNumber++;
+        if (observations.length === 0 || stepLog === null) continue;
+        const states = statesAt(stepLog, stepNumber);
+        for (const observation of observations) {
+          expect(states.get(`r${String(observation.replica)}`)).toEqual(replicaRowsOf(observation));
+        }
       }
-    }
-    expect(stepNumber).toBe(stepLog?.count);
-  });
+      expect(stepNumber).toBe(stepLog?.count);
+    },
+  );
 
   it("rebuilds the full log of unmodified kvpaxos, whose first steps are stored only in the mutant's log", () => {
     const { main: stepLog, baseline } = simulateStepLogs(STALE_READ, 'local-reads');
@@ -166,6 +161,7 @@ describe('first divergence', () => {
 
   it.each(sampleOf(readdirSync(scenarioDirectory)))(
     'attributes the divergence to a rule that the mutant overrides (%s)',
+    { tags: 'slow' },
     (file) => {
       const scenario = loadMutantScenario(file);
       const name = scenario.expected?.system.replace('kvpaxos:', '') ?? '';
@@ -192,48 +188,54 @@ describe('client session state', () => {
     ['mixed faults', mixedFaultScenario(3, 5)],
     ['reconfiguration', RECONFIGURATION],
     ['ended session', loadMutantScenario('silence-is-failed.json')],
-  ])('lists the pending requests and their attempt counts (%s)', (name, scenario) => {
-    const { main: stepLog } = simulateStepLogs(scenario, null);
-    if (stepLog === null) throw new Error('expected a step log');
-    const sends = new Map<string, number>();
-    const pendingBySession = new Map<string, Set<string>>();
-    let [stepNumber, retryCount, endedSessionCount] = [0, 0, 0];
-    for (const { entry, clients } of observeRun(scenario, CORRECT_CODE, CORRECT_CODE)) {
-      stepNumber++;
-      if (entry.kind === 'client') {
-        const { session, input, effects } = entry;
-        const pendingRequests = pendingBySession.get(session.toString()) ?? new Set();
-        pendingBySession.set(session.toString(), pendingRequests);
-        const formatRequestId = (request: number): string =>
-          `c${String(session)}/${String(request)}`;
-        if (input.kind === 'invoke') pendingRequests.add(formatRequestId(input.request));
-        for (const effect of effects) {
-          if (effect.kind === 'complete') pendingRequests.delete(formatRequestId(effect.request));
-          if (effect.kind === 'over') endedSessionCount++;
-          if (effect.kind !== 'send' || effect.message.kind === 'change') continue;
-          const requestId = formatRequestId(effect.message.request);
-          sends.set(requestId, (sends.get(requestId) ?? 0) + 1);
+  ])(
+    'lists the pending requests and their attempt counts (%s)',
+    { tags: 'slow' },
+    (name, scenario) => {
+      const { main: stepLog } = simulateStepLogs(scenario, null);
+      if (stepLog === null) throw new Error('expected a step log');
+      const sends = new Map<string, number>();
+      const pendingBySession = new Map<string, Set<string>>();
+      let [stepNumber, retryCount, endedSessionCount] = [0, 0, 0];
+      for (const { entry, clients } of observeRun(scenario, CORRECT_CODE, CORRECT_CODE)) {
+        stepNumber++;
+        if (entry.kind === 'client') {
+          const { session, input, effects } = entry;
+          const pendingRequests = pendingBySession.get(session.toString()) ?? new Set();
+          pendingBySession.set(session.toString(), pendingRequests);
+          const formatRequestId = (request: number): string =>
+            `c${String(session)}/${String(request)}`;
+          if (input.kind === 'invoke') pendingRequests.add(formatRequestId(input.request));
+          for (const effect of effects) {
+            if (effect.kind === 'complete') pendingRequests.delete(formatRequestId(effect.request));
+            if (effect.kind === 'over') endedSessionCount++;
+            if (effect.kind !== 'send' || effect.message.kind === 'change') continue;
+            const requestId = formatRequestId(effect.message.request);
+            sends.set(requestId, (sends.get(requestId) ?? 0) + 1);
+          }
+        }
+        if (clients.length === 0) continue;
+        const states = statesAt(stepLog, stepNumber);
+        for (const { session } of clients) {
+          const rows = requestsIn(states.get(`c${String(session)}`));
+          const requestLabels = [...rows.keys()].filter(
+            (label) => label !== 'in flight' && !label.endsWith('/0'),
+          );
+          expect(new Set(requestLabels)).toEqual(
+            pendingBySession.get(String(session)) ?? new Set(),
+          );
+          for (const label of requestLabels) {
+            const attempts = sends.get(label) ?? 0;
+            if (attempts < 2) continue;
+            retryCount++;
+            expect(rows.get(label)).toContain(`attempt ${String(attempts)}`);
+          }
         }
       }
-      if (clients.length === 0) continue;
-      const states = statesAt(stepLog, stepNumber);
-      for (const { session } of clients) {
-        const rows = requestsIn(states.get(`c${String(session)}`));
-        const requestLabels = [...rows.keys()].filter(
-          (label) => label !== 'in flight' && !label.endsWith('/0'),
-        );
-        expect(new Set(requestLabels)).toEqual(pendingBySession.get(String(session)) ?? new Set());
-        for (const label of requestLabels) {
-          const attempts = sends.get(label) ?? 0;
-          if (attempts < 2) continue;
-          retryCount++;
-          expect(rows.get(label)).toContain(`attempt ${String(attempts)}`);
-        }
-      }
-    }
-    expect(retryCount).toBeGreaterThan(0);
-    expect(endedSessionCount > 0).toBe(name === 'ended session');
-  });
+      expect(retryCount).toBeGreaterThan(0);
+      expect(endedSessionCount > 0).toBe(name === 'ended session');
+    },
+  );
 
   it('removes an ended session and carries its last result over to the next session', () => {
     const { main: stepLog } = simulateStepLogs(loadMutantScenario('silence-is-failed.json'), null);
@@ -337,69 +339,5 @@ describe('rule results in a step', () => {
     const fullLog = withSharedSteps(baseline, stepLog);
     expect(fullLog.steps.flatMap(({ rules }) => rules)).toEqual([]);
     expect(stepAt(fullLog, divergence?.step ?? 0)?.effects).toEqual([]);
-  });
-});
-
-describe('step navigation', () => {
-  const { main: stepLog, baseline } = simulateStepLogs(STALE_READ, 'local-reads');
-  const view = buildRunView(simulateRecord(STALE_READ, 'local-reads'));
-
-  it('lists a message as in flight until it is delivered or lost', () => {
-    if (stepLog === null) throw new Error('expected a step log');
-    const pendingDeliveries = new Map<number, number>();
-    stepLog.steps.forEach((step, index) => {
-      for (const frame of step.sent) {
-        const message = view.messages.find(({ id }) => id === frame);
-        pendingDeliveries.set(frame, message?.legs.length ?? 0);
-      }
-      if (step.frame !== null)
-        pendingDeliveries.set(step.frame, (pendingDeliveries.get(step.frame) ?? 0) - 1);
-      const expected = [...pendingDeliveries].filter(([id, legs]) => {
-        const message = view.messages.find((candidate) => candidate.id === id);
-        const isUnconsumed = message?.legs.some(({ fate }) => fate === 'untaken') === true;
-        return legs > 0 && !isUnconsumed;
-      });
-      const inFlight = messagesInFlight(view, stepLog, index + 1).filter(({ message }) =>
-        message.legs.every(({ fate }) => fate !== 'untaken'),
-      );
-      expect(inFlight.map(({ message }) => message.id).sort((a, b) => a - b)).toEqual(
-        expected.map(([id]) => id).sort((a, b) => a - b),
-      );
-    });
-  });
-
-  it('maps every timeline item to its step', () => {
-    if (stepLog === null) throw new Error('expected a step log');
-    for (const item of itemsOf(view).values()) {
-      const step = stepAt(stepLog, stepOfItem(stepLog, item));
-      expect(step).toBeDefined();
-      if (item.content.kind === 'msg') expect(step?.sent).toContain(item.content.value.id);
-      if (item.content.kind === 'op') expect(step?.item).toBe(item.name);
-    }
-  });
-
-  it('finds the next step that changes a replica, or null at the end of the run', () => {
-    if (stepLog === null) throw new Error('expected a step log');
-    const next = nextChange(stepLog, 5, 'r2') ?? 0;
-    expect(next).toBeGreaterThan(5);
-    expect(stepAt(stepLog, next)?.changes).toHaveProperty('r2');
-    for (let index = 6; index < next; index++)
-      expect(stepAt(stepLog, index)?.changes).not.toHaveProperty('r2');
-    expect(nextChange(stepLog, stepLog.count, 'r2')).toBeNull();
-  });
-
-  it('pairs steps of the mutant and unmodified kvpaxos by number until the runs diverge, and then by time', () => {
-    if (stepLog === null || baseline === null) throw new Error('expected a step log');
-    const fullLog = withSharedSteps(baseline, stepLog);
-    const divergenceStep = stepLog.parts ?? 0;
-    expect(
-      [1, 7, divergenceStep].map((stepNumber) =>
-        matchingBaselineStep(stepLog, fullLog, stepNumber),
-      ),
-    ).toEqual([1, 7, divergenceStep]);
-    const baselineStep = matchingBaselineStep(stepLog, fullLog, stepLog.count);
-    const endMs = stepAt(stepLog, stepLog.count)?.atMs ?? 0;
-    expect(stepAt(fullLog, baselineStep)?.atMs).toBeLessThanOrEqual(endMs);
-    expect(stepAt(fullLog, baselineStep + 1)?.atMs ?? Infinity).toBeGreaterThan(endMs);
   });
 });

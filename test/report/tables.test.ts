@@ -80,13 +80,17 @@ describe('table export', () => {
     ['a stale read', STALE_READ, 'local-reads'],
     ['an invariant violation', LOST_WRITE, 'volatile-acceptance'],
     ['a change of voters', RECONFIGURATION, null],
-  ] as const)('exports every table in the report of %s', async (_, scenario, mutant) => {
-    const run = simulateRecord(scenario, mutant);
-    const extra = createReportOptions(scenario, mutant);
-    expectAllExported(await renderRunReport(run, extra), runTables(run, extra));
-  });
+  ] as const)(
+    'exports every table in the report of %s',
+    { tags: 'slow' },
+    async (_, scenario, mutant) => {
+      const run = simulateRecord(scenario, mutant);
+      const extra = createReportOptions(scenario, mutant);
+      expectAllExported(await renderRunReport(run, extra), runTables(run, extra));
+    },
+  );
 
-  it('exports every table in a campaign report', async () => {
+  it('exports every table in a campaign report', { tags: 'slow' }, async () => {
     const campaign = withAllSections(await getPassingCampaign(30, 1));
     const tables = campaignTables(campaign);
     expectAllExported(await renderCampaignReport(campaign, [null], REPORT_OPTIONS), tables);
@@ -97,7 +101,7 @@ describe('table export', () => {
     );
   });
 
-  it('exports every table in a campaign comparison', async () => {
+  it('exports every table in a campaign comparison', { tags: 'slow' }, async () => {
     const [first, second] = [
       await getPassingCampaign(30, 1),
       withAllSections(await getPassingCampaign(20, 2)),
@@ -111,25 +115,29 @@ describe('table export', () => {
     expectAllExported(html, comparison.tables);
   });
 
-  it('exports keep the table titles and headings of past releases, while reports display reworded ones', async () => {
-    const { tables } = compareCampaigns(
-      await getPassingCampaign(30, 1),
-      await getPassingCampaign(20, 2),
-    );
-    const availability = tables.filter(({ id }) => id === 'availability');
-    const labelsOf = ({ title, columns }: DataTable) => [title, ...columns.slice(0, 3)];
-    expect(availability.map(labelsOf)).toEqual([
-      ['Service by fault under way', 'While', 'ok (%), first', 'second'],
-    ]);
-    expect(availability.map(withDisplayLabels).map(labelsOf)).toEqual([
-      [
-        'Availability and latency by active fault',
-        'Active fault',
-        'ok (%), first',
-        'ok (%), second',
-      ],
-    ]);
-  });
+  it(
+    'exports keep the table titles and headings of past releases, while reports display reworded ones',
+    { tags: 'slow' },
+    async () => {
+      const { tables } = compareCampaigns(
+        await getPassingCampaign(30, 1),
+        await getPassingCampaign(20, 2),
+      );
+      const availability = tables.filter(({ id }) => id === 'availability');
+      const labelsOf = ({ title, columns }: DataTable) => [title, ...columns.slice(0, 3)];
+      expect(availability.map(labelsOf)).toEqual([
+        ['Service by fault under way', 'While', 'ok (%), first', 'second'],
+      ]);
+      expect(availability.map(withDisplayLabels).map(labelsOf)).toEqual([
+        [
+          'Availability and latency by active fault',
+          'Active fault',
+          'ok (%), first',
+          'ok (%), second',
+        ],
+      ]);
+    },
+  );
 
   it('exports steps and state changes when replica states are available', () => {
     const tables = runTables(

@@ -276,7 +276,7 @@ describe('drawDiagram', () => {
     for (const { id } of hidden) expect(filteredItems).not.toContain(`msg=${String(id)}`);
   });
 
-  it('omits and counts messages when there are too many to draw', () => {
+  it('omits and counts messages when there are too many to draw', { tags: 'slow' }, () => {
     const view = buildRunView(simulateRecord(mixedFaultScenario(8, 60), null));
     const layout = computeLayout(view, DISPLAY_OPTIONS);
     const diagram = drawDiagram(

@@ -27,26 +27,34 @@ const rejection = (promise: Promise<void>): Promise<ViolationError> =>
     (error: ViolationError) => error,
   );
 
-it('rejects a violation with the shrunk failure, a replay file and a report', async () => {
-  const error = await rejection(testSystem(racy, { seed: 1, out: join(directory, 'racy') }));
-  expect(error).toBeInstanceOf(ViolationError);
-  const [scenarioPath, reportPath] = [String(error.scenarioPath), String(error.reportPath)];
-  expect(error.message).toMatch(/failed in case \d+ of seed 1: [\w-]+\n[^]*Conflicting operations/);
-  expect(error.message).toContain(
-    `Replay: await testSystem(system, { replay: ${JSON.stringify(scenarioPath)} })\nReport: ${reportPath}`,
-  );
-  expect(error.run?.history.length).toBeLessThanOrEqual(8);
-  expect(readFileSync(reportPath, 'utf8')).toMatch(/id="finding-1"\s+open/);
-  await expect(testSystem(racy, { replay: scenarioPath })).rejects.toThrow('failed in the replay');
-  await testSystem(correct, { replay: scenarioPath });
-});
+it(
+  'rejects a violation with the shrunk failure, a replay file and a report',
+  { tags: 'slow' },
+  async () => {
+    const error = await rejection(testSystem(racy, { seed: 1, out: join(directory, 'racy') }));
+    expect(error).toBeInstanceOf(ViolationError);
+    const [scenarioPath, reportPath] = [String(error.scenarioPath), String(error.reportPath)];
+    expect(error.message).toMatch(
+      /failed in case \d+ of seed 1: [\w-]+\n[^]*Conflicting operations/,
+    );
+    expect(error.message).toContain(
+      `Replay: await testSystem(system, { replay: ${JSON.stringify(scenarioPath)} })\nReport: ${reportPath}`,
+    );
+    expect(error.run?.history.length).toBeLessThanOrEqual(8);
+    expect(readFileSync(reportPath, 'utf8')).toMatch(/id="finding-1"\s+open/);
+    await expect(testSystem(racy, { replay: scenarioPath })).rejects.toThrow(
+      'failed in the replay',
+    );
+    await testSystem(correct, { replay: scenarioPath });
+  },
+);
 
 it('resolves for a correct system, and writes no file', async () => {
   await testSystem(correct, { seed: 1, cases: 30, out: join(directory, 'correct') });
   expect(existsSync(join(directory, 'correct'))).toBe(false);
 });
 
-it('reports the violation even if the files cannot be written', async () => {
+it('reports the violation even if the files cannot be written', { tags: 'slow' }, async () => {
   writeFileSync(join(directory, 'file'), '');
   const error = await rejection(
     testSystem(racy, { seed: 1, out: join(directory, 'file', 'below') }),
@@ -104,7 +112,7 @@ it.each<[object, string]>([
   await expect(testSystem(correct, options as TestOptions)).rejects.toThrow(message);
 });
 
-it('runCampaign needs only the system', async () => {
+it('runCampaign needs only the system', { tags: 'slow' }, async () => {
   expect(await runCampaign({ system: correct })).toMatchObject({
     cases: 200,
     host: 'sim',

@@ -1,6 +1,6 @@
 /** Tests the asynchronous check functions, which yield to the event loop while they search. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   checkEvents,
   checkEventsAsync,
@@ -56,9 +56,18 @@ describe('asynchronous checks', () => {
 
   it('checkOperationsAsync stops when a timer aborts its signal during the search', async () => {
     const controller = new AbortController();
-    setTimeout(() => controller.abort(), 1);
-    const { signal } = controller;
-    const result = await checkOperationsAsync(models.counter, exponentialHistory(26), { signal });
+    let nowMs = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs++);
+    onTestFinished(() => clock.mockRestore());
+    const result = await checkOperationsAsync(models.counter, exponentialHistory(26), {
+      signal: controller.signal,
+      maxStates: 1_000_000,
+      progressEveryMs: 0,
+      // This timer is set during the search, and precedes the timer with which the search yields.
+      onProgress: ({ states }) => {
+        if (states > 0) setTimeout(() => controller.abort(), 0);
+      },
+    });
     expect(result).toMatchObject({ verdict: 'unknown', cause: 'aborted' });
     expect(result.states).toBeGreaterThan(0);
   });

@@ -38,7 +38,7 @@ function randomTransaction(
 const counterInput = (randomInt: RandomInt): CounterInput =>
   randomInt(2) ? { kind: 'read' } : { kind: 'add', amount: 1 + randomInt(4) };
 
-describe('multi-register states', () => {
+describe('multi-register states', { tags: 'slow' }, () => {
   it('give the same verdict as the oracle', () => {
     const randomInt = seededRandom(1);
     const verdicts = new Set<string>();
@@ -85,46 +85,50 @@ describe('multi-register states', () => {
 });
 
 describe('the windowed search', () => {
-  it('gives the same verdict as the oracle when pending adds take effect late', () => {
-    const randomInt = seededRandom(3);
-    const verdicts = new Set<string>();
-    for (let run = 0; run < 60; run++) {
-      const operations: Operation<CounterInput, number | null>[] = [];
-      for (let process = 0; process < 8; process++)
-        operations.push({
-          process,
-          input: { kind: 'add', amount: 2 + 2 * randomInt(3) },
-          call: 0,
-          return: null,
-        });
-      for (let time = 1, count = 0; time <= 14; time++) {
-        count += time < 11 ? 0 : 2 * randomInt(7);
-        operations.push({
-          process: 8,
-          input: { kind: 'read' },
-          output: count,
-          call: time,
-          return: time,
-        });
+  it(
+    'gives the same verdict as the oracle when pending adds take effect late',
+    { tags: 'slow' },
+    () => {
+      const randomInt = seededRandom(3);
+      const verdicts = new Set<string>();
+      for (let run = 0; run < 60; run++) {
+        const operations: Operation<CounterInput, number | null>[] = [];
+        for (let process = 0; process < 8; process++)
+          operations.push({
+            process,
+            input: { kind: 'add', amount: 2 + 2 * randomInt(3) },
+            call: 0,
+            return: null,
+          });
+        for (let time = 1, count = 0; time <= 14; time++) {
+          count += time < 11 ? 0 : 2 * randomInt(7);
+          operations.push({
+            process: 8,
+            input: { kind: 'read' },
+            output: count,
+            call: time,
+            return: time,
+          });
+        }
+        const model = models.counter;
+        const timeline = buildTimeline(model, operations);
+        const context = { model, operations, timeline, budget: newBudget({}, 1) };
+        const search =
+          timeline.partitions[0] && startSpecializedSearch(context, timeline.partitions[0]);
+        let status = search?.run(Infinity);
+        while (status === 'paused') status = search?.run(Infinity);
+        expect(status).toBe(
+          isLinearizable(sequentialCounter, operations) ? 'linearizable' : 'violation',
+        );
+        if (status === 'linearizable')
+          expect(verifyWitness(model, operations, [...(search?.order() ?? [])])).toBeUndefined();
+        verdicts.add(String(status));
       }
-      const model = models.counter;
-      const timeline = buildTimeline(model, operations);
-      const context = { model, operations, timeline, budget: newBudget({}, 1) };
-      const search =
-        timeline.partitions[0] && startSpecializedSearch(context, timeline.partitions[0]);
-      let status = search?.run(Infinity);
-      while (status === 'paused') status = search?.run(Infinity);
-      expect(status).toBe(
-        isLinearizable(sequentialCounter, operations) ? 'linearizable' : 'violation',
-      );
-      if (status === 'linearizable')
-        expect(verifyWitness(model, operations, [...(search?.order() ?? [])])).toBeUndefined();
-      verdicts.add(String(status));
-    }
-    expect(verdicts.size).toBe(2);
-  });
+      expect(verdicts.size).toBe(2);
+    },
+  );
 
-  it('finds the order of a long counter history with timeouts', () => {
+  it('finds the order of a long counter history with timeouts', { tags: 'slow' }, () => {
     const shape = { length: 5000, clients: 5, unanswered: 20 };
     const spec = {
       ...sequentialCounter,
@@ -178,7 +182,7 @@ describe('the limit on a stalled search', () => {
   });
 });
 
-describe('invariants', () => {
+describe('invariants', { tags: 'slow' }, () => {
   it.each(subjects.filter(({ name }) => name === 'counter' || name === 'bank'))(
     'of the $name fail only if the oracle finds a violation',
     ({ name, visit }) => {

@@ -47,7 +47,7 @@ const completedHistories: fc.Arbitrary<CasOperations> = history(sequentialCas, c
 );
 
 describe('partialLinearizations', () => {
-  it('finds the longest legal prefix that contains each operation', () => {
+  it('finds the longest legal prefix that contains each operation', { tags: 'slow' }, () => {
     let violations = 0;
     const property = fc.property(completedHistories, (operations) => {
       const [result] = partialLinearizations(casRegisterModel, operations);

@@ -50,9 +50,13 @@ it('finds a stale read in a cache that is invalidated after each write', async (
   expect(String(result.errorInstance)).toContain('not linearizable: stale read');
 });
 
-it('finds no violation in a cache that does not store reads that overlap a write', async () => {
-  await fc.assert(
-    isLinearizable((database) => new CarefulStore(database)),
-    { numRuns: 500 },
-  );
-});
+it(
+  'finds no violation in a cache that does not store reads that overlap a write',
+  { tags: 'slow' },
+  async () => {
+    await fc.assert(
+      isLinearizable((database) => new CarefulStore(database)),
+      { numRuns: 500 },
+    );
+  },
+);

@@ -98,7 +98,7 @@ function verifyCloseUps<S, T, I extends HasKind, O>(
   return tally;
 }
 
-describe('close-ups of random histories', () => {
+describe('close-ups of random histories', { tags: 'slow' }, () => {
   it.each(subjects)(
     'every close-up of a $name history is a minimal violation',
     ({ visit: meet }) => {
@@ -161,7 +161,7 @@ function addRemoveHistory(count: number): Operation<SetInput, SetOutput>[] {
 }
 
 describe('explanations of large cores', () => {
-  it('finds a minimal core when the violation depends on every acquire', () => {
+  it('finds a minimal core when the violation depends on every acquire', { tags: 'slow' }, () => {
     const operations = doubleAcquireHistory(60);
     const explanation = explain(models.mutex, operations);
     expect(explanation).toMatchObject({
@@ -204,7 +204,7 @@ describe('explanations of large cores', () => {
     expect(explain(kvModel, parseKv(text))).toMatchObject({ anomaly: 'stale-read', closeUp: null });
   });
 
-  it('never searches more than maxStates states', () => {
+  it('never searches more than maxStates states', { tags: 'slow' }, () => {
     const operations = doubleAcquireHistory(60);
     const { states } = checkOperations(models.mutex, operations);
     for (let maxStates = states + 1; maxStates < 100 * states; maxStates *= 2) {

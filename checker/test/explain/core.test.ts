@@ -58,14 +58,18 @@ function expectCore<S, I, O>(
 }
 
 describe('core minimization', () => {
-  it('derives the core of a large history from its certificate without searching', () => {
-    const operations = withStaleRead(10_000);
-    const result = minimalCore(models.register, operations);
-    expect(result).toMatchObject({ minimal: true, states: 0 });
-    expect(result.core).toHaveLength(3);
-    expect(result.core).toContain(operations.length - 1);
-    expectCore(models.register, operations, result.core);
-  });
+  it(
+    'derives the core of a large history from its certificate without searching',
+    { tags: 'slow' },
+    () => {
+      const operations = withStaleRead(10_000);
+      const result = minimalCore(models.register, operations);
+      expect(result).toMatchObject({ minimal: true, states: 0 });
+      expect(result.core).toHaveLength(3);
+      expect(result.core).toContain(operations.length - 1);
+      expectCore(models.register, operations, result.core);
+    },
+  );
 
   it('finds a minimal core by search when the model has no monitor', () => {
     const operations = withStaleRead(100);
@@ -106,6 +110,7 @@ describe('core minimization', () => {
     [withoutMonitor(models.register), 12],
   ])(
     'returns a violating core and an anomaly name whenever minimization is aborted',
+    { tags: 'slow' },
     (model, count) => {
       const operations = withStaleRead(count);
       const minimalFlags = new Set<boolean>();

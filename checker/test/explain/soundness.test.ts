@@ -4,6 +4,8 @@
  * generated.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { subjects } from '../trust/subjects.ts';
 import { runs } from '../trust/runs.ts';

@@ -80,7 +80,7 @@ describe('sequential consistency', () => {
     expect(checkSequential(kvModel, overlapping, { sessionOf }).verdict).toBe('holds');
   });
 
-  it('deterministically reports which limit stopped the check', () => {
+  it('deterministically reports which limit stopped the check', { tags: 'slow' }, () => {
     const lines = Array.from({ length: 4 }, (_, p) => [`${p} put x a${p}`, `${p} put y b${p}`]);
     const conflict = ['0 put z c', '0 get u -> -', '1 put u d', '1 get z -> -'];
     const operations = parseHistory(...lines.flat(), ...conflict);
@@ -94,7 +94,7 @@ describe('sequential consistency', () => {
     expect(checkSequential(kvModel, operations)).toMatchObject({ verdict: 'violation' });
   });
 
-  it('agrees with the brute-force oracle on random histories', () => {
+  it('agrees with the brute-force oracle on random histories', { tags: 'slow' }, () => {
     const kinds = ['get', 'get', 'put', 'append', 'cas', 'delete'] as const;
     const history = sessionHistory({ count: 7, keys: 2, kinds, hasStaleReads: true });
     let violations = 0;
@@ -132,14 +132,20 @@ describe('sequential consistency', () => {
     );
   });
 
-  it('accepts sequentially executed histories regardless of clock skew between sessions', () => {
-    const kinds = ['get', 'get', 'put', 'append', 'cas', 'delete'] as const;
-    const history = sessionHistory({ count: 40, keys: 3, kinds, hasStaleReads: false });
-    fc.assert(
-      fc.property(history, (operations) => {
-        expect(checkSequential(kvModel, operations, { maxStates: 200_000 }).verdict).toBe('holds');
-      }),
-      { numRuns: 300, seed: 3 },
-    );
-  });
+  it(
+    'accepts sequentially executed histories regardless of clock skew between sessions',
+    { tags: 'slow' },
+    () => {
+      const kinds = ['get', 'get', 'put', 'append', 'cas', 'delete'] as const;
+      const history = sessionHistory({ count: 40, keys: 3, kinds, hasStaleReads: false });
+      fc.assert(
+        fc.property(history, (operations) => {
+          expect(checkSequential(kvModel, operations, { maxStates: 200_000 }).verdict).toBe(
+            'holds',
+          );
+        }),
+        { numRuns: 300, seed: 3 },
+      );
+    },
+  );
 });

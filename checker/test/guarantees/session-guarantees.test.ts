@@ -117,22 +117,26 @@ describe('session guarantees', () => {
     expect(memory).toMatchObject({ verdict: 'unknown', cause: 'memory' });
   });
 
-  it('accepts sequentially executed histories regardless of clock skew between sessions', () => {
-    const history = sessionHistory({ count: 60, keys: 3, kinds: KINDS, hasStaleReads: false });
-    let holdsCount = 0;
-    fc.assert(
-      fc.property(history, (operations) => {
-        expect(violatedGuarantees(operations)).toEqual([]);
-        const { verdict } = checkSessionGuarantees(operations);
-        expect(verdict).not.toBe('violation');
-        if (verdict === 'holds') holdsCount++;
-      }),
-      { numRuns: 600, seed: 4 },
-    );
-    expect(holdsCount).toBeGreaterThan(100);
-  });
+  it(
+    'accepts sequentially executed histories regardless of clock skew between sessions',
+    { tags: 'slow' },
+    () => {
+      const history = sessionHistory({ count: 60, keys: 3, kinds: KINDS, hasStaleReads: false });
+      let holdsCount = 0;
+      fc.assert(
+        fc.property(history, (operations) => {
+          expect(violatedGuarantees(operations)).toEqual([]);
+          const { verdict } = checkSessionGuarantees(operations);
+          expect(verdict).not.toBe('violation');
+          if (verdict === 'holds') holdsCount++;
+        }),
+        { numRuns: 600, seed: 4 },
+      );
+      expect(holdsCount).toBeGreaterThan(100);
+    },
+  );
 
-  it('agrees with the brute-force oracle on random histories', () => {
+  it('agrees with the brute-force oracle on random histories', { tags: 'slow' }, () => {
     const subsets = [...SESSION_GUARANTEES.map((guarantee) => [guarantee]), SESSION_GUARANTEES];
     const history = sessionHistory({ count: 7, keys: 2, kinds: KINDS, hasStaleReads: true });
     const verdictCounts = { holds: 0, violation: 0, unknown: 0 };

@@ -47,55 +47,63 @@ const transactions: Sequential<Registers, MultiRegisterInput, MultiRegisterOutpu
 };
 
 describe('models', () => {
-  it('the multi-register model agrees with the brute-force oracle on read-write transactions', () => {
-    const count = runs(4000);
-    const tally = compareWithOracle(
-      {
-        model: multiRegister(),
-        spec: transactions,
-        input(randomInt): MultiRegisterInput {
-          const keys = [randomInt(2) === 0 ? 'x' : 'y'];
-          if (randomInt(4) === 0)
-            return { kind: 'read', keys: randomInt(2) === 0 ? keys : ['x', 'y'] };
-          const values = { [randomInt(2) === 0 ? 'x' : 'y']: randomInt(3) };
-          return randomInt(3) === 0 ? { kind: 'write', values } : { kind: 'write', keys, values };
+  it(
+    'the multi-register model agrees with the brute-force oracle on read-write transactions',
+    { tags: 'slow' },
+    () => {
+      const count = runs(4000);
+      const tally = compareWithOracle(
+        {
+          model: multiRegister(),
+          spec: transactions,
+          input(randomInt): MultiRegisterInput {
+            const keys = [randomInt(2) === 0 ? 'x' : 'y'];
+            if (randomInt(4) === 0)
+              return { kind: 'read', keys: randomInt(2) === 0 ? keys : ['x', 'y'] };
+            const values = { [randomInt(2) === 0 ? 'x' : 'y']: randomInt(3) };
+            return randomInt(3) === 0 ? { kind: 'write', values } : { kind: 'write', keys, values };
+          },
         },
-      },
-      { count, seed: 44, length: 8 },
-    );
-    expect(tally.linearizable).toBeGreaterThan(count * 0.2);
-    expect(tally.violation).toBeGreaterThan(count * 0.2);
-    expect(tally.pendingUsed).toBeGreaterThan(count * 0.05);
-  });
-
-  it('the kv-commits model agrees with the brute-force oracle on multi-key commits', () => {
-    const count = runs(4000);
-    const randomValue = (randomInt: RandomInt): string => String(randomInt(2));
-    const randomValues = (randomInt: RandomInt): KvValues => {
-      const value = (): string | null => (randomInt(3) === 0 ? null : randomValue(randomInt));
-      return Object.fromEntries(
-        ['x', 'y'].flatMap((key) => (randomInt(2) === 0 ? [] : [[key, value()]])),
+        { count, seed: 44, length: 8 },
       );
-    };
-    const tally = compareWithOracle(
-      {
-        model: kvCommits,
-        spec: sequentialCommits,
-        input(randomInt): KvCommitsInput {
-          const key = randomInt(2) === 0 ? 'x' : 'y';
-          if (randomInt(2) === 0)
-            return { kind: 'commit', if: randomValues(randomInt), set: randomValues(randomInt) };
-          if (randomInt(2) === 0) return { kind: 'get', key };
-          if (randomInt(2) === 0) return { kind: 'put', key, value: randomValue(randomInt) };
-          return { kind: 'cas', key, from: randomValue(randomInt), to: randomValue(randomInt) };
+      expect(tally.linearizable).toBeGreaterThan(count * 0.2);
+      expect(tally.violation).toBeGreaterThan(count * 0.2);
+      expect(tally.pendingUsed).toBeGreaterThan(count * 0.05);
+    },
+  );
+
+  it(
+    'the kv-commits model agrees with the brute-force oracle on multi-key commits',
+    { tags: 'slow' },
+    () => {
+      const count = runs(4000);
+      const randomValue = (randomInt: RandomInt): string => String(randomInt(2));
+      const randomValues = (randomInt: RandomInt): KvValues => {
+        const value = (): string | null => (randomInt(3) === 0 ? null : randomValue(randomInt));
+        return Object.fromEntries(
+          ['x', 'y'].flatMap((key) => (randomInt(2) === 0 ? [] : [[key, value()]])),
+        );
+      };
+      const tally = compareWithOracle(
+        {
+          model: kvCommits,
+          spec: sequentialCommits,
+          input(randomInt): KvCommitsInput {
+            const key = randomInt(2) === 0 ? 'x' : 'y';
+            if (randomInt(2) === 0)
+              return { kind: 'commit', if: randomValues(randomInt), set: randomValues(randomInt) };
+            if (randomInt(2) === 0) return { kind: 'get', key };
+            if (randomInt(2) === 0) return { kind: 'put', key, value: randomValue(randomInt) };
+            return { kind: 'cas', key, from: randomValue(randomInt), to: randomValue(randomInt) };
+          },
         },
-      },
-      { count, seed: 46, length: 8 },
-    );
-    expect(tally.linearizable).toBeGreaterThan(count * 0.2);
-    expect(tally.violation).toBeGreaterThan(count * 0.2);
-    expect(tally.pendingUsed).toBeGreaterThan(count * 0.02);
-  });
+        { count, seed: 46, length: 8 },
+      );
+      expect(tally.linearizable).toBeGreaterThan(count * 0.2);
+      expect(tally.violation).toBeGreaterThan(count * 0.2);
+      expect(tally.pendingUsed).toBeGreaterThan(count * 0.02);
+    },
+  );
 
   it('a key with a TTL may expire at any time, but cannot reappear afterwards', () => {
     const put = { kind: 'commit', if: {}, set: { x: 'a' } } as const;
@@ -128,7 +136,7 @@ describe('models', () => {
     expect(result.verdict).toBe('violation');
   });
 
-  it('the mutex model agrees with the brute-force oracle', () => {
+  it('the mutex model agrees with the brute-force oracle', { tags: 'slow' }, () => {
     const count = runs(4000);
     const tally = compareWithOracle(
       { model: models.mutex, spec: sequentialMutex, input: mutexInputs.few },

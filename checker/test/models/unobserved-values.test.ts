@@ -68,38 +68,47 @@ function expectAgreement(
 }
 
 describe.each(MAP_MODELS)('$model.name', ({ model, commits }) => {
-  it('treating all unobserved values as equal does not change any verdict', () => {
-    const randomInt = seededRandom(47);
-    const inputs = mapInputs({ appends: 3, keys: 2, commits, texts: TEXTS });
-    // Omitting a delete from the history makes its key appear to expire.
-    const isRecorded = ({ input }: MapOperation) => commits !== 'ending' || input.kind !== 'delete';
-    // The brute-force oracle does not model expiry. For expiring keys, the expected verdict comes
-    // from the general search without the optimization under test.
-    const { monitor: _, ...exactModel } = model;
-    expectAgreement(
-      model,
-      () => generateHistory(sequentialCommits, inputs, randomInt, 10).filter(isRecorded),
-      (operations) =>
-        commits === 'ending'
-          ? checkOperations(exactModel, operations).verdict === 'linearizable'
-          : isLinearizable(sequentialCommits, operations),
-    );
-  });
+  it(
+    'treating all unobserved values as equal does not change any verdict',
+    { tags: 'slow' },
+    () => {
+      const randomInt = seededRandom(47);
+      const inputs = mapInputs({ appends: 3, keys: 2, commits, texts: TEXTS });
+      // Omitting a delete from the history makes its key appear to expire.
+      const isRecorded = ({ input }: MapOperation) =>
+        commits !== 'ending' || input.kind !== 'delete';
+      // The brute-force oracle does not model expiry. For expiring keys, the expected verdict comes
+      // from the general search without the optimization under test.
+      const { monitor: _, ...exactModel } = model;
+      expectAgreement(
+        model,
+        () => generateHistory(sequentialCommits, inputs, randomInt, 10).filter(isRecorded),
+        (operations) =>
+          commits === 'ending'
+            ? checkOperations(exactModel, operations).verdict === 'linearizable'
+            : isLinearizable(sequentialCommits, operations),
+      );
+    },
+  );
 
   it.each([
     ['linearizable', REVERSE_ORDER_VALUE],
     ['violation', `0.${REVERSE_ORDER_VALUE}`],
-  ])('returns %s for twelve concurrent appends within 20,000 states', (verdict, readValue) => {
-    // This pending put could still overwrite the key, so the search cannot use the final read to
-    // rule out wrong append orders early.
-    const input = { kind: 'put', key: 'x', value: '0.0.' } as const;
-    const operations = [
-      ...CONCURRENT_APPENDS,
-      { process: 13, input, call: 0, return: null },
-      read(readValue),
-    ];
-    expect(checkOperations(model, operations, LIMITS).verdict).toBe(verdict);
-  });
+  ])(
+    'returns %s for twelve concurrent appends within 20,000 states',
+    { tags: 'slow' },
+    (verdict, readValue) => {
+      // This pending put could still overwrite the key, so the search cannot use the final read to
+      // rule out wrong append orders early.
+      const input = { kind: 'put', key: 'x', value: '0.0.' } as const;
+      const operations = [
+        ...CONCURRENT_APPENDS,
+        { process: 13, input, call: 0, return: null },
+        read(readValue),
+      ];
+      expect(checkOperations(model, operations, LIMITS).verdict).toBe(verdict);
+    },
+  );
 
   it('decides histories of eight clients that mostly append and often time out', () => {
     const randomInt = seededRandom(48);
@@ -113,16 +122,20 @@ describe.each(MAP_MODELS)('$model.name', ({ model, commits }) => {
 });
 
 describe('versioned-kv', () => {
-  it('agrees with the brute-force oracle when all unobserved values are treated as equal', () => {
-    const randomInt = seededRandom(49);
-    const spec = sequentialVersions as unknown as typeof sequentialCommits;
-    const inputs = mapInputs({ appends: 3, keys: 1, commits: 'none', texts: TEXTS });
-    expectAgreement(
-      versioned,
-      () => generateHistory(spec, (_, serial) => inputs(randomInt, serial, {}), randomInt, 10),
-      (operations) => isLinearizable(spec, operations),
-    );
-  });
+  it(
+    'agrees with the brute-force oracle when all unobserved values are treated as equal',
+    { tags: 'slow' },
+    () => {
+      const randomInt = seededRandom(49);
+      const spec = sequentialVersions as unknown as typeof sequentialCommits;
+      const inputs = mapInputs({ appends: 3, keys: 1, commits: 'none', texts: TEXTS });
+      expectAgreement(
+        versioned,
+        () => generateHistory(spec, (_, serial) => inputs(randomInt, serial, {}), randomInt, 10),
+        (operations) => isLinearizable(spec, operations),
+      );
+    },
+  );
 
   it('finds the order of twelve appends that timed out', () => {
     const pending = CONCURRENT_APPENDS.map((operation) => ({ ...operation, return: null }));
@@ -146,12 +159,16 @@ it('timed-out reads of expiring keys add no search states', () => {
   expect(checkOperations(kvExpiring, operations, { maxStates: 10 }).verdict).toBe('violation');
 });
 
-it('the sequential consistency check finds the order of twelve concurrent appends', () => {
-  const earlyRead = { ...read(REVERSE_ORDER_VALUE), call: -2, return: -1 } as MapOperation;
-  expect(
-    checkSequential(MAP_MODELS[0].model, [earlyRead, ...CONCURRENT_APPENDS], LIMITS).verdict,
-  ).toBe('holds');
-});
+it(
+  'the sequential consistency check finds the order of twelve concurrent appends',
+  { tags: 'slow' },
+  () => {
+    const earlyRead = { ...read(REVERSE_ORDER_VALUE), call: -2, return: -1 } as MapOperation;
+    expect(
+      checkSequential(MAP_MODELS[0].model, [earlyRead, ...CONCURRENT_APPENDS], LIMITS).verdict,
+    ).toBe('holds');
+  },
+);
 
 it('a model that overrides step receives the real values instead of placeholders', () => {
   const [{ model }] = MAP_MODELS;

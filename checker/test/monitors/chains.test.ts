@@ -160,7 +160,7 @@ describe('checkChains', () => {
   it.each([
     ['without failed cas operations', false],
     ['with failed cas operations', true],
-  ])('agrees with a brute-force search %s', (_name, hasFailedCas) => {
+  ])('agrees with a brute-force search %s', { tags: 'slow' }, (_name, hasFailedCas) => {
     const randomInt = seededRandom(20261124);
     const tally = { linearizable: 0, violation: 0, open: 0 };
     for (let run = 0; run < RUNS; run++) {

@@ -150,50 +150,58 @@ describe('the versioned key-value monitor', () => {
     expect(summarizeMonitorResult(text)).toBe('linearizable');
   });
 
-  it('agrees with the brute-force oracle and decides every history without pending operations', () => {
-    const tally = compareWithOracle(subject, () => true, runs(8_000), 11);
-    expect(tally.linearizable).toBeGreaterThan(runs(2_500));
-    expect(tally.violation).toBeGreaterThan(runs(2_500));
-    expect(tally.pending).toBeGreaterThan(runs(3_000));
-    expect(tally.openCompleted).toBe(0);
-    expect(tally.openLinearizable + tally.openViolation).toBeLessThan(500);
-    for (const rule of ['impossible', 'twice', 'too-many', 'version', 'value']) {
-      expect(tally.rules[rule]).toBeGreaterThan(runs(100));
-    }
-  });
+  it(
+    'agrees with the brute-force oracle and decides every history without pending operations',
+    { tags: 'slow' },
+    () => {
+      const tally = compareWithOracle(subject, () => true, runs(8_000), 11);
+      expect(tally.linearizable).toBeGreaterThan(runs(2_500));
+      expect(tally.violation).toBeGreaterThan(runs(2_500));
+      expect(tally.pending).toBeGreaterThan(runs(3_000));
+      expect(tally.openCompleted).toBe(0);
+      expect(tally.openLinearizable + tally.openViolation).toBeLessThan(500);
+      for (const rule of ['impossible', 'twice', 'too-many', 'version', 'value']) {
+        expect(tally.rules[rule]).toBeGreaterThan(runs(100));
+      }
+    },
+  );
 
-  it('never accepts an original or corrupted certificate for a linearizable history', () => {
-    let rejectedCount = 0;
-    const operationIndex = fc.nat(8);
-    const property = fc.property(
-      versionedHistory,
-      tamperings,
-      operationIndex,
-      ({ shape, operations }, changes, id) => {
-        const model = versionedKv({ initial: shape.initial });
-        const result = runMonitor(model, operations);
-        if (result.kind !== 'violation') return;
-        const relaxedHistory = operations.map((operation, index): VersionedOperation => {
-          if (index !== id % operations.length) return operation;
-          return {
-            process: operation.process,
-            input: operation.input,
-            call: operation.call,
-            return: null,
-          };
-        });
-        const isLegal = isLinearizable(sequentialVersions(shape.initial), relaxedHistory);
-        const { lines } = result.certificate;
-        for (const forgedLines of [lines, applyTamperings(lines, changes)]) {
-          if (findCertificateError(model, relaxedHistory, { lines: forgedLines }) !== undefined)
-            rejectedCount++;
-          else if (isLegal) throw new Error(JSON.stringify(forgedLines));
-        }
-      },
-    );
-    fc.assert(property, { numRuns: runs(6_000), seed: 12 });
-    expect(rejectedCount).toBeGreaterThan(runs(1_500));
-  });
+  it(
+    'never accepts an original or corrupted certificate for a linearizable history',
+    { tags: 'slow' },
+    () => {
+      let rejectedCount = 0;
+      const operationIndex = fc.nat(8);
+      const property = fc.property(
+        versionedHistory,
+        tamperings,
+        operationIndex,
+        ({ shape, operations }, changes, id) => {
+          const model = versionedKv({ initial: shape.initial });
+          const result = runMonitor(model, operations);
+          if (result.kind !== 'violation') return;
+          const relaxedHistory = operations.map((operation, index): VersionedOperation => {
+            if (index !== id % operations.length) return operation;
+            return {
+              process: operation.process,
+              input: operation.input,
+              call: operation.call,
+              return: null,
+            };
+          });
+          const isLegal = isLinearizable(sequentialVersions(shape.initial), relaxedHistory);
+          const { lines } = result.certificate;
+          for (const forgedLines of [lines, applyTamperings(lines, changes)]) {
+            if (findCertificateError(model, relaxedHistory, { lines: forgedLines }) !== undefined)
+              rejectedCount++;
+            else if (isLegal) throw new Error(JSON.stringify(forgedLines));
+          }
+        },
+      );
+      fc.assert(property, { numRuns: runs(6_000), seed: 12 });
+      expect(rejectedCount).toBeGreaterThan(runs(1_500));
+    },
+  );
 
   it('the model increments the version only on successful writes, including pending ones', () => {
     const model = versionedKv({ initial: null });

@@ -230,7 +230,7 @@ describe('the key-value monitor', () => {
   });
 });
 
-describe('the key-value monitor on random histories', () => {
+describe('the key-value monitor on random histories', { tags: 'slow' }, () => {
   it('agrees with the brute-force oracle on unique values and rarely needs the search', () => {
     const tally = compareWithOracle(
       subject,

@@ -41,7 +41,7 @@ function checkHistory(text: string): {
 }
 
 describe('the priority queue monitor', () => {
-  it('agrees with the brute-force oracle on random histories', () => {
+  it('agrees with the brute-force oracle on random histories', { tags: 'slow' }, () => {
     const count = runs(8000);
     const tally = compareWithOracle(pqueueSubject, count, 1, 9);
     expect(tally.linearizable).toBeGreaterThan(count * 0.4);
@@ -60,7 +60,7 @@ describe('the priority queue monitor', () => {
     }
   });
 
-  it('agrees with the brute-force oracle when many polls are pending', () => {
+  it('agrees with the brute-force oracle when many polls are pending', { tags: 'slow' }, () => {
     const count = runs(6000);
     const tally = compareWithPendingRemovals(pqueueSubject, count, 4);
     expect(tally.linearizable).toBeGreaterThan(count * 0.4);
@@ -79,9 +79,15 @@ describe('the priority queue monitor', () => {
     expect(tally.open).toBeLessThan(count * 0.05);
   });
 
-  it('never accepts an original or corrupted certificate for a linearizable history', () => {
-    expect(countRejectedForgeries(pqueueSubject, runs(4000), 3)).toBeGreaterThanOrEqual(runs(4000));
-  });
+  it(
+    'never accepts an original or corrupted certificate for a linearizable history',
+    { tags: 'slow' },
+    () => {
+      expect(countRejectedForgeries(pqueueSubject, runs(4000), 3)).toBeGreaterThanOrEqual(
+        runs(4000),
+      );
+    },
+  );
 
   it('reports a poll that returns a value while a smaller value is always in the queue', () => {
     const text = 'insert 1 [0,1]; insert 2 [2,3]; insert 3 [2,3]; poll 3 [4,9]; poll 1 [5,6]';
@@ -219,25 +225,29 @@ describe('the priority queue monitor', () => {
     },
   );
 
-  it('decides 20,000 operations on negative, fractional and large values without searching', () => {
-    const values = Array.from({ length: 10_000 }, (_, i) => Math.sin(i) * 10 ** (i % 9));
-    const inserts = values.map((value, i): PqueueOperation => {
-      const input = { kind: 'insert' as const, value };
-      return { process: 0, input, output: null, call: 3 * i, return: 3 * i + 4 };
-    });
-    const polls = values
-      .toSorted((a, b) => a - b)
-      .map((output, i): CompletedOperation<PqueueInput, PqueueOutput> => {
-        const call = 3 * (values.length + i) + 10;
-        return { process: 1, input: { kind: 'poll' }, output, call, return: call + 4 };
+  it(
+    'decides 20,000 operations on negative, fractional and large values without searching',
+    { tags: 'slow' },
+    () => {
+      const values = Array.from({ length: 10_000 }, (_, i) => Math.sin(i) * 10 ** (i % 9));
+      const inserts = values.map((value, i): PqueueOperation => {
+        const input = { kind: 'insert' as const, value };
+        return { process: 0, input, output: null, call: 3 * i, return: 3 * i + 4 };
       });
-    const validResult = checkOperations(pqueue, [...inserts, ...polls]);
-    expect(validResult).toMatchObject({ verdict: 'linearizable', states: 0 });
-    const swappedPolls = polls.map((poll, i): PqueueOperation => {
-      const other = polls[i === 400 ? 410 : i === 410 ? 400 : i] ?? poll;
-      return { ...other, call: poll.call, return: poll.return };
-    });
-    const result = checkOperations(pqueue, [...inserts, ...swappedPolls]);
-    expect(result).toMatchObject({ verdict: 'violation', states: 0 });
-  });
+      const polls = values
+        .toSorted((a, b) => a - b)
+        .map((output, i): CompletedOperation<PqueueInput, PqueueOutput> => {
+          const call = 3 * (values.length + i) + 10;
+          return { process: 1, input: { kind: 'poll' }, output, call, return: call + 4 };
+        });
+      const validResult = checkOperations(pqueue, [...inserts, ...polls]);
+      expect(validResult).toMatchObject({ verdict: 'linearizable', states: 0 });
+      const swappedPolls = polls.map((poll, i): PqueueOperation => {
+        const other = polls[i === 400 ? 410 : i === 410 ? 400 : i] ?? poll;
+        return { ...other, call: poll.call, return: poll.return };
+      });
+      const result = checkOperations(pqueue, [...inserts, ...swappedPolls]);
+      expect(result).toMatchObject({ verdict: 'violation', states: 0 });
+    },
+  );
 });

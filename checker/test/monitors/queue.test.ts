@@ -35,26 +35,30 @@ function summarizeCheck(operations: readonly QueueOperation[]): string | readonl
 }
 
 describe('the queue monitor', () => {
-  it('agrees with the brute-force oracle and never needs the search for unique values', () => {
-    const count = runs(6000);
-    const { rules, ...tally } = compareWithOracle(queue, { count, seed: 41, length: 9 });
-    expect(tally.open).toBe(0);
-    expect(tally.linearizable).toBeGreaterThan(count * 0.3);
-    expect(tally.violation).toBeGreaterThan(count * 0.3);
-    expect(tally.pending).toBeGreaterThan(count * 0.5);
-    expect(tally.pendingUsed).toBeGreaterThan(count * 0.1);
-    expect(tally.refused).toBeGreaterThan(tally.held);
-    expect([...rules].toSorted((a, b) => (a < b ? -1 : 1))).toEqual([
-      'dequeued-twice',
-      'emptied',
-      'enq-first',
-      'first-out',
-      'left-over',
-      'never-enqueued',
-      'time',
-      'transitive',
-    ]);
-  });
+  it(
+    'agrees with the brute-force oracle and never needs the search for unique values',
+    { tags: 'slow' },
+    () => {
+      const count = runs(6000);
+      const { rules, ...tally } = compareWithOracle(queue, { count, seed: 41, length: 9 });
+      expect(tally.open).toBe(0);
+      expect(tally.linearizable).toBeGreaterThan(count * 0.3);
+      expect(tally.violation).toBeGreaterThan(count * 0.3);
+      expect(tally.pending).toBeGreaterThan(count * 0.5);
+      expect(tally.pendingUsed).toBeGreaterThan(count * 0.1);
+      expect(tally.refused).toBeGreaterThan(tally.held);
+      expect([...rules].toSorted((a, b) => (a < b ? -1 : 1))).toEqual([
+        'dequeued-twice',
+        'emptied',
+        'enq-first',
+        'first-out',
+        'left-over',
+        'never-enqueued',
+        'time',
+        'transitive',
+      ]);
+    },
+  );
 
   it('lets a pending dequeue remove at most one earlier value', () => {
     const history = [enq(1, 0, 1), enq(2, 2, 3), deq(2, 6, 7)];

@@ -196,7 +196,7 @@ function countHistories({
   return linearizable + violation + openLinearizable + openViolation;
 }
 
-describe('the register monitor on random histories', () => {
+describe('the register monitor on random histories', { tags: 'slow' }, () => {
   const RUNS = runs(6000);
   it.each(OPERATION_MIXES)('agrees with the brute-force oracle for $name', (mix) => {
     const tally = compareWithOracle(mix, RUNS, 20261123, 9);

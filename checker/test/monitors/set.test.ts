@@ -28,7 +28,7 @@ function summarizeCheck(operations: readonly SetOperation[]): unknown {
 }
 
 describe('the set monitor', () => {
-  it('agrees with the brute-force oracle and never needs the search', () => {
+  it('agrees with the brute-force oracle and never needs the search', { tags: 'slow' }, () => {
     const count = runs(6000);
     const { rules, ...tally } = compareWithOracle(set, { count, seed: 42, length: 11 });
     expect(tally.open).toBe(0);
@@ -133,6 +133,7 @@ describe('the set monitor', () => {
     ['last', (id: number) => -id],
   ])(
     'decides 40,000 concurrent operations on one element when the %s call returns first',
+    { tags: 'slow' },
     (_, returnOffset) => {
       const count = 40_000;
       const operations = Array.from({ length: count }, (__, id) =>

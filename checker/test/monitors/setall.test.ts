@@ -33,24 +33,28 @@ function summarizeCheck(operations: readonly SetAllOperation[]): unknown {
 }
 
 describe('the setall monitor', () => {
-  it('agrees with the brute-force oracle and never needs the search for unique elements', () => {
-    const count = runs(6000);
-    const { rules, ...tally } = compareWithOracle(setall, { count, seed: 43, length: 9 });
-    expect(tally.open).toBe(0);
-    expect(tally.linearizable).toBeGreaterThan(count * 0.3);
-    expect(tally.violation).toBeGreaterThan(count * 0.3);
-    expect(tally.pending).toBeGreaterThan(count * 0.5);
-    expect(tally.pendingUsed).toBeGreaterThan(count * 0.05);
-    expect(tally.refused).toBeGreaterThan(tally.held);
-    expect([...rules].toSorted((a, b) => (a < b ? -1 : 1))).toEqual([
-      'never-added',
-      'seen',
-      'seen-twice',
-      'time',
-      'transitive',
-      'unseen',
-    ]);
-  });
+  it(
+    'agrees with the brute-force oracle and never needs the search for unique elements',
+    { tags: 'slow' },
+    () => {
+      const count = runs(6000);
+      const { rules, ...tally } = compareWithOracle(setall, { count, seed: 43, length: 9 });
+      expect(tally.open).toBe(0);
+      expect(tally.linearizable).toBeGreaterThan(count * 0.3);
+      expect(tally.violation).toBeGreaterThan(count * 0.3);
+      expect(tally.pending).toBeGreaterThan(count * 0.5);
+      expect(tally.pendingUsed).toBeGreaterThan(count * 0.05);
+      expect(tally.refused).toBeGreaterThan(tally.held);
+      expect([...rules].toSorted((a, b) => (a < b ? -1 : 1))).toEqual([
+        'never-added',
+        'seen',
+        'seen-twice',
+        'time',
+        'transitive',
+        'unseen',
+      ]);
+    },
+  );
 
   it('requires each read to contain all elements of the reads before it', () => {
     const adds = [add(1, 0, 9), add(2, 0, 9)];

@@ -41,7 +41,7 @@ function checkHistory(text: string): {
 }
 
 describe('the stack monitor', () => {
-  it('agrees with the brute-force oracle on random histories', () => {
+  it('agrees with the brute-force oracle on random histories', { tags: 'slow' }, () => {
     const count = runs(8000);
     const tally = compareWithOracle(stackSubject, count, 1, 9);
     expect(tally.linearizable).toBeGreaterThan(count * 0.4);
@@ -54,7 +54,7 @@ describe('the stack monitor', () => {
     }
   });
 
-  it('agrees with the brute-force oracle when many pops are pending', () => {
+  it('agrees with the brute-force oracle when many pops are pending', { tags: 'slow' }, () => {
     const count = runs(6000);
     const tally = compareWithPendingRemovals(stackSubject, count, 4);
     expect(tally.linearizable).toBeGreaterThan(count * 0.4);
@@ -64,7 +64,7 @@ describe('the stack monitor', () => {
     expect(tally.open).toBeLessThan(count * 0.005);
   });
 
-  it('agrees with the general search on longer histories', () => {
+  it('agrees with the general search on longer histories', { tags: 'slow' }, () => {
     const count = runs(600);
     const tally = compareWithSearch(stackSubject, count, 2);
     expect(tally.linearizable).toBeGreaterThan(count * 0.3);
@@ -73,9 +73,15 @@ describe('the stack monitor', () => {
     expect(tally.open).toBeLessThan(count * 0.05);
   });
 
-  it('never accepts an original or corrupted certificate for a linearizable history', () => {
-    expect(countRejectedForgeries(stackSubject, runs(4000), 3)).toBeGreaterThanOrEqual(runs(4000));
-  });
+  it(
+    'never accepts an original or corrupted certificate for a linearizable history',
+    { tags: 'slow' },
+    () => {
+      expect(countRejectedForgeries(stackSubject, runs(4000), 3)).toBeGreaterThanOrEqual(
+        runs(4000),
+      );
+    },
+  );
 
   it.each([
     ['two values are popped in FIFO order', 'push 1 [0,1]; push 2 [2,3]; pop 1 [4,5]; pop 2 [6,7]'],
@@ -230,23 +236,27 @@ describe('the stack monitor', () => {
     expect(stack.equal?.(first, buildStack(`${'a'.repeat(99)}xa`))).toBe(true);
   });
 
-  it('decides 20,000 overlapping pushes followed by their pops without searching', () => {
-    const height = 20_000;
-    const pushes = Array.from({ length: height }, (_, value): StackOperation => {
-      const input = { kind: 'push' as const, value: `v${value}` };
-      return { process: 0, input, output: null, call: 4 * value, return: 4 * value + 5 };
-    });
-    const pops = pushes.toReversed().map(({ input }, position): StackOperation => {
-      const output = input.kind === 'push' ? input.value : null;
-      const call = 4 * (height + position) + 10;
-      return { process: 1, input: { kind: 'pop' }, output, call, return: call + 5 };
-    });
-    const validResult = checkOperations(stack, [...pushes, ...pops]);
-    expect(validResult).toMatchObject({ verdict: 'linearizable', states: 0 });
-    const last = { ...pops[0], output: 'v5' } as StackOperation;
-    const other = { ...pops[height - 6], output: `v${height - 1}` } as StackOperation;
-    const swappedPops = pops.with(0, last).with(height - 6, other);
-    const result = checkOperations(stack, [...pushes, ...swappedPops]);
-    expect(result).toMatchObject({ verdict: 'violation', states: 0 });
-  });
+  it(
+    'decides 20,000 overlapping pushes followed by their pops without searching',
+    { tags: 'slow' },
+    () => {
+      const height = 20_000;
+      const pushes = Array.from({ length: height }, (_, value): StackOperation => {
+        const input = { kind: 'push' as const, value: `v${value}` };
+        return { process: 0, input, output: null, call: 4 * value, return: 4 * value + 5 };
+      });
+      const pops = pushes.toReversed().map(({ input }, position): StackOperation => {
+        const output = input.kind === 'push' ? input.value : null;
+        const call = 4 * (height + position) + 10;
+        return { process: 1, input: { kind: 'pop' }, output, call, return: call + 5 };
+      });
+      const validResult = checkOperations(stack, [...pushes, ...pops]);
+      expect(validResult).toMatchObject({ verdict: 'linearizable', states: 0 });
+      const last = { ...pops[0], output: 'v5' } as StackOperation;
+      const other = { ...pops[height - 6], output: `v${height - 1}` } as StackOperation;
+      const swappedPops = pops.with(0, last).with(height - 6, other);
+      const result = checkOperations(stack, [...pushes, ...swappedPops]);
+      expect(result).toMatchObject({ verdict: 'violation', states: 0 });
+    },
+  );
 });

@@ -26,7 +26,7 @@ describe.each([
     alias: 'like',
     name: 'reference',
     value: () => ({ op: () => 0 }),
-    others: { seed: 1 },
+    others: { seed: 1, runs: 1000 },
     expected: { name: 'RaceError' },
   },
 ])('the deprecated option $alias', ({ alias, name, value, others, expected }) => {

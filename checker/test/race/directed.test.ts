@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 describe('the default search', () => {
-  it('finds a race for the last place of a quota', async () => {
+  it('finds a race for the last place of a quota', { tags: 'slow' }, async () => {
     const object = (slow: Slow) => {
       const db = slow(createStore());
       return {
@@ -36,25 +36,29 @@ describe('the default search', () => {
     await expect(race({ ...SEARCH, object, calls: { join: [] } })).rejects.toThrow('"full"');
   });
 
-  it('finds a stale cache in long calls that also use an unknown method', async () => {
-    const object = (slow: Slow) => {
-      const [db, mailer] = [slow(createStore()), slow({ notify: async (_: string) => {} })];
-      let cached: unknown;
-      return {
-        async role() {
-          await readSettings(db, 20);
-          return (cached ??= await db.get('role'));
-        },
-        async promote() {
-          await db.put('role', 'admin');
-          cached = undefined;
-          await mailer.notify('promoted');
-        },
+  it(
+    'finds a stale cache in long calls that also use an unknown method',
+    { tags: 'slow' },
+    async () => {
+      const object = (slow: Slow) => {
+        const [db, mailer] = [slow(createStore()), slow({ notify: async (_: string) => {} })];
+        let cached: unknown;
+        return {
+          async role() {
+            await readSettings(db, 20);
+            return (cached ??= await db.get('role'));
+          },
+          async promote() {
+            await db.put('role', 'admin');
+            cached = undefined;
+            await mailer.notify('promoted');
+          },
+        };
       };
-    };
-    const result = race({ ...SEARCH, runs: 20, object, calls: { role: [], promote: [] } });
-    await expect(result).rejects.toThrow('Expected "admin"');
-  });
+      const result = race({ ...SEARCH, runs: 20, object, calls: { role: [], promote: [] } });
+      await expect(result).rejects.toThrow('Expected "admin"');
+    },
+  );
 
   it('passes an invariant that holds only after the final calls', async () => {
     const result = race({
@@ -91,7 +95,7 @@ describe('the default search', () => {
     await expect(result).rejects.toThrow('invariant does not hold');
   });
 
-  it('finds a race between requests that do not seem to conflict', async () => {
+  it('finds a race between requests that do not seem to conflict', { tags: 'slow' }, async () => {
     const object = (slow: Slow) => {
       let value = 0;
       const db = slow({ get: async () => value, load: async (next: number) => (value = next) });
@@ -103,7 +107,7 @@ describe('the default search', () => {
   });
 });
 
-describe('the planned orders of a pair', () => {
+describe('the planned orders of a pair', { tags: 'slow' }, () => {
   type Statement = { id: number; key: string; isRead: boolean };
 
   function* merge(a: Statement[], b: Statement[], switches: number): Iterable<Statement[]> {
@@ -232,18 +236,22 @@ describe('the coverage of a pass', () => {
     expect(coverage?.unfinishedPairs).toContainEqual(['add', 'add']);
   });
 
-  it('is not complete if the cases of `exhaustive: true` lack a pair of methods', async () => {
-    const each = <T>(value: T) =>
-      Object.fromEntries([...'abcdefghijklmnopqrstuvwx'].map((name) => [name, value]));
-    const result = race({
-      seed: 1,
-      object: () => each(() => 1),
-      calls: each([] as const),
-      exhaustive: true,
-      inMemory: true,
-    });
-    await expect(result).resolves.toMatchObject({ complete: false });
-  });
+  it(
+    'is not complete if the cases of `exhaustive: true` lack a pair of methods',
+    { tags: 'slow' },
+    async () => {
+      const each = <T>(value: T) =>
+        Object.fromEntries([...'abcdefghijklmnopqrstuvwx'].map((name) => [name, value]));
+      const result = race({
+        seed: 1,
+        object: () => each(() => 1),
+        calls: each([] as const),
+        exhaustive: true,
+        inMemory: true,
+      });
+      await expect(result).resolves.toMatchObject({ complete: false });
+    },
+  );
 });
 
 describe('conflicts', () => {

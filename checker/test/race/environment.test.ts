@@ -25,23 +25,27 @@ class Table {
   }
 }
 
-it('copies arguments when a request is sent, so an older copy can overwrite a newer one', async () => {
-  const object = (slow: Slow) => {
-    const table = slow(new Table());
-    const tally: Tally = { count: 0 };
-    return {
-      async add(): Promise<void> {
-        tally.count++;
-        await table.save(tally);
-      },
-      saved: async (): Promise<number> => (await table.load()).count,
+it(
+  'copies arguments when a request is sent, so an older copy can overwrite a newer one',
+  { tags: 'slow' },
+  async () => {
+    const object = (slow: Slow) => {
+      const table = slow(new Table());
+      const tally: Tally = { count: 0 };
+      return {
+        async add(): Promise<void> {
+          tally.count++;
+          await table.save(tally);
+        },
+        saved: async (): Promise<number> => (await table.load()).count,
+      };
     };
-  };
-  const text = await messageOf(
-    race({ object, calls: { add: [] }, then: { saved: [] }, ...seeded }),
-  );
-  expect(text).toContain("the final client's saved() returns 1");
-});
+    const text = await messageOf(
+      race({ object, calls: { add: [] }, then: { saved: [] }, ...seeded }),
+    );
+    expect(text).toContain("the final client's saved() returns 1");
+  },
+);
 
 it('Math.random and crypto return the same values for the same seed', async () => {
   const randomValues: unknown[] = [];
@@ -65,7 +69,7 @@ it('Math.random and crypto return the same values for the same seed', async () =
   expect(await runRace()).toEqual(first);
 });
 
-it('executes a request twice only if the `twice` fault is enabled', async () => {
+it('executes a request twice only if the `twice` fault is enabled', { tags: 'slow' }, async () => {
   const runRace = (fails: boolean): Promise<string> => {
     const object = (slow: Slow) => {
       const table = slow(new Table(), { fails: fails ? ['twice'] : false });

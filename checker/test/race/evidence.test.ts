@@ -55,7 +55,7 @@ describe('race searches that find no failure', () => {
       { object: () => ({ op: () => racyIncrement(new Counter()) }), exhaustive },
       'never overlapped',
     ],
-  ])('the result is inconclusive if %s', async (_, options, reason) => {
+  ])('the result is inconclusive if %s', { tags: 'slow' }, async (_, options, reason) => {
     vi.spyOn(console, 'warn').mockReturnValue();
     const result = search(options);
     await expect(result).rejects.toThrow(reason);

@@ -1,5 +1,7 @@
 /** Tests that `race` finds and replays the bug in each example, and passes its fixed version. */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import type { RaceResult } from '../../src/race/index.ts';
 import { RaceError } from '../../src/race/index.ts';

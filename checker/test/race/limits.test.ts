@@ -25,30 +25,38 @@ function createStore(slow: Slow) {
 }
 
 describe('the step limits of race', () => {
-  it('explores as many interleavings after a long setup as without one', async () => {
-    const search = (lines: number) =>
-      race({
-        async object(slow: Slow) {
-          const { db, log } = createStore(slow);
-          await log(lines);
-          return { add: () => db.add() };
-        },
-        calls: { add: [] },
-        exhaustive: TWO_ADDS,
-      });
-    expect(await search(300)).toEqual(await search(0));
-  });
+  it(
+    'explores as many interleavings after a long setup as without one',
+    { tags: 'slow' },
+    async () => {
+      const search = (lines: number) =>
+        race({
+          async object(slow: Slow) {
+            const { db, log } = createStore(slow);
+            await log(lines);
+            return { add: () => db.add() };
+          },
+          calls: { add: [] },
+          exhaustive: TWO_ADDS,
+        });
+      expect(await search(300)).toEqual(await search(0));
+    },
+  );
 
-  it('finds and replays a race that needs a reordering after step 150', async () => {
-    const object = (slow: Slow) => {
-      const { db, log } = createStore(slow);
-      return { add: () => log(100).then(() => Promise.all([db.put(1), db.get()])) };
-    };
-    const test = { object, calls: { add: [] } } as const;
-    const error: RaceError = await race({ ...SEARCH, ...test, clients: 1 }).catch((e) => e);
-    expect(error.message).toMatch(/^not linearizable/);
-    expect(await messageOf(race({ ...test, replay: String(error.replay) }))).toMatch(/^not lin/);
-  });
+  it(
+    'finds and replays a race that needs a reordering after step 150',
+    { tags: 'slow' },
+    async () => {
+      const object = (slow: Slow) => {
+        const { db, log } = createStore(slow);
+        return { add: () => log(100).then(() => Promise.all([db.put(1), db.get()])) };
+      };
+      const test = { object, calls: { add: [] } } as const;
+      const error: RaceError = await race({ ...SEARCH, ...test, clients: 1 }).catch((e) => e);
+      expect(error.message).toMatch(/^not linearizable/);
+      expect(await messageOf(race({ ...test, replay: String(error.replay) }))).toMatch(/^not lin/);
+    },
+  );
 
   it('replays a string of version 0.3 that relies on the order after step 150', async () => {
     const object = async (slow: Slow) => {
@@ -63,7 +71,7 @@ describe('the step limits of race', () => {
   it.each([
     [true, /^nothing was found/],
     [false, /^not linearizable/],
-  ])('checks calls of 600 steps (atomic: %s)', async (isAtomic, verdict) => {
+  ])('checks calls of 600 steps (atomic: %s)', { tags: 'slow' }, async (isAtomic, verdict) => {
     const object = (slow: Slow) => {
       const { db, addUnsafely } = createStore(slow);
       return {
@@ -79,42 +87,50 @@ describe('the step limits of race', () => {
     expect(await messageOf(search)).toMatch(verdict);
   });
 
-  it.each([false, true])('waits for long background work (interval: %s)', async (hasInterval) => {
-    const { limits } = await race({
-      ...SEARCH,
-      runs: 3,
-      object(slow) {
-        const { db, log } = createStore(slow);
-        if (hasInterval) setInterval(() => {}, 1_000);
-        return { add: () => void log(120).then(() => db.add()), get: () => db.get() };
-      },
-      calls: { add: [] },
-      invariant: async (store, calls) => (await store.get()) === calls.length,
-    });
-    expect(limits?.some((limit) => limit.startsWith('background work'))).toBe(hasInterval);
-  });
-
-  it('does not call an exhaustive search complete if a retry loop was cut short', async () => {
-    const object = (slow: Slow) => {
-      const { db, log } = createStore(slow);
-      return {
-        async add() {
-          let count = 0;
-          await log(70);
-          void db.add().then((value) => (count = value));
-          for (;;) if (await sleep(1).then(() => count > 0)) return count;
+  it.each([false, true])(
+    'waits for long background work (interval: %s)',
+    { tags: 'slow' },
+    async (hasInterval) => {
+      const { limits } = await race({
+        ...SEARCH,
+        runs: 3,
+        object(slow) {
+          const { db, log } = createStore(slow);
+          if (hasInterval) setInterval(() => {}, 1_000);
+          return { add: () => void log(120).then(() => db.add()), get: () => db.get() };
         },
+        calls: { add: [] },
+        invariant: async (store, calls) => (await store.get()) === calls.length,
+      });
+      expect(limits?.some((limit) => limit.startsWith('background work'))).toBe(hasInterval);
+    },
+  );
+
+  it(
+    'does not call an exhaustive search complete if a retry loop was cut short',
+    { tags: 'slow' },
+    async () => {
+      const object = (slow: Slow) => {
+        const { db, log } = createStore(slow);
+        return {
+          async add() {
+            let count = 0;
+            await log(70);
+            void db.add().then((value) => (count = value));
+            for (;;) if (await sleep(1).then(() => count > 0)) return count;
+          },
+        };
       };
-    };
-    const result = await race({ object, calls: { add: [] }, exhaustive: [[['add']]] });
-    expect([result.complete, result.limits]).toEqual([
-      false,
-      ['the late steps of long runs were not reordered'],
-    ]);
-  });
+      const result = await race({ object, calls: { add: [] }, exhaustive: [[['add']]] });
+      expect([result.complete, result.limits]).toEqual([
+        false,
+        ['the late steps of long runs were not reordered'],
+      ]);
+    },
+  );
 });
 
-it('suspends fake timers during a race, and restores them', async () => {
+it('suspends fake timers during a race, and restores them', { tags: 'slow' }, async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'queueMicrotask'] });
   onTestFinished(() => void vi.useRealTimers());
   const fakes = [setTimeout, queueMicrotask];

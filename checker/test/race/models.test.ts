@@ -3,6 +3,8 @@
  * steps, and is correct if it updates atomically.
  */
 
+// @module-tag slow
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bank, job, lease, reentrantMutex, semaphore, swapRegister } from '../../src/index.ts';

@@ -59,15 +59,19 @@ const caseOf = (run: Run) =>
 
 const counter = (db: Store) => ({ add: async () => db.put('n', Number(await db.get('n')) + 1) });
 
-it('learns a setup of four calls, and keeps a share of blind runs meanwhile', async () => {
-  const { cases, runBlind } = await plan((db) => {
-    const stage = (n: number) => async () =>
-      (await db.get(`done:${n - 1}`)) === n - 1 && db.put(`done:${n}`, n).then(() => true);
-    return { c: stage(3), a: stage(1), e: stage(5), d: stage(4), b: stage(2) };
-  });
-  expect(cases).toContain('a b c d A:e B:e');
-  expect(runBlind.mock.calls.length).toBeGreaterThan(2);
-});
+it(
+  'learns a setup of four calls, and keeps a share of blind runs meanwhile',
+  { tags: 'slow' },
+  async () => {
+    const { cases, runBlind } = await plan((db) => {
+      const stage = (n: number) => async () =>
+        (await db.get(`done:${n - 1}`)) === n - 1 && db.put(`done:${n}`, n).then(() => true);
+      return { c: stage(3), a: stage(1), e: stage(5), d: stage(4), b: stage(2) };
+    });
+    expect(cases).toContain('a b c d A:e B:e');
+    expect(runBlind.mock.calls.length).toBeGreaterThan(2);
+  },
+);
 
 it('plans three equal calls', async () => {
   const { cases } = await plan(counter, { clients: 3 });

@@ -47,6 +47,8 @@ it('saves the failure of a test with a long name in a non-Latin script', async (
   const result = race({
     name: '在庫'.repeat(60),
     keep,
+    seed: 1,
+    runs: 1000,
     object: (slow) => slow(createStore()),
     calls: { incr: [fc.constant('n')] },
     invariant: (_, calls) => calls.length === 0,

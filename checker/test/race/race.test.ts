@@ -50,7 +50,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
     );
   });
 
-  it('prints the same failure every time for the same seed', async () => {
+  it('prints the same failure every time for the same seed', { tags: 'slow' }, async () => {
     const texts = new Set<string>();
     for (let time = 0; time < 4; time++)
       texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 1000, keep })));
@@ -92,7 +92,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
   });
 });
 
-describe('generated arguments', () => {
+describe('generated arguments', { tags: 'slow' }, () => {
   it.each([
     ['unconstrained strings', () => fc.string()],
     ['mapped arbitraries', () => fc.nat().map((id) => `user ${id}`)],
@@ -125,7 +125,13 @@ describe('expected behavior', () => {
         return crypto.randomUUID();
       }
     }
-    const randomSearch = race({ object: () => new Ticket(), calls: { next: [] }, keep });
+    const randomSearch = race({
+      object: () => new Ticket(),
+      calls: { next: [] },
+      seed: 1,
+      runs: 1000,
+      keep,
+    });
     expect(await messageOf(randomSearch)).toContain(
       'depending on random values. Specify the expected behavior',
     );
@@ -135,44 +141,54 @@ describe('expected behavior', () => {
         return Date.now() < this.until;
       }
     }
-    const timedSearch = race({ object: () => new Offer(), calls: { isOpen: [] }, keep });
+    const timedSearch = race({
+      object: () => new Offer(),
+      calls: { isOpen: [] },
+      seed: 1,
+      runs: 1000,
+      keep,
+    });
     expect(await messageOf(timedSearch)).toContain('depending on the time');
   });
 
-  it('mayRefuse allows a rejection from concurrent calls but not from the final call', async () => {
-    class TryLock {
-      #free = true;
-      readonly #leaks: boolean;
-      readonly #table: Table;
-      constructor(table: Table, leaks: boolean) {
-        this.#table = table;
-        this.#leaks = leaks;
-      }
-      async pass(): Promise<string> {
-        if (!this.#free) {
-          await this.#table.get('reason');
-          if (this.#leaks) this.#free = false;
-          return 'busy';
+  it(
+    'mayRefuse allows a rejection from concurrent calls but not from the final call',
+    { tags: 'slow' },
+    async () => {
+      class TryLock {
+        #free = true;
+        readonly #leaks: boolean;
+        readonly #table: Table;
+        constructor(table: Table, leaks: boolean) {
+          this.#table = table;
+          this.#leaks = leaks;
         }
-        this.#free = false;
-        await this.#table.get('way');
-        this.#free = true;
-        return 'through';
+        async pass(): Promise<string> {
+          if (!this.#free) {
+            await this.#table.get('reason');
+            if (this.#leaks) this.#free = false;
+            return 'busy';
+          }
+          this.#free = false;
+          await this.#table.get('way');
+          this.#free = true;
+          return 'through';
+        }
       }
-    }
-    const runRace = (leaks: boolean): Promise<unknown> =>
-      race({
-        object: (slow) => new TryLock(slow(new Table()), leaks),
-        calls: { pass: [] },
-        then: { pass: [] },
-        mayRefuse: (result) => result === 'busy',
-        seed: 1,
-        runs: 300,
-        keep,
-      });
-    expect(await messageOf(runRace(false))).toBe('nothing was found');
-    expect(await messageOf(runRace(true))).toContain('the final client\'s pass() returns "busy"');
-  });
+      const runRace = (leaks: boolean): Promise<unknown> =>
+        race({
+          object: (slow) => new TryLock(slow(new Table()), leaks),
+          calls: { pass: [] },
+          then: { pass: [] },
+          mayRefuse: (result) => result === 'busy',
+          seed: 1,
+          runs: 300,
+          keep,
+        });
+      expect(await messageOf(runRace(false))).toBe('nothing was found');
+      expect(await messageOf(runRace(true))).toContain('the final client\'s pass() returns "busy"');
+    },
+  );
 });
 
 describe('dependencies', () => {
@@ -214,7 +230,7 @@ describe('dependencies', () => {
     expect(text).toMatch(/channel\.on ⇒ "\d" is still in flight/);
   });
 
-  it('inOrder prevents races that need reordered requests', async () => {
+  it('inOrder prevents races that need reordered requests', { tags: 'slow' }, async () => {
     class Steps {
       readonly #table: Table;
       constructor(table: Table) {
@@ -240,37 +256,41 @@ describe('dependencies', () => {
     expect(await messageOf(runRace(true))).toBe('nothing was found');
   });
 
-  it('treats a call hit by a fault as indeterminate, but detects a partial update', async () => {
-    class Pair {
-      readonly #table: Table;
-      constructor(table: Table) {
-        this.#table = table;
+  it(
+    'treats a call hit by a fault as indeterminate, but detects a partial update',
+    { tags: 'slow' },
+    async () => {
+      class Pair {
+        readonly #table: Table;
+        constructor(table: Table) {
+          this.#table = table;
+        }
+        async set(value: string): Promise<void> {
+          await this.#table.put('a', value);
+          await this.#table.put('b', value);
+        }
+        async isWhole(): Promise<boolean> {
+          return (await this.#table.get('a')) === (await this.#table.get('b'));
+        }
+        async one(value: string): Promise<void> {
+          await this.#table.put('a', value);
+        }
+        async read(): Promise<string | null> {
+          return this.#table.get('a');
+        }
       }
-      async set(value: string): Promise<void> {
-        await this.#table.put('a', value);
-        await this.#table.put('b', value);
-      }
-      async isWhole(): Promise<boolean> {
-        return (await this.#table.get('a')) === (await this.#table.get('b'));
-      }
-      async one(value: string): Promise<void> {
-        await this.#table.put('a', value);
-      }
-      async read(): Promise<string | null> {
-        return this.#table.get('a');
-      }
-    }
-    const object = (slow: Slow): Pair => new Pair(slow(new Table(), { fails: true }));
-    const singleClient = { clients: 1, seed: 1, runs: 300, keep } as const;
-    expect(
-      await messageOf(race({ object, calls: { one: [value], read: [] }, ...singleClient })),
-    ).toBe('nothing was found');
-    const partialUpdate = await messageOf(
-      race({ object, calls: { set: [value], isWhole: [] }, ...singleClient }),
-    );
-    expect(partialUpdate).toContain('isWhole() returns false');
-    expect(partialUpdate).toContain('may or may not have taken effect');
-  });
+      const object = (slow: Slow): Pair => new Pair(slow(new Table(), { fails: true }));
+      const singleClient = { clients: 1, seed: 1, runs: 300, keep } as const;
+      expect(
+        await messageOf(race({ object, calls: { one: [value], read: [] }, ...singleClient })),
+      ).toBe('nothing was found');
+      const partialUpdate = await messageOf(
+        race({ object, calls: { set: [value], isWhole: [] }, ...singleClient }),
+      );
+      expect(partialUpdate).toContain('isWhole() returns false');
+      expect(partialUpdate).toContain('may or may not have taken effect');
+    },
+  );
 
   it('reports unwrapped file I/O with its source location', async () => {
     class Settings {
@@ -278,7 +298,9 @@ describe('dependencies', () => {
         return readFile(new URL(import.meta.url), 'utf8');
       }
     }
-    const text = await messageOf(race({ object: () => new Settings(), calls: { read: [] }, keep }));
+    const text = await messageOf(
+      race({ object: () => new Settings(), calls: { read: [] }, seed: 1, runs: 1000, keep }),
+    );
     expect(text).toMatch(/does real I\/O \(FS\w+, at .*race\.test\.ts/);
   });
 });
@@ -306,9 +328,9 @@ describe('errors', () => {
   it('reports a non-reproducible failure when runs share state', async () => {
     let shared = 0;
     const object = (): { next(): Promise<number> } => ({ next: async () => ++shared });
-    expect(await messageOf(race({ object, calls: { next: [] }, keep }))).toContain(
-      'non-reproducible failure',
-    );
+    expect(
+      await messageOf(race({ object, calls: { next: [] }, seed: 1, runs: 1000, keep })),
+    ).toContain('non-reproducible failure');
   });
 });
 
@@ -316,7 +338,7 @@ describe('exhaustive search', () => {
   const put = ['put', 'x', '1'] as const;
   const get = ['get', 'x'] as const;
 
-  it('explores every interleaving of the listed calls', async () => {
+  it('explores every interleaving of the listed calls', { tags: 'slow' }, async () => {
     const exhaustive = [
       [put, get],
       [get, get],
@@ -339,16 +361,20 @@ describe('exhaustive search', () => {
 });
 
 describe('virtual time', () => {
-  it('leaves timers outside the search on real time and restores the globals', async () => {
-    const before = { setTimeout, Date };
-    const racing = raceOf(CarefulStore, { seed: 1, runs: 200, keep });
-    const startMs = performance.now();
-    await new Promise((resolve) => setTimeout(resolve, 5));
-    expect(performance.now() - startMs).toBeGreaterThan(3);
-    await racing;
-    expect({ setTimeout, Date }).toEqual(before);
-    expect(setTimeout).toBe(before.setTimeout);
-  });
+  it(
+    'leaves timers outside the search on real time and restores the globals',
+    { tags: 'slow' },
+    async () => {
+      const before = { setTimeout, Date };
+      const racing = raceOf(CarefulStore, { seed: 1, runs: 200, keep });
+      const startMs = performance.now();
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      expect(performance.now() - startMs).toBeGreaterThan(3);
+      await racing;
+      expect({ setTimeout, Date }).toEqual(before);
+      expect(setTimeout).toBe(before.setTimeout);
+    },
+  );
 
   it("finds a race while vitest's fake timers are active", async () => {
     vi.useFakeTimers();
@@ -361,7 +387,7 @@ describe('virtual time', () => {
     }
   });
 
-  it('concurrent searches do not interfere with each other', async () => {
+  it('concurrent searches do not interfere with each other', { tags: 'slow' }, async () => {
     const races = [1, 2, 3].map((seed) =>
       messageOf(raceOf(CachedStore, { seed, runs: 1000, keep })),
     );

@@ -44,7 +44,7 @@ describe('the comparison of results', () => {
     ['getters', (count) => new PrivateRow(count)],
     ['nested getters', (count) => ({ rows: [new PrivateRow(count)] })],
     ['toString', (count) => new URLSearchParams(`count=${count}`)],
-  ])('compares private state that is exposed through %s', async (_, wrap) => {
+  ])('compares private state that is exposed through %s', { tags: 'slow' }, async (_, wrap) => {
     await expect(raceReturning(wrap, true)).rejects.toThrow(/^not linearizable/);
     await expect(raceReturning(wrap)).resolves.toMatchObject({ runs: 30 });
   });
@@ -91,6 +91,7 @@ describe('the comparison of results', () => {
 
 describe.each(Object.entries({ PrivateRow, AsyncRow }))(
   'a store that returns the same %s instance to every client',
+  { tags: 'slow' },
   (_, Row) => {
     const raceWith = (clients: number): Promise<unknown> =>
       race({

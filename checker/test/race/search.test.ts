@@ -48,6 +48,7 @@ describe('race', () => {
 
   it.each([false, true])(
     'finds a race when the whole object is wrapped in slow() (real: %s)',
+    { tags: 'slow' },
     async (real) => {
       const object = (slow: Slow) => {
         const store = new Counter();
@@ -59,7 +60,7 @@ describe('race', () => {
     },
   );
 
-  it('reuses the keys from `exhaustive` in the final `then` calls', async () => {
+  it('reuses the keys from `exhaustive` in the final `then` calls', { tags: 'slow' }, async () => {
     const object = (slow: Slow) => {
       const store = slow(new Counter());
       return {
@@ -78,27 +79,31 @@ describe('race', () => {
     await expect(result).rejects.toThrow('get("visits") returns 1');
   });
 
-  it('finds a stale read when a single method handles both read and write commands', async () => {
-    const key = fc.string({ minLength: 6 });
-    const command = fc.oneof(fc.record({ key }), fc.record({ key, value: fc.nat() }));
-    const object = (slow: Slow) => {
-      const rows = new Map<string, number>();
-      const cache = new Map<string, number>();
-      const read = slow(async (id: string) => rows.get(id) ?? -1);
-      return {
-        async op({ key: id, value }: { key: string; value?: number }) {
-          if (value !== undefined) {
-            rows.set(id, value);
-            return void cache.delete(id);
-          }
-          if (!cache.has(id)) cache.set(id, await read(id));
-          return cache.get(id);
-        },
+  it(
+    'finds a stale read when a single method handles both read and write commands',
+    { tags: 'slow' },
+    async () => {
+      const key = fc.string({ minLength: 6 });
+      const command = fc.oneof(fc.record({ key }), fc.record({ key, value: fc.nat() }));
+      const object = (slow: Slow) => {
+        const rows = new Map<string, number>();
+        const cache = new Map<string, number>();
+        const read = slow(async (id: string) => rows.get(id) ?? -1);
+        return {
+          async op({ key: id, value }: { key: string; value?: number }) {
+            if (value !== undefined) {
+              rows.set(id, value);
+              return void cache.delete(id);
+            }
+            if (!cache.has(id)) cache.set(id, await read(id));
+            return cache.get(id);
+          },
+        };
       };
-    };
-    const result = race({ ...SHORT_SEARCH, object, calls: { op: [command] }, runs: 300 });
-    await expect(result).rejects.toThrow('not linearizable');
-  });
+      const result = race({ ...SHORT_SEARCH, object, calls: { op: [command] }, runs: 300 });
+      await expect(result).rejects.toThrow('not linearizable');
+    },
+  );
 
   it('treats equal results from different VM contexts as equal', async () => {
     const foreign: unknown = runInNewContext('({ list: [{}], date: new Date(0), map: new Map() })');

@@ -281,7 +281,8 @@ const runWithSlow = (program: Program, options: SlowOptions, seed: number): Prom
   });
 
 describe.each([{}, { inOrder: true }, { real: true }])('slow with %o', (options) => {
-  it.each(Object.keys(STEPS))('preserves the behavior of %s', async (step) => {
+  const tier = { tags: options.real ? ['slow'] : [] };
+  it.each(Object.keys(STEPS))('preserves the behavior of %s', tier, async (step) => {
     const program: Program = [
       [step, 1],
       [step, 2],
@@ -299,7 +300,7 @@ describe.each([{}, { inOrder: true }, { real: true }])('slow with %o', (options)
     await expect(result).resolves.toMatchObject({ runs: 1 });
   });
 
-  it('preserves the results of any program under any schedule', async () => {
+  it('preserves the results of any program under any schedule', { tags: 'slow' }, async () => {
     const programs = fc.array(fc.tuple(fc.constantFrom(...Object.keys(STEPS)), fc.nat(5)));
     await fc.assert(
       fc.asyncProperty(programs, fc.nat(), async (program, seed) => {

@@ -57,12 +57,16 @@ describe('background work', () => {
       }),
     );
 
-  it('finds a race between background writes after all calls have returned', async () => {
-    expect(await raceSaver(Saver)).toMatch(
-      /^not linearizable: the final client's stored\(\) returns/,
-    );
-    expect(await raceSaver(SerializedSaver)).toBe('nothing was found');
-  });
+  it(
+    'finds a race between background writes after all calls have returned',
+    { tags: 'slow' },
+    async () => {
+      expect(await raceSaver(Saver)).toMatch(
+        /^not linearizable: the final client's stored\(\) returns/,
+      );
+      expect(await raceSaver(SerializedSaver)).toBe('nothing was found');
+    },
+  );
 
   it('requires a model when background work makes results depend on time', async () => {
     const search = race({
@@ -76,7 +80,7 @@ describe('background work', () => {
   });
 });
 
-describe('timers', () => {
+describe('timers', { tags: 'slow' }, () => {
   class Disk {
     #text = '';
     async write(text: string): Promise<void> {
@@ -180,14 +184,14 @@ describe('polling for locks', () => {
       }),
     );
 
-  it('reports a livelock with a truncated diagram', async () => {
+  it('reports a livelock with a truncated diagram', { tags: 'slow' }, async () => {
     const text = await runRace(false, 1000);
     expect(text).toContain('should return but never does: it was still running at the step limit');
     expect(text.match(/⋮ keeps running/g)).toHaveLength(2);
     expect(text.split('\n').length).toBeLessThan(40);
   });
 
-  it('passes when all clients acquire locks in the same order', async () => {
+  it('passes when all clients acquire locks in the same order', { tags: 'slow' }, async () => {
     expect(await runRace(true, 200)).toBe('nothing was found');
   });
 

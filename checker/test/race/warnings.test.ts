@@ -33,7 +33,7 @@ it('does not warn about an object that uses a dependency or a timer', async () =
   expect(warn).not.toHaveBeenCalled();
 });
 
-it('warns when too many calls overlap to be checked', async () => {
+it('warns when too many calls overlap to be checked', { tags: 'slow' }, async () => {
   class Table {
     readonly #rows = new Map<string, string>();
     async get(key: string): Promise<string | null> {
@@ -88,6 +88,11 @@ it.each([
   ['zero clients', { add: [] }, { clients: 0 }, '`clients` must be an integer from 1 to 25'],
   ['a run count of NaN', { add: [] }, { runs: Number.NaN }, '`runs` must be a non-negative number'],
 ])('rejects options with %s', async (_, calls, options, message) => {
-  const invalidOptions = { object: () => new Counter(), calls, ...options, keep: false } as unknown;
+  const invalidOptions = {
+    object: () => new Counter(),
+    ...shortSearch,
+    calls,
+    ...options,
+  } as unknown;
   await expect(race(invalidOptions as RaceOptions<Counter>)).rejects.toThrow(message);
 });

@@ -42,6 +42,7 @@ const methodsIn = (replay: string) => replay.match(/(?<=\[")\w+/g);
 describe('resultOf', () => {
   it.each([1, 2])(
     'finds, shrinks and replays a race after three dependent calls (seed %i)',
+    { tags: 'slow' },
     async (seed) => {
       const replay = await replayOf(race({ ...SEARCH, seed, object: shop(false), calls }));
       expect(methodsIn(replay)).toEqual(['create', 'pay', 'ship', 'refund', 'refund']);
@@ -51,7 +52,7 @@ describe('resultOf', () => {
     },
   );
 
-  it('passes a correct workflow in which every method succeeds', async () => {
+  it('passes a correct workflow in which every method succeeds', { tags: 'slow' }, async () => {
     const { coverage } = await race({ ...SEARCH, runs: 100, object: shop(true), calls });
     expect(coverage?.neverSucceeded).toEqual([]);
   });
@@ -70,24 +71,28 @@ describe('resultOf', () => {
     expect((await result).evidence?.completed).toBe(4);
   });
 
-  it('skips a call whose producer had no result, and keeps the identity of a handle', async () => {
-    const received = new Set<boolean>();
-    await race({
-      ...SEARCH,
-      object(slow) {
-        const [db, ticket] = [slow(createStore()), {}];
-        return {
-          hold: async () => ((await db.cas('seat', 0, 1)) ? ticket : null),
-          async cancel(held: object) {
-            received.add(held === ticket);
-            return db.cas('seat', 1, 0);
-          },
-        };
-      },
-      calls: { hold: [], cancel: [resultOf('hold')] },
-    });
-    expect([...received]).toEqual([true]);
-  });
+  it(
+    'skips a call whose producer had no result, and keeps the identity of a handle',
+    { tags: 'slow' },
+    async () => {
+      const received = new Set<boolean>();
+      await race({
+        ...SEARCH,
+        object(slow) {
+          const [db, ticket] = [slow(createStore()), {}];
+          return {
+            hold: async () => ((await db.cas('seat', 0, 1)) ? ticket : null),
+            async cancel(held: object) {
+              received.add(held === ticket);
+              return db.cas('seat', 1, 0);
+            },
+          };
+        },
+        calls: { hold: [], cancel: [resultOf('hold')] },
+      });
+      expect([...received]).toEqual([true]);
+    },
+  );
 
   it('gives `invariant` and `model` the values of the references', async () => {
     const seen = new Set<unknown>();
@@ -121,7 +126,7 @@ describe('resultOf', () => {
 describe('setup', () => {
   const setup = [['create'], ['pay', id], ['ship', id]] as const;
 
-  it('precedes every run, and stays out of the replay string', async () => {
+  it('precedes every run, and stays out of the replay string', { tags: 'slow' }, async () => {
     const test = { object: shop(false), calls: { refund } };
     const replay = await replayOf(race({ ...SEARCH, ...test, setup }));
     expect(methodsIn(replay)).toEqual(['refund', 'refund']);

@@ -81,7 +81,7 @@ describe('hashData', () => {
   });
 });
 
-describe('the configuration set', () => {
+describe('the configuration set', { tags: 'slow' }, () => {
   const tuple = fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 3, maxLength: 3 });
 
   it('contains exactly the added configurations, and only the matching ones after filtering', () => {

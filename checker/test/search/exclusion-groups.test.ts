@@ -39,7 +39,7 @@ function cas(from: number, to: number, call = 0, end = 9): CasOperation {
 }
 
 describe('pruning of mutually exclusive operations', () => {
-  it('reduces the number of search states without changing a verdict', () => {
+  it('reduces the number of search states without changing a verdict', { tags: 'slow' }, () => {
     const tally = { linearizable: 0, violation: 0, pruned: 0 };
     const property = fc.property(
       fc.array(operation, { minLength: 4, maxLength: 8 }),

@@ -50,7 +50,7 @@ function startWriteSearch(clients: number, pending: number): CasSearch {
   return startSearch(model, operations, timeline, partition);
 }
 
-describe('memory per search configuration', () => {
+describe('memory per search configuration', { tags: 'slow' }, () => {
   it.each([
     [12, 0],
     [12, 5],

@@ -147,21 +147,25 @@ describe('checkTransactions', () => {
     expect(strictly(history('p0 info ax1', 'p0 rx=', 'rx=1')).anomalies).toEqual([]);
   });
 
-  it('handles many unread appends and a long cycle without quadratic work or recursion', () => {
-    const unread = Array.from({ length: 50_000 }, (_, index) =>
-      index % 2 === 0 ? `ax${index}` : 'rx=',
-    );
-    expect(checkTransactions(history(...unread)).verdict).toBe('valid');
-    const ring = Array.from({ length: 300 }, (_, key): TransactionEvent => ({
-      process: key,
-      type: 'ok',
-      value: [
-        ['r', key, null],
-        ['w', (key + 1) % 300, 1],
-      ],
-    }));
-    expect(checkTransactions(ring).anomalies[0]?.dependencies).toHaveLength(300);
-  });
+  it(
+    'handles many unread appends and a long cycle without quadratic work or recursion',
+    { tags: 'slow' },
+    () => {
+      const unread = Array.from({ length: 50_000 }, (_, index) =>
+        index % 2 === 0 ? `ax${index}` : 'rx=',
+      );
+      expect(checkTransactions(history(...unread)).verdict).toBe('valid');
+      const ring = Array.from({ length: 300 }, (_, key): TransactionEvent => ({
+        process: key,
+        type: 'ok',
+        value: [
+          ['r', key, null],
+          ['w', (key + 1) % 300, 1],
+        ],
+      }));
+      expect(checkTransactions(ring).anomalies[0]?.dependencies).toHaveLength(300);
+    },
+  );
 
   it('shows the text of a history as text on the page', () => {
     const page = renderIsolationPage(

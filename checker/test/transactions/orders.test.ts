@@ -40,36 +40,41 @@ function eventsOf(transactions: readonly Transaction[]): TransactionEvent[] {
   return events.filter(Boolean);
 }
 
-it('agrees with the oracle in both directions, and each example violates its level alone', () => {
-  const names = new Set<string>();
-  for (let seed = 0; seed < Math.max(runs(5000), 1500); seed++) {
-    const events = recordStore({
-      seed,
-      count: 5,
-      clients: 3,
-      keys: 3,
-      steps: 3,
-      mode: 'unchecked',
-    });
-    const { levels, anomalies } = checkTransactions(events, { isolation: 'strict-serializable' });
-    const examples = anomalies.filter(({ name }) => name.startsWith('no-'));
-    for (const { name, transactions, level } of examples) {
-      names.add(name);
-      expect(satisfies(eventsOf(transactions), level), `seed ${seed}`).toBe(false);
+it(
+  'agrees with the oracle in both directions, and each example violates its level alone',
+  { tags: 'slow' },
+  () => {
+    const names = new Set<string>();
+    for (let seed = 0; seed < Math.max(runs(5000), 1500); seed++) {
+      const events = recordStore({
+        seed,
+        count: 5,
+        clients: 3,
+        keys: 3,
+        steps: 3,
+        mode: 'unchecked',
+      });
+      const { levels, anomalies } = checkTransactions(events, { isolation: 'strict-serializable' });
+      const examples = anomalies.filter(({ name }) => name.startsWith('no-'));
+      for (const { name, transactions, level } of examples) {
+        names.add(name);
+        expect(satisfies(eventsOf(transactions), level), `seed ${seed}`).toBe(false);
+      }
+      for (const level of examples.length > 0 || seed < runs(1000) ? LEVELS : [])
+        expect(levels[level], `${level}, seed ${seed}`).toBe(
+          satisfies(events, level) ? 'valid' : 'violation',
+        );
     }
-    for (const level of examples.length > 0 || seed < runs(1000) ? LEVELS : [])
-      expect(levels[level], `${level}, seed ${seed}`).toBe(
-        satisfies(events, level) ? 'valid' : 'violation',
-      );
-  }
-  expect(names.size).toBeGreaterThanOrEqual(5);
-});
+    expect(names.size).toBeGreaterThanOrEqual(5);
+  },
+);
 
 it.each([
   ['serial', 'serializable'],
   ['snapshot', 'snapshot-isolation'],
 ] as const)(
   'recovers a %s execution from shuffled transactions without processes',
+  { tags: 'slow' },
   (mode, isolation) => {
     for (let seed = 0; seed < runs(400); seed++) {
       const random = createRng(seed);
@@ -81,7 +86,7 @@ it.each([
   },
 );
 
-it('reduces a violation in a long history to its own transactions', () => {
+it('reduces a violation in a long history to its own transactions', { tags: 'slow' }, () => {
   const events = recordStore({
     seed: 1,
     count: 1000,

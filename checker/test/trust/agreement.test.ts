@@ -3,6 +3,8 @@
  * ensure that the generator produces enough violations and pending operations.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { compareWithOracle, formatTally } from './compare-with-oracle.ts';
 import { runs } from './runs.ts';

@@ -3,6 +3,8 @@
  * linearizable. If its certificate or a corrupted copy is then accepted, a proof rule is unsound.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, isInPartition, verifyCertificate } from '../../src/index.ts';
 import type {

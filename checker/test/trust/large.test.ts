@@ -4,6 +4,8 @@
  * general search on corrupted histories.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, verifyCertificate, verifyWitness } from '../../src/index.ts';
 import type { CheckResult, Model, Operation } from '../../src/index.ts';

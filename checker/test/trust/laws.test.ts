@@ -5,6 +5,8 @@
  * Source: the laws follow from the definition in Herlihy & Wing (1990), section 2.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../../src/index.ts';
 import type { CompletedOperation, Operation } from '../../src/index.ts';

@@ -3,6 +3,8 @@
  * the definition of linearizability, and the generators are checked against their contracts.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../src/index.ts';
 import { hasLegalOrder, isLinearizable } from '../oracle.ts';

@@ -3,6 +3,8 @@
  * a rule accepts must hold in every linearization in which the line's premises hold.
  */
 
+// @module-tag slow
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, START } from '../../src/index.ts';
 import type { CertificateStep, Model, Operation, PartitionKey } from '../../src/index.ts';

@@ -1,7 +1,7 @@
 // Tests how a campaign dispatches and counts batches, using a backend whose batches the test
 // completes manually.
 
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Backend } from '../../../src/lab/campaign/backend.ts';
 import type { BatchResult } from '../../../src/lab/campaign/batch.ts';
 import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
@@ -84,6 +84,12 @@ const firstCases = (batches: readonly PendingBatch[]): (number | undefined)[] =>
   batches.map(({ cases }) => cases[0]);
 
 describe('batch dispatch', () => {
+  // A campaign also yields when time passes, which would change the number of event loop turns.
+  beforeEach(() => {
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    return () => clock.mockRestore();
+  });
+
   it('dispatches a limited number of later batches while an earlier batch is still running', async () => {
     const { batches, backend } = newBackend(4);
     const running = runCampaignOn(backend, new AbortController().signal);
@@ -100,8 +106,8 @@ describe('batch dispatch', () => {
     // running.
     expect(firstCases(batches)).toEqual([0, 10, 20, 30]);
     completeBatch(batches[0]);
-    // On a busy machine the campaign yields once more before it hands out the last batch.
-    await expect.poll(() => batches.length).toBe(5);
+    await yieldToEventLoop();
+    expect(batches.length).toBe(5);
     completeBatch(batches[4]);
     expect(await running).toMatchObject({ cases: 50, interrupted: false });
   });
@@ -121,7 +127,8 @@ describe('batch dispatch', () => {
     expect(batches.length).toBe(3);
   });
 
-  it('cancels unstarted batches when the time limit expires', async () => {
+  it('cancels unstarted batches when the time limit expires', { tags: 'slow' }, async () => {
+    vi.restoreAllMocks();
     const { batches, backend, withdrawn } = newBackend(8);
     const running = runCampaignOn(backend, new AbortController().signal, { secondsMax: 0.05 });
     while (withdrawn() === 0) await yieldToEventLoop();
@@ -135,7 +142,8 @@ describe('batch dispatch', () => {
     await waitForFirstBatches(batches);
     completeBatch(batches[0]);
     completeBatch(batches[1]);
-    await expect.poll(() => batches.some(({ cases }) => cases.length === 3)).toBe(true);
+    await yieldToEventLoop();
+    expect(batches.some(({ cases }) => cases.length === 3)).toBe(true);
     const last = batches.findIndex(({ cases }) => cases[0] === 10 && cases.length === 3);
     expect(batches[last]?.cases).toEqual([10, 11, 12]);
     completeBatch(batches[last]);
@@ -150,7 +158,8 @@ describe('batch dispatch', () => {
     await waitForFirstBatches(batches);
     completeBatch(batches[0]);
     completeBatch(batches[1]);
-    await expect.poll(() => batches.some(({ cases }) => cases.length === 3)).toBe(true);
+    await yieldToEventLoop();
+    expect(batches.some(({ cases }) => cases.length === 3)).toBe(true);
     stop.abort();
     batches.forEach((batch, nth) => nth > 1 && batch.resolve(null));
     const ended = { kind: 'interrupt' };

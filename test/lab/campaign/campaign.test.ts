@@ -1,6 +1,8 @@
 // A campaign that stops at a coverage plateau must stop at the same case, regardless of batch size
 // and interrupts.
 
+// @module-tag slow
+
 import { describe, expect, test } from 'vitest';
 import { localBackend } from '../../../src/lab/campaign/backend.ts';
 import type {

@@ -1,6 +1,8 @@
 // Reruns of a failing case must use the campaign's limit on checker states (`statesMax`). These
 // tests lower the limit, because a history that exceeds the default would take too long to check.
 
+// @module-tag slow
+
 import { expect, it } from 'vitest';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import type { AnyModel } from '../../../src/lab/run/operations.ts';

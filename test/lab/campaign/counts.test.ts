@@ -42,7 +42,7 @@ const SUMS = [0, 1, 2, 3, 4, 5, 6, 7].map(caseSum);
 describe('case statistics', () => {
   const total = sumAll(SUMS);
 
-  it('sums to the same totals for any order and batching of cases', () => {
+  it('sums to the same totals for any order and batching of cases', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(
         fc.shuffledSubarray([...SUMS], { minLength: SUMS.length }),

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { describeConfirmed } from '../../../src/cli/output/format.ts';
 import { intercept, mapSystem, requestFor } from './map-system.ts';
 
-it('checks the time limit after every case', async () => {
+it('checks the time limit after every case', { tags: 'slow' }, async () => {
   const system = intercept(mapSystem(), async (scenario, execute) => {
     await sleep(350);
     return execute(scenario);

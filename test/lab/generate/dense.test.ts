@@ -47,7 +47,7 @@ describe.each<[string, Settings]>([
   ['an object', { asked: { operations, noise: [] } }],
   ['servers', { asked: { operations, noise: [], isRealTime: true } }],
 ])('dense cases for %s', (_, settings) => {
-  test('have one key, a dozen writers and a reader at every replica', () => {
+  test('have one key, a dozen writers and a reader at every replica', { tags: 'slow' }, () => {
     const dense = generate(settings).filter(isDense);
     expect(dense.length).toBeGreaterThan(CASES / 30);
     expect(dense.length).toBeLessThan(CASES / 3);
@@ -64,7 +64,7 @@ describe.each<[string, Settings]>([
     }
   });
 
-  test('are omitted if the user limits the number of operations', () => {
+  test('are omitted if the user limits the number of operations', { tags: 'slow' }, () => {
     expect(generate({ ...settings, operationsMin: 2, operationsMax: 10 }).filter(isDense)).toEqual(
       [],
     );
@@ -82,7 +82,7 @@ test('a dense case has few writers if the order of all writes matters', () => {
   expect(new Set(writers)).toEqual(new Set([3]));
 });
 
-test('unmodified kvpaxos passes dense cases', () => {
+test('unmodified kvpaxos passes dense cases', { tags: 'slow' }, () => {
   const verdicts = generate(store)
     .filter(isDense)
     .map((scenario) => checkRun(simulate(scenario, CORRECT_STORE.code, { hash: false })).verdict);

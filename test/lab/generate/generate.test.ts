@@ -94,6 +94,7 @@ describe('the scenario generator', () => {
 
   test.each(FOLDER_FAULTS)(
     'generates the fault %s only with EXTENDED_STORE_CASES or when it is explicitly selected',
+    { tags: 'slow' },
     (kind) => {
       const fractionWith = (overrides: Partial<GeneratorSettings>): number => {
         const length = CASES;

@@ -50,18 +50,24 @@ function scenarioOf(draft: Draft, strategy: Strategy): Scenario {
 }
 
 describe('mutateDraft', () => {
-  test('returns a draft that is within the generator limits and that fast-check can shrink', () => {
-    fc.assert(
-      fc.property(mutatedDraft, (draft) => {
-        expect(generator.arbitrary.canShrinkWithoutContext(draft)).toBe(true);
-        expect(
-          generator.arbitrary.shrink(draft, undefined).has((candidate) => candidate !== undefined),
-        ).toEqual([true, expect.anything()]);
-      }),
-    );
-  });
+  test(
+    'returns a draft that is within the generator limits and that fast-check can shrink',
+    { tags: 'slow' },
+    () => {
+      fc.assert(
+        fc.property(mutatedDraft, (draft) => {
+          expect(generator.arbitrary.canShrinkWithoutContext(draft)).toBe(true);
+          expect(
+            generator.arbitrary
+              .shrink(draft, undefined)
+              .has((candidate) => candidate !== undefined),
+          ).toEqual([true, expect.anything()]);
+        }),
+      );
+    },
+  );
 
-  test('produces a serializable scenario with only supported faults', () => {
+  test('produces a serializable scenario with only supported faults', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(mutatedDraft, fc.constantFrom(...STRATEGIES), (draft, strategy) => {
         const scenario = scenarioOf(draft, strategy);

@@ -29,25 +29,30 @@ const usesTriggers = ({ faults, clients }: Scenario): boolean =>
   clients.some(({ operations }) => operations.some(({ after }) => after !== undefined));
 
 describe('generation strategies', () => {
-  test('each strategy gets its configured share of the cases in every shard', () => {
-    const generator = newGenerator(settings);
-    for (const shard of [0, 1]) {
-      const counts = new Map<Strategy, number>();
-      for (let index = shard; index < 2400; index += 2) {
-        const { strategy } = generateCase(generator, 1, index);
-        counts.set(strategy, (counts.get(strategy) ?? 0) + 1);
+  test(
+    'each strategy gets its configured share of the cases in every shard',
+    { tags: 'slow' },
+    () => {
+      const generator = newGenerator(settings);
+      for (const shard of [0, 1]) {
+        const counts = new Map<Strategy, number>();
+        for (let index = shard; index < 2400; index += 2) {
+          const { strategy } = generateCase(generator, 1, index);
+          counts.set(strategy, (counts.get(strategy) ?? 0) + 1);
+        }
+        for (const strategy of STRATEGIES) {
+          const expectedShare =
+            PORTFOLIO.filter((entry) => entry === strategy).length / PORTFOLIO.length;
+          const actualShare = (counts.get(strategy) ?? 0) / 1200;
+          expect(Math.abs(actualShare - expectedShare)).toBeLessThan(0.05);
+        }
       }
-      for (const strategy of STRATEGIES) {
-        const expectedShare =
-          PORTFOLIO.filter((entry) => entry === strategy).length / PORTFOLIO.length;
-        const actualShare = (counts.get(strategy) ?? 0) / 1200;
-        expect(Math.abs(actualShare - expectedShare)).toBeLessThan(0.05);
-      }
-    }
-  });
+    },
+  );
 
   test.each(STRATEGIES)(
     'the %s strategy generates scenarios that round-trip through a file',
+    { tags: 'slow' },
     (strategy) => {
       for (const scenario of sampleOf(casesOf(strategy))) {
         expect(parseScenario(formatScenario(scenario), 'x.json')).toStrictEqual(scenario);
@@ -69,6 +74,7 @@ describe('generation strategies', () => {
 
   test.each(STRATEGIES)(
     'hasTriggers correctly reports whether scenarios of the %s strategy wait for events',
+    { tags: 'slow' },
     (strategy) => {
       const share = fractionWhere(strategy, usesTriggers);
       if (hasTriggers(strategy)) expect(share).toBeGreaterThan(0.5);
@@ -91,30 +97,42 @@ describe('generation strategies', () => {
     expect(new Set(targets)).toEqual(new Set(['leader', 'old-leader']));
   });
 
-  test('the `pct` strategy uses constant delays, which preserve message order on each link', () => {
-    const delayFaults = (scenario: Scenario) =>
-      scenario.faults.filter(({ kind }) => kind === 'delay');
-    const steady = fractionWhere('pct', (scenario) => {
-      return delayFaults(scenario).some((fault) => fault.kind === 'delay' && fault.steady === true);
-    });
-    expect(steady).toBeGreaterThan(0.95);
-    for (const { noise } of casesOf('pct')) expect(noise?.delayMsMax ?? 0).toBe(0);
-  });
+  test(
+    'the `pct` strategy uses constant delays, which preserve message order on each link',
+    { tags: 'slow' },
+    () => {
+      const delayFaults = (scenario: Scenario) =>
+        scenario.faults.filter(({ kind }) => kind === 'delay');
+      const steady = fractionWhere('pct', (scenario) => {
+        return delayFaults(scenario).some(
+          (fault) => fault.kind === 'delay' && fault.steady === true,
+        );
+      });
+      expect(steady).toBeGreaterThan(0.95);
+      for (const { noise } of casesOf('pct')) expect(noise?.delayMsMax ?? 0).toBe(0);
+    },
+  );
 
-  test('the `everything` strategy uses more operation and fault kinds per case than random-walk', () => {
-    const hasAllOperationKinds = ({ clients }: Scenario): boolean => {
-      const allOperations = clients.flatMap(({ operations }) => operations);
-      return new Set(allOperations.map(({ operation: { kind } }) => kind)).size === 5;
-    };
-    const countFaultKinds = (strategy: Strategy): number => {
-      const kinds = casesOf(strategy).map(({ faults }) => new Set(faults.map(({ kind }) => kind)));
-      return kinds.reduce((sum, { size }) => sum + size, 0);
-    };
-    expect(fractionWhere('everything', hasAllOperationKinds)).toBeGreaterThan(
-      2 * fractionWhere('random-walk', hasAllOperationKinds),
-    );
-    expect(countFaultKinds('everything')).toBeGreaterThan(countFaultKinds('random-walk'));
-  });
+  test(
+    'the `everything` strategy uses more operation and fault kinds per case than random-walk',
+    { tags: 'slow' },
+    () => {
+      const hasAllOperationKinds = ({ clients }: Scenario): boolean => {
+        const allOperations = clients.flatMap(({ operations }) => operations);
+        return new Set(allOperations.map(({ operation: { kind } }) => kind)).size === 5;
+      };
+      const countFaultKinds = (strategy: Strategy): number => {
+        const kinds = casesOf(strategy).map(
+          ({ faults }) => new Set(faults.map(({ kind }) => kind)),
+        );
+        return kinds.reduce((sum, { size }) => sum + size, 0);
+      };
+      expect(fractionWhere('everything', hasAllOperationKinds)).toBeGreaterThan(
+        2 * fractionWhere('random-walk', hasAllOperationKinds),
+      );
+      expect(countFaultKinds('everything')).toBeGreaterThan(countFaultKinds('random-walk'));
+    },
+  );
 
   test('the `scenes` strategy usually includes a read-only client', () => {
     const hasReader = ({ clients }: Scenario): boolean =>

@@ -55,7 +55,7 @@ it('blames the stale read between two correct ones', () => {
 const values = fc.shuffledSubarray(['0.', '10.', '110.', '2110.', '32110.'], { minLength: 2 });
 const models = fc.constantFrom({}, { model: kvModel });
 
-it('expects only a value that makes the blamed read correct', () => {
+it('expects only a value that makes the blamed read correct', { tags: 'slow' }, () => {
   let claims = 0;
   fc.assert(
     fc.property(

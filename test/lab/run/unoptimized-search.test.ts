@@ -1,6 +1,8 @@
 // Campaigns check histories with fast paths and pruning. These tests compare their verdicts with an
 // unoptimized search that uses only the model's step function.
 
+// @module-tag slow
+
 import { checkOperations, kvModel } from 'porcupine-ts';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';

@@ -42,7 +42,7 @@ describe('scenario serialization', () => {
     expect(parseScenario(formatScenario(scenario), 'a.json')).toStrictEqual(scenario);
   });
 
-  it('writes the same text regardless of key order', () => {
+  it('writes the same text regardless of key order', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(anyScenario, (scenario) => {
         const text = formatScenario(scenario);
@@ -53,7 +53,7 @@ describe('scenario serialization', () => {
     );
   });
 
-  it('round-trips generated scenarios for clusters of 1 to 9 replicas', () => {
+  it('round-trips generated scenarios for clusters of 1 to 9 replicas', { tags: 'slow' }, () => {
     for (const replicas of [1, 3, 5, 9]) {
       const faults = FAULT_KINDS;
       const generator = newGenerator({ ...DEFAULT_LIMITS, replicas, faults });
@@ -109,7 +109,7 @@ describe('scenario serialization', () => {
     expect(formatScenario(parseScenario(text, 'a.json'))).toBe(text);
   });
 
-  it('parses any valid scenario from YAML', () => {
+  it('parses any valid scenario from YAML', { tags: 'slow' }, () => {
     // YAML can hold only well-formed Unicode without control characters.
     const isPlain = /^[^\p{Surrogate}\u0000-\u0008\u000b-\u001f\u007f]*$/u;
     fc.assert(

@@ -11,7 +11,7 @@ const anything = z.unknown();
 const read = (text: string, name: string): unknown => parseWithSchema(anything, text, name);
 
 describe('JSON strings', () => {
-  it('parses a string of 12 million characters', () => {
+  it('parses a string of 12 million characters', { tags: 'slow' }, () => {
     const long = 'a"\\\n'.repeat(3_000_000);
     expect(readJson(JSON.stringify([long]))).toMatchObject({ value: [long] });
   });
@@ -88,7 +88,7 @@ describe('numbers that would be rounded', () => {
   });
 });
 
-it('reports the first problems in a history file and counts the rest', () => {
+it('reports the first problems in a history file and counts the rest', { tags: 'slow' }, () => {
   const events = Array.from({ length: 3000 }, () => '{"process":0,"type":"nope","time":0}');
   const text = `{"format":"linlab/history@1","events":[\n${events.join(',\n')}]}`;
   const parse = (): unknown => parseHistory(text, 'x', 'kv');

@@ -209,7 +209,7 @@ describe('shrinking clients', () => {
   });
 });
 
-test('every shrink candidate is a valid scenario file', async () => {
+test('every shrink candidate is a valid scenario file', { tags: 'slow' }, async () => {
   const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 5, faults: FAULT_KINDS });
   for (let index = 0; index < runs(20); index++) {
     const scenario = generateScenario(generator, 3, index);

@@ -97,6 +97,7 @@ describe('createSequentialTest', () => {
 describe('shrinkFlaky', () => {
   test.each([1, 0.6, 0.25])(
     'preserves the cause of a failure that occurs at a rate of %d',
+    { tags: 'slow' },
     async (rate) => {
       let coveredCount = 0;
       let smallCount = 0;
@@ -117,7 +118,7 @@ describe('shrinkFlaky', () => {
     },
   );
 
-  test('avoids smaller scenarios that fail much less often', async () => {
+  test('avoids smaller scenarios that fail much less often', { tags: 'slow' }, async () => {
     // With fewer than six operations, the failure rate drops from 80% to 4%.
     const rate = (scenario: Scenario): number =>
       hasCause(scenario) ? (sizeOf(scenario).operations >= 6 ? 0.8 : 0.04) : 0;
@@ -129,16 +130,20 @@ describe('shrinkFlaky', () => {
     expect(reliableCount).toBeGreaterThan(SEEDS.length * 0.8);
   });
 
-  test.each([20, 27, 60, 200])('stays within a budget of %i runs', async (runsMax) => {
-    for (const seed of SEEDS) {
-      const flaky = flakySystem(failsAtRate(0.6), seed);
-      const result = await shrinkOn(flaky, { runsMax });
-      expect(flaky.runs()).toBeLessThanOrEqual(runsMax);
-      if (result === null) expect.fail('expected the failure to reproduce');
-      expect(hasCause(result.scenario)).toBe(true);
-      if (runsMax < 200) expect(result.finished).toBe(false);
-    }
-  });
+  test.each([20, 27, 60, 200])(
+    'stays within a budget of %i runs',
+    { tags: 'slow' },
+    async (runsMax) => {
+      for (const seed of SEEDS) {
+        const flaky = flakySystem(failsAtRate(0.6), seed);
+        const result = await shrinkOn(flaky, { runsMax });
+        expect(flaky.runs()).toBeLessThanOrEqual(runsMax);
+        if (result === null) expect.fail('expected the failure to reproduce');
+        expect(hasCause(result.scenario)).toBe(true);
+        if (runsMax < 200) expect(result.finished).toBe(false);
+      }
+    },
+  );
 
   test('stays within the time limit and still measures the final failure rate', async () => {
     const flaky = flakySystem(failsAtRate(0.6), 4);

@@ -67,41 +67,53 @@ describe('known scenarios', () => {
     }
   });
 
-  test('shrinks different cases with the same failure signature to the same saved scenario', async () => {
-    const originals = [firstFailure(1), firstFailure(2), firstFailure(3)];
-    const results = await Promise.all(
-      originals.map((original) => shrinkWithKnown(original, mutantScenarios())),
-    );
-    expect(originals.map(({ signature }) => signature)).toEqual(
-      originals.map(() => 'invariant:chosen-once'),
-    );
-    const texts = results.map(({ scenario }) => JSON.stringify(scenario));
-    expect(new Set(originals.map(({ scenario }) => JSON.stringify(scenario))).size).toBe(3);
-    expect(new Set(texts).size).toBe(1);
-  });
+  test(
+    'shrinks different cases with the same failure signature to the same saved scenario',
+    { tags: 'slow' },
+    async () => {
+      const originals = [firstFailure(1), firstFailure(2), firstFailure(3)];
+      const results = await Promise.all(
+        originals.map((original) => shrinkWithKnown(original, mutantScenarios())),
+      );
+      expect(originals.map(({ signature }) => signature)).toEqual(
+        originals.map(() => 'invariant:chosen-once'),
+      );
+      const texts = results.map(({ scenario }) => JSON.stringify(scenario));
+      expect(new Set(originals.map(({ scenario }) => JSON.stringify(scenario))).size).toBe(3);
+      expect(new Set(texts).size).toBe(1);
+    },
+  );
 
-  test('skips a saved scenario that gives a replica the wrong data directory if the failing case has no such fault', async () => {
-    const original = firstFailure(1);
-    const wrongFolderScenarios = mutantScenarios().filter(({ name }) => name === 'any-folder');
-    const signatures = wrongFolderScenarios.map(
-      (scenario) => checkRun(simulate(scenario, MUTANT_SYSTEM.code)).signature,
-    );
-    expect(signatures).toEqual([original.signature]);
-    const [withKnown, withoutKnown] = [
-      await shrinkWithKnown(original, wrongFolderScenarios),
-      await shrinkWithKnown(original, []),
-    ];
-    expect([withKnown.scenario, withKnown.runs]).toEqual([
-      withoutKnown.scenario,
-      withoutKnown.runs,
-    ]);
-  });
+  test(
+    'skips a saved scenario that gives a replica the wrong data directory if the failing case has no such fault',
+    { tags: 'slow' },
+    async () => {
+      const original = firstFailure(1);
+      const wrongFolderScenarios = mutantScenarios().filter(({ name }) => name === 'any-folder');
+      const signatures = wrongFolderScenarios.map(
+        (scenario) => checkRun(simulate(scenario, MUTANT_SYSTEM.code)).signature,
+      );
+      expect(signatures).toEqual([original.signature]);
+      const [withKnown, withoutKnown] = [
+        await shrinkWithKnown(original, wrongFolderScenarios),
+        await shrinkWithKnown(original, []),
+      ];
+      expect([withKnown.scenario, withKnown.runs]).toEqual([
+        withoutKnown.scenario,
+        withoutKnown.runs,
+      ]);
+    },
+  );
 
-  test('does not return a saved scenario that is larger than the ordinary shrink result', async () => {
-    const original = firstFailure(1);
-    const { scenario: baseline } = await shrinkWithKnown(original, []);
-    const { scenario } = await shrinkWithKnown(original, [original.scenario]);
-    expect(partsOf(scenario).length).toBeLessThanOrEqual(partsOf(baseline).length);
-    expect(partsOf(scenario).length).toBeLessThan(partsOf(original.scenario).length);
-  });
+  test(
+    'does not return a saved scenario that is larger than the ordinary shrink result',
+    { tags: 'slow' },
+    async () => {
+      const original = firstFailure(1);
+      const { scenario: baseline } = await shrinkWithKnown(original, []);
+      const { scenario } = await shrinkWithKnown(original, [original.scenario]);
+      expect(partsOf(scenario).length).toBeLessThanOrEqual(partsOf(baseline).length);
+      expect(partsOf(scenario).length).toBeLessThan(partsOf(original.scenario).length);
+    },
+  );
 });

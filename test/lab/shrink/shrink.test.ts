@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
@@ -12,6 +13,8 @@ import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, SYSTEMS } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { parseScenario } from '../../../src/builtin/formats.ts';
+import { SCENARIOS_DIRECTORY } from '../../saved-scenarios.ts';
 
 const mutants = SYSTEMS.filter(({ expected }) => expected === 'violation');
 
@@ -82,6 +85,7 @@ const sampledMutants = mutants.filter(({ name }) =>
 
 describe.each(sampledMutants.map((system) => [system.name, system] as const))(
   'shrinking %s',
+  { tags: 'slow' },
   (_, system) => {
     test('returns a minimal scenario with the same signature that passes on unmodified kvpaxos', async () => {
       const [scenario, signature] = firstFailure(system, 5);
@@ -107,23 +111,29 @@ describe('shrinking', () => {
   const system = mutants.find(({ name }) => name === 'kvpaxos:no-dedup');
   if (system === undefined) throw new Error('the mutant no-dedup does not exist');
 
-  test('returns the same scenario and run count for the same request', async () => {
-    const [scenario, signature] = firstFailure(system, 2);
-    const request = { scenario, signature, execute: executeOn(system), runsMax: runs(1000) };
-    const [first, second] = [await shrink(request), await shrink(request)];
-    expect(second.scenario).toStrictEqual(first.scenario);
-    expect(second.runs).toBe(first.runs);
-  });
+  test(
+    'returns the same scenario and run count for the same request',
+    { tags: 'slow' },
+    async () => {
+      const [scenario, signature] = firstFailure(system, 2);
+      const request = { scenario, signature, execute: executeOn(system), runsMax: runs(1000) };
+      const [first, second] = [await shrink(request), await shrink(request)];
+      expect(second.scenario).toStrictEqual(first.scenario);
+      expect(second.runs).toBe(first.runs);
+    },
+  );
 
   test('stops at runsMax and reports that shrinking is unfinished', async () => {
-    const [scenario, signature] = firstFailure(system, 2);
+    const file = new URL('mutants/no-dedup.json', SCENARIOS_DIRECTORY);
+    const scenario = parseScenario(readFileSync(file, 'utf8'), 'no-dedup.json');
+    const signature = scenario.expected?.signature ?? 'none';
     let runCount = 0;
     const execute: Execute = (candidate) => {
       runCount++;
       return Promise.resolve(simulate(candidate, system.code));
     };
-    const { finished } = await shrink({ scenario, signature, execute, runsMax: 20 });
-    expect(runCount).toBeLessThanOrEqual(20);
+    const { finished } = await shrink({ scenario, signature, execute, runsMax: 4 });
+    expect(runCount).toBeLessThanOrEqual(4);
     expect(finished).toBe(false);
   });
 

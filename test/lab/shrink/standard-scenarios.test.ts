@@ -1,3 +1,5 @@
+// @module-tag slow
+
 import { describe, expect, test } from 'vitest';
 import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
 import type { FaultKind } from '../../../src/lab/faults/fault.ts';

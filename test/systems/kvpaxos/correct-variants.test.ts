@@ -134,7 +134,7 @@ describe.each(CORRECT_VARIANTS)('correct variant $name', (variant) => {
     expect(checkRun(simulate(scenario, system.code)).verdict).toBe('linearizable');
   });
 
-  it('passes generated cases', () => {
+  it('passes generated cases', { tags: 'slow' }, () => {
     const failed = generatedScenarios.flatMap((scenario, index) => {
       const { verdict, explanation } = checkRun(simulate(scenario, system.code, { hash: false }));
       return verdict === 'linearizable' ? [] : [`case ${String(index)}: ${explanation}`];

@@ -2,6 +2,8 @@
 // such as a steady load. The runs also check the invariants that detect protocol errors before
 // clients can see them.
 
+// @module-tag slow
+
 import { expect, test } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import {

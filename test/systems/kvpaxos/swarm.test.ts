@@ -1,6 +1,8 @@
 // Checks that generated cases use every swarm feature, that unmodified kvpaxos passes them, and that
 // such runs can be saved and described.
 
+// @module-tag slow
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

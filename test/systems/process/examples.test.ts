@@ -1,6 +1,8 @@
 // Tests the two example HTTP stores. One acknowledges writes before saving them, and the other is
 // correct.
 
+// @module-tag slow
+
 import { expect, it } from 'vitest';
 import { system as lossyStore } from '../../../examples/hasty-store.ts';
 import { system as durableStore } from '../../../examples/http-store.ts';

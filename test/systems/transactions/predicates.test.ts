@@ -87,7 +87,7 @@ function hasSerialOrder(txns: readonly Txn[], before = new Set<unknown>([0])): b
   });
 }
 
-it('agrees with a search through all serial orders', () => {
+it('agrees with a search through all serial orders', { tags: 'slow' }, () => {
   const step = fc.oneof(
     fc.subarray([0, 1, 2]).map((ids) => select(...ids)),
     fc.constant(insert(0)),

@@ -1,3 +1,5 @@
+// @module-tag slow
+
 import { once } from 'node:events';
 import net from 'node:net';
 import { text } from 'node:stream/consumers';

@@ -51,7 +51,7 @@ function measureFailovers(name: string): number[] {
   return durations;
 }
 
-describe('failover time', () => {
+describe('failover time', { tags: 'slow' }, () => {
   test.each(['leader-crashes', 'leader-paused', 'leader-not-heard'])(
     '%s: a new leader is elected within three election timeouts',
     (name) => {
@@ -64,12 +64,16 @@ describe('failover time', () => {
 });
 
 describe('election liveness', () => {
-  test('a leader that receives no messages is replaced within six election timeouts and one heartbeat', () => {
-    for (const durationMs of measureFailovers('leader-deaf'))
-      expect(durationMs).toBeLessThanOrEqual(
-        FAILOVER_MS + 3 * TIMEOUT_MS + DEFAULT_SETTINGS.heartbeatMs,
-      );
-  });
+  test(
+    'a leader that receives no messages is replaced within six election timeouts and one heartbeat',
+    { tags: 'slow' },
+    () => {
+      for (const durationMs of measureFailovers('leader-deaf'))
+        expect(durationMs).toBeLessThanOrEqual(
+          FAILOVER_MS + 3 * TIMEOUT_MS + DEFAULT_SETTINGS.heartbeatMs,
+        );
+    },
+  );
 
   test.each([
     'leader-crashes',
@@ -96,8 +100,12 @@ describe('election liveness', () => {
     expect(longestOutageMs(run)).toBeLessThanOrEqual(8 * TIMEOUT_MS);
   });
 
-  test('a leader is elected within eight election timeouts when two proposers always time out together', () => {
-    const durations = measureFailovers('proposers-duel');
-    expect(Math.max(...durations)).toBeLessThanOrEqual(8 * TIMEOUT_MS);
-  });
+  test(
+    'a leader is elected within eight election timeouts when two proposers always time out together',
+    { tags: 'slow' },
+    () => {
+      const durations = measureFailovers('proposers-duel');
+      expect(Math.max(...durations)).toBeLessThanOrEqual(8 * TIMEOUT_MS);
+    },
+  );
 });

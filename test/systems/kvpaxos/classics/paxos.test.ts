@@ -148,7 +148,7 @@ describe('classic Paxos tests', () => {
     expectAgreement(run);
   });
 
-  test('TestLots: replicas agree under constantly changing partitions', () => {
+  test('TestLots: replicas agree under constantly changing partitions', { tags: 'slow' }, () => {
     const run = runCrafted('paxos-lots');
     expectAgreement(run);
     const scenario = loadCrafted('paxos-lots');

@@ -42,7 +42,7 @@ function isConcatenationOf(
 }
 
 describe('classic key-value store tests', () => {
-  test('TestBasic: clients read the same value through every replica', () => {
+  test('TestBasic: clients read the same value through every replica', { tags: 'slow' }, () => {
     const run = runCrafted('kvpaxos-basic');
     expect(readsOf(run, 'a')).toEqual(['aa-x', 'aa-x-y', 'aa-x-y-z']);
     const last = readsOf(run, 'b');
@@ -87,7 +87,7 @@ describe('classic key-value store tests', () => {
     }
   });
 
-  test('TestHole: no write is lost when a partition interrupts consensus', () => {
+  test('TestHole: no write is lost when a partition interrupts consensus', { tags: 'slow' }, () => {
     const run = runCrafted('kvpaxos-hole');
     expect(countOutcomes(run)).toEqual({ ok: 801, fail: 0, info: 0 });
     for (let client = 0; client < 10; client++) {
@@ -98,18 +98,23 @@ describe('classic key-value store tests', () => {
     expectAgreement(run);
   });
 
-  test('TestManyPartition: each client reads back exactly its own appends under repeated partitions', () => {
-    const run = runCrafted('kvpaxos-many-partition');
-    for (let client = 0; client < 10; client++) {
-      const key = `own${String(client)}`;
-      const last = readsOf(run, key).at(-1);
-      expect(isConcatenationOf(String(last), appendsTo(run, key)), `${key}: ${String(last)}`).toBe(
-        true,
-      );
-    }
-    expect(countOutcomes(run).ok).toBeGreaterThan(400);
-    expectAgreement(run);
-  });
+  test(
+    'TestManyPartition: each client reads back exactly its own appends under repeated partitions',
+    { tags: 'slow' },
+    () => {
+      const run = runCrafted('kvpaxos-many-partition');
+      for (let client = 0; client < 10; client++) {
+        const key = `own${String(client)}`;
+        const last = readsOf(run, key).at(-1);
+        expect(
+          isConcatenationOf(String(last), appendsTo(run, key)),
+          `${key}: ${String(last)}`,
+        ).toBe(true);
+      }
+      expect(countOutcomes(run).ok).toBeGreaterThan(400);
+      expectAgreement(run);
+    },
+  );
 
   test('isConcatenationOf rejects missing, duplicated and reordered appends', () => {
     const pieces = [

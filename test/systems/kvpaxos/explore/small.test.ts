@@ -18,6 +18,7 @@ import { DETECTIONS, NEEDS_NO_MUTANT, UNDETECTABLE_MUTANTS } from './mutants.ts'
 describe('model checking of unmodified kvpaxos', () => {
   test.each(Object.entries(SMALL).filter(([name]) => isQuick(name)))(
     'finds the expected number of states and no violations in configuration %s',
+    { tags: 'slow' },
     expectCounts,
   );
 
@@ -44,6 +45,7 @@ describe('mutants', () => {
 
   test.each(DETECTIONS.filter(({ configuration }) => isQuick(configuration)))(
     'the mutant $mutant violates $violation in configuration $configuration',
+    { tags: 'slow' },
     (detection) => {
       const { finding } = exploreByName(
         detection.configuration,
@@ -82,6 +84,7 @@ describe.each(TINY_CONFIGURATIONS)('state-space reduction of $name', (configurat
 
   test.each(IMPLEMENTATIONS)(
     'reduction preserves all terminal states and violations of %s',
+    { tags: 'slow' },
     (_, code) => {
       const reduced = explore(configuration, code, { ...options, isReduced: true });
       const unreduced = explore(configuration, code, { ...options, isReduced: false });
@@ -92,7 +95,7 @@ describe.each(TINY_CONFIGURATIONS)('state-space reduction of $name', (configurat
     },
   );
 
-  test('the unreduced state graph has no cycles', () => {
+  test('the unreduced state graph has no cycles', { tags: 'slow' }, () => {
     const { edges, states } = explore(configuration, CORRECT_IMPLEMENTATION, {
       ...options,
       isReduced: false,

@@ -41,21 +41,25 @@ describe('key-value state machine', () => {
     expect(applyOperation(store, { kind: 'cas', key: 'x', from: null, to: 'b' })).toBe(true);
   });
 
-  test('returns only results that the checker’s independent key-value model allows', () => {
-    fc.assert(
-      fc.property(fc.array(operation, { maxLength: 20, size: 'max' }), (operations) => {
-        const store = newKvStore();
-        const states = new Map<string, KvState>();
-        for (const next of operations) {
-          const before = states.get(next.key) ?? kvModel.init();
-          const after = kvModel.step(before, next, applyOperation(store, next));
-          expect(typeof after).not.toBe('symbol');
-          if (typeof after !== 'symbol') states.set(next.key, after);
-        }
-      }),
-      { numRuns: 1000 },
-    );
-  });
+  test(
+    'returns only results that the checker’s independent key-value model allows',
+    { tags: 'slow' },
+    () => {
+      fc.assert(
+        fc.property(fc.array(operation, { maxLength: 20, size: 'max' }), (operations) => {
+          const store = newKvStore();
+          const states = new Map<string, KvState>();
+          for (const next of operations) {
+            const before = states.get(next.key) ?? kvModel.init();
+            const after = kvModel.step(before, next, applyOperation(store, next));
+            expect(typeof after).not.toBe('symbol');
+            if (typeof after !== 'symbol') states.set(next.key, after);
+          }
+        }),
+        { numRuns: 1000 },
+      );
+    },
+  );
 
   test('the operation descriptors agree with the checker’s key-value model', () => {
     const result = fc.constantFrom(UNKNOWN, null, true, false, '', 'a', 'b');

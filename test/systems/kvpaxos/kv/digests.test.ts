@@ -52,7 +52,7 @@ it('at most 1,024 keys are waiting to be hashed into the digest', () => {
   expect([maxUnhashed, digestOf(store)]).toEqual([1024, referenceDigest(store.values)]);
 });
 
-it('the session table is ordered by most recent activity', () => {
+it('the session table is ordered by most recent activity', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(3), fc.nat(3)), { size: 'medium' }), (actions) => {
       const table = newSessionTable();

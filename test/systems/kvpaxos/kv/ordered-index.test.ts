@@ -33,40 +33,44 @@ function readAll(index: FrozenIndex, bounds: KeyRange, messageEntries: number) {
   return rows;
 }
 
-test('every frozen version keeps its entries and expiry times in key order while the index changes', () => {
-  const action = fc.tuple(fc.constantFrom('put', 'put', 'remove', 'freeze'), key);
-  const size = fc.integer({ min: 1, max: 4 });
-  fc.assert(
-    fc.property(
-      fc.array(action, { maxLength: 80, size: 'max' }),
-      range,
-      size,
-      size,
-      (actions, bounds, leaf, page) => {
-        const index = newOrderedIndex(leaf);
-        const model = new Map<string, [string, number | null]>();
-        const versions: [FrozenIndex, typeof model][] = [[index, model]];
-        actions.forEach(([kind, name], at) => {
-          if (kind === 'freeze') versions.push([freezeIndex(index), new Map(model)]);
-          if (kind === 'remove' && model.delete(name)) removeEntry(index, name);
-          if (kind !== 'put') return;
-          model.set(name, [String(at), at % 3 === 0 ? at : null]);
-          putEntry(index, name, String(at), at % 3 === 0 ? at : null);
-        });
-        const { prefix = '', from = '', to = 'd' } = bounds;
-        for (const [version, contents] of versions) {
-          const expected = [...contents].filter(
-            ([name]) => name.startsWith(prefix) && name >= from && name < to,
-          );
-          expect(readAll(version, bounds, page)).toEqual(
-            expected.sort(([left], [right]) => (left < right ? -1 : 1)),
-          );
-        }
-      },
-    ),
-    { seed: 52, numRuns: 300 },
-  );
-});
+test(
+  'every frozen version keeps its entries and expiry times in key order while the index changes',
+  { tags: 'slow' },
+  () => {
+    const action = fc.tuple(fc.constantFrom('put', 'put', 'remove', 'freeze'), key);
+    const size = fc.integer({ min: 1, max: 4 });
+    fc.assert(
+      fc.property(
+        fc.array(action, { maxLength: 80, size: 'max' }),
+        range,
+        size,
+        size,
+        (actions, bounds, leaf, page) => {
+          const index = newOrderedIndex(leaf);
+          const model = new Map<string, [string, number | null]>();
+          const versions: [FrozenIndex, typeof model][] = [[index, model]];
+          actions.forEach(([kind, name], at) => {
+            if (kind === 'freeze') versions.push([freezeIndex(index), new Map(model)]);
+            if (kind === 'remove' && model.delete(name)) removeEntry(index, name);
+            if (kind !== 'put') return;
+            model.set(name, [String(at), at % 3 === 0 ? at : null]);
+            putEntry(index, name, String(at), at % 3 === 0 ? at : null);
+          });
+          const { prefix = '', from = '', to = 'd' } = bounds;
+          for (const [version, contents] of versions) {
+            const expected = [...contents].filter(
+              ([name]) => name.startsWith(prefix) && name >= from && name < to,
+            );
+            expect(readAll(version, bounds, page)).toEqual(
+              expected.sort(([left], [right]) => (left < right ? -1 : 1)),
+            );
+          }
+        },
+      ),
+      { seed: 52, numRuns: 300 },
+    );
+  },
+);
 
 test('listing one key by prefix visits only a few of the leaves', () => {
   const index = newOrderedIndex(8);

@@ -92,7 +92,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
       );
     });
 
-    test('re-encoding a decoded value gives the same bytes', () => {
+    test('re-encoding a decoded value gives the same bytes', { tags: 'slow' }, () => {
       fc.assert(
         fc.property(codec.values, format, (value, inFormat) => {
           const bytes = encodeToBytes(codec, value, inFormat);
@@ -102,7 +102,7 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
       );
     });
 
-    test('rejects truncated input and trailing bytes', () => {
+    test('rejects truncated input and trailing bytes', { tags: 'slow' }, () => {
       fc.assert(
         fc.property(codec.values, format, (value, inFormat) => {
           const bytes = encodeToBytes(codec, value, inFormat);
@@ -117,32 +117,36 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
       );
     });
 
-    test('corrupt bytes either decode to a different value or throw a DecodeError', () => {
-      const noise = fc.uint8Array({ maxLength: 80 });
-      fc.assert(
-        fc.property(noise, codec.values, format, fc.nat(), (random, value, inFormat, at) => {
-          const original = encodeToBytes(codec, value, inFormat);
-          const flipped = original.slice();
-          const offset = at % flipped.length;
-          flipped[offset] = (flipped[offset] ?? 0) ^ (1 + (at % 255));
-          random[0] = inFormat;
-          for (const bytes of [random, flipped]) {
-            try {
-              const decoded = codec.decode(bytes);
-              // The random bytes may happen to equal the encoding of a short value.
-              const isSame = Buffer.compare(bytes.subarray(1), original.subarray(1)) === 0;
-              // Formats 2 and later share an encoding, so swapping their format bytes is harmless.
-              const damaged = !isSame || (bytes[0] === 1) !== (inFormat === 1);
-              if (damaged && !hasSoftwareField(value)) expect(decoded).not.toEqual(value);
-            } catch (error) {
-              if (!(error instanceof DecodeError)) throw error;
-              expect(error.offset).toBeLessThanOrEqual(bytes.length);
+    test(
+      'corrupt bytes either decode to a different value or throw a DecodeError',
+      { tags: 'slow' },
+      () => {
+        const noise = fc.uint8Array({ maxLength: 80 });
+        fc.assert(
+          fc.property(noise, codec.values, format, fc.nat(), (random, value, inFormat, at) => {
+            const original = encodeToBytes(codec, value, inFormat);
+            const flipped = original.slice();
+            const offset = at % flipped.length;
+            flipped[offset] = (flipped[offset] ?? 0) ^ (1 + (at % 255));
+            random[0] = inFormat;
+            for (const bytes of [random, flipped]) {
+              try {
+                const decoded = codec.decode(bytes);
+                // The random bytes may happen to equal the encoding of a short value.
+                const isSame = Buffer.compare(bytes.subarray(1), original.subarray(1)) === 0;
+                // Formats 2 and later share an encoding, so swapping their format bytes is harmless.
+                const damaged = !isSame || (bytes[0] === 1) !== (inFormat === 1);
+                if (damaged && !hasSoftwareField(value)) expect(decoded).not.toEqual(value);
+              } catch (error) {
+                if (!(error instanceof DecodeError)) throw error;
+                expect(error.offset).toBeLessThanOrEqual(bytes.length);
+              }
             }
-          }
-        }),
-        { numRuns: runs(6000) },
-      );
-    });
+          }),
+          { numRuns: runs(6000) },
+        );
+      },
+    );
   });
 }
 
@@ -253,6 +257,7 @@ describe('strings', () => {
   // Long strings use a separate code path, which must produce the same bytes.
   test.each(['a', '\u00e9', '\ufffd', '\ufeff', '\ud800', '\udc00', '\ud83d\ude00'])(
     'encodes %j identically in short and long strings',
+    { tags: 'slow' },
     (unit) => {
       const plain = 'x'.repeat(5000);
       for (const original of [unit + plain, plain + unit + plain, plain + unit]) {

@@ -121,10 +121,14 @@ function generateTraces(rules: Partial<Rules>, cases: number): (readonly TraceEn
 }
 
 describe('acceptor durability', () => {
-  test('no prepare, promise or acceptance is sent before its record is durable', () => {
-    for (const trace of generateTraces({}, runs(300)))
-      expect(findPrematureSends(trace)).toEqual([]);
-  });
+  test(
+    'no prepare, promise or acceptance is sent before its record is durable',
+    { tags: 'slow' },
+    () => {
+      for (const trace of generateTraces({}, runs(300)))
+        expect(findPrematureSends(trace)).toEqual([]);
+    },
+  );
 
   test('the durability check detects a replica that does not persist acceptances or promises', () => {
     const volatileAcceptances = { acceptanceRecords: () => [] };
@@ -137,7 +141,7 @@ describe('acceptor durability', () => {
     );
   });
 
-  test('no ballot is shared by two replicas or reused after a restart', () => {
+  test('no ballot is shared by two replicas or reused after a restart', { tags: 'slow' }, () => {
     let restarts = 0;
     for (const trace of generateTraces({}, runs(300))) {
       for (const [ballot, owners] of ballotOwners(trace)) {

@@ -302,7 +302,7 @@ function violatedInvariants(rules: Partial<Rules>, cases: number): Set<Invariant
   return violations;
 }
 
-describe('early-warning invariants on generated cases', () => {
+describe('early-warning invariants on generated cases', { tags: 'slow' }, () => {
   test.each([
     [
       'detects a leader that decides without a quorum',

@@ -212,7 +212,7 @@ function violatedInvariants(rules: Partial<Rules>, wanted?: InvariantId): Set<In
   return violations;
 }
 
-describe('safety invariants on generated cases', () => {
+describe('safety invariants on generated cases', { tags: 'slow' }, () => {
   const acceptAnyBallot: Partial<Rules> = { mayPromise: () => true, mayAccept: () => true };
   // Executes every second duplicate request again, so the replicas diverge.
   let duplicateCount = 0;

@@ -65,20 +65,24 @@ function clusterWithLeader(voters: number): SmallCluster {
   return cluster;
 }
 
-test('a replica that missed many large values catches up in bounded batches', () => {
-  const cluster = clusterWithLeader(3);
-  cluster.route = isolate(2);
-  writeMaxSizeValues(cluster, WRITES);
-  cluster.route = deliverAll;
-  fireTimer(cluster, 0, 'heartbeat');
-  const [leader, laggingReplica] = [replicaOf(cluster, 0), replicaOf(cluster, 2)];
-  expect(laggingReplica.log.nextToApply).toBe(leader.log.nextToApply);
-  expect(digestOf(laggingReplica.store)).toBe(digestOf(leader.store));
-  expect(cluster.maxMessageBytes.get('decided')).toBeLessThan(6 * BATCH_UNITS * 3);
-  expectBounds(cluster);
-});
+test(
+  'a replica that missed many large values catches up in bounded batches',
+  { tags: 'slow' },
+  () => {
+    const cluster = clusterWithLeader(3);
+    cluster.route = isolate(2);
+    writeMaxSizeValues(cluster, WRITES);
+    cluster.route = deliverAll;
+    fireTimer(cluster, 0, 'heartbeat');
+    const [leader, laggingReplica] = [replicaOf(cluster, 0), replicaOf(cluster, 2)];
+    expect(laggingReplica.log.nextToApply).toBe(leader.log.nextToApply);
+    expect(digestOf(laggingReplica.store)).toBe(digestOf(leader.store));
+    expect(cluster.maxMessageBytes.get('decided')).toBeLessThan(6 * BATCH_UNITS * 3);
+    expectBounds(cluster);
+  },
+);
 
-test('a snapshot with many large values is sent in bounded chunks', () => {
+test('a snapshot with many large values is sent in bounded chunks', { tags: 'slow' }, () => {
   const cluster = smallCluster(3, { settings: { snapshotEverySlots: 16, keepSlots: 0 } });
   fireTimer(cluster, 0, 'election');
   cluster.route = isolate(2);
@@ -95,7 +99,7 @@ test('a snapshot with many large values is sent in bounded chunks', () => {
   expectBounds(cluster);
 });
 
-describe('elections with large values', () => {
+describe('elections with large values', { tags: 'slow' }, () => {
   test('a candidate that missed many large values wins only after it has caught up', () => {
     const cluster = clusterWithLeader(3);
     cluster.route = isolate(2);
@@ -139,34 +143,38 @@ describe('elections with large values', () => {
   });
 });
 
-test('a follower with a gap in its log accepts only a bounded amount of data until it catches up', () => {
-  const cluster = clusterWithLeader(3);
-  const { write } = newWriter(cluster, 0, true);
-  fireTimer(cluster, 0, 'heartbeat');
-  const laggingReplica = replicaOf(cluster, 2);
-  const gap = laggingReplica.log.firstUndecided;
-  // Replica 2 receives every proposal except the first, and no catch-up messages.
-  cluster.route = (envelope) => {
-    const { to, message } = envelope;
-    if (to !== 2) return envelope;
-    if (message.kind === 'accept' && message.entries[0]?.slot !== gap) return envelope;
-    return message.kind === 'heartbeat' ? envelope : null;
-  };
-  for (let index = 0; index < WRITES; index++)
-    write({ kind: 'put', key: 'x', value: MAX_SIZE_VALUE });
-  expect(laggingReplica.log.firstUndecided).toBe(gap);
-  expect(laggingReplica.acceptor.openUnits).toBe(computeOpenUnits(laggingReplica));
-  expect(laggingReplica.acceptor.openUnits).toBeGreaterThanOrEqual(HELD_UNITS);
-  expect(laggingReplica.acceptor.openUnits).toBeLessThan(HELD_UNITS + 3 * BATCH_UNITS);
-  cluster.route = deliverAll;
-  fireTimer(cluster, 0, 'heartbeat');
-  expect(laggingReplica.log.nextToApply).toBe(replicaOf(cluster, 0).log.nextToApply);
-  write({ kind: 'put', key: 'y', value: 'a' });
-  expect(
-    laggingReplica.acceptor.accepted.has(slotAt(replicaOf(cluster, 0).log.nextToApply - 1)),
-  ).toBe(true);
-  expectBounds(cluster);
-});
+test(
+  'a follower with a gap in its log accepts only a bounded amount of data until it catches up',
+  { tags: 'slow' },
+  () => {
+    const cluster = clusterWithLeader(3);
+    const { write } = newWriter(cluster, 0, true);
+    fireTimer(cluster, 0, 'heartbeat');
+    const laggingReplica = replicaOf(cluster, 2);
+    const gap = laggingReplica.log.firstUndecided;
+    // Replica 2 receives every proposal except the first, and no catch-up messages.
+    cluster.route = (envelope) => {
+      const { to, message } = envelope;
+      if (to !== 2) return envelope;
+      if (message.kind === 'accept' && message.entries[0]?.slot !== gap) return envelope;
+      return message.kind === 'heartbeat' ? envelope : null;
+    };
+    for (let index = 0; index < WRITES; index++)
+      write({ kind: 'put', key: 'x', value: MAX_SIZE_VALUE });
+    expect(laggingReplica.log.firstUndecided).toBe(gap);
+    expect(laggingReplica.acceptor.openUnits).toBe(computeOpenUnits(laggingReplica));
+    expect(laggingReplica.acceptor.openUnits).toBeGreaterThanOrEqual(HELD_UNITS);
+    expect(laggingReplica.acceptor.openUnits).toBeLessThan(HELD_UNITS + 3 * BATCH_UNITS);
+    cluster.route = deliverAll;
+    fireTimer(cluster, 0, 'heartbeat');
+    expect(laggingReplica.log.nextToApply).toBe(replicaOf(cluster, 0).log.nextToApply);
+    write({ kind: 'put', key: 'y', value: 'a' });
+    expect(
+      laggingReplica.acceptor.accepted.has(slotAt(replicaOf(cluster, 0).log.nextToApply - 1)),
+    ).toBe(true);
+    expectBounds(cluster);
+  },
+);
 
 test('a new leader re-proposes undecided values in messages of bounded size', () => {
   const cluster = clusterWithLeader(3);

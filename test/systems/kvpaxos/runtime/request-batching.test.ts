@@ -42,37 +42,44 @@ const frames = fc.array(
   { minLength: 1, maxLength: 6 },
 );
 
-it('handling requests as a batch produces the same messages, records and replies as handling them one by one', () => {
-  let replyCount = 0;
-  fc.assert(
-    fc.property(frames, (batches) => {
-      const [single, batched] = [createClusterWithSession(), createClusterWithSession()];
-      for (const { replica } of batched.cluster) useDenseMaps(replica);
-      let [last, reads] = [0, 1000];
-      for (const { choices, settles } of batches) {
-        const requests = choices.map((choice): Request => {
-          if (choice === 'read')
-            return { kind: 'read', client, request: reads++, key: 'x', mode: 'leader' };
-          return append(Math.max(1, choice === 1 ? ++last : last + choice));
-        });
-        for (const message of requests) single.leader.handle({ kind: 'client', message });
-        batched.leader.perform(stepRequests(batched.leader.replica, requests, 1e6));
-        const [expected, actual] = [single, batched].map(({ cluster, leader }) => {
-          leader.flush();
-          const sent = [...leader.outbox].map(([to, messages]) => [to, coalesceMessages(messages)]);
-          const records = [...leader.records];
-          if (settles) runUntilIdle(cluster);
-          const states = settles ? cluster.map(({ replica }) => replicaDigest(replica)) : [];
-          return { sent, records, replies: [...leader.replies], states };
-        });
-        expect(actual).toEqual(expected);
-      }
-      replyCount += batched.leader.replies.filter(({ kind }) => kind === 'reply').length;
-    }),
-    { seed: 24, numRuns: 200 },
-  );
-  expect(replyCount).toBeGreaterThan(500);
-});
+it(
+  'handling requests as a batch produces the same messages, records and replies as handling them one by one',
+  { tags: 'slow' },
+  () => {
+    let replyCount = 0;
+    fc.assert(
+      fc.property(frames, (batches) => {
+        const [single, batched] = [createClusterWithSession(), createClusterWithSession()];
+        for (const { replica } of batched.cluster) useDenseMaps(replica);
+        let [last, reads] = [0, 1000];
+        for (const { choices, settles } of batches) {
+          const requests = choices.map((choice): Request => {
+            if (choice === 'read')
+              return { kind: 'read', client, request: reads++, key: 'x', mode: 'leader' };
+            return append(Math.max(1, choice === 1 ? ++last : last + choice));
+          });
+          for (const message of requests) single.leader.handle({ kind: 'client', message });
+          batched.leader.perform(stepRequests(batched.leader.replica, requests, 1e6));
+          const [expected, actual] = [single, batched].map(({ cluster, leader }) => {
+            leader.flush();
+            const sent = [...leader.outbox].map(([to, messages]) => [
+              to,
+              coalesceMessages(messages),
+            ]);
+            const records = [...leader.records];
+            if (settles) runUntilIdle(cluster);
+            const states = settles ? cluster.map(({ replica }) => replicaDigest(replica)) : [];
+            return { sent, records, replies: [...leader.replies], states };
+          });
+          expect(actual).toEqual(expected);
+        }
+        replyCount += batched.leader.replies.filter(({ kind }) => kind === 'reply').length;
+      }),
+      { seed: 24, numRuns: 200 },
+    );
+    expect(replyCount).toBeGreaterThan(500);
+  },
+);
 
 it('a leader proposes a batch of requests with one message per follower and one disk write', () => {
   const { leader } = createClusterWithSession();

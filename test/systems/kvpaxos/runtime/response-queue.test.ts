@@ -1,5 +1,7 @@
 // Tests the limits on a replica's responses. The sockets use `inproc`, which has no kernel buffers.
 
+// @module-tag slow
+
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { Context, Dealer, Router } from 'zeromq';

@@ -93,18 +93,22 @@ function expectNoSilentLoss(recovery: Recovery, { records }: TestDisk): void {
 }
 
 describe('unreadable pages', () => {
-  test('recovery never mistakes an unreadable page for the end of the log', async () => {
-    for (let count = 1; count <= WRITES.length; count++) {
-      const disk = await createDisk(WRITES.slice(0, count));
-      for (let page = 0; page < OPTIONS.segmentBytes / PAGE; page++) {
-        const recovery = await recoverWithFaultyFile(disk, SEGMENT, (bytes) =>
-          readWholeFile(bytes.length, linuxRead(bytes, page)),
-        );
-        expect(recovery.findings.some(isDamage)).toBe(true);
-        expectNoSilentLoss(recovery, disk);
+  test(
+    'recovery never mistakes an unreadable page for the end of the log',
+    { tags: 'slow' },
+    async () => {
+      for (let count = 1; count <= WRITES.length; count++) {
+        const disk = await createDisk(WRITES.slice(0, count));
+        for (let page = 0; page < OPTIONS.segmentBytes / PAGE; page++) {
+          const recovery = await recoverWithFaultyFile(disk, SEGMENT, (bytes) =>
+            readWholeFile(bytes.length, linuxRead(bytes, page)),
+          );
+          expect(recovery.findings.some(isDamage)).toBe(true);
+          expectNoSilentLoss(recovery, disk);
+        }
       }
-    }
-  });
+    },
+  );
 
   test('recovery falls back to the previous snapshot and keeps the log when a snapshot page is unreadable', async () => {
     const disk = await createDisk(WRITES);
@@ -120,13 +124,17 @@ describe('unreadable pages', () => {
   });
 });
 
-test('recovery reports a truncated segment as damaged and never loses records silently', async () => {
-  const disk = await createDisk(WRITES);
-  for (let size = 0; size < OPTIONS.segmentBytes; size += 512) {
-    const recovery = await recoverWithFaultyFile(disk, SEGMENT, (bytes) =>
-      Promise.resolve({ bytes: bytes.slice(0, size), unreadable: new Set() }),
-    );
-    expect(recovery.findings.some(isDamage)).toBe(true);
-    expectNoSilentLoss(recovery, disk);
-  }
-});
+test(
+  'recovery reports a truncated segment as damaged and never loses records silently',
+  { tags: 'slow' },
+  async () => {
+    const disk = await createDisk(WRITES);
+    for (let size = 0; size < OPTIONS.segmentBytes; size += 512) {
+      const recovery = await recoverWithFaultyFile(disk, SEGMENT, (bytes) =>
+        Promise.resolve({ bytes: bytes.slice(0, size), unreadable: new Set() }),
+      );
+      expect(recovery.findings.some(isDamage)).toBe(true);
+      expectNoSilentLoss(recovery, disk);
+    }
+  },
+);

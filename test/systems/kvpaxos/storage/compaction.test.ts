@@ -109,22 +109,26 @@ test.each([
   },
 );
 
-test('after a crash at any operation, every durable acceptance is either present or below the compaction point', async () => {
-  const faultFreeLayer = withFaultInjection(await newFormattedDisk());
-  await writeAndCompact(faultFreeLayer);
-  for (let at = 1; at <= faultFreeLayer.operations.length; at++) {
-    const memory = await newFormattedDisk();
-    const durable = await writeAndCompact(withFaultInjection(memory, { kind: 'kill', at }));
-    memory.cutPower(null);
-    const { contents } = await reopen(memory);
-    const { accepted, base } = recoverAcceptor(contents.records);
-    expect(contents.isDoubtful).toBe(false);
-    const missing = RECORDS.slice(0, durable).findLastIndex(
-      (_, slot) => !accepted.has(slotAt(slot)),
-    );
-    expect(missing).toBeLessThan(Math.min(base, contents.compactedTo));
-  }
-});
+test(
+  'after a crash at any operation, every durable acceptance is either present or below the compaction point',
+  { tags: 'slow' },
+  async () => {
+    const faultFreeLayer = withFaultInjection(await newFormattedDisk());
+    await writeAndCompact(faultFreeLayer);
+    for (let at = 1; at <= faultFreeLayer.operations.length; at++) {
+      const memory = await newFormattedDisk();
+      const durable = await writeAndCompact(withFaultInjection(memory, { kind: 'kill', at }));
+      memory.cutPower(null);
+      const { contents } = await reopen(memory);
+      const { accepted, base } = recoverAcceptor(contents.records);
+      expect(contents.isDoubtful).toBe(false);
+      const missing = RECORDS.slice(0, durable).findLastIndex(
+        (_, slot) => !accepted.has(slotAt(slot)),
+      );
+      expect(missing).toBeLessThan(Math.min(base, contents.compactedTo));
+    }
+  },
+);
 
 test('the segment count stays bounded when the replica restarts before each compaction', async () => {
   const memory = await newFormattedDisk();

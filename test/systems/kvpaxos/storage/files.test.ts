@@ -180,38 +180,46 @@ describe('crashes', () => {
   const run = (layer: FaultyLayer): Promise<WorkloadResult> => runWorkload(layer, [IDENTITY]);
 
   for (const [name, crash] of Object.entries(CRASH_MODES)) {
-    test(`durable data survives a crash at any file operation: ${name}`, async () => {
-      const count = await countOperations(run);
-      expect(count).toBeGreaterThan(60);
-      for (let at = 1; at <= count; at++) {
-        const memory = await newFormattedDisk();
-        const result = await run(withFaultInjection(memory, { kind: 'kill', at }));
-        crash(memory);
-        expectDurableData(await reopen(memory), result);
-      }
-    });
+    test(
+      `durable data survives a crash at any file operation: ${name}`,
+      { tags: 'slow' },
+      async () => {
+        const count = await countOperations(run);
+        expect(count).toBeGreaterThan(60);
+        for (let at = 1; at <= count; at++) {
+          const memory = await newFormattedDisk();
+          const result = await run(withFaultInjection(memory, { kind: 'kill', at }));
+          crash(memory);
+          expectDurableData(await reopen(memory), result);
+        }
+      },
+    );
   }
 
-  test('durable data survives repeated crashes, including crashes during recovery', async () => {
-    const killPoint = fc.record({ at: fc.integer({ min: 1, max: 90 }), seed: fc.nat() });
-    await fc.assert(
-      fc.asyncProperty(fc.array(killPoint, { minLength: 2, maxLength: 4 }), async (kills) => {
-        const memory = await newFormattedDisk();
-        let records: readonly RecoveredRecord[] = [IDENTITY];
-        for (const { at, seed } of kills) {
-          const result = await runWorkload(
-            withFaultInjection(memory, { kind: 'kill', at }),
-            records,
-          );
-          memory.cutPower(seededRandom(seed));
-          const recovery = await reopen(memory);
-          expectDurableData(recovery, result);
-          ({ records } = recovery.contents);
-        }
-      }),
-      { numRuns: runs(300) },
-    );
-  });
+  test(
+    'durable data survives repeated crashes, including crashes during recovery',
+    { tags: 'slow' },
+    async () => {
+      const killPoint = fc.record({ at: fc.integer({ min: 1, max: 90 }), seed: fc.nat() });
+      await fc.assert(
+        fc.asyncProperty(fc.array(killPoint, { minLength: 2, maxLength: 4 }), async (kills) => {
+          const memory = await newFormattedDisk();
+          let records: readonly RecoveredRecord[] = [IDENTITY];
+          for (const { at, seed } of kills) {
+            const result = await runWorkload(
+              withFaultInjection(memory, { kind: 'kill', at }),
+              records,
+            );
+            memory.cutPower(seededRandom(seed));
+            const recovery = await reopen(memory);
+            expectDurableData(recovery, result);
+            ({ records } = recovery.contents);
+          }
+        }),
+        { numRuns: runs(300) },
+      );
+    },
+  );
 
   test('a crash during formatting leaves a disk that is complete or can be formatted again', async () => {
     const faultFreeLayer = withFaultInjection(memoryLayer());
@@ -234,23 +242,27 @@ describe('crashes', () => {
     }
   });
 
-  test('reopening the disk removes the files that a crash left behind', async () => {
-    const memory = await newFormattedDisk();
-    await run(withFaultInjection(memory));
-    const clean = memory.names().length;
-    const count = await countOperations(run);
-    for (let at = 1; at <= count; at++) {
-      const killed = await newFormattedDisk();
-      await run(withFaultInjection(killed, { kind: 'kill', at }));
-      await reopen(killed);
-      expect(killed.names().length).toBeLessThanOrEqual(clean);
-    }
-  });
+  test(
+    'reopening the disk removes the files that a crash left behind',
+    { tags: 'slow' },
+    async () => {
+      const memory = await newFormattedDisk();
+      await run(withFaultInjection(memory));
+      const clean = memory.names().length;
+      const count = await countOperations(run);
+      for (let at = 1; at <= count; at++) {
+        const killed = await newFormattedDisk();
+        await run(withFaultInjection(killed, { kind: 'kill', at }));
+        await reopen(killed);
+        expect(killed.names().length).toBeLessThanOrEqual(clean);
+      }
+    },
+  );
 });
 
 describe('I/O errors', () => {
   for (const code of ['ENOSPC', 'EIO']) {
-    test(`durable data survives ${code} at any file operation`, async () => {
+    test(`durable data survives ${code} at any file operation`, { tags: 'slow' }, async () => {
       const run = (layer: FaultyLayer): Promise<WorkloadResult> => runWorkload(layer, [IDENTITY]);
       const count = await countOperations(run);
       let failures = 0;

@@ -101,28 +101,32 @@ describe('recovery from arbitrary bytes', () => {
     );
   });
 
-  test('either recovers or throws NewerDiskError when corrupt headers have valid checksums', () => {
-    const corruption = fc.record({ at: fc.nat(), byte: fc.nat(255) });
-    fc.assert(
-      fc.property(
-        fc.array(corruption, { minLength: 1, maxLength: 6 }),
-        fc.boolean(),
-        (corruptions, inManifest) => {
-          const image = intactImage();
-          const [[id, segment] = [0, readableSectors(new Uint8Array(0))]] = image.segments;
-          const file = inManifest ? (image.manifest ?? segment) : segment;
-          for (const { at, byte } of corruptions) {
-            // Corrupt the start of a sector, where the header fields are.
-            const sector = Math.floor(at / 64) % (file.bytes.length / SECTOR);
-            file.bytes[sector * SECTOR + 8 + (at % 64)] = byte;
-          }
-          fixChecksums(file.bytes, inManifest ? 0 : id);
-          expectGracefulRecovery(image);
-        },
-      ),
-      { numRuns: 400 },
-    );
-  });
+  test(
+    'either recovers or throws NewerDiskError when corrupt headers have valid checksums',
+    { tags: 'slow' },
+    () => {
+      const corruption = fc.record({ at: fc.nat(), byte: fc.nat(255) });
+      fc.assert(
+        fc.property(
+          fc.array(corruption, { minLength: 1, maxLength: 6 }),
+          fc.boolean(),
+          (corruptions, inManifest) => {
+            const image = intactImage();
+            const [[id, segment] = [0, readableSectors(new Uint8Array(0))]] = image.segments;
+            const file = inManifest ? (image.manifest ?? segment) : segment;
+            for (const { at, byte } of corruptions) {
+              // Corrupt the start of a sector, where the header fields are.
+              const sector = Math.floor(at / 64) % (file.bytes.length / SECTOR);
+              file.bytes[sector * SECTOR + 8 + (at % 64)] = byte;
+            }
+            fixChecksums(file.bytes, inManifest ? 0 : id);
+            expectGracefulRecovery(image);
+          },
+        ),
+        { numRuns: 400 },
+      );
+    },
+  );
 });
 
 describe('disks written by a newer version', () => {

@@ -1,5 +1,7 @@
 // Tests the file-backed disk with values as large as a segment.
 
+// @module-tag slow
+
 import { expect, test } from 'vitest';
 import type { FilesOptions } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';
 import { formatFiles, openFiles } from '../../../../src/systems/kvpaxos/runtime/files/files.ts';

@@ -33,23 +33,27 @@ const LOGS: Readonly<Record<string, readonly DiskWrite[]>> = {
 
 describe('sector corruption', () => {
   for (const [name, writes] of Object.entries(LOGS)) {
-    test(`recovery repairs or reports the corruption of any one sector in the "${name}" log`, () => {
-      for (const { area, id, sectors } of listDiskFiles(syncWrites(writes).stored)) {
-        for (let sector = 0; sector < sectors; sector++) {
-          for (const corruption of SECTOR_FAULTS) {
-            const disk = syncWrites(writes);
-            const { stored } = disk;
-            damageSector(disk, { area, id, sector, corruption });
-            const recovery = crashAndRecover(disk);
-            expectRecoveredOrReported(stored, recovery);
-            expect(recovery.contents.isDoubtful).toBe(false);
+    test(
+      `recovery repairs or reports the corruption of any one sector in the "${name}" log`,
+      { tags: 'slow' },
+      () => {
+        for (const { area, id, sectors } of listDiskFiles(syncWrites(writes).stored)) {
+          for (let sector = 0; sector < sectors; sector++) {
+            for (const corruption of SECTOR_FAULTS) {
+              const disk = syncWrites(writes);
+              const { stored } = disk;
+              damageSector(disk, { area, id, sector, corruption });
+              const recovery = crashAndRecover(disk);
+              expectRecoveredOrReported(stored, recovery);
+              expect(recovery.contents.isDoubtful).toBe(false);
+            }
           }
         }
-      }
-    });
+      },
+    );
   }
 
-  test('recovery repairs or reports up to four flipped bits', () => {
+  test('recovery repairs or reports up to four flipped bits', { tags: 'slow' }, () => {
     const bitFlip = fc.record({ sector: fc.nat(99), file: fc.nat(9), bit: fc.nat(8 * SECTOR - 1) });
     fc.assert(
       fc.property(

@@ -193,7 +193,7 @@ function applyAction(
   }
 }
 
-describe('fast recovery path', () => {
+describe('fast recovery path', { tags: 'slow' }, () => {
   test('recovering a simulated disk without encoding it gives the same result as decoding its bytes', () => {
     fc.assert(
       fc.property(fc.array(diskAction, { maxLength: 25 }), (actions) => {
@@ -228,7 +228,7 @@ function possibleLogs(disk: SimulatedDisk): (readonly RecoveredRecord[])[] {
   return possible;
 }
 
-describe('durability', () => {
+describe('durability', { tags: 'slow' }, () => {
   test('a crash preserves all durable writes and a prefix of the pending ones, even with torn writes', () => {
     fc.assert(
       fc.property(fc.array(diskAction, { maxLength: 25 }), (actions) => {

@@ -166,43 +166,47 @@ test('a watch may report an expiry alone or with the next write, but not early',
   expect(watched(40, change(3, { x: null }))).toBe('wrong-watch-events');
 });
 
-test('the search hints change no verdict on generated histories in which two results are swapped', () => {
-  const limits = {
-    ...DEFAULT_LIMITS,
-    operationsMin: 8,
-    operationsMax: 11,
-    replicas: 3,
-    faults: FAULT_KINDS,
-  };
-  const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
-  const counts = { linearizable: 0, violation: 0, unknown: 0 };
-  for (let index = 0; index < runs(1500); index++) {
-    const scenario = generateScenario(generator, 52, index);
-    if (scenario.cluster?.fullStack !== true) continue;
-    const { history } = simulate(scenario, CORRECT_CODE, { hash: false });
-    const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({
-      ...operation,
-      origin,
-    }));
-    const done = recorded.filter((operation) => operation.return !== null);
-    const one = done[index % done.length];
-    const other = done.findLast(({ input }) => input.kind === one?.input.kind);
-    if (one !== undefined && other !== undefined && one.input.kind !== 'watch-keys')
-      [recorded[one.origin], recorded[other.origin]] = [
-        { ...one, output: other.output },
-        { ...other, output: one.output },
-      ];
-    const joined = joinWatches(recorded);
-    if ('problem' in joined) throw new Error(joined.problem);
-    const operations = [...recorded, ...joined.operations].map((operation, process) => ({
-      ...operation,
-      process,
-    }));
-    const model = clientModel(history, joined.watches);
-    const { isReadOnly: _, enables: __, commutes: ___, ...plain } = model;
-    const { verdict } = checkOperations(model, operations);
-    expect(verdict).toBe(checkOperations(plain, operations).verdict);
-    counts[verdict]++;
-  }
-  expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(10);
-});
+test(
+  'the search hints change no verdict on generated histories in which two results are swapped',
+  { tags: 'slow' },
+  () => {
+    const limits = {
+      ...DEFAULT_LIMITS,
+      operationsMin: 8,
+      operationsMax: 11,
+      replicas: 3,
+      faults: FAULT_KINDS,
+    };
+    const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
+    const counts = { linearizable: 0, violation: 0, unknown: 0 };
+    for (let index = 0; index < runs(1500); index++) {
+      const scenario = generateScenario(generator, 52, index);
+      if (scenario.cluster?.fullStack !== true) continue;
+      const { history } = simulate(scenario, CORRECT_CODE, { hash: false });
+      const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({
+        ...operation,
+        origin,
+      }));
+      const done = recorded.filter((operation) => operation.return !== null);
+      const one = done[index % done.length];
+      const other = done.findLast(({ input }) => input.kind === one?.input.kind);
+      if (one !== undefined && other !== undefined && one.input.kind !== 'watch-keys')
+        [recorded[one.origin], recorded[other.origin]] = [
+          { ...one, output: other.output },
+          { ...other, output: one.output },
+        ];
+      const joined = joinWatches(recorded);
+      if ('problem' in joined) throw new Error(joined.problem);
+      const operations = [...recorded, ...joined.operations].map((operation, process) => ({
+        ...operation,
+        process,
+      }));
+      const model = clientModel(history, joined.watches);
+      const { isReadOnly: _, enables: __, commutes: ___, ...plain } = model;
+      const { verdict } = checkOperations(model, operations);
+      expect(verdict).toBe(checkOperations(plain, operations).verdict);
+      counts[verdict]++;
+    }
+    expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(10);
+  },
+);

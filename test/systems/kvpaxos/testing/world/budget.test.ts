@@ -29,13 +29,17 @@ const LONG_IDLE_SCENARIO: Scenario = {
 };
 
 describe('the step budget', () => {
-  it('the default budget is large enough for a correct cluster that idles for a long time', () => {
-    const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { hash: false, trace: true });
-    expect(outcome.trace).toBeNull();
-    expect(outcome.steps).toBeGreaterThan(500_000);
-    expect(checkRun(outcome).verdict).toBe('linearizable');
-    expect(outcome.isCutShort).toBeUndefined();
-  });
+  it(
+    'the default budget is large enough for a correct cluster that idles for a long time',
+    { tags: 'slow' },
+    () => {
+      const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { hash: false, trace: true });
+      expect(outcome.trace).toBeNull();
+      expect(outcome.steps).toBeGreaterThan(500_000);
+      expect(checkRun(outcome).verdict).toBe('linearizable');
+      expect(outcome.isCutShort).toBeUndefined();
+    },
+  );
 
   it('a run stopped by stepsMax has an unknown verdict unless its history already shows a violation', () => {
     const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { stepsMax: 1000 });
@@ -45,16 +49,20 @@ describe('the step budget', () => {
     expect(checkRun(violatingOutcome).verdict).toBe('violation');
   });
 
-  it('a run that keeps taking steps without advancing virtual time is a liveness violation', () => {
-    const world = newWorld({ ...LONG_IDLE_SCENARIO, replicas: 1, cluster: {} }, { hash: false });
-    for (let action = nextAction(world); action !== null; action = nextAction(world)) {
-      const timer = { kind: 'timer', timer: 'heartbeat', afterMs: 0, jitterMs: 0 } as const;
-      applyResult(world, action, { kind: 'replica', effects: [timer], digest: null });
-    }
-    const outcome = outcomeOf(world);
-    expect(outcome.isCutShort).toBeUndefined();
-    expect(checkRun(outcome)).toMatchObject({ verdict: 'violation', signature: 'liveness' });
-  });
+  it(
+    'a run that keeps taking steps without advancing virtual time is a liveness violation',
+    { tags: 'slow' },
+    () => {
+      const world = newWorld({ ...LONG_IDLE_SCENARIO, replicas: 1, cluster: {} }, { hash: false });
+      for (let action = nextAction(world); action !== null; action = nextAction(world)) {
+        const timer = { kind: 'timer', timer: 'heartbeat', afterMs: 0, jitterMs: 0 } as const;
+        applyResult(world, action, { kind: 'replica', effects: [timer], digest: null });
+      }
+      const outcome = outcomeOf(world);
+      expect(outcome.isCutShort).toBeUndefined();
+      expect(checkRun(outcome)).toMatchObject({ verdict: 'violation', signature: 'liveness' });
+    },
+  );
 
   it('replicas that send two messages for each one end the run early as a storm', () => {
     const scenario = { ...LONG_IDLE_SCENARIO, replicas: 2, cluster: {} };

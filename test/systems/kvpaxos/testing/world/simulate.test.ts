@@ -32,7 +32,7 @@ const faultFreeScenario: Scenario = {
 };
 
 describe('the simulator', () => {
-  test('executing a scenario twice gives the same run, event for event', () => {
+  test('executing a scenario twice gives the same run, event for event', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(anyCase, ([replicas, seed, index]) => {
         const scenario = generateCase(replicas, seed, index);
@@ -44,36 +44,44 @@ describe('the simulator', () => {
     );
   });
 
-  test('recording the trace and the injected delays, drops and duplicates does not change the trace hash', () => {
-    fc.assert(
-      fc.property(anyCase, ([replicas, seed, index]) => {
-        const scenario = generateCase(replicas, seed, index);
-        const { traceHash } = simulate(scenario, CORRECT_CODE);
-        const recordedRun = simulate(scenario, CORRECT_CODE, { trace: true, deviations: true });
-        expect(recordedRun.traceHash).toBe(traceHash);
-      }),
-      { numRuns: runs(200) },
-    );
-  });
+  test(
+    'recording the trace and the injected delays, drops and duplicates does not change the trace hash',
+    { tags: 'slow' },
+    () => {
+      fc.assert(
+        fc.property(anyCase, ([replicas, seed, index]) => {
+          const scenario = generateCase(replicas, seed, index);
+          const { traceHash } = simulate(scenario, CORRECT_CODE);
+          const recordedRun = simulate(scenario, CORRECT_CODE, { trace: true, deviations: true });
+          expect(recordedRun.traceHash).toBe(traceHash);
+        }),
+        { numRuns: runs(200) },
+      );
+    },
+  );
 
-  test('replaying the recorded delays, drops and duplicates in place of the random ones reproduces the run', () => {
-    fc.assert(
-      fc.property(anyCase, ([replicas, seed, index]) => {
-        const scenario = generateCase(replicas, seed, index);
-        const noisy = simulate(scenario, CORRECT_CODE, { deviations: true });
-        // Disable the faults instead of removing them, because each fault's random choices depend
-        // on its index.
-        const faults = scenario.faults.map((fault) =>
-          'perMille' in fault ? { ...fault, perMille: 0 } : fault,
-        );
-        const overrides = noisy.deviations ?? [];
-        const explicit = simulate({ ...scenario, faults, overrides, noise: null }, CORRECT_CODE);
-        expect(explicit.history).toStrictEqual(noisy.history);
-        expect(explicit.traceHash).toBe(noisy.traceHash);
-      }),
-      { numRuns: runs(300) },
-    );
-  });
+  test(
+    'replaying the recorded delays, drops and duplicates in place of the random ones reproduces the run',
+    { tags: 'slow' },
+    () => {
+      fc.assert(
+        fc.property(anyCase, ([replicas, seed, index]) => {
+          const scenario = generateCase(replicas, seed, index);
+          const noisy = simulate(scenario, CORRECT_CODE, { deviations: true });
+          // Disable the faults instead of removing them, because each fault's random choices depend
+          // on its index.
+          const faults = scenario.faults.map((fault) =>
+            'perMille' in fault ? { ...fault, perMille: 0 } : fault,
+          );
+          const overrides = noisy.deviations ?? [];
+          const explicit = simulate({ ...scenario, faults, overrides, noise: null }, CORRECT_CODE);
+          expect(explicit.history).toStrictEqual(noisy.history);
+          expect(explicit.traceHash).toBe(noisy.traceHash);
+        }),
+        { numRuns: runs(300) },
+      );
+    },
+  );
 
   test('in a fault-free run, replica 0 is the only leader and no retry or recovery path is taken', () => {
     const outcome = simulate(faultFreeScenario, CORRECT_CODE, { trace: true });
@@ -104,24 +112,28 @@ describe('the simulator', () => {
     expect(new Set([traceHash, ...hashes]).size).toBe(variants.length + 1);
   });
 
-  test('unmodified kvpaxos passes generated cases, and each coverage point is hit in at least 1 of 500 cases', () => {
-    const cases = runs(5000);
-    const hitCounts = new Map<string, number>();
-    for (let index = 0; index < cases; index++) {
-      const scenario = generateCase(index % 4 === 0 ? 5 : 3, 11, index);
-      const outcome = simulate(scenario, CORRECT_CODE, { hash: false });
-      expect(checkRun(outcome).verdict, `case ${String(index)}`).toBe('linearizable');
-      for (const [point] of outcome.marks) hitCounts.set(point, (hitCounts.get(point) ?? 0) + 1);
-    }
-    const rare = COVERAGE_POINTS.filter((point) => (hitCounts.get(point) ?? 0) < cases / 500);
-    // A small sample may miss some coverage points by chance. `request-before-its-turn` is always
-    // exempt, because a new leader rarely recovers a client's write without that client's previous
-    // write.
-    const missed = rare.filter((point) => point !== 'request-before-its-turn');
-    expect(missed.length, missed.join()).toBeLessThanOrEqual(
-      cases < 5000 ? COVERAGE_POINTS.length / 5 : 0,
-    );
-  });
+  test(
+    'unmodified kvpaxos passes generated cases, and each coverage point is hit in at least 1 of 500 cases',
+    { tags: 'slow' },
+    () => {
+      const cases = runs(5000);
+      const hitCounts = new Map<string, number>();
+      for (let index = 0; index < cases; index++) {
+        const scenario = generateCase(index % 4 === 0 ? 5 : 3, 11, index);
+        const outcome = simulate(scenario, CORRECT_CODE, { hash: false });
+        expect(checkRun(outcome).verdict, `case ${String(index)}`).toBe('linearizable');
+        for (const [point] of outcome.marks) hitCounts.set(point, (hitCounts.get(point) ?? 0) + 1);
+      }
+      const rare = COVERAGE_POINTS.filter((point) => (hitCounts.get(point) ?? 0) < cases / 500);
+      // A small sample may miss some coverage points by chance. `request-before-its-turn` is always
+      // exempt, because a new leader rarely recovers a client's write without that client's previous
+      // write.
+      const missed = rare.filter((point) => point !== 'request-before-its-turn');
+      expect(missed.length, missed.join()).toBeLessThanOrEqual(
+        cases < 5000 ? COVERAGE_POINTS.length / 5 : 0,
+      );
+    },
+  );
 
   test('an exception in a replica is reported as a crash', () => {
     const throwingRules = {
