@@ -53,7 +53,7 @@ it.each([
   [{ operations: { get: { key: 'x' } } }, 'operations.get.key must be a fast-check arbitrary'],
   [{ operations: { get: { kind: key } } }, '`kind` is reserved'],
   [
-    { operations: { add: { to: fc.constant(new Date()) } } },
+    { operations: { add: { to: fc.constant(new Date(0)) } } },
     'operations.add.to must generate JSON-serializable values',
   ],
   [{ open: undefined }, '`open` or `command` is required'],
