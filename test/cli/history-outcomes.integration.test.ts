@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../checker/test/cli/run.ts';
+import { rows } from '../../checker/test/formats/verdict.ts';
 import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();
@@ -25,6 +26,16 @@ describe.each([
     [0, 'linearizable', AMBIGUOUS, ['--outcomes', 'E42=unknown']],
     [2, "--outcomes 'VOID=missing'", `${HEADER}read,VOID,0,1,\nwrite,1,2,3,`, []],
     [2, 'No operation was checked', `${HEADER}write,1,0,1,timeout`, []],
+    [2, '--initial 0', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, []],
+    [0, 'linearizable', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', '0']],
+    [1, 'value-never-written', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', 'null']],
+    [1, 'hint: if the object had an initial value', `${HEADER}read,7,0,1,\nwrite,1,2,3,`, []],
+    [
+      0,
+      'warning: the pass depends on',
+      '0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :fail :read nil :odd\n',
+      [],
+    ],
     [0, 'With --nil absent', LOST, []],
     [2, 'choose --nil absent', LOST, ['--strict']],
   ])('exits with %i and prints %j', async (code, message, text, flags) => {
@@ -37,4 +48,16 @@ it('shows a withdrawn verdict on the HTML page', async () => {
   const page = write('page.html', '');
   await runInProcess(['check', write('history', AMBIGUOUS), '--html', page]);
   expect(readFileSync(page, 'utf8')).toMatch(/Unknown: ambiguous.*E42/s);
+});
+
+it.each([
+  ['a', 0],
+  ['', 1],
+])('linlab checks keys that start as "", with a last read of %j', async (value, code) => {
+  const text = rows(
+    { op: 'get', key: 'k', value: '' },
+    { op: 'append', key: 'k', value: 'a' },
+    { op: 'get', key: 'k', value },
+  );
+  expect(await cli.run('check', write('history', text), '--spec', 'kv')).toMatchObject({ code });
 });

@@ -187,11 +187,7 @@ export async function checkSources(
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
   const decision = decide(request, history, { model, operations }, observer);
   const { result } = decision;
-  const doubt = reviewVerdict(history, result.verdict, {
-    ...request,
-    sources,
-    check: (other) => decide(request, other, checkable(other), observer).result.verdict,
-  });
+  const { doubt, assumptions } = review(request, history, result, sources, observer);
   const checkMs = msSoFar();
   const isPass = result.verdict === 'linearizable';
   const evidence = isPass
@@ -199,7 +195,11 @@ export async function checkSources(
     : null;
   const context = { request, history, sources, evidence };
   const buildReport = (found: Diagnosis, ms: number, warnings: string[] = []): CheckReport => ({
-    output: buildOutput({ model, operations }, found, { ...context, ms, extraWarnings: warnings }),
+    output: buildOutput({ model, operations }, found, {
+      ...context,
+      ms,
+      extraWarnings: [...assumptions, ...warnings],
+    }),
     sentences: found.sentences,
     page: null,
   });
@@ -235,6 +235,26 @@ export async function checkSources(
     nilWarnings(history, result.verdict, reread, remainingLimits()),
   );
   return withPage(report, diagnosis);
+}
+
+function review(
+  request: CheckRequest,
+  history: HistoryFile,
+  result: CheckResult,
+  sources: readonly Source[],
+  observer: CheckObserver,
+): { doubt: VerdictDoubt | undefined; assumptions: string[] } {
+  const assumptions: string[] = [];
+  const doubt = reviewVerdict(history, result.verdict, {
+    ...request,
+    sources,
+    check: (other, maxStates) => {
+      const limits = { ...(maxStates && { maxStates }), ...request.limits };
+      return decide({ ...request, limits }, other, checkable(other), observer).result.verdict;
+    },
+    onWarning: (warning) => assumptions.push(warning),
+  });
+  return { doubt, assumptions };
 }
 
 function withdraw({ output }: CheckReport, { cause, explanation }: VerdictDoubt): CheckReport {
@@ -274,9 +294,11 @@ function reportEventual(
     inconclusive,
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
-  const report = { output, sentences, page: null };
   const check = (other: HistoryFile): string => checkEventualFile(other).verdict;
-  const doubt = reviewVerdict(history, verdict, { ...request, sources, check });
+  const all = [...output.warnings];
+  const onWarning = (warning: string): void => void all.push(warning);
+  const doubt = reviewVerdict(history, verdict, { ...request, sources, check, onWarning });
+  const report = { output: { ...output, warnings: all }, sentences, page: null };
   return doubt ? withdraw(report, doubt) : report;
 }
 

@@ -10,6 +10,15 @@ import { renameOperation } from './rename.ts';
 import { isTransaction } from './transaction.ts';
 
 const CLIENTS_LISTED = 20;
+const NEMESIS = /nemesis/i;
+
+/** Whether a table's row records a fault. Any other row with an unknown operation is an error. */
+export function isFaultRow(process: string, f: string, { rename }: ReadOptions): boolean {
+  if (NEMESIS.test(process)) return true;
+  if (!/^(?:chaos|fault)/i.test(process)) return false;
+  const name = renameOperation(f, rename).toLowerCase();
+  return !MODEL_NAMES.some((model) => decoders[model].operationNames.includes(name));
+}
 
 /** Numbers names from `first` on, and lists them in a note. */
 export function numberClients(
@@ -43,7 +52,7 @@ export function namedEvent(
   parse: () => RawEvent,
 ): NamedEvent {
   try {
-    return { name, type, f, event: /nemesis/i.test(name) ? null : parse() };
+    return { name, type, f, event: NEMESIS.test(name) ? null : parse() };
   } catch (error) {
     if (error instanceof FormatError) return { name, type, f, event: error };
     throw error;

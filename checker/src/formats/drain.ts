@@ -17,13 +17,14 @@ const DEQUEUES = ['dequeue', 'deq'];
 
 /**
  * Replaces each drain with dequeues. Throws `FormatError` if a successful drain did not return a
- * list.
+ * list. `isAlone` tells whether no other event occurred during a drain.
  */
 export function expandDrains(
   source: Source,
   operations: readonly RawOperation[],
   isIndependent: boolean,
   tally: Tally,
+  isAlone = (drain: RawOperation): boolean => drain.return === drain.call + 1,
 ): readonly RawOperation[] {
   if (!operations.some(({ invocation }) => invocation.f === 'drain')) return operations;
   const expandedOperations = operations.flatMap((operation) => {
@@ -35,6 +36,7 @@ export function expandDrains(
       operation.completion,
       drainedElements(source, operation.completion, isIndependent),
       isIndependent,
+      isAlone(operation),
       tally,
     );
   });
@@ -61,8 +63,8 @@ function drainedElements(
   throw errorAt(
     source,
     at,
-    formatEdn(value).slice(0, 40),
-    'the elements that were drained, a list',
+    formatEdn(result).slice(0, 40),
+    'the elements that were drained, a list, as the value or output',
   );
 }
 
@@ -75,9 +77,9 @@ function splitIntoDequeues(
   completion: RawEvent,
   drained: readonly Edn[],
   isIndependent: boolean,
+  isUninterrupted: boolean,
   tally: Tally,
 ): RawOperation[] {
-  const isUninterrupted = drain.return === drain.call + 1;
   if (!isUninterrupted && drained.length > 1) {
     tally.count('drains concurrent with other operations, so the element order was not checked');
   }
@@ -87,11 +89,13 @@ function splitIntoDequeues(
   const elements = isFull ? drained : [...drained, null];
   const template = asDequeue(drain, isIndependent);
   const key = keyOf(drain.invocation, isIndependent);
+  const timeOf = (step: number): number =>
+    drain.call + ((drain.return - drain.call) * step) / elements.length;
   return elements.map((element, index) => ({
     ...template,
     completion: { ...completion, f: 'dequeue', value: isIndependent ? [key, element] : element },
-    call: isUninterrupted ? drain.call + index / elements.length : drain.call,
-    return: isUninterrupted ? drain.call + (index + 0.5) / elements.length : drain.return,
+    call: isUninterrupted ? timeOf(index) : drain.call,
+    return: isUninterrupted ? timeOf(index + 0.5) : drain.return,
   }));
 }
 

@@ -148,7 +148,7 @@ export interface HistoryOf<M extends ModelName> {
   readonly finalCalls?: readonly number[];
   /** How reads of nil were interpreted. Absent if the `nil` option cannot affect this history. */
   readonly nil?: 'absent' | 'anything';
-  /** Present if a failed cas or dequeue that states its reason was ignored by default. */
+  /** Present if a failure whose error may be an answer was ignored by default. */
   readonly failures?: 'ignored';
   /** Describes the first ambiguous outcomes, if there are any. See `reviewVerdict`. */
   readonly ambiguous?: readonly string[];
@@ -185,7 +185,8 @@ export interface ReadOptions {
    * With `observed`, a compare-and-set that failed its precondition and a dequeue that failed on an
    * empty queue are checked as observations of the state. Default: `observed` for etcd logs, as in
    * Porcupine, and `ignored` otherwise, as in Jepsen. A failed read that reports a missing key is
-   * checked unless `ignored` is given.
+   * checked unless `ignored` is given. So is a cas or dequeue that states its reason, unless the
+   * format or the name of the error is Jepsen's own.
    */
   readonly failures?: 'observed' | 'ignored';
   /**

@@ -146,9 +146,24 @@ function inferModelFromNames(
       : `the operation "${unsupportedName}" of ${UNSUPPORTED_WORKLOADS.get(unsupportedName) ?? ''}`;
   const expected =
     bestCandidates.length === 0
-      ? `the operations of a single model (${MODEL_NAMES.join(', ')}). Map other names with --rename OLD=NEW.`
+      ? `the operations of a single model (${MODEL_NAMES.join(', ')}). ${suggestRename([...operationNames])}`
       : `an explicit --model, because ${bestCandidates.join(' and ')} fit`;
   throw errorAt(source, first.invocation.at, found, expected);
+}
+
+/** Names the operations that the closest model lacks. */
+function suggestRename(names: readonly string[]): string {
+  const lacking = (model: ModelName): string[] =>
+    names.filter((name) => !decoders[model].operationNames.includes(name));
+  const closest = MODEL_NAMES.reduce((a, b) => (lacking(b).length < lacking(a).length ? b : a));
+  const others = lacking(closest);
+  if (others.length === 0) return `Choose one with --model, such as ${closest}.`;
+  const flag = others
+    .slice(0, 8)
+    .map((name) => `${name.slice(0, 40)}=NEW`)
+    .join(',');
+  const purpose = others.length < names.length ? `, for example to fit the ${closest} model` : '';
+  return `Map other names with --rename ${flag}${purpose}. "porcupine-ts models" lists the operations.`;
 }
 
 /** Operations from Jepsen workloads that need their own specialized checkers. */

@@ -23,7 +23,8 @@ import {
 import { NIL_MODELS, NAMED_ARGUMENT_MODELS } from './history-file.ts';
 import type { FormatName, HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { resolveOutcomes } from './jepsen-outcomes.ts';
-import { CONDITIONAL_OPERATIONS, missingResult, OutcomeReader } from './outcomes.ts';
+import { CONDITIONAL_OPERATIONS } from './outcome-rule.ts';
+import { missingResult, OutcomeReader } from './outcomes.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
 import { isTransaction, encodeKeyName, parseTransaction } from './transaction.ts';
 import { resolveWriteValues, WRITE_OPERATIONS } from './written-values.ts';
@@ -56,7 +57,8 @@ export function buildJepsenHistory(
 ): HistoryFile {
   const isIndependent = options.independent ?? looksIndependent(rawOperations);
   const outcomes = new OutcomeReader(options);
-  const decided = resolveOutcomes(rawOperations, isIndependent, outcomes, options);
+  const isJepsenFormat = KNOSSOS_FORMATS.includes(format);
+  const decided = resolveOutcomes(rawOperations, isIndependent, outcomes, options, isJepsenFormat);
   if (isIndependent) for (const operation of decided) validateResponseKey(source, operation);
   const resolvedOperations = resolveWriteValues(source, decided, isIndependent, tally);
   const operations = expandDrains(source, resolvedOperations, isIndependent, tally);
@@ -65,7 +67,7 @@ export function buildJepsenHistory(
   const isKeyed = isIndependent && model !== 'kv';
   if (isIndependent)
     tally.count('history of independent keys: every value is a pair of key and value');
-  const isKnossos = KNOSSOS_FORMATS.includes(format) && KNOSSOS_MODELS.includes(model);
+  const isKnossos = isJepsenFormat && KNOSSOS_MODELS.includes(model);
   const { nil = isKnossos ? 'anything' : 'absent' } = options;
   const context: ParseContext = {
     source,

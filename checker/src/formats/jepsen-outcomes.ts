@@ -30,15 +30,15 @@ const KNOWN_ERRORS = new Map<Edn | undefined, string>([
 
 const TYPES = { ok: 'ok', missing: 'ok', refused: 'ok', fail: 'fail', unknown: 'info' } as const;
 
-function reportsOf(
-  { type, error, reports = [] }: RawEvent,
-
-  isObserved: boolean,
-): Report[] {
+function conventionalError(error: Edn): string | undefined {
   const head = isList(error) ? error[0] : error;
+  return KNOWN_ERRORS.get(nameOf(head) ?? head);
+}
+
+function reportsOf({ type, error, reports = [] }: RawEvent, isObserved: boolean): Report[] {
   // A bare number may be the code of any harness, unless the user asks to observe failures.
   const isConventional = type !== 'ok' && (typeof error !== 'number' || isObserved);
-  const known = !isConventional ? undefined : KNOWN_ERRORS.get(nameOf(head) ?? head);
+  const known = isConventional ? conventionalError(error) : undefined;
   return [...toReports('error', known ?? error), ...reports];
 }
 
@@ -48,6 +48,7 @@ export function resolveOutcomes(
   isIndependent: boolean,
   reader: OutcomeReader,
   { failures }: ReadOptions,
+  isJepsenFormat: boolean,
 ): readonly RawOperation[] {
   return operations.map((operation) => {
     const { invocation, completion } = operation;
@@ -62,6 +63,9 @@ export function resolveOutcomes(
       f: isTransaction(unwrapValue(invocation.value, isIndependent)) ? 'txn' : f,
       key: nameOf(key) ?? formatEdn(key),
       type,
+      isJepsen:
+        isJepsenFormat ||
+        (typeof error !== 'number' && conventionalError(error ?? result) !== undefined),
       reports: reportsOf(completion, failures === 'observed'),
       detail: nameOf(result),
       hasValue: type === 'ok' && Boolean(result),

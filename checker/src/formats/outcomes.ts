@@ -1,118 +1,74 @@
 /**
- * Decides the outcome of an operation from its status, error and flags, for every format.
- *
- * An ambiguous outcome has a weak reading, which constrains nothing, and a strong one, in which the
- * operation was answered. A violation in the weak reading, and a pass in the strong one, hold
- * whatever the text means. Readers return the weak one, and `reviewVerdict` checks the other.
+ * Reads the outcomes of a history in any format. Readers return the weak reading of an ambiguous
+ * outcome, and `reviewVerdict` checks the strong one.
  */
 
 import type { PlainValue } from './edn.ts';
 import { positionIn } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
-import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import { READ_OPERATIONS } from './infer.ts';
 import { newOutcomeLookup } from './outcome-option.ts';
 import type { Outcome, OutcomeLookup } from './outcome-option.ts';
-import { PhraseError } from './payload.ts';
-import { FAILURE_REMARK, meaningOf, NULL_WORD, troubleOf } from './spellings.ts';
-import type { Meaning, Report, Role } from './spellings.ts';
+import { ambiguity, decide, negativeAnswer, signalOf } from './outcome-rule.ts';
+import type { Ambiguity, Decision, Response, Signal, Signals } from './outcome-rule.ts';
+import { NULL_WORD, suggestsAbsence } from './spellings.ts';
+import type { Report } from './spellings.ts';
 
 export interface ReaderOptions extends ReadOptions {
-  /** `strongest` also observes the failures that state a false precondition or an empty queue. */
+  /** `strongest` also observes the failures that Jepsen ignores. */
   readonly reading?: 'strong' | 'strongest';
 }
-
-export interface Response {
-  readonly f: string;
-  readonly key: string;
-  /** The type of a Jepsen event. */
-  readonly type?: string;
-  readonly reports: readonly Report[];
-  /** Whether a read has a result other than a default value. */
-  readonly hasValue: boolean;
-  /** A text in place of a read's result. If the read failed, it is the reason. */
-  readonly detail?: string | undefined;
-  readonly at: number;
-}
-
-/** Operations whose result says whether their precondition held. */
-export const CONDITIONAL_OPERATIONS =
-  'cas acquire release lock unlock renew claim finish transfer contains remove'.split(' ');
 
 /** Returns the result of a read that found no value. */
 export function missingResult(model: ModelName, initial: PlainValue | undefined): '' | 0 | null {
   return model === 'counter' ? 0 : initial === '' ? '' : null;
 }
 
-/**
- * `unset` is a flag for a missing key. It counts only if nothing reports a failure, because it is
- * also the default of a field. `code` is a number, which yields to a known text.
- */
-type Signal = Exclude<Meaning, 'true'> | 'unset' | 'unclear' | 'code' | 'remark';
+/** Thrown for a strong reading of a history that has none. */
+export class NoStrongReading extends Error {}
 
-/** The signals of true and false in each role. */
-const BOOLEANS: Readonly<Record<Exclude<Role, 'remark'>, readonly [Signal, Signal]>> = {
-  status: ['ok', 'false'],
-  flag: ['ok', 'false'],
-  error: ['error', 'none'],
-  timeout: ['unknown', 'none'],
-  found: ['none', 'unset'],
-  missing: ['unset', 'none'],
-};
+/** Adapts an entry of the `outcomes` option to what the operation can answer. */
+const applyEntry = (f: string, entry: Outcome): Outcome =>
+  entry === 'missing' || entry === 'refused' ? (negativeAnswer(f) ?? 'fail') : entry;
 
-const isQuery = (f: string): boolean => READ_OPERATIONS.includes(f) || TAKE_OPERATIONS.includes(f);
+/** The entries that match a response, by the signal that each one replaces. */
+type Entries = Partial<Record<Signal, Outcome>>;
 
-/** Returns the answer that an operation gives by failing, if it has one. */
-function negativeAnswer(f: string): Outcome | undefined {
-  if (isQuery(f)) return 'missing';
-  return CONDITIONAL_OPERATIONS.includes(f) ? 'refused' : f === 'delete' ? 'ok' : undefined;
+/** Returns what the entries decide. None overrides a timeout in another part of the response. */
+function statedDecision(f: string, entries: Entries, found: Signals): Decision | undefined {
+  const { false: flag, unknown: timeout, ...others } = entries;
+  if (timeout) return applyEntry(f, timeout);
+  const stated = Object.values(others);
+  if (stated.includes('unknown')) return 'unknown';
+  const outcome = stated[0] && applyEntry(f, stated[0]);
+  if (outcome) return found.unknown ? ambiguity('unknown', outcome) : outcome;
+  // An error explains a false flag better than an entry for all false flags does.
+  const error =
+    found.unknown ?? found.error ?? found.unclear ?? found.code ?? found.missing ?? found.refused;
+  return flag && !error && !found.remark ? applyEntry(f, flag) : undefined;
 }
 
-function signalOf([role, text]: Report, f: string, key: string): Signal {
-  if (role === 'unclear') return role;
-  const isNumber = /^-?\d+(?:\.\d+)?$/.test(text);
-  const meaning = meaningOf(text, key);
-  if (role === 'remark') return FAILURE_REMARK.test(text) && meaning !== 'none' ? role : 'none';
-  const isPresence = role === 'found' || role === 'missing';
-  if (meaning === 'none' || (isPresence && !isQuery(f))) return 'none';
-  if (meaning === 'true' || meaning === 'false') {
-    if (isNumber && (role === 'status' || (role === 'error' && meaning === 'true'))) return 'code';
-    return BOOLEANS[role][meaning === 'true' ? 0 : 1];
-  }
-  // A number in such a column is the time limit of the call.
-  if (role === 'timeout' && /^\d/.test(text)) return 'none';
-  if (role === 'error' && meaning === 'ok') return 'none';
-  if (role === 'error' && meaning === 'fail') return f === 'cas' ? 'unclear' : 'error';
-  if (meaning === 'empty') return TAKE_OPERATIONS.includes(f) ? 'missing' : 'unclear';
-  if (meaning === 'refused' && negativeAnswer(f) !== 'refused') return 'unknown';
-  if (meaning !== undefined) return meaning;
-  const trouble = troubleOf(text, key);
-  if (trouble === 'unknown' || (trouble && negativeAnswer(f) === undefined)) return 'unknown';
-  return isNumber ? 'code' : 'unclear';
-}
-
-/** An outcome, or its weak and strong readings and the signal that leaves them open. */
-type Decision = Outcome | readonly [weak: Outcome, strong: Outcome, cause: Signal];
+/** The text that stands for a cas with neither a result nor an error. */
+export const NO_RESULT = 'no result';
 
 const CACHED_TEXTS_MAX = 10_000;
 const QUOTED_MAX = 10;
 const MEANINGS =
-  'where MEANING is ok (no error), missing (no such key), refused (false precondition), fail (no effect) or unknown';
+  'where MEANING is ok (no error), missing (no such key), refused (false precondition), fail (no effect) or unknown (possibly a timeout)';
 
 export const quote = (text: string): string =>
   JSON.stringify(text.length > 120 ? `${text.slice(0, 120)}…` : text);
 
 /** Returns the flag that gives `text` a meaning, quoted for a shell. */
 export const outcomesFlag = (text: string, meaning: string): string =>
-  `--outcomes '${text.replace(/(?<=^.{60}).+|['\p{Cc}]|^--/gsu, '*')}=${meaning}'`;
+  `--outcomes '${text.replace(/(?<=^.{500}).+|['\p{Cc}]|^--/gsu, '*')}=${meaning}'`;
 
 /** Decides the outcomes of one history, and collects those that are ambiguous. */
 export class OutcomeReader {
   readonly #options: ReaderOptions;
   readonly #lookup: OutcomeLookup;
   readonly #signals = new Map<string, Signal>();
-  /** The operations for which a flag is ever true. For others, false may be an unused field. */
-  readonly #flagged = new Set<string>();
   readonly #ambiguous = new Map<string, { f: string; text: string; at: number }>();
   #ignoresAnswers = false;
 
@@ -121,17 +77,9 @@ export class OutcomeReader {
     this.#lookup = newOutcomeLookup(options.outcomes);
   }
 
-  /** Call this for every response before the first call of `read`. */
-  survey(f: string, reports: readonly Report[]): void {
-    if (this.#flagged.has(f)) return;
-    for (const [role, text] of reports)
-      if ((role === 'flag' || role === 'status') && /^(?:t|true|y|yes|1)$/i.test(text))
-        this.#flagged.add(f);
-  }
-
-  /** Whether the `outcomes` option says that `text` means success. */
-  statesSuccess(f: string, text: string): boolean {
-    return this.#lookup(f, text) === 'ok';
+  /** Returns the meaning that the `outcomes` option gives to `text`. */
+  entryFor(f: string, text: string): Outcome | undefined {
+    return this.#lookup(f, text);
   }
 
   #signalOf(report: Report, { f, key }: Response): Signal {
@@ -146,103 +94,76 @@ export class OutcomeReader {
     return signal;
   }
 
-  /** Throws `PhraseError` if the response has no reading that is safe to check. */
   read(response: Response): Outcome {
-    const { f, type, reports, detail, at } = response;
-    const { outcomes, reading } = this.#options;
-    const stated = (outcome: Outcome): Outcome =>
-      outcome === 'missing' || outcome === 'refused' ? (negativeAnswer(f) ?? 'fail') : outcome;
-    const found: Partial<Record<Signal, Report>> = {};
-    let setting: Outcome | undefined;
-    let unsetEntry: Outcome | undefined;
-    for (const report of reports) {
-      const signal = this.#signalOf(report, response);
-      // An entry for `false` or `0` must not apply to a second column in which it means "no error".
-      const isQuiet = signal === 'none' && (report[1] === '' || reports.length > 1);
-      const entry = isQuiet ? undefined : this.#lookup(f, report[1]);
-      if (entry === undefined || signal === 'unset') found[signal] ??= report;
-      else if (entry === 'ok') continue;
-      else if (signal === 'false') setting = entry;
-      else return stated(entry);
-      if (signal === 'unset') unsetEntry = entry;
-      if (entry === undefined && type === undefined) this.#requireKnown(report, signal);
-    }
-    const hasFailed = (type ?? 'ok') !== 'ok' || found.fail || found.error || found.missing;
-    if (detail && hasFailed)
+    const { f, type = 'ok', reports, detail } = response;
+    const { found, entries } = this.#classify(response);
+    if (detail && (type !== 'ok' || found.fail || found.error || found.missing))
       return this.read({
         ...response,
         reports: [...reports, ['error', detail]],
         hasValue: false,
         detail: undefined,
       });
-    // An error explains a false flag better than an entry for all false flags does.
-    if (setting !== undefined) {
-      if (!(found.unknown ?? found.error ?? found.unclear ?? found.code)) return stated(setting);
-      if (setting === 'fail') return setting;
+    const stated = statedDecision(f, entries, found);
+    const decision = stated ?? decide(response, found, this.#options);
+    if (typeof decision !== 'string') return this.#settle(response, found, decision);
+    const isIgnorable = !stated && response.isJepsen && !READ_OPERATIONS.includes(f);
+    return isIgnorable && decision !== 'fail' && this.#ignores(response) ? 'fail' : decision;
+  }
+
+  /** Separates the reports that have an entry in the `outcomes` option from the others. */
+  #classify(response: Response): { found: Signals; entries: Entries } {
+    const { f, reports } = response;
+    const found: Signals = {};
+    const entries: Entries = {};
+    for (const report of reports) {
+      const signal = this.#signalOf(report, response);
+      // An entry for `false` or `0` must not apply to a second column in which it means "no error".
+      const isQuiet = signal === 'none' && (report[1] === '' || reports.length > 1);
+      const entry = isQuiet || signal === 'unset' ? undefined : this.#lookup(f, report[1]);
+      if (entry === undefined) found[signal] ??= report;
+      else if (entry !== 'ok' && entries[signal] !== 'unknown') entries[signal] = entry;
     }
-    const decision = this.#decide(response, found);
-    if (typeof decision === 'string') return decision;
-    const [weak, strong, cause] = decision;
-    const fallback = (cause === 'unset' ? unsetEntry : undefined) ?? outcomes?.['*'];
-    if (fallback !== undefined)
-      return weak === 'fail' && fallback !== 'missing' && fallback !== 'refused'
-        ? weak
-        : stated(fallback);
-    const text = found[cause]?.[1] ?? '';
+    return { found, entries };
+  }
+
+  /** Applies Jepsen's default to a failure that may be an answer, and records that it did. */
+  #ignores({ type }: Response): boolean {
+    const { failures, reading } = this.#options;
+    if (type !== 'fail' || failures !== undefined || reading === 'strongest') return false;
+    this.#ignoresAnswers = true;
+    return true;
+  }
+
+  /** Quotes all unknown parts of an error, because its name alone may be common to many causes. */
+  #textOf(response: Response, found: Signals, cause: Signal): string {
+    if (cause !== 'unclear' && cause !== 'code') return found[cause]?.[1] ?? '';
+    return response.reports
+      .filter((report) => ['unclear', 'code'].includes(this.#signalOf(report, response)))
+      .map(([, text]) => text)
+      .join(' ');
+  }
+
+  /** Chooses a reading of an ambiguous outcome. */
+  #settle(response: Response, found: Signals, { cause, weak, strong }: Ambiguity): Outcome {
+    const { f, isJepsen, at } = response;
+    const { outcomes, reading } = this.#options;
+    const text = this.#textOf(response, found, cause);
+    const fallback = outcomes?.['*'];
+    const entry =
+      this.#lookup(f, text) ??
+      (text === NO_RESULT && fallback !== 'unknown' ? undefined : fallback);
+    if (entry === 'unknown' || (entry === 'ok' && weak === 'fail')) return weak;
+    if (entry !== undefined && !found.unknown) return applyEntry(f, entry);
+    const mayBeMissingKey =
+      READ_OPERATIONS.includes(f) &&
+      (!isJepsen || found.missing || found.unset || suggestsAbsence(text));
+    if (!mayBeMissingKey && this.#ignores(response)) return 'fail';
     if (this.#ambiguous.size <= QUOTED_MAX && !this.#ambiguous.has(`${f}:${text}`))
       this.#ambiguous.set(`${f}:${text}`, { f, text, at });
-    return reading === undefined ? weak : strong;
-  }
-
-  /** An unknown status may mean success or no effect, so that no one reading is the strongest. */
-  #requireKnown([role, text]: Report, signal: Signal): void {
-    if (signal !== 'unclear' && signal !== 'code') return;
-    if (['error', 'remark', 'unclear'].includes(role) || this.#options.outcomes?.['*']) return;
-    throw new PhraseError(
-      `the ${role === 'status' ? role : 'flag'} ${quote(text)}`,
-      `${role === 'status' ? 'ok, fail or unknown' : 'true or false'}. State what it means with ${outcomesFlag(text, 'MEANING')}, ${MEANINGS}.`,
-    );
-  }
-
-  #decide({ f, type, hasValue }: Response, found: Partial<Record<Signal, Report>>): Decision {
-    const negative = negativeAnswer(f);
-    const answer = found.missing ? 'missing' : found.refused && 'refused';
-    const hint = found.remark && !found.ok ? 'remark' : found.code && 'code';
-    const unclear = found.unclear ? 'unclear' : answer ? undefined : hint;
-    const hasFailed = type === 'fail' || found.fail !== undefined;
-    const weak = hasFailed ? 'fail' : 'unknown';
-    if (hasFailed) {
-      if (type === 'ok' && !answer) return ['unknown', isQuery(f) ? 'missing' : 'fail', 'fail'];
-      // Only Jepsen defines a failure as having had no effect. Other harnesses include timeouts.
-      const doubt = found.unknown
-        ? 'unknown'
-        : (unclear ?? (answer ? undefined : found.error && 'error'));
-      const isRead = READ_OPERATIONS.includes(f);
-      if (type !== 'fail' && doubt && !isRead) return ['unknown', 'fail', doubt];
-      const { failures, reading } = this.#options;
-      if (failures === 'ignored' || !(isQuery(f) || f === 'cas')) return 'fail';
-      if (!isRead && failures === undefined && (type === 'fail' || !answer)) {
-        this.#ignoresAnswers ||= answer !== undefined;
-        if (!answer || reading !== 'strongest') return 'fail';
-      }
-      if (f === 'cas' && !doubt) return 'refused';
-    }
-    if (answer) {
-      if (negative === undefined) return weak;
-      if (hasValue) return [weak, negative, answer];
-      return unclear || found.unknown ? [weak, negative, unclear ?? answer] : negative;
-    }
-    const success = found.unset ? 'missing' : 'ok';
-    if (found.unknown) return type === 'ok' ? [weak, success, 'unknown'] : weak;
-    const isFalse = found.false && this.#flagged.has(f);
-    if (hasFailed || type === 'info' || found.error || (isFalse && negative === undefined)) {
-      if (type === 'ok') return [weak, success, found.error ? 'error' : 'false'];
-      const doubt = unclear ?? (type === 'info' ? undefined : found.unset && 'unset');
-      return doubt && negative ? [weak, negative, doubt] : weak;
-    }
-    if (found.false) return [weak, hasValue ? 'ok' : (negative ?? 'ok'), unclear ?? 'false'];
-    if (found.unset && hasValue) return [weak, 'missing', 'unset'];
-    return unclear ? [weak, isQuery(f) && !hasValue ? 'missing' : success, unclear] : success;
+    if (reading === undefined) return weak;
+    if (strong === undefined) throw new NoStrongReading();
+    return strong;
   }
 
   /** Adds what `reviewVerdict` needs to a history, and a warning for callers that do not use it. */
@@ -256,10 +177,14 @@ export class OutcomeReader {
         ? `${quote(text)} (${f}, line ${positionIn(source, at).line})`
         : 'and others',
     );
-    const name = /^(?:false|f|no|n|0|)$/i.test(first.text)
+    const name = /^(?:false|f|no|n|0|no flag)$/i.test(first.text)
       ? `${first.f}:${first.text}`
       : first.text;
-    const warning = `ambiguous outcomes were read as unknown: ${ambiguous.join(', ')}. State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}.`;
+    const remedy =
+      first.text === NO_RESULT
+        ? `Record whether each cas succeeded in a column named result. If a mismatch always causes an error, use ${outcomesFlag(NO_RESULT, 'ok')}`
+        : `State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}`;
+    const warning = `ambiguous outcomes were read as unknown: ${ambiguous.join(', ')}. ${remedy}.`;
     return { ...result, ambiguous, warnings: [...(history.warnings ?? []), warning] };
   }
 }

@@ -3,9 +3,9 @@
 import type { Operation, Scalar } from '../index.ts';
 import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
 import { newOutcomeLookup } from './outcome-option.ts';
-import type { Outcome } from './outcome-option.ts';
+import type { Outcome, OutcomeLookup } from './outcome-option.ts';
 import { missingResult } from './outcomes.ts';
-import { meaningOf, troubleOf } from './spellings.ts';
+import { meaningOf } from './spellings.ts';
 
 type Input = { kind: string; key?: string; value?: Scalar | null; to?: Scalar | null };
 type Operations = readonly Operation<Input, Scalar | null>[];
@@ -21,8 +21,15 @@ const MODELS: readonly ModelName[] = [
   'pqueue',
 ];
 
+/** The two excluded formats define how a missing value is written. */
+const hasPlaceholders = ({ format, model }: HistoryFile): boolean =>
+  format !== 'linlab' && format !== 'etcd-report' && MODELS.includes(model);
+
 /** A cheap test that spares most histories a search for their written values. */
 const MAY_BE_KNOWN = /no|nil|miss|absent|empty|err|time|fail/i;
+
+/** An optional value, as Java, Scala, Rust and Swift print it. */
+const OPTIONAL = /^(?:Optional(?:Int|Long)?|Some)[[(]"?(.*?)"?[\])]$/s;
 
 const textOf = (value: Scalar): string => String(value).replace(/^:|^"(.*)"$/s, '$1');
 
@@ -45,9 +52,7 @@ function replaceResults(
   interpret: (text: string, input: Input) => Outcome | undefined,
 ): { history: HistoryFile; texts: Map<string, number> } {
   const texts = new Map<string, number>();
-  // These formats define how a missing value is written.
-  if (['linlab', 'etcd-report'].includes(history.format) || !MODELS.includes(history.model))
-    return { history, texts };
+  if (!hasPlaceholders(history)) return { history, texts };
   let isWritten: ((value: Scalar) => boolean) | undefined;
   const operations = (history.operations as Operations).map((operation) => {
     if (operation.return === null) return operation;
@@ -68,11 +73,26 @@ function replaceResults(
   };
 }
 
+/** Replaces a result such as `Optional[a]` with `a`, if only the latter was written. */
+function unwrapOptionals(history: HistoryFile, lookup: OutcomeLookup): HistoryFile {
+  if (!hasPlaceholders(history)) return history;
+  let isWritten: ((value: Scalar) => boolean) | undefined;
+  const operations = (history.operations as Operations).map((operation) => {
+    if (operation.return === null || typeof operation.output !== 'string') return operation;
+    const { input, output } = operation;
+    const inner = OPTIONAL.exec(output)?.[1];
+    if (!inner || lookup(input.kind, output)) return operation;
+    isWritten ??= newWrittenTest(history);
+    return { ...operation, output: [output, inner, Number(inner)].find(isWritten) ?? output };
+  });
+  return isWritten ? ({ ...history, operations } as HistoryFile) : history;
+}
+
 /** Replaces the placeholders whose meaning is known, or stated in the options. */
 export function resolvePlaceholders(recorded: HistoryFile, { outcomes }: ReadOptions): HistoryFile {
   const lookup = newOutcomeLookup(outcomes);
   const { history, texts } = replaceResults(
-    recorded,
+    unwrapOptionals(recorded, lookup),
     (result) =>
       outcomes !== undefined ||
       (typeof result === 'string' && result.length < 100 && MAY_BE_KNOWN.test(result)),
@@ -113,12 +133,25 @@ export function assumePlaceholders(
       if (!/\p{L}/u.test(text) && /\d/.test(text))
         return numbers.includes(text) ? 'missing' : undefined;
       shapes ??= new Set(
-        (history.operations as Operations).flatMap(({ input }) =>
-          input.value ? shapeOf(textOf(input.value)) : [],
+        (history.operations as Operations).flatMap(({ input: { to, value = to } }) =>
+          value ? shapeOf(textOf(value)) : [],
         ),
       );
       if (shapes.has(shapeOf(text))) return undefined;
-      return troubleOf(text, key) ? 'unknown' : 'missing';
+      // Any other word may be an error, or data in a wrapper.
+      return /\p{L}/u.test(text) && meaningOf(text, key) !== 'none' ? 'unknown' : 'missing';
     },
   );
+}
+
+/** Whether reads return 0 and never null, as in a language whose registers start at a zero value. */
+export function mayStartAtZero(history: HistoryFile): boolean {
+  const { format, model, initial, operations } = history;
+  if (format !== 'lin-hist' && format !== 'jepsen-json') return false;
+  if (initial !== undefined || !hasPlaceholders(history) || !model.endsWith('register'))
+    return false;
+  const results = (operations as Operations).flatMap((operation) =>
+    operation.return === null || operation.input.kind === 'write' ? [] : [operation.output],
+  );
+  return results.includes(0) && !results.includes(null);
 }

@@ -3,10 +3,15 @@
 import { FormatError } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
-import { outcomesFlag, quote } from './outcomes.ts';
+import { NoStrongReading, outcomesFlag, quote } from './outcomes.ts';
 import type { ReaderOptions } from './outcomes.ts';
-import { assumePlaceholders } from './placeholders.ts';
+import { assumePlaceholders, mayStartAtZero } from './placeholders.ts';
 import { readFormat } from './read.ts';
+
+const IGNORED_FAILURES =
+  'a failed operation shows nothing, whatever its error says (choose --failures observed or --failures ignored)';
+/** Limits a search that can only lead to a warning. */
+const WARNING_STATES = 100_000;
 
 /** How a history was read and checked. */
 export interface ReviewOptions {
@@ -16,8 +21,10 @@ export interface ReviewOptions {
   readonly readOptions?: ReadOptions;
   /** Whether a pass may not depend on the defaults of `nil` and `failures`. Default: `false`. */
   readonly isStrict?: boolean;
-  /** Returns the verdict for another reading of the files. */
-  readonly check: (history: HistoryFile) => string;
+  /** Returns the verdict for another reading of the files, within `maxStates` if that is given. */
+  readonly check: (history: HistoryFile, maxStates?: number) => string;
+  /** Receives a warning if a pass stands, but depends on the default of `failures`. Default: none. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /** The reason why a verdict must be reported as `unknown`. */
@@ -45,28 +52,34 @@ export interface VerdictDoubt {
 export function reviewVerdict(
   history: HistoryFile,
   verdict: string,
-  { sources, readOptions = {}, isStrict = false, check }: ReviewOptions,
+  { sources, readOptions = {}, isStrict = false, check, onWarning }: ReviewOptions,
 ): VerdictDoubt | undefined {
   if (verdict === 'unknown') return undefined;
   let verb = 'depends';
-  const confirms = (other: HistoryFile): boolean => {
-    const result = check(other);
+  const confirms = (other: HistoryFile, maxStates?: number): boolean => {
+    const result = check(other, maxStates);
     if (result === 'unknown') verb = 'may depend';
     return result === verdict;
   };
   if (verdict === 'violation') {
     const assumed = assumePlaceholders(history, readOptions);
     const texts = [...assumed.texts.keys()].slice(0, 10);
-    if (texts[0] === undefined || confirms(assumed.history)) return undefined;
+    if (texts[0] === undefined || confirms(assumed.history)) {
+      if (!mayStartAtZero(history) || confirms({ ...assumed.history, initial: 0 }))
+        return undefined;
+      const explanation = `The verdict ${verb} on whether the result "0" is the initial value. Use --initial 0 if it is, and --initial null otherwise.`;
+      return { cause: 'ambiguous', explanation };
+    }
     const explanation = `The verdict ${verb} on the meaning of the result ${texts.map(quote).join(', ')}, which nothing wrote. If it stands for no value, use ${outcomesFlag(texts[0], 'missing')}. Use =unknown for an error, =ok for data, or --initial for an initial value.`;
     return { cause: 'ambiguous', explanation };
   }
-  const passes = (options: ReaderOptions): boolean => {
+  const passes = (options: ReaderOptions, maxStates?: number): boolean => {
     try {
-      return confirms(readFormat(sources, readOptions, options));
+      return confirms(readFormat(sources, readOptions, options), maxStates);
     } catch (error) {
-      if (error instanceof FormatError) return false;
-      throw error;
+      if (!(error instanceof FormatError || error instanceof NoStrongReading)) throw error;
+      verb = 'may depend';
+      return false;
     }
   };
   const { ambiguous, operations, failed, notes, format } = history;
@@ -87,10 +100,15 @@ export function reviewVerdict(
     ...(assumesNil
       ? ['a read of nil matches any value (choose --nil absent or --nil anything)']
       : []),
-    ...(history.failures
-      ? ['a failed cas or dequeue shows nothing (choose --failures observed or --failures ignored)']
-      : []),
+    ...(history.failures ? [IGNORED_FAILURES] : []),
   ];
+  if (
+    !isStrict &&
+    onWarning &&
+    history.failures &&
+    !passes({ reading: 'strongest' }, WARNING_STATES + 2 * operations.length)
+  )
+    onWarning(`the pass ${verb} on the assumption that ${IGNORED_FAILURES}.`);
   if (!isStrict || assumptions.length === 0) return undefined;
   if (passes({ reading: 'strongest', ...(assumesNil && { nil: 'absent' }) })) return undefined;
   const explanation = `The pass ${verb} on the assumption that ${assumptions.join(', or that ')}.`;

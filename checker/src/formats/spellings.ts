@@ -39,7 +39,7 @@ const PHRASES: readonly (readonly [Meaning, RegExp])[] = [
       (?:http)?20[014](?:ok|created|nocontent)?`),
   ],
   ['fail', whole('fail failed failure aborted rejected')],
-  ['error', whole('err error errored exception')],
+  ['error', whole('err error errored exception axioserror errbadrequest')],
   ['unknown', whole('info unknown pending indeterminate timeout timedout')],
   ['empty', whole('(?:err)?(?:queue|stack)?(?:is)?(?:empty|exhausted)(?:queue|stack)?')],
 ];
@@ -53,8 +53,21 @@ const MISSING = new RegExp(
     nosuch${ITEM} nokey missingkey (?:cache)?miss 404 enoent redisnil novaluepresent
     norows(?:inresultset)? nodocuments(?:inresult)? nosuchfileordirectory`)}{1,3}$`,
 );
-const REFUSED = whole(`(?:412)?preconditionfailed 412 didnotsucceed (?:cas|value)?mismatch
-  (?:compare|comparison|condition|conditionalcheck)failed`);
+const REFUSED = new RegExp(
+  `^9?${either(`412 failedprecondition didnotsucceed (?:cas|value|version)?mismatch badversion
+    (?:compare|comparison|(?:pre)?condition|conditional(?:check|request))failed valuechanged
+    (?:cas|compareandswap)conflict wronglastsequence`)}{1,3}$`,
+);
+
+/** Messages in which a library states the cause at a fixed place, and the rest adds nothing. */
+const WRAPPERS = [
+  /^(?:[\w.]+: )?An error occurred \((\w+)\) when calling the \w+ operation:/,
+  /^(?:[\w.$]+: )?KeeperErrorCode = (\w+)(?: for \S+)?$/,
+  /^(?:\w+: )?Request failed with status code (\d+)$/,
+  /^10[01]: ([\w ]+) \(.*\) \[\d+\]$/,
+  /^nats: (?:API error \d+: )?(wrong last sequence): \d+$/,
+  /^(?:[a-z]\w*\.)+(?:\w+\$)?([A-Z]\w+(?:Exception|Error)\b.*)$/,
+];
 
 /** Failures of the network, the cluster or the client. */
 const OUTAGE = anyWord(String.raw`time\s?outs? timed\sout deadline cancell?ed cancellation
@@ -87,7 +100,11 @@ export function meaningOf(text: string, key = ''): Meaning | undefined {
   if (/^\s*-?\s*$/.test(text) || NULL_WORD.test(text)) return 'none';
   if (/^[01](?:\.0)?$/.test(text)) return Number(text) === 1 ? 'true' : 'false';
   if (text.startsWith('!')) return undefined;
-  const words = toWords(text);
+  const cause = WRAPPERS.find((pattern) => pattern.test(text))?.exec(text)?.[1] ?? text;
+  // As separate words, these could describe the cluster.
+  if (/^(?:Err|Z)?NoNode(?:Error|Exception)?(?:\(\))?$/i.test(cause)) return 'missing';
+  if (cause === 'ErrVersion') return 'refused';
+  const words = toWords(cause);
   const joined = words.join('');
   return (
     PHRASES.find(([, pattern]) => pattern.test(joined))?.[0] ??
@@ -106,11 +123,26 @@ export function troubleOf(text: string, key = ''): 'unknown' | 'error' | undefin
   return OUTAGE.test(words) ? 'unknown' : TROUBLE.test(words) ? 'error' : undefined;
 }
 
-/** The purpose of a column or field. A `remark` may or may not concern the outcome. */
-export type Role = 'status' | 'flag' | 'error' | 'timeout' | 'found' | 'missing' | 'remark';
+/** Whether a text that is not known as a whole has a word for a missing key. */
+export const suggestsAbsence = (text: string): boolean =>
+  /not.?found|no.?(?:such|key|value)|exist|missing|absent|\b404\b/i.test(text);
 
-/** The text of one cell or field. An `unclear` one is ambiguous whatever it says. */
-export type Report = readonly [role: Role | 'unclear', text: string];
+/** The purpose of a column or field. A `remark` may or may not concern the outcome. */
+export type Role =
+  | 'status'
+  | 'flag'
+  | 'swapped'
+  | 'error'
+  | 'timeout'
+  | 'found'
+  | 'missing'
+  | 'remark';
+
+/**
+ * The text of one cell or field. An `unclear` one is ambiguous whatever it says, and an `omitted` one
+ * stands for a flag that the row lacks.
+ */
+export type Report = readonly [role: Role | 'unclear' | 'omitted', text: string];
 
 /** Matches a text that suggests a failure even in a column of unknown purpose. */
 export const FAILURE_REMARK =
@@ -120,15 +152,14 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   ['status', whole('(?:http|grpc|response)?status(?:code)? (?:http|response)code outcome')],
   [
     'flag',
-    whole(
-      '(?:is|was)?(?:ok|success(?:ful)?|succeeded|acked|acknowledged|swapped|applied|committed)',
-    ),
+    whole('(?:is|was)?(?:ok|success(?:ful)?|succeeded|acked|acknowledged|applied|committed)'),
   ],
   [
     'error',
     whole(`(?:is|has)?(?:err|errors?|exc|exception|failed|failure|fail)(?:msg|message|text|str|string|code|type|name|kind|class|reason)?
       errno code rc reason`),
   ],
+  ['swapped', whole('(?:is|was)?swapped')],
   ['timeout', whole('(?:is|was)?(?:unknown|timedout|timeout|indeterminate)')],
   ['found', whole('(?:is|was|key)?(?:found|exists|present) hasvalue')],
   ['missing', whole('(?:is|was|key)?(?:notfound|missing|absent) isnil isnull nokey')],

@@ -4,7 +4,8 @@ import { digitsOf, parseExactly } from '../text/json-token.ts';
 import type { ParsedOperation } from './build.ts';
 import type { PlainValue } from './edn.ts';
 import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
-import { CONDITIONAL_OPERATIONS } from './outcomes.ts';
+import { CONDITIONAL_OPERATIONS } from './outcome-rule.ts';
+import { NO_RESULT } from './outcomes.ts';
 import type { OutcomeReader } from './outcomes.ts';
 import { isScalar } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
@@ -13,7 +14,7 @@ import type { Meaning, Report } from './spellings.ts';
 import type { Row } from './table-rows.ts';
 import { WRITE_OPERATIONS } from './written-values.ts';
 
-export const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
+export const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance', 'drain'];
 
 export const textOf = (cell: unknown): string =>
   digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
@@ -50,11 +51,13 @@ interface Usage {
   output: boolean;
   hasFlag: boolean;
   hasFalseFlag: boolean;
+  hasTrueStatus?: boolean;
+  /** Whether a cas reports a mismatch as an error, so that one without an error succeeded. */
   hasRefusal?: boolean;
 }
 
 const isStatus = ([role, text]: Report): boolean =>
-  (role === 'status' || role === 'flag') && !isNull(text);
+  (role === 'status' || role === 'flag' || role === 'swapped') && !isNull(text);
 
 export class CallReader {
   readonly #outcomes: OutcomeReader;
@@ -91,10 +94,12 @@ export class CallReader {
     usage.input ||= !isDefault(input);
     usage.value ||= !isDefault(value);
     usage.output ||= !isDefault(output);
-    this.#outcomes.survey(f, reports);
     for (const [role, text] of reports) {
-      if (f === 'cas') usage.hasRefusal ||= this.#meaningOf(text) === 'refused';
-      if (role !== 'flag') continue;
+      if (f === 'cas')
+        usage.hasRefusal ||=
+          (this.#outcomes.entryFor(f, text) ?? this.#meaningOf(text)) === 'refused';
+      if (role === 'status') usage.hasTrueStatus ||= this.#meaningOf(text) === 'true';
+      if (role !== 'flag' && role !== 'swapped') continue;
       usage.hasFlag ||= this.#meaningOf(text) === 'true';
       usage.hasFalseFlag ||= this.#meaningOf(text) === 'false';
     }
@@ -126,6 +131,7 @@ export class CallReader {
   }
 
   #argumentOf(row: Row, f: string, usage: Usage): PlainValue {
+    if (f === 'drain') return this.#pick(row, 'input', usage);
     if (QUERIES.includes(f)) return this.#toValue(row.input);
     if (f === 'cas' && !('from' in row || 'to' in row))
       return this.#pick(row, 'input', usage, false);
@@ -172,7 +178,6 @@ export class CallReader {
     return result;
   }
 
-  /** Throws `PhraseError` for a status that has no known meaning. */
   read(row: Row, f: string): Call {
     const { at } = row;
     const usage = this.#usage.get(f) as Usage;
@@ -183,8 +188,8 @@ export class CallReader {
     if (row.op !== undefined && typeof row.type === 'string')
       reports.push([this.#meaningOf(row.type) ? 'status' : 'remark', row.type]);
     // Go's `omitempty` leaves out a flag that is false.
-    if (usage.hasFlag && !usage.hasFalseFlag && !reports.some(isStatus))
-      reports.push(['unclear', '']);
+    const lacksFlag = usage.hasFlag && !usage.hasFalseFlag && !reports.some(isStatus);
+    if (lacksFlag) reports.push(['omitted', 'no flag']);
     let result = isQuery
       ? this.#pick(row, 'output', usage)
       : this.#resultOfUpdate(row, f, argument, reports);
@@ -199,22 +204,27 @@ export class CallReader {
       this.#meaningOf(result) === 'ok'
     )
       result = this.#toValue(row.value);
-    const hasValue = isQuery && !isDefault(result) && textOf(result) !== '-1';
+    const hasValue = isQuery
+      ? !isDefault(result) && textOf(result) !== '-1'
+      : typeof result === 'boolean';
     const isUnwritten = hasValue && reports.length > 0 && !this.#written.has(result);
     const detail = isUnwritten && typeof result === 'string' ? result : undefined;
-    const outcome =
-      reports.length === 0
-        ? 'ok'
-        : this.#outcomes.read({ f, key: textOf(key ?? ''), reports, hasValue, detail, at });
+    const usesFlag = !lacksFlag && (usage.hasFlag || usage.hasTrueStatus === true);
+    const response = { f, key: textOf(key ?? ''), reports, hasValue, usesFlag, detail, at };
+    let outcome = reports.length === 0 ? 'ok' : this.#outcomes.read(response);
+    if (f === 'cas' && outcome === 'ok' && result === null && !isNull(row.end)) {
+      result = true;
+      if (!usage.hasRefusal && !reports.some(isStatus))
+        outcome = this.#outcomes.read({ ...response, reports: [['unclear', NO_RESULT]] });
+    }
     if (outcome === 'missing') result = null;
     else if (outcome === 'refused') result = false;
     else if (
       CONDITIONAL_OPERATIONS.includes(f) &&
       typeof result === 'string' &&
-      this.#outcomes.statesSuccess(f, result)
+      this.#outcomes.entryFor(f, result) === 'ok'
     )
       result = true;
-    else if (f === 'cas' && (reports.some(isStatus) || usage.hasRefusal)) result ??= true;
     const isPending = outcome === 'unknown' || isNull(row.end);
     return {
       f,

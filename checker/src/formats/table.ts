@@ -2,7 +2,7 @@
 
 import { buildHistory, withLocation } from './build.ts';
 import type { ParsedOperation } from './build.ts';
-import { numberClients } from './clients.ts';
+import { isFaultRow, numberClients } from './clients.ts';
 import { newClock, parseTime } from './clock.ts';
 import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from './decoders.ts';
@@ -20,6 +20,7 @@ import type { OperationPayload } from './payload.ts';
 import { renameOperation } from './rename.ts';
 import { CallReader, isNull, parseCell, QUERIES, textOf } from './table-calls.ts';
 import type { Call } from './table-calls.ts';
+import { expandDrainRows } from './table-drains.ts';
 import { looksLikeJsonRows, readRows } from './table-rows.ts';
 import type { Row } from './table-rows.ts';
 import { isTransaction, parseTransaction } from './transaction.ts';
@@ -45,7 +46,7 @@ function isNumeric(
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
-  const rows = readRows(source, isJson, tally);
+  const rows = skipFaults(readRows(source, isJson, tally), options, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
       try {
@@ -95,7 +96,10 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     };
   });
   operations.sort((a, b) => a.call - b.call);
-  const history = buildHistory(model, operations, {
+  const expanded = names.includes('drain')
+    ? expandDrainRows(source, operations, tally)
+    : operations;
+  const history = buildHistory(model, expanded, {
     source,
     format: 'lin-hist',
     initial,
@@ -107,6 +111,18 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     source,
     overlap === undefined ? history : { ...history, warnings: [overlap] },
   );
+}
+
+function skipFaults(rows: readonly Row[], options: ReadOptions, tally: Tally): Row[] {
+  return rows.filter((row) => {
+    if (
+      typeof row.process !== 'string' ||
+      !isFaultRow(row.process, String(row.op ?? row.type), options)
+    )
+      return true;
+    tally.count(`rows of the non-client process ${previewValue(row.process)}`);
+    return false;
+  });
 }
 
 function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, tally: Tally): void {
@@ -175,7 +191,7 @@ function requireColumns(source: Source, rows: readonly Row[], names: readonly st
 }
 
 function toRawOperation({ f, argument, result, outcome, at }: Call): RawOperation {
-  const event = { process: 0, f, key: undefined, error: null, at };
+  const event = { process: 0, f: f === 'drain' ? 'dequeue' : f, key: undefined, error: null, at };
   return {
     invocation: { ...event, type: 'invoke', value: jsonToEdn(argument) },
     completion: outcome === 'ok' ? { ...event, type: 'ok', value: jsonToEdn(result) } : null,

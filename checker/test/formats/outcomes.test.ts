@@ -3,14 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { checkTransactionText } from '../../src/formats/check-stream.ts';
 import { parseOutcomes, readHistory } from '../../src/formats/index.ts';
-import { call, verdictOf } from './verdict.ts';
+import { call, rows, table, verdictOf } from './verdict.ts';
 
-const table = (columns: string, ...rows: string[]): string =>
-  `start,end,op,key,value,${columns}\n${rows.map((row, i) => `${2 * i},${2 * i + 1},${row}`).join('\n')}`;
 const lostPut = (columns: string, put: string, get: string): string =>
   table(columns, `put,x,a,${put}`, `get,x,,${get}`);
-const rows = (...list: object[]): string =>
-  JSON.stringify(list.map((row, i) => ({ ...row, start: 2 * i, end: 2 * i + 1 })));
 
 describe('a get without a value after a put', () => {
   it.each([

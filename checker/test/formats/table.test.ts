@@ -146,10 +146,6 @@ describe('a table', () => {
     ['op,payload,start,end\nread,1,1,2', /without the column "output"/],
     ['op,value,val,start,end\nread,1,1,1,2', /h:2:1: a second column for the value/],
     [
-      'op,value,status,start,end\nwrite,1,302,1,2',
-      /h:2:1: the status "302"; expected ok, fail or unknown/,
-    ],
-    [
       'op,value,start_s,end_millis\nwrite,1,1,2000',
       /different units, "start_s" and "end_millis"; expected one/,
     ],

@@ -28,3 +28,11 @@ export const call = (
   type = 'ok',
 ): string =>
   `{:process ${process} :type :invoke :f :${f} :value ${request}}\n{:process ${process} :type :${type} :f :${f} :value ${response}}\n`;
+
+/** Returns a CSV table of sequential operations. */
+export const table = (columns: string, ...rows: string[]): string =>
+  `start,end,op,key,value,${columns}\n${rows.map((row, i) => `${2 * i},${2 * i + 1},${row}`).join('\n')}`;
+
+/** Returns a JSON table of sequential operations. */
+export const rows = (...list: object[]): string =>
+  JSON.stringify(list.map((row, i) => ({ ...row, start: 2 * i, end: 2 * i + 1 })));

@@ -54,6 +54,7 @@ function addCheck(program: Command, context: Context): void {
       '--rename <old=new,...>',
       'map the operation names of the file, for example fetch=get,store=put',
     )
+    .option('--initial <json>', 'the initial value of the register, or of every key')
     .option(
       '--outcomes <text=meaning,...>',
       'state what a status, error or flag of the file means: ok, missing, refused, fail or unknown',

@@ -7,7 +7,7 @@ import type { ExitCode } from '../../runner/exit-codes.ts';
 import type { HistoryTask } from '../history/history-input.ts';
 import { checkInput, readChunks } from '../history/history-input.ts';
 import type { Io } from '../io/io.ts';
-import { parseMappingFlag } from '../history/foreign-history.ts';
+import { parseInitial, parseMappingFlag } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {
   checkHistoryText,
@@ -18,6 +18,7 @@ import {
 export interface CheckFlags extends HistoryFlags {
   readonly spec: SpecName;
   readonly nil?: 'absent' | 'anything';
+  readonly initial?: string;
   readonly rename?: string;
   readonly outcomes?: string;
   readonly failures?: 'observed' | 'ignored';
@@ -33,13 +34,14 @@ export async function checkCommand(
 
 export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
   const { name, flags } = task;
-  const { spec, nil, failures, rename, outcomes } = flags;
+  const { spec, nil, failures, rename, outcomes, initial } = flags;
   const result = checkHistoryText(
     () => readChunks(task),
     name,
     spec,
     checkOptionsFromFlags(flags),
     {
+      ...(initial !== undefined && { initial: parseInitial(initial) }),
       ...(nil && { nil }),
       ...(rename !== undefined && { rename: parseMappingFlag('--rename', parseRename, rename) }),
       ...(failures && { failures }),

@@ -1,7 +1,21 @@
 // Reads histories written by other tools and converts them to linlab's format.
 
-import { detectFormat, FormatError, readSources, streamHistory } from 'linlab/porcupine/formats';
-import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
+import {
+  checkable,
+  detectFormat,
+  FormatError,
+  InitialValueError,
+  readSources,
+  streamHistory,
+} from 'linlab/porcupine/formats';
+import type {
+  Checkable,
+  HistoryFile,
+  PlainValue,
+  ReadOptions,
+  Source,
+} from 'linlab/porcupine/formats';
+import { parseExactly } from 'linlab/porcupine/text';
 import { InputError } from '../../base/input-error.ts';
 import { CliError } from '../../runner/errors.ts';
 
@@ -13,6 +27,28 @@ export function* toLinlabHistory(history: HistoryFile, name: string): Generator<
     if (!(error instanceof FormatError)) throw error;
     const message = `${name} has keys or an initial state that linlab's history format cannot represent. Use "porcupine-ts check" to check this file.`;
     throw new CliError('input', message, name);
+  }
+}
+
+/** Returns the model that starts at the history's initial value. Throws CliError if that is invalid. */
+export function modelOf(history: HistoryFile): Checkable['model'] {
+  try {
+    return checkable(history).model;
+  } catch (error) {
+    if (!(error instanceof InitialValueError)) throw error;
+    throw new CliError('arguments', error.message, '--initial');
+  }
+}
+
+export function parseInitial(text: string): PlainValue {
+  try {
+    return parseExactly(text) as PlainValue;
+  } catch {
+    throw new CliError(
+      'arguments',
+      `--initial must be JSON, such as 0 or '""', but received "${text}"`,
+      '--initial',
+    );
   }
 }
 

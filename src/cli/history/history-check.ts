@@ -1,6 +1,6 @@
 // Checks a recorded history and prints the result as text or JSON.
 
-import type { Evidence, History, HistoryEvidence, KvInput } from 'linlab/porcupine';
+import type { Evidence, History, HistoryEvidence } from 'linlab/porcupine';
 import {
   describeEvidence,
   evidenceOfEvents,
@@ -10,11 +10,16 @@ import {
   pairEvents,
   explain,
 } from 'linlab/porcupine';
-import type { HistoryFile, Note, ReadOptions, VerdictDoubt } from 'linlab/porcupine/formats';
+import type {
+  Checkable,
+  HistoryFile,
+  Note,
+  ReadOptions,
+  VerdictDoubt,
+} from 'linlab/porcupine/formats';
 import { nilWarnings, openSource, reviewVerdict } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
 import { pluralize } from '../../base/numbers.ts';
-import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { GuaranteeResult, SessionMapping } from '../../lab/run/guarantees.ts';
 import type { CheckableOutcome, Verdict } from '../../lab/run/check-run.ts';
 import { checkRun } from '../../lab/run/check-run.ts';
@@ -24,7 +29,14 @@ import type { SpecName } from '../../schemas/specs.ts';
 import { parseHistory } from '../../builtin/formats.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { exitCodeOfVerdict } from '../../runner/exit-codes.ts';
-import { toLinlabHistory, isForeignHistory, readForeignHistory } from './foreign-history.ts';
+import {
+  toLinlabHistory,
+  modelOf,
+  isForeignHistory,
+  readForeignHistory,
+} from './foreign-history.ts';
+import type { KvHistory, RegisterEvent } from './register-events.ts';
+import { asKvEvents } from './register-events.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson } from '../io/io.ts';
 import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
@@ -137,11 +149,12 @@ function checkAgainstModel(
   spec: SpecName,
   history: History<unknown, unknown>,
   statesMax: number | null,
+  initialized?: Checkable['model'],
 ): CheckedHistory {
   // The `kv` model of porcupine-ts supports only single-key operations, so use linlab's model if
   // the history needs more.
   const kvModel = spec === 'kv' ? extendedModelOf(history as KvHistory) : undefined;
-  const model = (kvModel ?? models[spec]) as Parameters<
+  const model = (initialized ?? kvModel ?? models[spec]) as Parameters<
     typeof explain<unknown, unknown, unknown>
   >[0];
   const operations = operationsOf(history);
@@ -173,7 +186,7 @@ export function checkHistoryText(
   fileName: string,
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
-  readOptions: Pick<ReadOptions, 'nil' | 'failures' | 'rename' | 'outcomes'> = {},
+  readOptions: Pick<ReadOptions, 'nil' | 'failures' | 'rename' | 'outcomes' | 'initial'> = {},
   isStrict = false,
 ): CheckedHistory {
   const source = openSource(fileName, text);
@@ -187,17 +200,36 @@ export function checkHistoryText(
   const read = (options: ReadOptions): HistoryFile =>
     readForeignHistory(source, { model: spec, ...readOptions, ...options });
   const foreign = read({});
-  const check = (history: HistoryFile): CheckedHistory =>
-    checkLinlabText(() => toLinlabHistory(history, fileName), fileName, spec, checkOptions);
+  // The weaker guarantees assume that every key starts absent.
+  const allowsInitial = isLinearizabilityOnly(checkOptions.guarantees);
+  const check = (history: HistoryFile, maxStates?: number): CheckedHistory => {
+    const statesMax = checkOptions.statesMax ?? maxStates ?? null;
+    if (!allowsInitial || history.initial === undefined)
+      return checkLinlabText(() => toLinlabHistory(history, fileName), fileName, spec, {
+        ...checkOptions,
+        statesMax,
+      });
+    const events = parseHistory(
+      () => toLinlabHistory({ ...history, initial: undefined }, fileName),
+      fileName,
+      spec,
+    );
+    return checkAgainstModel(spec, events, statesMax, modelOf(history));
+  };
   const checked = check(foreign);
   const { verdict } = checked.output;
+  const warnings = [...(foreign.warnings ?? [])];
   const doubt = reviewVerdict(foreign, verdict, {
     sources: [source],
     readOptions: { model: spec, ...readOptions },
     isStrict,
-    check: (other) => check(other).output.verdict,
+    check: (other, maxStates) =>
+      allowsInitial || other.initial === foreign.initial
+        ? check(other, maxStates).output.verdict
+        : 'unknown',
+    onWarning: (warning) => warnings.push(warning),
   });
-  if (doubt) return { ...checked, foreign, doubt, warnings: foreign.warnings ?? [] };
+  if (doubt) return { ...checked, foreign, doubt, warnings };
   const nilReadWarnings: string[] = [];
   if (isLinearizabilityOnly(checkOptions.guarantees) && verdict !== 'holds') {
     nilReadWarnings.push(
@@ -211,7 +243,7 @@ export function checkHistoryText(
   return {
     ...checked,
     foreign,
-    warnings: [...(foreign.warnings ?? []), ...(checked.warnings ?? []), ...nilReadWarnings],
+    warnings: [...warnings, ...(checked.warnings ?? []), ...nilReadWarnings],
   };
 }
 
@@ -246,65 +278,6 @@ function checkLinlabText(
       'with this --guarantee, a successful cas to null is checked as a write, without its comparison',
     ],
   };
-}
-
-type KvHistory = RunOutcome['history'];
-
-type RegisterEvent = ReturnType<typeof parseHistory<'cas-register'>>[number];
-
-const REGISTER = 'register';
-
-function asText(value: unknown): string | null {
-  return value === null ? null : JSON.stringify(value);
-}
-
-function toKvWrite(value: unknown): KvInput {
-  const text = asText(value);
-  if (text === null) return { kind: 'delete', key: REGISTER };
-  return { kind: 'put', key: REGISTER, value: text };
-}
-
-/**
- * Maps a register operation to a key-value operation. A key-value `cas` cannot write null, so a
- * compare-and-swap to null becomes an unconditional delete. Dropping the comparison may hide a
- * violation, but never causes a false one.
- */
-function asKvInput(input: NonNullable<RegisterEvent['input']>, hasFailed: boolean): KvInput {
-  switch (input.kind) {
-    case 'read':
-      return { kind: 'get', key: REGISTER };
-    case 'write':
-      return toKvWrite(input.value);
-    case 'cas': {
-      const to = asText(input.to);
-      if (to === null && !hasFailed) return { kind: 'delete', key: REGISTER };
-      return { kind: 'cas', key: REGISTER, from: asText(input.from), to: to ?? '' };
-    }
-  }
-}
-
-/**
- * Converts a register history to a key-value history with a single key. The initial value, null,
- * maps to an absent key.
- */
-function asKvEvents(events: readonly RegisterEvent[]): KvHistory {
-  const isRead = new Map<number, boolean>();
-  const failed = new Set(
-    pairEvents(events).flatMap(({ operation, invokeIndex }) =>
-      operation?.return !== null && operation?.output === false ? [invokeIndex] : [],
-    ),
-  );
-  return events.map(({ input, output, ...event }, index) => {
-    if (input !== undefined) isRead.set(event.process, input.kind === 'read');
-    const result = isRead.get(event.process) === true ? asText(output) : output;
-    return {
-      ...event,
-      ...(input === undefined ? {} : { input: asKvInput(input, failed.has(index)) }),
-      ...(output === undefined
-        ? {}
-        : { output: typeof result === 'number' ? null : (result ?? null) }),
-    };
-  });
 }
 
 /** Checks a key-value history against the requested guarantees. */
@@ -354,14 +327,24 @@ function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
  * With `--strict`, a history that exercised too little gets the verdict `unknown`.
  */
 function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
-  const notes = checked.foreign?.notes ?? [];
+  const { foreign, doubt } = checked;
+  const notes = [...(foreign?.notes ?? [])];
+  if (
+    foreign &&
+    foreign.initial === undefined &&
+    !doubt &&
+    checked.output.classification === 'value-never-written'
+  )
+    notes.push({
+      count: 1,
+      text: 'hint: if the object had an initial value, specify it with --initial',
+    });
   const output = { ...checked.output, ...(notes.length > 0 && { notes }) };
   const warnings = [...(checked.warnings ?? [])];
   if (clients !== undefined && output.guarantees === undefined) {
     warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
   }
   const isPass = output.verdict === 'linearizable' || output.verdict === 'holds';
-  const { doubt } = checked;
   if (!isPass) {
     const result = { ...output, inconclusive: false, warnings };
     return doubt ? withdraw(result, doubt.explanation) : result;

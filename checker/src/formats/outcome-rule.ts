@@ -1,0 +1,178 @@
+/**
+ * The rule that turns the status, error and flags of one response into an outcome.
+ *
+ * An ambiguous outcome has a weak reading, which allows whatever any of its meanings allows, and may
+ * have a strong one, which allows only what all of them allow. Both are bounds for one operation, so
+ * they hold for any combination of meanings in a file. An error alone never proves that a write had
+ * no effect, so that is not among its meanings.
+ */
+
+import type { ReadOptions } from './history-file.ts';
+import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import type { Outcome } from './outcome-option.ts';
+import { FAILURE_REMARK, meaningOf, troubleOf } from './spellings.ts';
+import type { Meaning, Report, Role } from './spellings.ts';
+
+export interface Response {
+  readonly f: string;
+  readonly key: string;
+  /** The type of a Jepsen event. */
+  readonly type?: string;
+  readonly reports: readonly Report[];
+  /** Whether the event follows Jepsen's conventions, by which a failure shows nothing. */
+  readonly isJepsen?: boolean;
+  /** Whether the response has a flag that is true elsewhere, so that false is not an unused field. */
+  readonly usesFlag?: boolean;
+  /** Whether there is a result. A default value is not the result of a read. */
+  readonly hasValue: boolean;
+  /** A text in place of a read's result. If the read failed, it is the reason. */
+  readonly detail?: string | undefined;
+  readonly at: number;
+}
+
+/** Operations whose result says whether their precondition held. */
+export const CONDITIONAL_OPERATIONS =
+  'cas acquire release lock unlock renew claim finish transfer contains remove'.split(' ');
+
+/**
+ * `unset` is a flag for a missing key. It counts only if nothing reports a failure, because it is
+ * also the default of a field. `code` is a number, which yields to a known text.
+ */
+export type Signal = Exclude<Meaning, 'true'> | 'unset' | 'unclear' | 'code' | 'remark';
+
+/** The signals of true and false in each role. */
+const BOOLEANS: Readonly<Record<Exclude<Role, 'remark'>, readonly [Signal, Signal]>> = {
+  status: ['ok', 'false'],
+  flag: ['ok', 'false'],
+  swapped: ['ok', 'false'],
+  error: ['error', 'none'],
+  timeout: ['unknown', 'none'],
+  found: ['none', 'unset'],
+  missing: ['unset', 'none'],
+};
+
+/** Operations other than reads for which false is an ordinary result. */
+const RETURNS_DATA = ['add', 'remove', 'contains', 'delete', 'swap'];
+
+const isQuery = (f: string): boolean => READ_OPERATIONS.includes(f) || TAKE_OPERATIONS.includes(f);
+
+/** Returns the answer that an operation gives by failing, if it has one. */
+export function negativeAnswer(f: string): Outcome | undefined {
+  if (isQuery(f)) return 'missing';
+  return CONDITIONAL_OPERATIONS.includes(f) ? 'refused' : f === 'delete' ? 'ok' : undefined;
+}
+
+export function signalOf([role, text]: Report, f: string, key: string): Signal {
+  if (role === 'unclear') return role;
+  if (role === 'omitted') return 'false';
+  if (role === 'swapped' && f !== 'cas' && f !== 'swap') return 'none';
+  const isNumber = /^-?\d+(?:\.\d+)?$/.test(text);
+  const meaning = meaningOf(text, key);
+  if (role === 'remark' && meaning === 'false' && !isQuery(f) && !RETURNS_DATA.includes(f))
+    return isNumber && f !== 'cas' ? 'none' : meaning;
+  if (role === 'remark') return FAILURE_REMARK.test(text) && meaning !== 'none' ? role : 'none';
+  const isPresence = role === 'found' || role === 'missing';
+  if (meaning === 'none' || (isPresence && !isQuery(f))) return 'none';
+  if (meaning === 'true' || meaning === 'false') {
+    if (isNumber && (role === 'status' || (role === 'error' && meaning === 'true'))) return 'code';
+    return BOOLEANS[role][meaning === 'true' ? 0 : 1];
+  }
+  // A number in such a column is the time limit of the call.
+  if (role === 'timeout' && /^\d/.test(text)) return 'none';
+  if (role === 'error' && meaning === 'ok') return 'none';
+  if (role === 'error' && meaning === 'fail') return f === 'cas' ? 'unclear' : 'error';
+  if (meaning === 'empty') return TAKE_OPERATIONS.includes(f) ? 'missing' : 'unclear';
+  if (meaning === 'refused' && negativeAnswer(f) !== 'refused') return 'unknown';
+  if (meaning !== undefined) return meaning;
+  const trouble = troubleOf(text, key);
+  if (trouble === 'unknown' || (trouble && negativeAnswer(f) === undefined)) return 'unknown';
+  return isNumber ? 'code' : 'unclear';
+}
+
+/** The first report of each signal in a response. */
+export type Signals = Partial<Record<Signal, Report>>;
+
+export interface Ambiguity {
+  readonly cause: Signal;
+  readonly weak: Outcome;
+  /** Undefined if the meanings exclude each other, as the success and the refusal of a cas do. */
+  readonly strong: Outcome | undefined;
+}
+
+export type Decision = Outcome | Ambiguity;
+
+export function ambiguity(cause: Signal, strong?: Outcome, weak: Outcome = 'unknown'): Ambiguity {
+  return { cause, weak, strong };
+}
+
+const answerIn = (found: Signals): Signal | undefined =>
+  found.missing ? 'missing' : found.refused && 'refused';
+
+/** Returns the signal of a text that is not understood, unless a known text outweighs it. */
+function doubtIn(found: Signals): Signal | undefined {
+  if (found.unclear) return 'unclear';
+  if (answerIn(found)) return undefined;
+  return found.remark && !found.ok ? 'remark' : found.code && 'code';
+}
+
+/** Decides a response that reports an error, which may be the operation's negative answer. */
+function decideError({ f, hasValue }: Response, found: Signals, weak: Outcome): Decision {
+  const [negative, answer, doubt] = [negativeAnswer(f), answerIn(found), doubtIn(found)];
+  if (negative === undefined) return weak;
+  if (found.unknown) return answer ? ambiguity('unknown', negative, weak) : weak;
+  if (answer && hasValue && isQuery(f)) return ambiguity(answer, undefined, weak);
+  if (doubt) return ambiguity(doubt, negative, weak);
+  if (answer) return negative;
+  return found.unset ? ambiguity('unset', negative, weak) : weak;
+}
+
+/** Decides a response whose type or status says that it failed. */
+function decideFailure(response: Response, found: Signals, { failures }: ReadOptions): Decision {
+  const { f, type } = response;
+  const answer = answerIn(found);
+  if (type === 'ok' && !answer) return ambiguity('fail');
+  const isObservable = failures !== 'ignored' && (isQuery(f) || f === 'cas');
+  const reason = found.unknown
+    ? 'unknown'
+    : (doubtIn(found) ?? (answer ? undefined : found.error && 'error'));
+  // Only Jepsen defines a failure as having had no effect. Other harnesses include timeouts.
+  if (type !== 'fail' && reason && !READ_OPERATIONS.includes(f)) {
+    const mayBeAnswer = isObservable && (answer ?? doubtIn(found));
+    return ambiguity(reason, mayBeAnswer ? negativeAnswer(f) : 'fail');
+  }
+  if (!isObservable) return 'fail';
+  if (f === 'cas' && failures === 'observed' && !reason) return 'refused';
+  return decideError(response, found, 'fail');
+}
+
+/** Decides a response in which nothing states a failure for certain. */
+function decideSuccess({ f, type, hasValue }: Response, found: Signals): Decision {
+  const doubt = doubtIn(found);
+  if (found.unset && hasValue) return ambiguity('unset');
+  const cause = found.unknown
+    ? 'unknown'
+    : (doubt ?? (found.error ? 'error' : found.false && 'false'));
+  if (cause === undefined) return found.unset ? 'missing' : 'ok';
+  if (isQuery(f)) return ambiguity(cause, hasValue ? 'ok' : 'missing');
+  // Unlike an error, a status may say that an update had no effect.
+  if (found.unclear?.[0] === 'status' || found.code?.[0] === 'status') return ambiguity(cause);
+  if (negativeAnswer(f) !== 'refused' || cause === 'unknown') return ambiguity(cause, 'ok');
+  if (found.false) return ambiguity(cause, type === 'ok' ? undefined : 'refused');
+  return ambiguity(cause, hasValue ? 'ok' : undefined);
+}
+
+export function decide(response: Response, found: Signals, options: ReadOptions): Decision {
+  const { f, type, isJepsen, usesFlag } = response;
+  if (type === 'info') {
+    // An update may have been retried, so that its last error says nothing about its effect.
+    const mayBeAnswer = isJepsen
+      ? READ_OPERATIONS.includes(f) && found.missing
+      : isQuery(f) && (found.missing ?? doubtIn(found));
+    return mayBeAnswer ? decideError(response, found, 'unknown') : 'unknown';
+  }
+  if (type === 'fail' || found.fail) return decideFailure(response, found, options);
+  const isFalse = usesFlag && found.false && negativeAnswer(f) === undefined;
+  return answerIn(found) || (type !== 'ok' && (found.unknown || found.error || isFalse))
+    ? decideError(response, found, 'unknown')
+    : decideSuccess(response, found);
+}
