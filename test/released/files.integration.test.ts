@@ -74,7 +74,10 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     );
     const { cases, findings } = parseCampaign(result.stdout, 'stdout');
     expect(cases).toBe(20);
-    expect(findings).toMatchObject([{ signature: FINDING, firstCase: 7 }]);
+    const firstCases = ['part-1', 'part-2']
+      .flatMap((part) => parseCampaign(cli.read(`${part}/campaign.json`), part).findings)
+      .map(({ firstCase }) => firstCase);
+    expect(findings).toMatchObject([{ signature: FINDING, firstCase: Math.min(...firstCases) }]);
   });
 
   it('replays scenarios with their expected results', async () => {

@@ -1,13 +1,14 @@
 // Checks that the systems, saved failures and histories in a user's project still work after an
 // upgrade.
 
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../checker/test/cli/run.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { ROOT } from '../cli/child-processes.ts';
 import { raceCache } from './0.2.0/programs/race.ts';
+import { raceShop } from './0.4.0/programs/workflow.ts';
 import { loadReleasedSchemas } from './fields.ts';
 import { releasesWith, unpack } from './releases.ts';
 import { expectSameResult, readTranscript } from './transcript.ts';
@@ -21,17 +22,19 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
   for (const name of ['fast-check', 'porcupine-ts', 'zeromq']) {
     symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
   }
+  // Crash points name their source files relative to the working directory of the process.
+  beforeAll(() => {
+    process.chdir(cwd);
+    return () => process.chdir(ROOT);
+  });
   const linlab = (args: readonly string[]) => cli.runWith({ cwd, env: process.env }, ...args);
-  // The checker has no option for its working directory, so it gets absolute file names.
-  const checker = (args: readonly string[]) =>
-    runInProcess(args.map((arg) => (arg.includes('.') ? join(cwd, arg) : arg)));
   const readJson = (...path: string[]): unknown =>
     JSON.parse(readFileSync(join(cwd, ...path), 'utf8'));
 
   for (const recorded of readTranscript(cwd)) {
     const { program, args } = recorded;
     it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
-      const result = await (program === 'linlab' ? linlab : checker)(args);
+      const result = await (program === 'linlab' ? linlab : runInProcess)(args);
       expectSameResult(recorded, result);
       // This compares the trace hash too, unless the system's behavior version has changed.
       if (recorded.outputs[0]?.['matchesExpected'] === true) {
@@ -56,12 +59,15 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
     }
   });
 
-  it('reproduces a stored race failure without a search', async () => {
-    const { again } = readJson('race-failures/cache.json') as { again: string };
-    const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
-    await expect(raceCache({ again, keep: false })).rejects.toMatchObject(failure);
-    await expect(raceCache({ keep: join(cwd, 'race-failures'), runs: 0 })).rejects.toMatchObject(
-      failure,
-    );
-  });
+  for (const [name, raceWith] of Object.entries({ cache: raceCache, shop: raceShop })) {
+    if (!existsSync(join(cwd, `race-failures/${name}.json`))) continue;
+    it(`reproduces the stored race failure of the ${name} without a search`, async () => {
+      const { again } = readJson(`race-failures/${name}.json`) as { again: string };
+      const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
+      await expect(raceWith({ again, keep: false })).rejects.toMatchObject(failure);
+      await expect(raceWith({ keep: join(cwd, 'race-failures'), runs: 0 })).rejects.toMatchObject(
+        failure,
+      );
+    });
+  }
 });

@@ -53,8 +53,11 @@ describe.each(RELEASES)('kvpaxos data written by release %s', async (release) =>
       readReleasedOutput('status'),
       JSON.parse(status.stdout) as never,
     );
-    // The coverage counters in `marks` vary between runs and are not a stable interface.
-    expect(brokenFields.filter((field) => !field.includes('/marks/'))).toStrictEqual([]);
+    // The coverage counters in `marks` vary between runs and are not a stable interface. A replica
+    // has a `comparison` only after it has compared its state with those of the others.
+    expect(
+      brokenFields.filter((field) => !/\/marks\/|\/comparison was removed/.test(field)),
+    ).toStrictEqual([]);
     for (const recorded of release === '0.1.0' ? [] : readTranscript(outputs)) {
       expectSameResult(recorded, await store.run(...recorded.args));
     }

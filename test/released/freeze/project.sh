@@ -5,9 +5,9 @@ cd project
 ln -s "$checkout" node_modules/linlab
 ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq,pg,ioredis} node_modules
 echo '{ "type": "module" }' >package.json
-cp "$out"/../programs/{race,object-system,http-system}.ts "$checkout/checker/examples/stale-read.edn" .
+cp "$here"/../0.{3,4}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
 cp "$checkout/examples/cluster.ts" cluster-system.ts
-cp "$checkout/examples/cluster-server.mjs" "$out/../programs/services.ts" .
+cp "$checkout/examples/cluster-server.mjs" .
 cat >write-skew.edn <<'EDN'
 {:process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
 {:process 1, :type :invoke, :f :txn, :value [[:r 2 nil] [:append 1 1]]}
@@ -27,17 +27,19 @@ for await (const line of createInterface({ input: process.stdin })) {
 NODE
 chmod +x node.mjs
 
-for kind in object http cluster; do
+for kind in object http cluster crash-point; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
 found "$checkout/node_modules/.bin/tsx" -e \
   "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
+found "$checkout/node_modules/.bin/tsx" -e \
+  "import('./workflow.ts').then(({ raceShop }) => raceShop({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
-cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json} .
+cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/restart-with-other-settings.json} .
 
 transcript=$PWD/transcript.jsonl
-for kind in object http cluster maelstrom; do
+for kind in object http cluster crash-point maelstrom; do
   system=$([ $kind = maelstrom ] || echo "--system ./$kind-system.ts")
   record linlab replay $kind/findings/*.json $system --json
   record linlab recheck $kind/runs/*.run.json --json
@@ -45,12 +47,14 @@ for kind in object http cluster maelstrom; do
 done
 record linlab replay commits.yaml --host sim --json
 record linlab replay commit-in-parts.json --host sim --json
+record linlab replay restart-with-other-settings.json --host sim --json
 for format in lin-hist jepsen-edn linlab; do
   node "$(program porcupine-ts)" convert stale-read.edn --to $format --out history.$format
   record porcupine-ts check history.$format --json
 done
 record porcupine-ts convert stale-read.edn --to linlab --out converted.json --json
 record porcupine-ts page race-failures/cache.json --json
+record porcupine-ts page race-failures/shop.json --json
 for level in snapshot-isolation serializable; do
   record porcupine-ts check write-skew.edn --isolation $level --json
 done
