@@ -38,7 +38,7 @@ function listLoadedModules(file: string, ...argv: string[]): string[] {
  * esbuild).
  */
 function packageNamesOf(modules: readonly string[]): string[] {
-  const names = modules.map((path) => /^node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1]);
+  const names = modules.map((path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1]);
   const packages = new Set(names.filter((name) => name !== undefined));
   return [...packages].filter((name) => name !== 'tsx' && name !== 'esbuild').sort();
 }

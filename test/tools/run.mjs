@@ -1,6 +1,6 @@
 // Implements `npm run bench -- NAME` and `npm run tool -- NAME`. Without a name, it lists the choices.
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 
 const TSX = ['tsx', '-C', '@linlab/source'];
 const bench = (file) => [...TSX, `test/bench/${file}.ts`];
@@ -45,7 +45,12 @@ const COMMANDS = {
     docs: tool('docs'),
     expected: tool('renew-expected'),
     explore: tool('explore'),
-    mutate: ['stryker', 'run', 'checker/stryker.config.mjs'],
+    mutate: [
+      'node',
+      'node_modules/@stryker-mutator/core/bin/stryker.js',
+      'run',
+      'checker/stryker.config.mjs',
+    ],
     'mutation-report': [...TSX, 'checker/test/trust/mutation-report.ts'],
     references: [
       'sh',
@@ -65,6 +70,8 @@ const COMMANDS = {
 const [group, name, ...args] = process.argv.slice(2);
 const commands = COMMANDS[group];
 if (Object.hasOwn(commands, name)) {
+  const dependencies = name === 'mutate' ? ['mutation'] : ['subjects', 'tools'];
+  execFileSync('node', ['dev-dependencies/install.mjs', ...dependencies], { stdio: 'inherit' });
   const [program, ...argv] = commands[name];
   const { status, error } = spawnSync(program, [...argv, ...args], { stdio: 'inherit' });
   if (error) throw error;
