@@ -35,7 +35,7 @@ export async function installOffline(project: Project): Promise<void> {
   const { linlab, checker } = await tarballs();
   unpack(linlab, installed('linlab'));
   unpack(checker, installed('porcupine-ts'));
-  for (const name of [...LINKED_PACKAGES, '.bin/tsx', '.bin/vitest']) {
+  for (const name of [...LINKED_PACKAGES, '.bin/esbuild', '.bin/tsx', '.bin/vitest']) {
     link(join(CHECKOUT, 'node_modules', name), installed(name));
   }
   for (const [name, file] of Object.entries(LINLAB.bin)) {

@@ -2,13 +2,13 @@
 
 import { beforeAll, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
+import { installOffline } from '../docs/install.ts';
 import { Project } from './project.ts';
-import { tarballs } from './tarballs.ts';
 
 const project = new Project('module');
 
 beforeAll(async () => {
-  await project.install((await tarballs()).linlab);
+  await installOffline(project);
   project.copyFixture('kvpaxos-system.mjs');
   await project.run('linlab init cluster');
 });

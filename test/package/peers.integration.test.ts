@@ -1,29 +1,21 @@
 // Tests the linlab and porcupine-ts tarballs with the oldest and the newest peer dependencies that
-// they allow.
+// all of their features support.
 
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { heapFlags } from '../../src/cli/store/heap-flags.ts';
 import { startRedis } from '../cli/queue/redis.ts';
 import { missing } from '../setup/prerequisites.ts';
 import {
-  CHECKER,
+  expectMatcherToWork,
   expectTypesToCheck,
-  LINLAB,
   COUNTER_TESTS,
   NEWEST_NODE,
   Project,
 } from './project.ts';
 import { tarballs } from './tarballs.ts';
 
-const PEERS = Object.entries({ ...CHECKER.peerDependencies, ...LINLAB.peerDependencies });
-
-function lowestVersion(range: string): string {
-  const [major, minor = '0', patch = '0'] = /[\d.]+/.exec(range)?.[0].split('.') ?? [];
-  return [major, minor, patch].join('.');
-}
-
 describe('the oldest supported peer dependencies on the current Node version', () => {
-  const peers = PEERS.map(([name, range]) => `${name}@${lowestVersion(range)}`);
+  const peers = ['bullmq@6.7.0', 'ioredis@6.0.0', 'vitest@3.0.0', 'fast-check@4.0.0'];
   const project = projectWith(peers, process.execPath);
   testRunners(project);
   testLab(project, /^4\.0\.0/);
@@ -32,10 +24,7 @@ describe('the oldest supported peer dependencies on the current Node version', (
 describe.skipIf(missing('newest-node'))(
   'the newest peer dependencies on the newest Node version',
   () => {
-    const project = projectWith(
-      PEERS.map(([name, range]) => `${name}@${range}`),
-      NEWEST_NODE,
-    );
+    const project = projectWith(['bullmq@6', 'ioredis@6', 'vitest@5', 'fast-check@5'], NEWEST_NODE);
     testRunners(project);
     testLab(project, /^5\./);
 
@@ -86,19 +75,8 @@ function testRunners(project: Project): void {
     },
   );
 
-  it('vitest can load toBeLinearizable from both linlab and porcupine-ts', async () => {
-    for (const [index, name] of ['porcupine-ts', 'linlab/porcupine'].entries()) {
-      project.write(
-        `matcher-${index}.spec.js`,
-        `import { expect, it } from 'vitest';
-        import { kvModel } from '${name}';
-        import '${name}/vitest';
-        const read = { process: 0, input: { kind: 'get', key: 'x' }, output: 'a', call: 1, return: 2 };
-        it('rejects an unwritten value', () => expect([read]).not.toBeLinearizable(kvModel));`,
-      );
-    }
-    expect(await project.run('vitest run --testTimeout 0 matcher')).toContain('2 passed');
-  });
+  it('vitest can load toBeLinearizable from both linlab and porcupine-ts', () =>
+    expectMatcherToWork(project));
 }
 
 function testLab(project: Project, fastCheckVersion: RegExp): void {

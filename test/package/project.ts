@@ -153,6 +153,21 @@ export async function expectTypesToCheck(project: Project, ...files: string[]): 
   await project.run(`node '${CHECKOUT}/node_modules/typescript-7/bin/tsc' -p .`);
 }
 
+/** Runs `toBeLinearizable` from both packages under the project's vitest. */
+export async function expectMatcherToWork(project: Project): Promise<void> {
+  for (const [index, name] of ['porcupine-ts', 'linlab/porcupine'].entries()) {
+    project.write(
+      `matcher-${index}.spec.js`,
+      `import { expect, it } from 'vitest';
+      import { kvModel } from '${name}';
+      import '${name}/vitest';
+      const read = { process: 0, input: { kind: 'get', key: 'x' }, output: 'a', call: 1, return: 2 };
+      it('rejects an unwritten value', () => expect([read]).not.toBeLinearizable(kvModel));`,
+    );
+  }
+  expect(await project.run('vitest run --testTimeout 0 matcher')).toContain('2 passed');
+}
+
 /**
  * The source of a test file for the counter fixtures that works with any test runner. Its `broken`
  * test is expected to fail.

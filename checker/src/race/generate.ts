@@ -51,6 +51,11 @@ export class CaseGenerator {
     then: MethodArbitraries,
     setup: readonly PlannedCall[] = [],
   ) {
+    // The package installs beside any version of fast-check, because only `race` needs it.
+    if (parseInt(fc.__version) < 3)
+      throw new Error(
+        `race needs fast-check 3 or newer, but found ${fc.__version}. Upgrade it with: npm install --save-dev fast-check@4`,
+      );
     this.#setup = setup;
     this.#calls = calls;
     this.#then = then;

@@ -7,6 +7,7 @@ import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
 import { print } from '../io/io.ts';
 import { writeText } from '../../runner/files.ts';
+import { project } from '../../systems/simulated/typescript.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 
@@ -152,6 +153,13 @@ function requireNewFile(io: Io, file: string): void {
   throw new CliError('arguments', `${file} already exists. Move or delete it first`, file);
 }
 
+/** TypeScript rejects `import.meta` in a file that it compiles to CommonJS. */
+function withoutImportMeta(source: string): string {
+  return source
+    .replaceAll(/new URL\(['`]\.(\/[^'`]+)['`], import\.meta\.url\)/g, '`$${__dirname}$1`')
+    .replaceAll('import.meta.dirname', '__dirname');
+}
+
 export function initCommand({ io }: Context, name: TemplateName): void {
   const {
     file,
@@ -165,7 +173,8 @@ export function initCommand({ io }: Context, name: TemplateName): void {
   for (const fileName of files) requireNewFile(io, fileName);
   const sources = files.map((fileName) => {
     const source = readFileSync(new URL(fileName, EXAMPLES), 'utf8');
-    writeText(io, fileName, source);
+    const isModule = project.isNativeModule(resolve(io.cwd, fileName));
+    writeText(io, fileName, isModule ? source : withoutImportMeta(source));
     return source;
   });
   // Published packages do not preserve the executable bit.

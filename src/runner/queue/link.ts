@@ -1,6 +1,4 @@
-// Manages the Redis connection and reports connection failures, disconnects and reconnects. BullMQ
-// and ioredis are loaded on demand. Most campaigns do not need them, so they are not installed with
-// linlab.
+// Manages the Redis connection and reports connection failures, disconnects and reconnects.
 
 import type * as bullmq from 'bullmq';
 import type * as ioredis from 'ioredis';
@@ -8,6 +6,7 @@ import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { RedisAddress } from './address.ts';
 import { PREFIX } from './batch-job.ts';
+import { loadLibraries } from './libraries.ts';
 import {
   newRejectionTracker,
   redisRejectionError,
@@ -41,23 +40,6 @@ export interface RedisLink {
   readonly failureSignal: AbortSignal;
   /** Closes all connections. Safe to call twice. */
   readonly close: () => void;
-}
-
-interface Libraries {
-  readonly bullmq: typeof bullmq;
-  readonly ioredis: typeof ioredis;
-}
-
-async function loadLibraries(): Promise<Libraries> {
-  try {
-    return { bullmq: await import('bullmq'), ioredis: await import('ioredis') };
-  } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : null;
-    if (code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    const text =
-      'the Redis backend requires two additional packages. Install them with: npm install bullmq ioredis';
-    throw new CliError('backend', text, '--backend');
-  }
 }
 
 /**
