@@ -108,6 +108,7 @@ describe.each(RELEASES)('output compatibility with release %s', (release) => {
     // Other test files in this directory cover these schemas.
     const others = [
       'history',
+      'isolation',
       'kvpaxos-config',
       'status',
       'trace',
