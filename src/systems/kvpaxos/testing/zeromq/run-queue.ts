@@ -14,7 +14,7 @@ import { writeScripts } from './script-writer.ts';
 /** A group needs about as many packets as its longest run, so larger groups are cheaper. */
 export const GROUP_RUNS_MAX = 128;
 
-/** A group takes no more runs after this time, so that results arrive promptly. */
+/** A group takes no more runs after this much simulating, so that results arrive promptly. */
 const GROUP_MS_MAX = 1000;
 
 /**
@@ -78,16 +78,20 @@ export class RunQueue {
     this.#isCollecting = true;
     while (this.#searches.length > 0) {
       const group: Member[] = [];
-      const endMs = performance.now() + GROUP_MS_MAX;
-      while (group.length < GROUP_RUNS_MAX && performance.now() < endMs) {
+      let spentMs = 0;
+      while (group.length < GROUP_RUNS_MAX && spentMs < GROUP_MS_MAX) {
         // The results of the previous group may bring more submissions.
         if (this.#searches.length === 0) await this.#idle;
         await nextTurn();
         const job = this.#searches.shift();
         if (job === undefined) break;
-        if (this.#searchCount++ % THOROUGH_EVERY_RUNS > 0)
-          group.push(...this.#simulate(job, false));
-        else this.#enqueue(this.#simulate(job, true));
+        if (this.#searchCount++ % THOROUGH_EVERY_RUNS === 0) {
+          this.#enqueue(this.#simulate(job, true));
+          continue;
+        }
+        const startMs = performance.now();
+        group.push(...this.#simulate(job, false));
+        spentMs += performance.now() - startMs;
       }
       const previous = this.#idle;
       this.#enqueue(group);

@@ -48,6 +48,11 @@ export class Worker {
     return this.#child.exit !== null;
   }
 
+  /** Ctrl-C reaches all processes, and a worker ignores it only once it has started. */
+  get wasInterrupted(): boolean {
+    return this.#child.process.signalCode === 'SIGINT';
+  }
+
   get isReady(): boolean {
     return this.endpoint !== null && !this.isDead && !this.isKilled;
   }

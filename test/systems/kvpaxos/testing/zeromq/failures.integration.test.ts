@@ -68,6 +68,15 @@ describe('worker failures', () => {
     },
   );
 
+  it('Ctrl-C while the workers start does not fail the current case', async () => {
+    const lockstep = await startHost();
+    const running = expectMatchesSimulator(lockstep);
+    await nextTurn();
+    expect(lockstep.processes()).toHaveLength(4);
+    for (const { pid } of lockstep.processes()) process.kill(pid, 'SIGINT');
+    await running;
+  });
+
   it('a paused worker makes the current case time out, and the next case runs normally', async () => {
     const lockstep = await startHost({ ackTimeoutMs: 2000 });
     await expectMatchesSimulator(lockstep);
