@@ -6,6 +6,8 @@ import { CHECKOUT } from './tarballs.ts';
 const project = new Project('module', NEWEST_NODE);
 
 it.skipIf(missing('newest-node'))("the checker's tests pass on the newest Node", async () => {
-  const output = await project.run(`npm test --prefix '${CHECKOUT}' -- checker/`);
+  const output = await project.run(
+    `npm test --prefix '${CHECKOUT}' -- --project integration-slow checker/`,
+  );
   expect(output).toMatch(/Tests +\d+ passed/);
 });
