@@ -257,6 +257,8 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     throw new ViolationError(lines.join('\n'), record, resolve(file), null);
   }
   signal?.throwIfAborted();
+  if (nearby?.warning !== undefined)
+    process.emitWarning(`testSystem: ${file}: ${nearby.warning}`, 'LinlabWarning');
   if (verdict === 'unknown')
     throw new Error(
       `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : (nearby.undecided ?? (nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'))}`,

@@ -35,7 +35,13 @@ export interface CorpusSummary {
    * The result of searching similar schedules. Present if a scenario that was saved as a failure
    * now passes.
    */
-  readonly nearby?: { readonly verdict: Verdict; readonly signature: string | null } | undefined;
+  readonly nearby?:
+    | {
+        readonly verdict: Verdict;
+        readonly signature: string | null;
+        readonly warning?: string | undefined;
+      }
+    | undefined;
 }
 
 const SHORT_HASH_LENGTH = 10;
@@ -58,12 +64,12 @@ export function describeStatus({ firstSeen, lastReproduced, passesSince }: Statu
 
 /** Renders a table of the corpus scenarios that have a recorded status. */
 export function corpusSection(corpus: readonly CorpusSummary[]): Markup {
-  const rows = corpus.map(overallResult).map(({ scenario, verdict, status }) =>
+  const rows = corpus.map(overallResult).map(({ scenario, verdict, status, nearby }) =>
     status === undefined
       ? NOTHING
       : html`<tr>
           <th scope="row">${escapeInvisible(scenario)}</th>
-          <td>${verdict}</td>
+          <td>${verdict}${nearby?.warning ? `, but ${escapeInvisible(nearby.warning)}` : ''}</td>
           <td>${describeStatus(status)}</td>
         </tr>`,
   );

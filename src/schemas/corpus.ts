@@ -37,6 +37,10 @@ export const nearbySchema = z
     variations: count('Variations that ran.'),
     passed: count('Variations that passed.'),
     undecided: z.string().optional().describe('Why the saved faults could not be tested.'),
+    warning: z
+      .string()
+      .optional()
+      .describe('Names the saved faults for which only substitutes passed.'),
   })
   .describe(
     'The search of nearby schedules, present when a saved failure passed its exact replay.',

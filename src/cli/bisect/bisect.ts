@@ -52,7 +52,7 @@ class Bisection {
     throwIfInterrupted(this.#options.signal);
     switch (result.kind) {
       case 'passes':
-        log('  passes');
+        log(result.warning === undefined ? '  passes' : `  passes, but ${result.warning}`);
         break;
       case 'fails':
         log(`  fails: ${result.signature}`);

@@ -14,7 +14,7 @@ import type { NearbyOutput } from '../../schemas/output.ts';
 import { describeNearby } from '../output/nearby.ts';
 
 export type ProbeResult =
-  | { readonly kind: 'passes' }
+  | { readonly kind: 'passes'; readonly warning?: string | undefined }
   | { readonly kind: 'fails'; readonly signature: string }
   /** The commit could not be tested, or the verdict was unknown. */
   | { readonly kind: 'unclear'; readonly reason: string };
@@ -79,7 +79,7 @@ function parseProbeResult({ code, stdout, stderr }: ProgramResult): ProbeResult 
   // that case.
   const isConclusive = code === EXIT.linearizable || nearby !== undefined;
   if (isConclusive && (verdict === 'linearizable' || verdict === 'holds'))
-    return { kind: 'passes' };
+    return { kind: 'passes', warning: (nearby as NearbyOutput | undefined)?.warning };
   if (code === EXIT.violation && typeof signature === 'string') {
     return { kind: 'fails', signature };
   }

@@ -5,6 +5,7 @@ import { pluralize } from '../../base/numbers.ts';
 import type { ReplayResult } from '../../lab/replay/replay.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
 import { isSavedFailure } from '../../lab/replay/search.ts';
+import { mayStrikeElsewhere } from '../../lab/replay/substitutes.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
@@ -222,7 +223,7 @@ async function checkFlags(replay: Replay): Promise<void> {
   if (
     flags.budget !== undefined &&
     flags.emitTest === undefined &&
-    !scenario.faults.some(stopPointOf) &&
+    !scenario.faults.some(mayStrikeElsewhere) &&
     !isSavedFailure(scenario, host, flags.guarantee)
   ) {
     warnNoEffect(
@@ -262,7 +263,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       'a test generated from a passing scenario does not search nearby schedules',
     );
   }
-  const pointsOnly = scenario.faults.some(stopPointOf) ? { runsMax: 0 } : null;
+  const substitutesOnly = scenario.faults.some(stopPointOf) ? { runsMax: 0 } : null;
   emitTest(
     io,
     out,
@@ -272,7 +273,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       statesMax: flags.checkBudget,
       stepsMax: flags.stepBudget,
       requiresFaults: needsFaults && flags.exact === true,
-      search: needsFaults ? (flags.exact === true ? pointsOnly : search) : null,
+      search: needsFaults ? (flags.exact === true ? substitutesOnly : search) : null,
     },
   );
   const description =

@@ -13,7 +13,7 @@ export function describeNearby(
   expectedSignature: string | null,
   lacksFault = false,
 ): string {
-  const { verdict, signature, variations, passed, undecided } = nearby;
+  const { verdict, signature, variations, passed, undecided, warning } = nearby;
   if (undecided !== undefined) return `inconclusive: ${undecided}`;
   const variationCount = pluralize(variations, 'variation');
   if (verdict === 'unknown' && passed > 0)
@@ -23,12 +23,14 @@ export function describeNearby(
   }
   if (signature === null) {
     const rest = variations === passed ? '' : `; ${String(variations - passed)} had no verdict`;
-    const substitutes = lacksFault ? ', with substitutes for the faults that did not occur' : '';
-    return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${substitutes}${rest}`;
+    const caveat = warning === undefined ? '' : `. However, ${warning}`;
+    return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${rest}${caveat}`;
   }
   const mismatch =
-    expectedSignature === null || expectedSignature === signature
-      ? ''
-      : `, although the file expects ${expectedSignature}`;
-  return `still failing: the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a nearby one fails with ${signature}${mismatch} (${variationCount} tried)`;
+    expectedSignature === null ? '' : `, although the file expects ${expectedSignature}`;
+  const how =
+    signature === expectedSignature
+      ? 'in the same way'
+      : `with the signature ${signature}${mismatch}`;
+  return `still failing: the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a nearby one fails ${how} (${variationCount} tried)`;
 }

@@ -96,6 +96,9 @@ function printCorpus(io: Io, output: CampaignOutput): void {
     const statusNote = status === undefined ? '' : `; ${describeStatus(status)}`;
     print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${nearbyNote}${statusNote}`));
   }
+  for (const { scenario, nearby } of corpus)
+    if (nearby?.warning !== undefined)
+      print(io, colors.yellow(`    ! ${scenario}: ${nearby.warning}`));
   for (const { scenario, broken, nearby, unapplied } of undecided) {
     const reason =
       nearby === undefined

@@ -188,6 +188,7 @@ function searchLines(
     '  const failure = nearby?.failure?.judgement;',
     `  expect(failure?.signature, 'a nearby schedule fails: ' + ${messageOf('failure')}).toBeUndefined();`,
     "  expect(nearby?.undecided, 'inconclusive').toBeUndefined();",
+    '  if (nearby?.warning) console.warn(nearby.warning);',
     ...(search.runsMax === 0
       ? []
       : [

@@ -11,13 +11,16 @@ import { describeTrigger, showAddress } from './descriptions.ts';
 export function describeUnstartedFault(fault: Fault): string {
   const [{ kind, after, atMs }, point] = [fault, stopPointOf(fault)];
   const occurrence = (point?.nth ?? 1) > 1 ? `occurrence ${String(point?.nth)} of ` : '';
+  // A host starts to watch for a point from a timer, which takes at least 1 ms.
+  const delayMs = point === undefined ? atMs : Math.max(1, atMs);
   const waits = [
     ...(after === undefined ? [] : [`until ${describeTrigger(after)}`]),
+    ...(delayMs === 0 || point?.firstStart ? [] : [`for ${String(delayMs)} ms`]),
     ...(point === undefined ? [] : [`for ${occurrence}${describeCrashPoint(point)}`]),
   ];
-  return waits.length === 0
+  return after === undefined && point === undefined
     ? `the ${kind} fault planned for ${String(atMs)} ms did not occur`
-    : `the ${kind} fault did not occur: it waits ${waits.join(', and then ')}`;
+    : `the ${kind} fault did not occur: it waits ${waits.join(', then ')}`;
 }
 
 export function describeUnusedOverride(

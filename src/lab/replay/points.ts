@@ -7,6 +7,7 @@ import type { CallSite, SeenCall } from '../run/activity.ts';
 import { CALL_TIMES_MAX } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED, withSeed } from './seeds.ts';
 
 /** Yields scenarios to run, and receives the outcome of each, or null if the host failed. */
 export type Trials<Result = void> = Generator<Scenario, Result, RunOutcome | null>;
@@ -17,8 +18,6 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 const OCCURRENCES = 3;
 /** Up to this many distinct points of one scenario are tried in every combination. */
 const COMBINED_POINTS = 3;
-/** An edit can change which writes a seed discards, so a power loss also tries these seeds. */
-const LOSS_SEEDS = [0, 1, 2, 3];
 
 /** A new point for a fault, with the other fields that change. Without a point, it starts on time. */
 interface Move {
@@ -35,7 +34,7 @@ const hasStruck = ({ faultPeriods }: RunOutcome, index: number): boolean =>
 
 const siteKey = ({ call, stack }: CrashPoint): string => JSON.stringify([call, stack]);
 
-const familyOf = ({ call, stack }: CrashPoint): string =>
+export const familyOf = ({ call, stack }: CrashPoint): string =>
   call !== 'send' ? 'file' : stack?.[0]?.endsWith('`') ? 'statement' : 'socket';
 
 /** Counts the frames that have the same file, and those that also have the same line. */
@@ -72,8 +71,16 @@ function mapPoints(
   return { ...scenario, faults };
 }
 
-const disarm = (scenario: Scenario, indices: readonly number[]): Scenario =>
+export const disarm = (scenario: Scenario, indices: readonly number[]): Scenario =>
   mapPoints(scenario, indices, (fault, point) => withStopPoint(fault, { ...point, nth: NEVER }));
+
+export function callsOfTarget(fault: Fault, { activity, nodeNames }: RunOutcome): SeenCall[] {
+  const target = targetOf(fault);
+  return (activity?.calls ?? []).filter(
+    ({ replica }) =>
+      typeof target !== 'number' || replica === target % (nodeNames?.length ?? Infinity),
+  );
+}
 
 /** The search for the point of one group of faults, while the later groups are disarmed. */
 class PointSearch {
@@ -93,21 +100,18 @@ class PointSearch {
     this.#fault = scenario.faults[group[0] ?? 0] as Fault;
     this.#saved = stopPointOf(this.#fault) ?? {};
     this.#nth = this.#saved.distinct ? 1 : (this.#saved.nth ?? 1);
-    const target = targetOf(this.#fault);
-    this.#calls = (probe.activity?.calls ?? []).filter(
-      ({ replica }) =>
-        typeof target !== 'number' || replica === target % (probe.nodeNames?.length ?? Infinity),
-    );
+    this.#calls = callsOfTarget(this.#fault, probe);
   }
 
   /** The faults of the group stay the same number of occurrences apart. */
-  scenarioFor({ point, isEarly, ...fields }: Move): Scenario {
-    return mapPoints(this.#scenario, this.#group, (fault, { nth: ownNth = 1, firstStart }) => {
+  scenarioFor({ point, isEarly, seed }: Move): Scenario {
+    const scenario = seed === undefined ? this.#scenario : withSeed(this.#scenario, seed, true);
+    return mapPoints(scenario, this.#group, (fault, { nth: ownNth = 1, firstStart }) => {
       const { after: _, ...untriggered } = fault;
       const { nth: firstNth = 1, ...site } = point ?? {};
       const nth = firstNth + ownNth - (this.#saved.nth ?? 1);
       return withStopPoint(
-        { ...(isEarly ? { ...untriggered, atMs: 0 } : fault), ...fields },
+        isEarly ? { ...untriggered, atMs: 0 } : fault,
         point && { ...site, ...(nth > 1 && { nth }), ...(firstStart && { firstStart }) },
       );
     });
@@ -130,9 +134,12 @@ class PointSearch {
     }
     if (this.#sameCallHits().length === 0)
       for (const site of sites) yield* this.#tryOccurrences(site, true);
-    if (cutsPower(this.#fault.kind))
-      for (const move of this.#sameCallHits())
-        for (const seed of LOSS_SEEDS) yield* this.#attempt({ ...move, seed });
+    if (this.#scenario.faults.some(({ kind }) => cutsPower(kind)))
+      for (const move of Array.from(this.hits.keys()))
+        for (const seed of this.#isSameCall(move.point ?? {})
+          ? SUBSTITUTE_SEEDS
+          : [TOTAL_LOSS_SEED])
+          yield* this.#attempt({ ...move, seed });
   }
 
   /** Lets the fault strike without a location, if no call site of the saved kind was reached. */

@@ -12,6 +12,7 @@ import { capabilitiesOf, HostError } from '../run/system.ts';
 import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
+import { mayStrikeElsewhere } from './substitutes.ts';
 import { isEventual } from '../scenario/guarantee.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
@@ -154,11 +155,11 @@ function requireFaults(replay: ReplayResult): ReplayResult {
   return { ...replay, verdict: 'unknown', exact, record: exact };
 }
 
-/** A saved location may name a different call after an edit, so a pass there needs the other points to pass too. */
-async function verifyPoints(request: ReplayRequest, replay: ReplayResult): Promise<ReplayResult> {
+/** After an edit, a saved location or seed may select something else, so its substitutes must pass too. */
+async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promise<ReplayResult> {
   const isInDoubt =
     replay.unapplied.length === 0 &&
-    request.scenario.faults.some(stopPointOf) &&
+    request.scenario.faults.some(mayStrikeElsewhere) &&
     needsSearch({ ...request, isExact: false }, replay);
   if (!isInDoubt) return replay;
   const { failure, undecided } = await searchVariations({
@@ -168,10 +169,10 @@ async function verifyPoints(request: ReplayRequest, replay: ReplayResult): Promi
   });
   const reason = failure === null ? undecided : 'a substitute for it fails';
   if (reason === undefined) return replay;
-  return {
-    ...replay,
-    unapplied: [`the saved crash point may now name a different call, and ${reason}`],
-  };
+  const doubt = request.scenario.faults.some(stopPointOf)
+    ? 'the saved crash point may now name a different call'
+    : 'the saved power loss may now discard different writes';
+  return { ...replay, unapplied: [`${doubt}, and ${reason}`] };
 }
 
 /** Completes a replay with a search, if it needs one. An interrupted search counts no variations. */
@@ -179,14 +180,14 @@ export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
-  if (!needsSearch(request, replay)) return requireFaults(await verifyPoints(request, replay));
+  if (!needsSearch(request, replay)) return requireFaults(await verifyFaults(request, replay));
   const isAborted = (): boolean => request.signal?.aborted === true;
   if (!isAborted()) request.onSearch?.(replay.unapplied);
   const budget = request.isBrief === true ? briefBudget(request, replay.exact) : {};
   let found = isAborted() ? null : await searchVariations({ ...request, ...budget });
   if (found === null || (isAborted() && found.failure === null))
     found = { variations: 0, passed: 0, failure: null };
-  const { variations, passed, failure, undecided } = found;
+  const { variations, passed, failure, undecided, warning } = found;
   // A run without a verdict on convergence or delivery may be the saved failure with too short a wait.
   const { guarantees = guaranteesFor(request.scenario, request.system) } = request;
   const isFixed = passed > 0 && (passed === variations || !guarantees.some(isEventual));
@@ -197,6 +198,7 @@ export async function searchNearby(
     variations,
     passed,
     ...(undecided !== undefined && { undecided }),
+    ...(verdict === 'holds' && warning !== undefined && { warning }),
   };
   if (verdict === 'holds') return { ...replay, nearby };
   const result = { ...requireFaults({ ...replay, nearby }), verdict } as const;

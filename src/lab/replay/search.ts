@@ -4,6 +4,7 @@
 
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
+import { describeUnapplied } from '../narrative/unapplied.ts';
 import type { Verdict } from '../run/check-run.ts';
 import { mayBeSameFailure } from '../run/check-run.ts';
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
@@ -20,7 +21,7 @@ import { guaranteesFor, buildCheckedRecord, withGuarantees } from './execute.ts'
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
 import { isDisarmed } from './points.ts';
-import { substitutesFor } from './substitutes.ts';
+import { mayStrikeElsewhere, substitutesFor } from './substitutes.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
@@ -74,6 +75,8 @@ export interface VariationResult {
   readonly passed: number;
   /** If present, the reason why the search does not show a fix although no variation failed. */
   readonly undecided?: string;
+  /** If present, no variation failed, but the saved schedule lacked one of its faults. Show it to the user. */
+  readonly warning?: string;
   /**
    * The run of a failing variation, or null if none failed. A run with the requested failure
    * signature is preferred.
@@ -210,6 +213,7 @@ class Search {
   #passed = 0;
   #failure: RunRecord | null = null;
   #undecided: string | null = null;
+  #unapplied: readonly string[] = [];
   #lastVariation = Infinity;
 
   constructor(request: VariationSearch) {
@@ -232,6 +236,10 @@ class Search {
     ];
     if (failure === null && undecided !== null)
       return { variations, passed: 0, failure, undecided };
+    if (failure === null && this.#unapplied.length > 0) {
+      const warning = `${this.#unapplied.join('; ')}. Only substitutes were tested, so run a campaign to confirm the fix`;
+      return { variations, passed, failure, warning };
+    }
     if (failure === null) return { variations, passed, failure };
     const faults = failure.scenario.faults.filter((fault) => !isDisarmed(fault));
     if (this.#host === 'live' && faults.length === failure.scenario.faults.length)
@@ -301,17 +309,22 @@ class Search {
     );
   }
 
-  /** Returns the substitutes in which every fault occurred, the likeliest first. */
+  /** Returns the substitutes with the saved workload in which every fault occurred, the likeliest first. */
   async #trySubstitutes(scenario: Scenario, replay: RunOutcome): Promise<Scenario[]> {
     const complete: Scenario[] = [];
-    const trials = substitutesFor(scenario, replay);
+    const trials = substitutesFor(scenario, replay, this.#request.system, this.#host);
     let next = trials.next();
     while (next.done !== true && !this.#isOver) {
       const attempt = await this.#runAfresh(next.value);
       this.#count(attempt);
       this.#undecided ??= whyUndecided(attempt);
       const outcome = attempt instanceof HostError ? null : attempt.outcome;
-      if (outcome && unappliedFaults(next.value, outcome).length === 0) complete.push(next.value);
+      if (
+        outcome &&
+        next.value.clients === scenario.clients &&
+        unappliedFaults(next.value, outcome).length === 0
+      )
+        complete.push(next.value);
       next = trials.next(outcome);
     }
     if (next.done !== true) this.#undecided ??= 'the search was interrupted';
@@ -326,8 +339,9 @@ class Search {
     const replay = first instanceof HostError ? null : first;
     // A nondeterministic system may fail now, although the caller's replay passed.
     if (replay?.record.judgement.verdict === 'violation') return this.#count(replay);
+    if (replay !== null) this.#unapplied = describeUnapplied(scenario, replay.outcome);
     const hasPoints = scenario.faults.some(stopPointOf);
-    if (hasPoints) this.#undecided = whyUndecided(first);
+    if (scenario.faults.some(mayStrikeElsewhere)) this.#undecided = whyUndecided(first);
     const substitutes = replay === null ? [] : await this.#trySubstitutes(scenario, replay.outcome);
     const likeliest = this.#host === 'live' ? substitutes.slice(0, LIVE_REPEATS.substitutes) : [];
     for (let run = 0; likeliest.length > 0 && run < LIVE_REPEATS.runs && !this.#isOver; run++)

@@ -2,18 +2,26 @@
 // depends on the scenario and the program, and never on a budget or a clock.
 
 import type { Fault } from '../faults/fault.ts';
-import { stopPointOf } from '../faults/fault.ts';
+import { cutsPower, stopPointOf } from '../faults/fault.ts';
 import { describeUnappliedFault, describeUnusedOverride } from '../narrative/unapplied.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
+import { capabilitiesOf } from '../run/system.ts';
 import { unappliedFaults, unusedOverrides } from '../run/unapplied.ts';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
+import { crashInLongerWorkload } from './longer-workload.ts';
 import type { Trials } from './points.ts';
 import { movePoints } from './points.ts';
+import { dependsOnSeed, SUBSTITUTE_SEEDS, withSeed } from './seeds.ts';
 
 const START_TIMES_MAX = 12;
 /** These runs are likely to affect each message of a shrunk scenario on its own. */
 const NOISE = { runs: 60, perMille: [200, 80, 400] } as const;
+
+/** Returns whether an edit can make a fault strike another call or other writes, although it still occurs. */
+export const mayStrikeElsewhere = (fault: Fault): boolean =>
+  stopPointOf(fault) !== undefined || cutsPower(fault.kind);
 
 /** Starts a fault just before and after the operations, instead of at its saved time or trigger. */
 function* retime(scenario: Scenario, index: number, replay: RunOutcome): Trials {
@@ -45,7 +53,13 @@ function* disturbOtherMessages(scenario: Scenario, unused: readonly Override[]):
 }
 
 /** Returns a description of each saved fault that occurred neither in `replay` nor in a substitute. */
-export function* substitutesFor(scenario: Scenario, replay: RunOutcome): Trials<string[]> {
+export function* substitutesFor(
+  scenario: Scenario,
+  replay: RunOutcome,
+  system: SystemUnderTest,
+  host: HostName,
+): Trials<string[]> {
+  const { hasServerFaults } = capabilitiesOf(system, host);
   let faults = unappliedFaults(scenario, replay);
   // Every variation changes the timing, so a delay needs no substitute.
   let overrides = unusedOverrides(scenario, replay)
@@ -69,6 +83,10 @@ export function* substitutesFor(scenario: Scenario, replay: RunOutcome): Trials<
   for (const index of faults)
     if (stopPointOf(scenario.faults[index] as Fault) === undefined)
       yield* track(retime(scenario, index, replay));
+  if (scenario.faults.some(dependsOnSeed))
+    for (const seed of SUBSTITUTE_SEEDS) yield withSeed(scenario, seed, hasServerFaults);
+  if (hasServerFaults && system.operations)
+    yield* crashInLongerWorkload(scenario, system.operations);
   return [
     ...faults.map((index) => describeUnappliedFault(scenario, replay, index)),
     ...overrides.map((override) => describeUnusedOverride(override)),

@@ -16,6 +16,7 @@ import { MS_MAX } from '../scenario/schema-parts.ts';
 import type { Span } from '../scenario/span.ts';
 import { spanOf } from '../scenario/span.ts';
 import { createChooser } from '../shrink/schedule.ts';
+import { withSeed } from './seeds.ts';
 
 /** Observations of the current version of the system, which guide the variations. */
 export interface Baseline {
@@ -247,9 +248,6 @@ export function variationOf(scenario: Scenario, attempt: number, baseline: Basel
     ...sometimes(addNoise),
     ...choose([[repeatReads], []]),
   ];
-  const seed = choose([scenario.seed, attempt, attempt]);
-  return edits.reduce<Scenario>((varied, edit) => edit(varied, random, baseline), {
-    ...scenario,
-    seed,
-  });
+  const origin = choose([false, true, true]) ? withSeed(scenario, attempt) : scenario;
+  return edits.reduce<Scenario>((varied, edit) => edit(varied, random, baseline), origin);
 }
