@@ -68,7 +68,9 @@ export function nondeterministic<S, I, O>(
     name: spec.name,
     init: () => distinct(spec.init()),
     step(states, input, output) {
-      const next = states.flatMap((state) => spec.step(state, input, output));
+      const next: S[] = [];
+      for (const state of states)
+        for (const successor of spec.step(state, input, output)) next.push(successor);
       return next.length === 0 ? ILLEGAL : distinct(next);
     },
     equal: (a, b) =>

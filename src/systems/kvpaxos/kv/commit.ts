@@ -76,8 +76,10 @@ export function applyCommit(store: KvAccessor, commit: Commit, rule = allOrNothi
 
 /** Returns the total length of a commit's keys and values, in UTF-16 code units. */
 export function commitUnits({ if: expected, set }: Commit): number {
-  const all = [...Object.entries(expected), ...Object.entries(set)];
-  return all.reduce((sum, [key, value]) => sum + key.length + (value?.length ?? 0), 0);
+  let units = 0;
+  for (const values of [expected, set])
+    for (const key of Object.keys(values)) units += key.length + (values[key]?.length ?? 0);
+  return units;
 }
 
 /**

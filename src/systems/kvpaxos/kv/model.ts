@@ -121,7 +121,7 @@ const extendedCommitModel = withCustomOperations(commitModel, MULTI_KEY) as AnyS
 export function modelFor(
   history: readonly { readonly input?: { readonly kind: string } }[],
 ): AnyStoreModel | undefined {
-  const inputs = history.flatMap(({ input }) => input ?? []);
+  const inputs = history.map(({ input }) => input).filter((input) => input !== undefined);
   const hasCustom = inputs.some(isCustom);
   if (inputs.some(({ kind }) => kind === 'commit')) {
     return hasCustom ? extendedCommitModel : (commitModel as AnyStoreModel);

@@ -29,16 +29,20 @@ export function isTooLong(
 ): boolean {
   const commit = asCommit(operation);
   if (commit === null) {
-    return Object.entries(operation).some(
-      ([field, text]) =>
-        field !== 'kind' && lengthOf(text) > (field === 'key' ? keyUnitsMax : valueUnitsMax),
-    );
+    for (const field in operation) {
+      const units = field === 'kind' ? 0 : lengthOf(operation[field as keyof KvOperation]);
+      if (units > (field === 'key' ? keyUnitsMax : valueUnitsMax)) return true;
+    }
+    return false;
   }
-  const pairs = [commit.if, commit.set].flatMap((values) => Object.entries(values));
-  return (
-    pairs.some(([key, value]) => key.length > keyUnitsMax || lengthOf(value) > valueUnitsMax) ||
-    pairs.flat().join('').length > keyUnitsMax + valueUnitsMax
-  );
+  let total = 0;
+  for (const values of [commit.if, commit.set]) {
+    for (const key in values) {
+      if (key.length > keyUnitsMax || lengthOf(values[key]) > valueUnitsMax) return true;
+      total += key.length + lengthOf(values[key]);
+    }
+  }
+  return total > keyUnitsMax + valueUnitsMax;
 }
 
 const describeRequest = ({ request, client }: Pick<RequestMessage, 'request' | 'client'>): string =>

@@ -60,12 +60,14 @@ const EXPIRY_TOLERANCE_MS = 100;
 
 /** Reports a key that is still in the snapshot although it has expired. */
 function checkExpiredKeys({ header, chunks }: Snapshot): InvariantResult {
-  const expiries = chunks.flatMap(({ ends: chunkExpiries = [] }) => chunkExpiries);
-  const expired = expiries.find(([, atMs]) => atMs + EXPIRY_TOLERANCE_MS < header.timeMs);
-  if (expired === undefined) return null;
-  const [key, atMs] = expired;
-  const detail = `still stores key ${key} at log time ${String(header.timeMs)} ms, although the key expired at ${String(atMs)} ms`;
-  return { id: 'ended-is-gone', detail };
+  for (const { ends = [] } of chunks) {
+    for (const [key, atMs] of ends) {
+      if (atMs + EXPIRY_TOLERANCE_MS >= header.timeMs) continue;
+      const detail = `still stores key ${key} at log time ${String(header.timeMs)} ms, although the key expired at ${String(atMs)} ms`;
+      return { id: 'ended-is-gone', detail };
+    }
+  }
+  return null;
 }
 
 /**
