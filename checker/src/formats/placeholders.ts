@@ -137,7 +137,8 @@ export function assumePlaceholders(
           value ? shapeOf(textOf(value)) : [],
         ),
       );
-      if (shapes.has(shapeOf(text))) return undefined;
+      // A single letter is no word, so it is data even if nothing was written.
+      if (shapeOf(text) === 'a' || shapes.has(shapeOf(text))) return undefined;
       // Any other word may be an error, or data in a wrapper.
       return /\p{L}/u.test(text) && meaningOf(text, key) !== 'none' ? 'unknown' : 'missing';
     },
