@@ -35,7 +35,7 @@ const BUGS = [
   [
     'answers are matched by the text of the request',
     'client/queries.ts',
-    '{ ...payload, id }',
+    'Object.assign({}, payload, { id })',
     '(payload)',
     /linearizable|watch/,
   ],
