@@ -52,6 +52,8 @@ export interface FollowerProgress {
   round: number;
   /** The time at which the leader sent `round`. */
   sentAtMs: number;
+  /** The leader's log position when it sent `round`. */
+  announcedUpTo: Slot;
   /** The time of the voter's latest response. */
   heardAtMs: number;
   /** The voter knows the decisions for all slots below this slot. */
@@ -92,6 +94,8 @@ export interface Leader {
   round: number;
   /** The send time of each heartbeat round that can still be acknowledged. */
   readonly sentAtMs: Map<number, number>;
+  /** The log position that each of those rounds announced, at index `round % ROUNDS_KEPT`. */
+  readonly announcedUpTo: Slot[];
   readonly followers: Map<ReplicaId, FollowerProgress>;
   /** The time from which a heartbeat carries the next state digest. */
   nextDigestMs: number;
@@ -219,6 +223,7 @@ export function newLeader(
     changeRequester: null,
     round: 0,
     sentAtMs: new Map(),
+    announcedUpTo: [],
     followers: new Map(),
     nextDigestMs: 0,
     isLeaseGivenUp: false,

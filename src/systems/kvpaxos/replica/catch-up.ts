@@ -6,11 +6,12 @@ import { slotAt } from '../protocol/ids.ts';
 import type { PeerMessage } from '../protocol/message.ts';
 import { stepDown } from './campaign.ts';
 import { applyDecided, learn } from './learn.ts';
-import { endTermIfReconfigured, readmit } from './membership.ts';
+import { endTermIfReconfigured, isRecent, readmit } from './membership.ts';
 import { requestCatchUp, sendDecided } from './send-catch-up.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage } from './outbox.ts';
 import { serveFollowerReads } from './reads.ts';
+import { isServing } from './replica.ts';
 import { onSnapshot } from './snapshots.ts';
 
 type MessageOf<Kind extends PeerMessage['kind']> = PeerMessage & { readonly kind: Kind };
@@ -54,6 +55,8 @@ export function onSnapshotChunk(step: Step, from: ReplicaId, message: MessageOf<
   serveFollowerReads(step);
   applyDecided(step);
   endTermIfReconfigured(step);
+  // No heartbeat prompts a non-voter, and under load the sender soon compacts the next slots.
+  if (!isServing(replica) && replica.log.nextToApply > 0) requestCatchUp(step, from);
 }
 
 /**
@@ -65,6 +68,13 @@ export function onJoin(step: Step, from: ReplicaId, message: MessageOf<'join'>):
   const { life, fromSlot, software } = message;
   const shouldSend = fromSlot > 0 || replica.log.base === 0;
   if (fromSlot < replica.log.firstUndecided && shouldSend) sendDecided(step, from, fromSlot);
-  replica.joiners.set(from, { life, fromSlot, software, heardAtMs: step.nowMs });
+  // Under load, a member is always one report behind. It has caught up when one interval between
+  // reports was enough to fetch all that it lacked (Ongaro, Consensus, 2014, 4.2.1).
+  const previous = replica.joiners.get(from);
+  const localSlot = replica.log.firstUndecided;
+  const isNextRound = previous?.life === life && isRecent(step, previous.heardAtMs);
+  const targetSlot = isNextRound ? previous.localSlot : localSlot;
+  const heardAtMs = step.nowMs;
+  replica.joiners.set(from, { life, fromSlot, localSlot, targetSlot, software, heardAtMs });
   readmit(step, from);
 }

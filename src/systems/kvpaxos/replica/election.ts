@@ -95,6 +95,8 @@ export function onElectionTimeout(step: Step): void {
   expireFollowerReads(step);
   if (!mayCampaign(replica)) {
     if (!hasActiveLeader(step)) replica.leader = null;
+    // A backoff would make the reports too rare to count as recent.
+    replica.lostElections = 0;
     broadcastJoin(step);
   } else if (!hasActiveLeader(step)) {
     if (replica.role.kind !== 'follower') replica.lostElections++;

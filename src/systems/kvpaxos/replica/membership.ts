@@ -37,6 +37,10 @@ const SILENT_TIMEOUTS = 3;
 /** A leader abandons a leadership transfer after this many election timeouts. */
 const TRANSFER_TIMEOUTS = 2;
 
+/** Returns whether a peer that was last in contact at `atMs` counts as reachable. */
+export const isRecent = ({ replica, nowMs }: Step, atMs: number): boolean =>
+  nowMs - atMs < SILENT_TIMEOUTS * replica.settings.electionMs;
+
 function withVoters(before: Configuration, voters: readonly Member[]): Configuration {
   const size = majority(voters.length);
   const sorted = [...voters].sort((left, right) => left.replica - right.replica);
@@ -47,22 +51,18 @@ function withVoters(before: Configuration, voters: readonly Member[]): Configura
  * Returns the voter entry for replica `id`, or the reason why the replica cannot become a voter
  * yet.
  */
-function memberFor(
-  { replica, nowMs }: Step,
-  current: Configuration,
-  id: ReplicaId,
-): Member | string {
+function memberFor(step: Step, current: Configuration, id: ReplicaId): Member | string {
   const name = `replica ${String(id)}`;
   const voter = voterOf(current, id);
   if (voter !== undefined) return voter;
-  const { joiners, log, rules, settings } = replica;
+  const { joiners, rules } = step.replica;
   const joiner = joiners.get(id);
   // An old progress report may come from an earlier generation of the replica.
-  if (joiner === undefined || nowMs - joiner.heardAtMs >= SILENT_TIMEOUTS * settings.electionMs) {
+  if (joiner === undefined || !isRecent(step, joiner.heardAtMs)) {
     return `${name} has not been heard of lately; is it running?`;
   }
   if (joiner.software < current.format) return `${name} cannot read what the cluster writes`;
-  if (!rules.hasCaughtUp(joiner.fromSlot, log.firstUndecided))
+  if (!rules.hasCaughtUp(joiner.fromSlot, joiner.targetSlot))
     return `${name} has not caught up yet`;
   return { replica: id, life: joiner.life };
 }
@@ -167,16 +167,12 @@ function attachToPendingChange(step: Step, leader: Leader, message: ChangeMessag
  * Returns whether a quorum of `next` has been in contact recently. Switching to a configuration
  * without a reachable quorum would stall the cluster.
  */
-function hasReachableQuorum(
-  { replica, nowMs }: Step,
-  leader: Leader,
-  next: Configuration,
-): boolean {
-  const silentMs = SILENT_TIMEOUTS * replica.settings.electionMs;
+function hasReachableQuorum(step: Step, leader: Leader, next: Configuration): boolean {
+  const { replica } = step;
   const reachable = next.voters.filter(({ replica: voter, life }) => {
     if (voter === replica.id) return true;
     const progress = leader.followers.get(voter);
-    if (progress !== undefined) return nowMs - progress.heardAtMs < silentMs;
+    if (progress !== undefined) return isRecent(step, progress.heardAtMs);
     return replica.joiners.get(voter)?.life === life;
   });
   return reachable.length >= Math.max(next.phase1, next.phase2);
@@ -247,12 +243,11 @@ function transferLeadership(step: Step, leader: Leader, to: ReplicaId): boolean 
   const { replica, nowMs } = step;
   if (to === replica.id) return true;
   const progress = leader.followers.get(to);
-  if (
-    progress === undefined ||
-    !replica.rules.hasCaughtUp(progress.decidedUpTo, replica.log.firstUndecided)
-  ) {
-    return false;
-  }
+  if (progress === undefined) return false;
+  // Under load, the log has grown since the voter last reported its position.
+  const isReportFresh = nowMs - progress.sentAtMs < replica.settings.electionMs;
+  const targetSlot = isReportFresh ? progress.announcedUpTo : replica.log.firstUndecided;
+  if (!replica.rules.hasCaughtUp(progress.decidedUpTo, targetSlot)) return false;
   recordCoverage(step, 'transferred');
   if (replica.rules.transferEndsLease(leader.configuration)) leader.isLeaseGivenUp = true;
   leader.transferUntilMs = nowMs + TRANSFER_TIMEOUTS * replica.settings.electionMs;
@@ -286,7 +281,7 @@ export function readmit(step: Step, id: ReplicaId): void {
   const current = role.configuration;
   const voter = voterOf(current, id);
   if (voter === undefined || voter.life >= joiner.life || joiner.software < current.format) return;
-  if (!replica.rules.hasCaughtUp(joiner.fromSlot, replica.log.firstUndecided)) return;
+  if (!replica.rules.hasCaughtUp(joiner.fromSlot, joiner.targetSlot)) return;
   recordCoverage(step, 'readmitted');
   const voters = current.voters.map((old) => (old === voter ? { ...old, life: joiner.life } : old));
   proposeConfiguration(step, role, { ...current, number: current.number + 1, voters });

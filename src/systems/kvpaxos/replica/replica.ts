@@ -104,6 +104,10 @@ export interface OutgoingSnapshot {
 export interface NonVoter {
   readonly life: number;
   readonly fromSlot: Slot;
+  /** This replica's own log position when the report arrived. */
+  readonly localSlot: Slot;
+  /** The position that the member had to reach with this report to count as caught up. */
+  readonly targetSlot: Slot;
   readonly software: Format;
   readonly heardAtMs: number;
 }
