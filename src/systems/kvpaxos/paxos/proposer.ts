@@ -25,6 +25,8 @@ export interface PreCandidate {
   readonly ballot: Ballot;
   readonly configuration: Configuration;
   readonly supporters: Set<ReplicaId>;
+  /** Whether the election needs every voter instead of a quorum. */
+  readonly isUnanimous?: boolean;
 }
 
 export interface Candidate {
@@ -33,6 +35,8 @@ export interface Candidate {
   readonly configuration: Configuration;
   readonly fromSlot: Slot;
   readonly promises: Map<ReplicaId, readonly AcceptanceReport[]>;
+  /** Whether the election needs every voter instead of a quorum. */
+  readonly isUnanimous?: boolean;
 }
 
 /** A proposal that is not decided yet. */
@@ -114,16 +118,21 @@ export interface Follower {
 
 export type Role = Follower | PreCandidate | Candidate | Leader;
 
-export function newPreCandidate(ballot: Ballot, configuration: Configuration): PreCandidate {
-  return { kind: 'canvasser', ballot, configuration, supporters: new Set() };
+export function newPreCandidate(
+  ballot: Ballot,
+  configuration: Configuration,
+  isUnanimous: boolean,
+): PreCandidate {
+  return { kind: 'canvasser', ballot, configuration, supporters: new Set(), isUnanimous };
 }
 
 export function newCandidate(
   ballot: Ballot,
   configuration: Configuration,
   fromSlot: Slot,
+  isUnanimous: boolean,
 ): Candidate {
-  return { kind: 'candidate', ballot, configuration, fromSlot, promises: new Map() };
+  return { kind: 'candidate', ballot, configuration, fromSlot, promises: new Map(), isUnanimous };
 }
 
 /** Groups the acceptances reported in the candidate's promises by slot. */

@@ -51,7 +51,10 @@ export type PeerMessage =
       readonly fromSlot: Slot;
       /** The ballot of a leader that gave up its lease in favor of the sender, or null. */
       readonly revokes: Ballot | null;
-      /** The duration of leases in the sender's configuration, if it has any. Since format 4. */
+      /**
+       * The duration of leases in the sender's configuration, if it has any. It is 0 if the sender
+       * waits for the promises of all voters. Since format 4.
+       */
       readonly leaseMs?: number;
     }
   /** Phase 1b: reports all of the sender's acceptances from `fromSlot` onward. */

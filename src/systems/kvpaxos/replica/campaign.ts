@@ -45,16 +45,19 @@ export function mayHaveForgottenLease(
 /**
  * Returns whether a lease that this replica granted prevents it from voting for `ballot`. `leaseMs`
  * comes from the candidate, whose configuration may be newer than the one on this replica's disk.
+ * A longer lease belongs to another configuration, and that candidate cannot endanger it.
  */
 export function isBlockedByLease(
   step: Step,
   ballot: Ballot,
   revokes: Ballot | null,
-  leaseMs?: number,
+  leaseMs = leaseMsOf(step.replica.clusterSettings),
 ): boolean {
   if (mayHaveForgottenLease(step, leaseMs)) return true;
-  const { lease, rules } = step.replica;
-  return lease !== null && rules.isBoundByLease(lease, step.nowMs, ballot, revokes);
+  const { lease, leaseGrantedAtMs, rules } = step.replica;
+  if (lease === null) return false;
+  const untilMs = Math.min(lease.untilMs, leaseGrantedAtMs + leaseMs);
+  return rules.isBoundByLease({ ballot: lease.ballot, untilMs }, step.nowMs, ballot, revokes);
 }
 
 /**
@@ -98,8 +101,11 @@ export function sendNack(step: Step, to: ReplicaId, ballot: Ballot): void {
   send(step, to, { kind: 'nack', ballot, promised: step.replica.acceptor.promised });
 }
 
-/** Phase 1a: picks a new ballot and durably promises it locally before sending prepare requests. */
-export function startElection(step: Step, revokes: Ballot | null): void {
+/**
+ * Phase 1a: picks a new ballot and durably promises it locally before sending prepare requests. A
+ * unanimous election waits for no lease, because the holder is among the voters that must promise.
+ */
+export function startElection(step: Step, revokes: Ballot | null, isUnanimous = false): void {
   const { replica } = step;
   const { configuration } = replica;
   assert(configuration !== null, 'a replica needs a configuration to start an election');
@@ -110,9 +116,9 @@ export function startElection(step: Step, revokes: Ballot | null): void {
   const records = handlePrepare(replica.acceptor, replica.rules, ballot);
   assert(records !== 'refused', 'a new ballot must be higher than the promised ballot');
   persist(step, records);
-  replica.role = newCandidate(ballot, configuration, fromSlot);
+  replica.role = newCandidate(ballot, configuration, fromSlot, isUnanimous);
   const { number, settings } = configuration;
-  const lease = settings?.reads === 'lease' && { leaseMs: settings.leaseMs };
+  const lease = settings?.reads === 'lease' && { leaseMs: isUnanimous ? 0 : settings.leaseMs };
   const prepare = {
     kind: 'prepare',
     ballot,

@@ -3,9 +3,11 @@
 
 import { assert } from '../../../base/assert.ts';
 import { acceptedFrom, handlePrepare, acceptedSizeExceeds } from '../paxos/acceptor.ts';
-import type { Candidate } from '../paxos/proposer.ts';
+import type { Candidate, PreCandidate } from '../paxos/proposer.ts';
 import { ballotAbove, newPreCandidate, planRecovery } from '../paxos/proposer.ts';
+import type { Ballot } from '../protocol/ballot.ts';
 import { compareBallots, sameBallot } from '../protocol/ballot.ts';
+import { leaseMsOf } from '../protocol/cluster-settings.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { BATCH_UNITS, HELD_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { PeerMessage } from '../protocol/message.ts';
@@ -37,20 +39,41 @@ export function hasActiveLeader({ replica, nowMs }: Pick<Step, 'replica' | 'nowM
   return replica.role.kind === 'leader' || nowMs - replica.heardAtMs < replica.settings.electionMs;
 }
 
+/**
+ * Returns whether a lease keeps this replica out of a pre-vote. A shorter lease in its file counts
+ * already, so that an operator can take back a lease that is too long to wait for.
+ */
+function awaitsLease(step: Step, ballot: Ballot): boolean {
+  const { clusterSettings, requestedSettings } = step.replica;
+  const leaseMs = Math.min(leaseMsOf(clusterSettings), leaseMsOf(requestedSettings));
+  return isBlockedByLease(step, ballot, null, leaseMs);
+}
+
+function hasEnoughVotes(
+  { rules }: Replica,
+  role: PreCandidate | Candidate,
+  votes: number,
+): boolean {
+  const { isUnanimous, configuration } = role;
+  if (isUnanimous === true) return votes === configuration.voters.length;
+  return rules.isPhase1Quorum(votes, configuration);
+}
+
 /** Starts a pre-vote, which checks whether a quorum would promise the next ballot. */
 function startPreVote(step: Step): void {
   const { replica } = step;
-  const { configuration, rules } = replica;
+  const { configuration } = replica;
   assert(configuration !== null, 'a replica needs a configuration to start an election');
   const ballot = ballotAbove(replica.highestRound, replica.id);
-  const preCandidate = newPreCandidate(ballot, configuration);
-  if (isBlockedByLease(step, ballot, null)) return;
+  const isUnanimous = isBlockedByLease(step, ballot, null);
+  if (isUnanimous && awaitsLease(step, ballot)) return;
+  const preCandidate = newPreCandidate(ballot, configuration, isUnanimous);
   replica.role = preCandidate;
   replica.leader = null;
   preCandidate.supporters.add(replica.id);
   recordCoverage(step, 'canvassed');
-  if (rules.isPhase1Quorum(1, configuration)) {
-    startElection(step, null);
+  if (hasEnoughVotes(replica, preCandidate, 1)) {
+    startElection(step, null, isUnanimous);
     return;
   }
   const request = { kind: 'canvass', ballot, configuration: configuration.number } as const;
@@ -66,7 +89,7 @@ export function onPreVoteRequest(step: Step, from: ReplicaId, message: MessageOf
   const configurationNumber = replica.configuration?.number ?? -1;
   const isBehind = message.configuration < configurationNumber;
   const mayPromise = replica.rules.mayPromise(replica.acceptor.promised, ballot);
-  if (isBehind || !mayPromise || hasActiveLeader(step) || isBlockedByLease(step, ballot, null)) {
+  if (isBehind || !mayPromise || hasActiveLeader(step) || awaitsLease(step, ballot)) {
     recordCoverage(step, 'refused-canvass');
     if (replica.rules.tellsNews(message.configuration, configurationNumber))
       sendLatestDecisions(step, from);
@@ -82,7 +105,8 @@ export function onPreVoteGrant(step: Step, from: ReplicaId, message: MessageOf<'
   if (role.kind !== 'canvasser' || !sameBallot(role.ballot, message.ballot)) return;
   if (!rules.counts(role.configuration, from, message.life, false)) return;
   role.supporters.add(from);
-  if (rules.isPhase1Quorum(role.supporters.size, role.configuration)) startElection(step, null);
+  if (hasEnoughVotes(replica, role, role.supporters.size))
+    startElection(step, null, role.isUnanimous);
 }
 
 /**
@@ -198,7 +222,7 @@ export function onPromise(step: Step, from: ReplicaId, message: MessageOf<'promi
   if (role.kind !== 'candidate' || !sameBallot(role.ballot, message.ballot)) return;
   if (!rules.counts(role.configuration, from, message.life, true)) return;
   role.promises.set(from, message.accepted);
-  if (rules.isPhase1Quorum(role.promises.size, role.configuration)) tryToLead(step, role);
+  if (hasEnoughVotes(step.replica, role, role.promises.size)) tryToLead(step, role);
 }
 
 function tryToLead(step: Step, candidate: Candidate): void {

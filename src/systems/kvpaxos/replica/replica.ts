@@ -179,6 +179,8 @@ export interface Replica extends ReplicatedState {
   /** The highest ballot round that this replica has seen. */
   highestRound: number;
   lease: GrantedLease | null;
+  /** The time at which the replica last renewed `lease`. */
+  leaseGrantedAtMs: number;
   /**
    * The time at which the replica started, unless it has never run before. It votes for no candidate
    * for one lease period afterward, because a lease that it granted earlier may still be valid.
@@ -282,6 +284,7 @@ export function newReplica(
     lostElections: 0,
     highestRound: 0,
     lease: null,
+    leaseGrantedAtMs: DISTANT_PAST,
     restartedAtMs: DISTANT_PAST,
     firstPromiseRecord: 0,
     log: newLog(),
