@@ -1,6 +1,7 @@
 // The records that an acceptor writes to disk. Replaying them in order restores its state.
 
 import type { Ballot } from './ballot.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
 import type { Slot } from './ids.ts';
 import type { ReplicaId } from './ids.ts';
 import type { Accepted } from './message.ts';
@@ -64,4 +65,6 @@ export interface DiskContents {
    * message size limit.
    */
   readonly chosen?: ChosenRange;
+  /** The settings with which this replica executes the slots before format 4, which record none. */
+  readonly settings?: ClusterSettings;
 }

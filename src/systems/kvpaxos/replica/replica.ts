@@ -161,6 +161,10 @@ export interface Replica extends ReplicatedState {
   configuration: Configuration | null;
 
   // Volatile state.
+  /** The configuration of the latest synced snapshot, with which the replica would restart. */
+  durableConfiguration: Configuration | null;
+  /** The snapshots that are on their way to the disk, oldest first. */
+  readonly unsyncedSnapshots: SnapshotHeader[];
   /** A leader's digest for a slot that this replica has not reached yet. */
   awaitedState: (StateDigest & { readonly leader: ReplicaId }) | null;
   /** The latest comparison, or null if there was none since the replica started or last led. */
@@ -269,6 +273,8 @@ export function newReplica(
     timeMs: 0,
     clusterSettings: requestedSettings,
     replayGuard: newReplayGuard(),
+    durableConfiguration: null,
+    unsyncedSnapshots: [],
     awaitedState: null,
     comparison: null,
     timeAppliedAtMs: 0,

@@ -57,7 +57,7 @@ function executeAccepted(step: Step, { records }: DiskContents, from: Slot): num
  * older than the start of the log. The new log starts at `firstSlot`, or at the end of the recovered
  * log if that is later.
  *
- * The new cluster gets `settings`. They also apply to a log that does not record its own, in which
+ * The new cluster gets `settings`. They also apply to a disk that records none of its own, in which
  * case this function may throw `ReplayError`.
  */
 export function salvage(
@@ -67,6 +67,7 @@ export function salvage(
   settings: Settings = LENIENT_SETTINGS,
 ): SalvageResult | null {
   const replica = newReplica(id, [], CORRECT_RULES, settings);
+  replica.clusterSettings = contents.settings ?? replica.clusterSettings;
   const { snapshot: baseSnapshot, compactedTo } = contents;
   if (
     baseSnapshot === null ||

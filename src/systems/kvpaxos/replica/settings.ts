@@ -44,6 +44,7 @@ export function adoptRequestedSettings(step: Step, leader: Leader): void {
   const { replica } = step;
   const { clusterSettings: current, requestedSettings: own } = replica;
   if (sameSettings(current, own) || isBusy(leader, replica)) return;
+  if (leader.configuration.format < SETTINGS_FORMAT) return;
   // After a restart, the commands of a used cluster may still be among the recovered proposals.
   const isFirst =
     isUnused(replica) &&

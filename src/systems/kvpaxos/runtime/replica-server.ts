@@ -217,6 +217,10 @@ export class ReplicaServer {
         'warn',
       );
     }
+    // The cluster can switch to format 4 as soon as this replica runs. Its file may change from
+    // then on, while a restart still replays the older slots.
+    if ((contents.settings ?? contents.snapshot?.header.configuration.settings) === undefined)
+      await files.saveMetadata({ settings: this.#replica.requestedSettings });
     const disk = isOutdated ? { ...contents, isDoubtful: true } : contents;
     const generation = await nextAcceptorGeneration(recovery);
     if (this.#hasEnded) return;
@@ -383,17 +387,19 @@ export class ReplicaServer {
     this.#hasEnded = true;
     const logError = (error: unknown): void =>
       this.#log(`shutdown failed: ${String(error)}`, 'error');
-    void this.#close()
+    void this.#close(reason)
       .catch(logError)
       .then(() => this.#resolveEnded(reason));
   }
 
-  async #close(): Promise<void> {
+  async #close(reason?: ReplicaStopReason): Promise<void> {
     this.#hasEnded = true;
     this.#timers.cancelAll();
     this.#startupProbe.close();
     this.#capacity.close();
     await this.#checkpointer.end();
+    // The log has refuted the saved settings, so the next start takes those of the corrected file.
+    if (reason?.kind === 'settings') await this.#files?.saveMetadata({ settings: undefined });
     await this.#files?.close();
     this.#peers.close();
     this.#clients.close();

@@ -58,7 +58,10 @@ export interface ReplicaStatus {
   readonly leader: number | null;
   /** The highest ballot that the replica has promised, formatted as `round.replica`. */
   readonly promised: string;
-  /** The current voters and quorum sizes, or null if the replica has not learned them yet. */
+  /**
+   * The latest voters, quorum sizes and settings that would survive a restart of the replica, or
+   * null if it has saved none yet.
+   */
   readonly configuration: Configuration | null;
   /** The replica knows the decision for every log slot below this index. */
   readonly decidedUpTo: number;
@@ -137,8 +140,14 @@ function buildHello({
   };
 }
 
-function roleOf({ configuration, id, life, role }: Replica): ReplicaStatus['role'] {
-  if (configuration === null || !isVoter(configuration, id, life)) return 'learner';
+const votesIn = (configuration: Configuration | null, { id, life }: Replica): boolean =>
+  configuration !== null && isVoter(configuration, id, life);
+
+/** A new voter counts as a learner until it would still be a voter after a restart. */
+function roleOf(replica: Replica): ReplicaStatus['role'] {
+  const { configuration, durableConfiguration, role } = replica;
+  if (!votesIn(configuration, replica)) return 'learner';
+  if (role.kind !== 'leader' && !votesIn(durableConfiguration, replica)) return 'learner';
   switch (role.kind) {
     case 'leader':
     case 'candidate':
@@ -157,9 +166,10 @@ export function statusOf({
   storage,
   upMs,
 }: StatusContext): ReplicaStatus {
-  const { id, life, configuration, log, acceptor, store, sessions, role, leader } = replica;
+  const { id, life, log, acceptor, store, sessions, role, leader } = replica;
   const { clusterSettings, requestedSettings, comparison } = replica;
-  const pending = differingSettings(clusterSettings, requestedSettings);
+  const configuration = replica.durableConfiguration;
+  const pending = differingSettings(configuration?.settings ?? clusterSettings, requestedSettings);
   const droppedByPeers = [...dropped.peers.values()].reduce((sum, count) => sum + count, 0);
   return {
     replica: id,
@@ -198,7 +208,8 @@ export function handleStatusQuery(question: string, context: StatusContext): str
       });
     case 'votes': {
       const { replica, isInitialVoter } = context;
-      const votes = replica.configuration === null ? isInitialVoter : roleOf(replica) !== 'learner';
+      const votes =
+        replica.configuration === null ? isInitialVoter : votesIn(replica.configuration, replica);
       return JSON.stringify({ question, answer: { votes } satisfies VoterResponse });
     }
   }

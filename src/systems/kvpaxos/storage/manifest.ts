@@ -3,8 +3,10 @@
 // overwriting the copies in turn would temporarily leave only one valid copy.
 
 import type { Writer } from '../../../base/bytes.ts';
-import { newWriter, writeU32, writeU8, writeWide } from '../../../base/bytes.ts';
+import { newReader, newWriter, writeU32, writeU8, writeWide } from '../../../base/bytes.ts';
 import { crc32c } from '../../../base/crc32c.ts';
+import type { ClusterSettings } from '../protocol/cluster-settings.ts';
+import { readSettings, writeSettings } from '../protocol/codec/configuration.ts';
 import type { Owner } from '../protocol/directory-rules.ts';
 import type { Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
@@ -36,6 +38,8 @@ export interface Manifest {
   readonly peerRevisions: ReadonlyMap<number, number>;
   /** The slots known to be chosen, or null if there are none. */
   readonly chosen: ChosenRange | null;
+  /** See `DiskContents.settings`. */
+  readonly settings?: ClusterSettings | undefined;
   /** The manifest's revision, which increases with every update. */
   readonly generation: number;
   /** The log is in the segments from `first` to `last`. */
@@ -90,6 +94,9 @@ function readPeerRevisions(bytes: Uint8Array, copyOffset: number): Map<number, n
   return new Map(offsets.map((at) => [bytes[at] ?? 0, u32At(bytes, at + 1)]));
 }
 
+/** The byte offset of the settings, which follow a byte that is 1 if they are present. */
+const SETTINGS_OFFSET = 416;
+
 /**
  * The byte offset of the chosen range, stored as two slots at the end of the sector. Both are zero
  * if there is no range.
@@ -127,9 +134,14 @@ function encodeCopy(manifest: Manifest): Uint8Array {
   padToSector(writer);
   if (manifest.owner !== null) writeOwner(writer.bytes, manifest.owner);
   writePeerRevisions(writer.bytes, manifest.peerRevisions);
+  if (manifest.settings !== undefined) {
+    writer.length = SETTINGS_OFFSET;
+    writeU8(writer, 1);
+    writeSettings(writer, manifest.settings);
+  }
   if (manifest.chosen !== null) writeChosen(writer, manifest.chosen);
-  putU32(writer.bytes, 0, crc32c(writer.bytes, 4, writer.length));
-  return writer.bytes.subarray(0, writer.length);
+  putU32(writer.bytes, 0, crc32c(writer.bytes, 4, SECTOR));
+  return writer.bytes.subarray(0, SECTOR);
 }
 
 /** Encodes the manifest file with its two identical copies. */
@@ -155,6 +167,9 @@ function readCopy(bytes: Uint8Array, at: number): Manifest | null {
     owner: readOwner(bytes, at),
     peerRevisions: readPeerRevisions(bytes, at),
     chosen: readChosen(bytes, at),
+    ...(bytes[at + SETTINGS_OFFSET] === 1 && {
+      settings: readSettings(newReader(bytes.subarray(at + SETTINGS_OFFSET + 1))),
+    }),
     generation: wideAt(bytes, at + 12),
     first,
     last,

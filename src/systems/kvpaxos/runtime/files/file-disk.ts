@@ -57,7 +57,7 @@ const LARGE_WRITE_BYTES = 1 << 20;
 const SMALL_WRITES_MAX = 100;
 
 /** Replica state that is stored in the manifest instead of the log. */
-export type ReplicaMetadata = Pick<Manifest, 'peerRevisions' | 'chosen'>;
+export type ReplicaMetadata = Partial<Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings'>>;
 
 export interface FileDiskState {
   readonly directory: Directory;
@@ -149,14 +149,14 @@ export class FileDisk implements Disk {
    * Saves the metadata in the manifest and advances the change counter to a value above
    * `minChange`.
    */
-  async saveMetadata({ peerRevisions, chosen }: ReplicaMetadata, minChange = 0): Promise<void> {
+  async saveMetadata(metadata: ReplicaMetadata, minChange = 0): Promise<void> {
     if (this.#hasFailed) return;
     try {
       await this.#updateManifest((manifest) => {
         return {
           ...manifest,
-          peerRevisions: new Map(peerRevisions),
-          chosen,
+          ...metadata,
+          peerRevisions: new Map(metadata.peerRevisions ?? manifest.peerRevisions),
           generation: Math.max(manifest.generation, minChange),
         };
       });

@@ -291,6 +291,7 @@ async function prepareForWriting(
   const { first, ...log } = await resumeLog(directory, names, image, recovery, format);
   const generation = (before?.generation ?? 0) + 1;
   const manifest = {
+    ...before,
     owner: owner ?? before?.owner ?? null,
     peerRevisions: before?.peerRevisions ?? new Map<number, number>(),
     chosen: before?.chosen ?? null,
