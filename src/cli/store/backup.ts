@@ -3,10 +3,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
+import { NODE_LAYER } from '../../systems/kvpaxos/runtime/files/node-layer.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { makeFolder, displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
@@ -54,6 +55,10 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   const partialDir = `${dir}.part-${suffix}`;
   await withCluster(context, flags, async (connection, timeoutMs) => {
     const view = await openView(connection, flags.read, { range: {}, withValues: true }, timeoutMs);
+    if (view.isDisputed === true) {
+      const text = `the data of replica ${String(view.replica)} differs from that of other replicas; back up another replica, or save this data with kvpaxos export --read stale`;
+      throw new CliError('arguments', text, displayDir);
+    }
     const progress = await createProgressLine(io);
     makeFolder(io, partialDir);
     const { cluster } = connection.hello;
@@ -68,6 +73,7 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
     const oldDir = `${dir}.old-${suffix}`;
     if (!isEmptyDirectory(dir)) renameSync(dir, oldDir);
     renameSync(partialDir, dir);
+    await NODE_LAYER.syncDirectory(dirname(dir));
     rmSync(oldDir, { recursive: true, force: true });
     if (flags.json === true) {
       const { slot, replica } = view;

@@ -3,7 +3,7 @@
 
 import { InvalidArgumentError } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { formatMetrics } from '../../systems/kvpaxos/runtime/metrics.ts';
+import { formatMetrics, hasDiverged } from '../../systems/kvpaxos/runtime/metrics.ts';
 import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
 
 export interface HttpAddress {
@@ -29,6 +29,7 @@ function responseFor(path: string, status: ReplicaStatus | null): readonly [numb
       return status === null ? [503, 'the replica is starting\n'] : [200, formatMetrics(status)];
     case '/health':
       if (status === null) return [503, 'the replica is starting\n'];
+      if (hasDiverged(status)) return [503, 'the data differs from that of other replicas\n'];
       if (status.leader === null) return [503, 'no known leader\n'];
       return [200, `${status.role}; replica ${String(status.leader)} leads\n`];
     default:

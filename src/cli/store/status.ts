@@ -4,6 +4,7 @@
 import type { Command } from 'commander';
 import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
 import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
+import { hasDiverged } from '../../systems/kvpaxos/runtime/metrics.ts';
 import type { Change } from '../../systems/kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
@@ -29,11 +30,17 @@ const COLUMNS = [
   'endpoint',
 ];
 
+/** Operators wait for `follower`, so only a replica that is in service and has a leader shows it. */
+function describeRole(status: ReplicaStatus): string {
+  if (status.isDiverged === true) return 'diverged';
+  return status.role === 'follower' && status.leader === null ? 'waiting' : status.role;
+}
+
 function formatRow(id: number, endpoint: string, status: ReplicaStatus | null): string[] {
   if (status === null) return [String(id), 'unreachable', '', '', '', '', '', endpoint];
-  const { role, life, promised, decidedUpTo, appliedUpTo, keys } = status;
+  const { life, promised, decidedUpTo, appliedUpTo, keys } = status;
   const counts = [decidedUpTo, appliedUpTo, keys].map(String);
-  return [String(id), role, String(life), promised, ...counts, endpoint];
+  return [String(id), describeRole(status), String(life), promised, ...counts, endpoint];
 }
 
 function formatTable(rows: readonly (readonly string[])[]): string {
@@ -65,13 +72,18 @@ function describeProblems(status: ReplicaStatus): string[] {
   const { replica, pendingSettings = {}, configuration, comparison } = status;
   const lines = Object.entries(pendingSettings).map(([name, value]) => {
     const current = configuration?.settings?.[name as keyof ClusterSettings];
-    return `replica ${String(replica)} requests ${name}: ${String(value)}, but ${String(current)} is in effect until all voters agree`;
+    const obstacle =
+      current === undefined
+        ? 'the upgrade to format 4 must finish first'
+        : `${String(current)} is in effect until all voters agree`;
+    return `replica ${String(replica)} requests ${name}: ${String(value)}, but ${obstacle}`;
   });
-  if (comparison?.matches !== false) return lines;
-  return [
-    ...lines,
-    `DIVERGED: replicas ${String(replica)} and ${String(comparison.leader)} have different states at log position ${String(comparison.slot)}; see "Repair a diverged replica" in the runbook`,
-  ];
+  if (!hasDiverged(status)) return lines;
+  const finding =
+    status.isDiverged === true || comparison === undefined
+      ? `replica ${String(replica)} is out of service, because a majority of the voters has other data`
+      : `replicas ${String(replica)} and ${String(comparison.leader)} have different states at log position ${String(comparison.slot)}`;
+  return [...lines, `DIVERGED: ${finding}; see "Repair a diverged replica" in the runbook`];
 }
 
 /** Prints the status and returns whether the cluster is healthy. */
@@ -99,7 +111,7 @@ async function showStatus(io: Io, connection: ClusterConnection, json: boolean):
     print(io, formatTable([COLUMNS, ...rows]));
     for (const line of reachable.flatMap(describeProblems)) print(io, line);
   }
-  return leader !== null && reachable.every(({ comparison }) => comparison?.matches !== false);
+  return leader !== null && !reachable.some(hasDiverged);
 }
 
 async function applyChange(

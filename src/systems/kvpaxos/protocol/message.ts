@@ -84,9 +84,15 @@ export type PeerMessage =
     }
   /**
    * Rejects `ballot` because `promised` is higher, or because a lease or a newer configuration
-   * forbids it.
+   * forbids it. With `state`, it instead disputes a peer's digest of the same slot. Versions up to
+   * 0.4.0 drop such a message.
    */
-  | { readonly kind: 'nack'; readonly ballot: Ballot; readonly promised: Ballot }
+  | {
+      readonly kind: 'nack';
+      readonly ballot: Ballot;
+      readonly promised: Ballot;
+      readonly state?: StateDigest;
+    }
   /**
    * Shows that the leader is alive and announces decisions as `accept` does. `round` increases
    * within a term.

@@ -59,6 +59,8 @@ export interface OpenedView {
   readonly configuration: Configuration;
   readonly round: number;
   readonly timeMs: number;
+  /** Set if other replicas contradict this data. Only a `stale` view can have such data. */
+  readonly isDisputed?: true;
   /** The first page, if it was requested. Version 0.2.0 omits it. */
   readonly page?: ViewPage;
 }

@@ -67,4 +67,6 @@ export interface DiskContents {
   readonly chosen?: ChosenRange;
   /** The settings with which this replica executes the slots before format 4, which record none. */
   readonly settings?: ClusterSettings;
+  /** Set if a majority of the voters had contradicted the replica's state when it stopped. */
+  readonly isDiverged?: boolean;
 }

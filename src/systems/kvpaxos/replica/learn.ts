@@ -32,7 +32,7 @@ export function applyDecided(step: Step): void {
     executeCommand(step, slot, takeForApply(replica.log, slot));
     if (replica.changes !== null)
       recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
-    compareIfReached(replica);
+    compareIfReached(step);
     if (replica.isWatched) {
       step.effects.push({ kind: 'apply', slot, digest: appliedDigest(replica) });
     }

@@ -21,6 +21,7 @@ import {
   mayHaveForgottenLease,
   stepDown,
 } from './campaign.ts';
+import { hasDisputed } from './compare-states.ts';
 import { sendDecided } from './send-catch-up.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply, send } from './outbox.ts';
@@ -213,6 +214,8 @@ export function onChange(step: Step, message: ChangeMessage): void {
   if (isBusy(role, replica)) return replyUnchanged('another change is under way');
   const current = role.configuration;
   if (change.kind === 'transfer') {
+    if (hasDisputed(replica, change.to))
+      return replyUnchanged("the replica's data differs from the leader's");
     if (!transferLeadership(step, role, change.to))
       return replyUnchanged('the replica has not caught up yet');
     reply(step, { kind: 'changed', client, request });

@@ -135,6 +135,14 @@ export interface StateComparison {
   readonly matches: boolean;
 }
 
+/** The digests that replicas had at one slot. */
+export interface DigestTally {
+  own: number | null;
+  readonly peers: Map<ReplicaId, number>;
+  /** Whether this replica has sent its digest to the other voters. */
+  isShared: boolean;
+}
+
 export interface Replica extends ReplicatedState {
   readonly id: ReplicaId;
   /** All other replicas, including those that may become voters later. */
@@ -169,6 +177,10 @@ export interface Replica extends ReplicatedState {
   awaitedState: (StateDigest & { readonly leader: ReplicaId }) | null;
   /** The latest comparison, or null if there was none since the replica started or last led. */
   comparison: StateComparison | null;
+  /** The digests of the most recently compared slots. */
+  readonly digests: Map<Slot, DigestTally>;
+  /** Whether a majority of the voters has contradicted the state. The host should save this flag. */
+  isDiverged: boolean;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
   /** The amount that this replica adds to its clock to stamp commands in its latest term. */
@@ -277,6 +289,8 @@ export function newReplica(
     unsyncedSnapshots: [],
     awaitedState: null,
     comparison: null,
+    digests: new Map(),
+    isDiverged: false,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
     capacity: {
@@ -340,6 +354,10 @@ export function isServing(replica: Replica, usesReadIndex = false): boolean {
   return configuration !== null && rules.mayServe(configuration, id, life, usesReadIndex);
 }
 
+/** Returns whether the replica has evidence that its state may be wrong. */
+export const isDisputed = ({ isDiverged, comparison }: Replica): boolean =>
+  isDiverged || comparison?.matches === false;
+
 /**
  * Returns the replica to redirect clients to, or null if no leader is known. A non-voting replica
  * receives no heartbeats, so it returns its last known leader while that is plausible. After that
@@ -362,5 +380,6 @@ export function leaderHint(replica: Replica): ReplicaId | null {
 export function mayCampaign(replica: Replica): boolean {
   const { rules, log, acceptor } = replica;
   const { base, openFrom } = acceptor;
+  if (replica.isDiverged) return false;
   return isServing(replica) && !rules.isForgotten(log.firstUndecided, base, openFrom);
 }

@@ -18,7 +18,7 @@ import { recordCoverage, reply } from './outbox.ts';
 import { propose } from './propose.ts';
 import { isRoomReserved, quotaError } from './quota.ts';
 import { serveLocalRead, readAsLeader, readAsFollower } from './reads.ts';
-import { pendingKey, leaderHint } from './replica.ts';
+import { isDisputed, pendingKey, leaderHint } from './replica.ts';
 import { bufferIfOutOfOrder, takeNextBuffered } from './request-order.ts';
 import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 
@@ -231,6 +231,10 @@ export function drainBufferedRequests(step: Step, session: SessionId, sequence: 
 
 /** Dispatches a client message to its handler. */
 export function onClient(step: Step, message: ClientMessage): void {
+  if (isDisputed(step.replica)) {
+    const { client, request } = message;
+    return reply(step, { kind: 'redirect', client, request, leader: leaderHint(step.replica) });
+  }
   switch (message.kind) {
     case 'register':
       onRegister(step, message);

@@ -16,6 +16,7 @@ export class ClusterLogger {
   #leader: number | null = null;
   #settings: ClusterSettings | null = null;
   #hasDiverged = false;
+  #isOutOfService = false;
 
   constructor(log: Logger, { replayGuard }: Replica) {
     this.#suspects = replayGuard?.suspects ?? new Set();
@@ -44,7 +45,13 @@ export class ClusterLogger {
     }
   }
 
-  #logComparison({ comparison }: Replica): void {
+  #logComparison({ comparison, isDiverged }: Replica): void {
+    if (isDiverged && !this.#isOutOfService)
+      this.#log(
+        'a majority of the voters has other data, so this replica is out of service; see "Repair a diverged replica" in the runbook',
+        'error',
+      );
+    this.#isOutOfService = isDiverged;
     if (comparison === null || comparison.matches !== this.#hasDiverged) return;
     this.#hasDiverged = !comparison.matches;
     const other = `that of the leader, replica ${String(comparison.leader)}, at log position ${String(comparison.slot)}`;

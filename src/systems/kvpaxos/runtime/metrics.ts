@@ -23,6 +23,10 @@ const counter = (name: string, help: string, read: Metric['read']): Metric => ({
   type: 'counter',
 });
 
+/** Returns whether the leader or a majority contradicts the replica, which then serves no client. */
+export const hasDiverged = ({ isDiverged, comparison }: ReplicaStatus): boolean =>
+  isDiverged === true || comparison?.matches === false;
+
 const METRICS: readonly Metric[] = [
   gauge('leads', '1 if this replica is the leader.', ({ role }) => Number(role === 'leader')),
   gauge('votes', '1 if this replica is a voter.', ({ role }) => Number(role !== 'learner')),
@@ -31,8 +35,8 @@ const METRICS: readonly Metric[] = [
   ),
   gauge(
     'diverged',
-    "1 if this replica's state differed from the leader's at the latest comparison.",
-    ({ comparison }) => Number(comparison?.matches === false),
+    "1 if this replica's state differs from that of the leader or of a majority.",
+    (status) => Number(hasDiverged(status)),
   ),
   gauge(
     'compared_slot',

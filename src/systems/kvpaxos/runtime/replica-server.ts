@@ -301,7 +301,10 @@ export class ReplicaServer {
   #run(callService: () => void): void {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
+      const wasDiverged = this.#replica.isDiverged;
       callService();
+      const { isDiverged } = this.#replica;
+      if (isDiverged !== wasDiverged) void this.#files?.saveMetadata({ isDiverged });
       this.#clusterLogger.logChanges(this.#replica);
       if (this.#replica.reads.length > 0) this.#flushSoon();
     } catch (error) {

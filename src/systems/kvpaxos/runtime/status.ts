@@ -82,6 +82,8 @@ export interface ReplicaStatus {
   readonly pendingSettings?: Partial<ClusterSettings>;
   /** The latest comparison of this follower's state with the leader's. Omitted if there is none. */
   readonly comparison?: StateComparison;
+  /** Set while the replica is out of service, because a majority of the voters has other data. */
+  readonly isDiverged?: true;
   /** Network counters since the replica started. */
   readonly counters: Readonly<Counters>;
   /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
@@ -188,6 +190,7 @@ export function statusOf({
     storage,
     pendingSettings: Object.fromEntries(pending.map((name) => [name, requestedSettings[name]])),
     ...(comparison !== null && { comparison }),
+    ...(replica.isDiverged && { isDiverged: true }),
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),
     marks: Object.fromEntries(marks),

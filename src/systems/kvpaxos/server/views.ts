@@ -15,6 +15,7 @@ import type {
   ViewUnavailable,
 } from '../protocol/queries.ts';
 import type { Replica } from '../replica/replica.ts';
+import { isDisputed } from '../replica/replica.ts';
 import { OpenViews } from './open-views.ts';
 import { readViewPage } from './pages.ts';
 import { withoutSettings } from '../protocol/configuration.ts';
@@ -102,6 +103,7 @@ export class ViewServer {
       configuration: withoutSettings(configuration),
       round: highestRound,
       timeMs,
+      ...(isDisputed(this.#replica) && { isDisputed: true }),
       ...(page === null ? {} : { page }),
     };
   }

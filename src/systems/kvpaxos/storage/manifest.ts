@@ -40,6 +40,8 @@ export interface Manifest {
   readonly chosen: ChosenRange | null;
   /** See `DiskContents.settings`. */
   readonly settings?: ClusterSettings | undefined;
+  /** See `DiskContents.isDiverged`. */
+  readonly isDiverged?: boolean;
   /** The manifest's revision, which increases with every update. */
   readonly generation: number;
   /** The log is in the segments from `first` to `last`. */
@@ -94,6 +96,8 @@ function readPeerRevisions(bytes: Uint8Array, copyOffset: number): Map<number, n
   return new Map(offsets.map((at) => [bytes[at] ?? 0, u32At(bytes, at + 1)]));
 }
 
+const DIVERGED_OFFSET = 415;
+
 /** The byte offset of the settings, which follow a byte that is 1 if they are present. */
 const SETTINGS_OFFSET = 416;
 
@@ -134,6 +138,7 @@ function encodeCopy(manifest: Manifest): Uint8Array {
   padToSector(writer);
   if (manifest.owner !== null) writeOwner(writer.bytes, manifest.owner);
   writePeerRevisions(writer.bytes, manifest.peerRevisions);
+  if (manifest.isDiverged === true) writer.bytes[DIVERGED_OFFSET] = 1;
   if (manifest.settings !== undefined) {
     writer.length = SETTINGS_OFFSET;
     writeU8(writer, 1);
@@ -167,6 +172,7 @@ function readCopy(bytes: Uint8Array, at: number): Manifest | null {
     owner: readOwner(bytes, at),
     peerRevisions: readPeerRevisions(bytes, at),
     chosen: readChosen(bytes, at),
+    ...(bytes[at + DIVERGED_OFFSET] === 1 && { isDiverged: true }),
     ...(bytes[at + SETTINGS_OFFSET] === 1 && {
       settings: readSettings(newReader(bytes.subarray(at + SETTINGS_OFFSET + 1))),
     }),

@@ -124,6 +124,7 @@ export function recoverImage(image: DiskImage): ImageRecovery {
       isDoubtful,
       compactedTo,
       ...(chosen === null ? {} : { chosen }),
+      ...(manifest?.isDiverged === true && { isDiverged: true }),
       ...(manifest?.settings !== undefined && { settings: manifest.settings }),
     },
     findings,

@@ -57,7 +57,9 @@ const LARGE_WRITE_BYTES = 1 << 20;
 const SMALL_WRITES_MAX = 100;
 
 /** Replica state that is stored in the manifest instead of the log. */
-export type ReplicaMetadata = Partial<Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings'>>;
+export type ReplicaMetadata = Partial<
+  Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings' | 'isDiverged'>
+>;
 
 export interface FileDiskState {
   readonly directory: Directory;
@@ -172,6 +174,7 @@ export class FileDisk implements Disk {
       await this.#snapshotTask;
     }
     await this.#removals;
+    await this.#manifestUpdates;
   }
 
   /** Waits for all queued writes, then closes the files. */
