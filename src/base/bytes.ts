@@ -49,6 +49,8 @@ const SURROGATE = /[\ud800-\udfff]/;
  * slow.
  */
 const CHUNK_UNITS = 4096;
+/** V8 spreads a plain array many times faster than a typed array. */
+const CHUNK = Array.from({ length: CHUNK_UNITS }, () => 0);
 /**
  * For strings of at least this length, trying the native ASCII encoder is faster than writing each
  * code unit.
@@ -311,17 +313,30 @@ function readUnit(reader: Reader): number {
   return unit;
 }
 
-function readUnits(reader: Reader, target: Uint16Array, count: number): void {
+/** Decodes the valid units inline, and leaves it to `readUnit` to report an error. */
+function readUnits(reader: Reader, target: number[]): void {
   const { bytes } = reader;
-  for (let index = 0; index < count; index++) {
-    const first = bytes[reader.offset] ?? 0xff;
+  let at = reader.offset;
+  for (let index = 0; index < target.length; index++) {
+    const first = bytes[at] ?? 0xff;
     if (first < 0x80) {
       target[index] = first;
-      reader.offset++;
-    } else {
-      target[index] = readUnit(reader);
+      at++;
+      continue;
     }
+    const second = (bytes[at + 1] ?? 0) ^ 0x80;
+    if (first >= 0xc2 && first < 0xe0 && second < 0x40) {
+      target[index] = ((first & 0x1f) << 6) | second;
+      at += 2;
+      continue;
+    }
+    const third = (bytes[at + 2] ?? 0) ^ 0x80;
+    const unit = ((first & 0x0f) << 12) | (second << 6) | third;
+    const isValid = first >> 4 === 0xe && (second | third) < 0x40 && unit >= 0x800;
+    target[index] = isValid ? unit : readUnit({ ...reader, offset: at });
+    at += 3;
   }
+  reader.offset = at;
 }
 
 /** Reads a string that `writeString` wrote. */
@@ -335,7 +350,6 @@ export function readString(reader: Reader): string {
   let text = '';
   const asciiText = readAscii(reader, units);
   if (asciiText !== null) return asciiText;
-  const chunk = new Uint16Array(Math.min(units, CHUNK_UNITS));
   for (let remaining = units; remaining > 0;) {
     const asciiLength = countAsciiBytes(reader, remaining);
     if (asciiLength >= CHUNK_UNITS) {
@@ -344,10 +358,10 @@ export function readString(reader: Reader): string {
       remaining -= asciiLength;
       continue;
     }
-    const count = Math.min(remaining, chunk.length);
-    readUnits(reader, chunk, count);
-    text += String.fromCharCode(...chunk.subarray(0, count));
-    remaining -= count;
+    const chunk = remaining < CHUNK_UNITS ? CHUNK.slice(0, remaining) : CHUNK;
+    readUnits(reader, chunk);
+    text += String.fromCharCode(...chunk);
+    remaining -= chunk.length;
   }
   return text;
 }
@@ -357,6 +371,7 @@ export function readString(reader: Reader): string {
  * because it decodes either to fewer code units than bytes or to replacement characters.
  */
 function readAscii(reader: Reader, units: number): string | null {
+  if (countAsciiBytes(reader, SHORT_UNITS) < SHORT_UNITS) return null;
   const end = reader.offset + units;
   const text = ASCII.decode(reader.bytes.subarray(reader.offset, end));
   if (text.length < units || text.includes('\ufffd')) return null;

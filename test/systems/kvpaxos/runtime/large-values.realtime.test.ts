@@ -21,8 +21,6 @@ const LAGGING_REPLICA = 2;
 
 /** The retry interval is long because resending a large request only slows the cluster down. */
 const RETRY_MS = 5000;
-/** On a busy machine, one such write outlasts the default election timeout. */
-const TIMING = { electionMs: 3000, heartbeatMs: 500 };
 
 /** Kills one replica, writes all the values, then restarts the replica. */
 async function writeWhileReplicaIsDown(cluster: LabCluster): Promise<void> {
@@ -55,9 +53,7 @@ it.each([
 ])(
   'a replica that missed large values catches up from %s and can then join a quorum',
   async (_, settings) => {
-    const cluster = await harness.startCluster({
-      cluster: { settings: { ...TIMING, ...settings } },
-    });
+    const cluster = await harness.startCluster({ cluster: { settings } });
     await writeWhileReplicaIsDown(cluster);
     await waitForCatchUp(cluster);
     // After the leader is killed, every quorum needs the replica that has just caught up.
