@@ -67,7 +67,7 @@ const settings = z
       .exactOptional(count('Maximum clock drift in either direction, in thousandths.'))
       .describe('Maximum clock drift in either direction, in thousandths. Default: 50.'),
     snapshotEverySlots: optionalSetting(
-      'Number of applied log slots between snapshots. A large store waits for one slot per KiB of its size. Default: 20000.',
+      'Number of applied log slots between snapshots. It grows in proportion to a store above 20 MiB. Default: 20000.',
     ),
     keepSlots: optionalSetting(
       'Number of decided slots to keep before a snapshot, for lagging replicas. Default: 5000.',
