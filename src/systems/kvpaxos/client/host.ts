@@ -3,6 +3,7 @@
 
 import type { Format } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId } from '../protocol/ids.ts';
+import type { SizeLimits } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
 import type { QueryText } from '../protocol/queries.ts';
 import type { Settings } from '../protocol/settings.ts';
@@ -34,7 +35,7 @@ export interface ClientHost {
 export interface Hello {
   readonly replica: number;
   readonly replicas: readonly { readonly id: number; readonly client: string }[];
-  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
+  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'> & Partial<SizeLimits>;
 }
 
 export interface ClientOptions {

@@ -6,6 +6,8 @@ import { assert, unreachable } from '../../../base/assert.ts';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import type { ClientId, ReplicaId, SessionId } from '../protocol/ids.ts';
 import { replicaId } from '../protocol/ids.ts';
+import type { SizeLimits } from '../protocol/limits.ts';
+import { sendableSizes } from '../protocol/limits.ts';
 import type { ClientMessage, ClientReply, ReadMode } from '../protocol/message.ts';
 import type { OperationOutcome, SessionRules } from './outcome.ts';
 import { outcomeOf, CORRECT_SESSION_RULES } from './outcome.ts';
@@ -88,6 +90,7 @@ export interface Session {
   replicas: number;
   readonly timing: SessionTiming;
   readonly rules: SessionRules;
+  sizeLimits: SizeLimits;
   /** The replica that receives the next request. */
   target: ReplicaId;
   /** The current position in the rotation through all replicas. See the `nextToAsk` rule. */
@@ -115,12 +118,14 @@ export function newSession(
   firstTarget: ReplicaId,
   timing: SessionTiming = DEFAULT_SESSION_TIMING,
   rules: SessionRules = CORRECT_SESSION_RULES,
+  sizeLimits: SizeLimits = sendableSizes(),
 ): Session {
   return {
     id,
     replicas,
     timing,
     rules,
+    sizeLimits,
     target: firstTarget,
     rotation: firstTarget,
     disconnected: new Set(),
@@ -212,7 +217,7 @@ function invoke(
   { request, operation, read }: SessionInput & { readonly kind: 'invoke' },
 ): SessionEffect[] {
   assert(!session.isOver, 'cannot invoke an operation after the session has ended');
-  const reason = checkOperationSize(operation);
+  const reason = checkOperationSize(operation, session.sizeLimits);
   if (reason !== null) {
     return [{ kind: 'complete', request, outcome: { kind: 'fail', reason } }];
   }

@@ -9,6 +9,7 @@ import type { Command } from './command.ts';
 import type { ClientMessage } from './message.ts';
 import type { RecoveredRecord } from './record.ts';
 import type { Settings } from './settings.ts';
+import { DEFAULT_SETTINGS } from './settings.ts';
 
 /** A batch of commands or a snapshot chunk is closed when it reaches this size. */
 export const BATCH_UNITS = 1 << 20;
@@ -35,6 +36,26 @@ export const LOG_UNITS = 1 << 28;
  * slightly lagging replica catch up without a snapshot transfer.
  */
 export const RETAINED_LOG_UNITS = 1 << 23;
+
+export type SizeLimits = Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>;
+
+/** A promise with a `cas` of a key and two values of this length still fits the transport. */
+const SENDABLE_UNITS_MAX = 1 << 24;
+
+/**
+ * Returns the longest key and value that may travel to replicas with any of these settings. They
+ * are never below the defaults, because a lower limit is the leader's to enforce.
+ */
+export function sendableSizes(
+  ...settings: readonly (Partial<SizeLimits> | undefined)[]
+): SizeLimits {
+  const highest = (name: keyof SizeLimits): number =>
+    Math.min(
+      SENDABLE_UNITS_MAX,
+      Math.max(DEFAULT_SETTINGS[name], ...settings.map((each) => each?.[name] ?? 0)),
+    );
+  return { keyUnitsMax: highest('keyUnitsMax'), valueUnitsMax: highest('valueUnitsMax') };
+}
 
 /**
  * Scales a limit in proportion to the `batchUnits` setting, so that short test runs can reach the

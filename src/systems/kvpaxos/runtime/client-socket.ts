@@ -6,6 +6,8 @@ import { DecodeError } from '../../../base/bytes.ts';
 import { clientFormat } from '../protocol/client-format.ts';
 import type { Format } from '../protocol/configuration.ts';
 import type { ClientId } from '../protocol/ids.ts';
+import type { SizeLimits } from '../protocol/limits.ts';
+import { sendableSizes } from '../protocol/limits.ts';
 import type { ClientMessage, ClientReply } from '../protocol/message.ts';
 import type { ReplicaConfig } from './config.ts';
 import { addressOf } from './config.ts';
@@ -45,10 +47,11 @@ const BYTES_PER_ROUTE = 2048;
 const CLIENTS_MAX = 1 << 16;
 
 /**
- * The limits on incoming frames. A client fills a frame to 1 MiB and adds one request, of which the
- * largest is a `cas` with two values of 3 MiB. A sender of a larger frame is disconnected.
+ * Returns the size limit of incoming frames, above which the sender is disconnected. A client fills
+ * a frame to 1 MiB and adds one request, of which the largest is a `cas` with two values.
  */
-const FRAME_BYTES_MAX = 8 << 20;
+const frameBytesMax = ({ keyUnitsMax, valueUnitsMax }: SizeLimits): number =>
+  Math.max(8 << 20, 3 * (keyUnitsMax + 2 * valueUnitsMax) + (3 << 19));
 const FRAME_PARTS_MAX = 1 << 16;
 /** Maximum number of unread frames per connection. Further frames stay queued at the client. */
 export const UNREAD_FRAMES_MAX = 16;
@@ -77,7 +80,6 @@ export class ClientSocket {
       sendTimeout: 0,
       sendHighWaterMark: SEND_FRAMES_MAX,
       receiveHighWaterMark: UNREAD_FRAMES_MAX,
-      maxMessageSize: FRAME_BYTES_MAX,
     });
     this.#queue = new ResponseQueue({
       clientBytes: options.clientBytes,
@@ -94,11 +96,12 @@ export class ClientSocket {
     return { kind, cluster, from: replica, to: NO_REPLICA, change: 0 };
   }
 
-  /** Binds the socket and returns the bound endpoint. */
-  async listen(): Promise<string> {
+  /** Binds the socket and returns the bound endpoint. `inEffect` may exceed the file's limits. */
+  async listen(inEffect?: SizeLimits): Promise<string> {
     const { config } = this.#options;
     const address = addressOf(config, config.replica);
     const endpoint = config.listen?.client ?? address?.client ?? '';
+    this.#router.maxMessageSize = frameBytesMax(sendableSizes(config.settings, inEffect));
     this.#router.ipv6 = isIpv6(endpoint);
     await this.#router.bind(endpoint);
     return this.#router.lastEndpoint ?? '';

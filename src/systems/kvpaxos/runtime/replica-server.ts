@@ -187,7 +187,11 @@ export class ReplicaServer {
     this.#isInitialVoter = isVoterIn(recovery.contents, replica);
     if (isExposed(this.#config)) this.#log(NO_KEYS_WARNING, 'warn');
     await this.#authenticator?.open();
-    const listening = { peer: await this.#peers.listen(), client: await this.#clients.listen() };
+    const inEffect = recovery.contents.snapshot?.header.configuration.settings;
+    const listening = {
+      peer: await this.#peers.listen(),
+      client: await this.#clients.listen(inEffect),
+    };
     const receiveLoops = [this.#peers.receive(), this.#clients.receive()];
     for (const task of [...receiveLoops, this.#startProtocol(files, recovery)]) {
       task.catch((error: unknown) => this.#end({ kind: 'crashed', error }));

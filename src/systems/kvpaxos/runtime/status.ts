@@ -5,6 +5,7 @@ import { formatBallot } from '../protocol/ballot.ts';
 import { clientFormat } from '../protocol/client-format.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { isVoter } from '../protocol/configuration.ts';
+import { sendableSizes } from '../protocol/limits.ts';
 import type { QueryText } from '../protocol/queries.ts';
 import type { Settings } from '../protocol/settings.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
@@ -14,7 +15,7 @@ import type { ReplicaConfig } from './config.ts';
 import type { Counters } from './counters.ts';
 import { formatKeyedEndpoint } from './keys.ts';
 import type { ClusterSettings } from '../protocol/cluster-settings.ts';
-import { differingSettings } from '../protocol/cluster-settings.ts';
+import { differingSettings, sameSettings } from '../protocol/cluster-settings.ts';
 
 type StatusQuery = 'hello' | 'status' | 'heard' | 'votes';
 
@@ -34,7 +35,10 @@ export interface HelloResponse {
   /** The format version of the log. Omitted by versions that support only formats 1 and 2. */
   readonly logFormat?: Format;
   /** The settings that a client must respect. Omitted by versions up to 0.2.0. */
-  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'>;
+  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'> &
+    Partial<Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>>;
+  /** Set while `settings` may change without a restart of the replica. */
+  readonly isProvisional?: true;
   /**
    * The client endpoint of each replica, followed by `#` and its public key if the cluster uses
    * encryption.
@@ -137,7 +141,8 @@ function buildHello({
     cluster,
     replica,
     ...formats,
-    settings: { sessionTtlMs, pipelineMax },
+    settings: { sessionTtlMs, pipelineMax, ...sendableSizes(clusterSettings, requestedSettings) },
+    ...(!sameSettings(clusterSettings, requestedSettings) && { isProvisional: true }),
     replicas: endpoints,
   };
 }

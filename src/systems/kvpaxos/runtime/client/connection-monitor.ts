@@ -27,7 +27,7 @@ export class ConnectionMonitor {
     this.#connections = connections;
     this.#onFatal = onFatal;
     this.#timer = setInterval(() => {
-      for (const connection of connections.values()) connection.repeatUnansweredHello();
+      for (const connection of connections.values()) connection.refreshHello();
       this.#checkForRefusal();
     }, 1000).unref();
   }

@@ -159,9 +159,11 @@ export class Connection {
     if (this.#state.kind !== 'rejected') this.#setState({ kind: 'down' });
   }
 
-  /** Asks the replica again to describe itself, in case it dropped its response under load. */
-  repeatUnansweredHello(): void {
-    if (this.#state.kind === 'up' && this.#state.hello === null) this.#sendQuery('hello');
+  /** Asks the replica again to describe itself, if its response was lost or is about to change. */
+  refreshHello(): void {
+    if (this.#state.kind !== 'up') return;
+    const { hello } = this.#state;
+    if (hello === null || hello.isProvisional === true) this.#sendQuery('hello');
   }
 
   /**
