@@ -12,6 +12,8 @@ export interface HttpAddress {
 }
 
 const PORT_MAX = 65_535;
+/** These connections must fit in the replica's reserve of file descriptors. */
+const CONNECTIONS_MAX = 16;
 
 /** Parses an address such as `9464` (loopback only), `0.0.0.0:9464` or `[::]:9464`. */
 export function parseHttpAddress(text: string): HttpAddress {
@@ -52,8 +54,11 @@ export async function serveMetrics(
     response.writeHead(code, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
     response.end(text);
   });
+  server.maxConnections = CONNECTIONS_MAX;
+  server.timeout = server.keepAliveTimeout;
   await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => {
+    // The listener stays, because a failure to accept a connection must not end the replica.
+    server.on('error', (error) => {
       reject(
         new CliError(
           'arguments',

@@ -1,5 +1,5 @@
-// Authenticates each incoming connection by its public key (ZAP, ZeroMQ RFC 27). CURVE alone would
-// admit any client that knows the replica's public key.
+// Admits each incoming connection (ZAP, ZeroMQ RFC 27). A client needs a spare file descriptor, and
+// in an encrypted cluster a known key. CURVE alone would admit anyone who knows the replica's key.
 //
 // zeromq.js does not reveal which key sent a message, so the routing ID carries the key's role.
 // libzmq 4.3.5 takes a connection's routing ID from the `Identity` property of the ZAP reply
@@ -10,8 +10,10 @@ import type { SocketOptions } from 'zeromq';
 import { Context, Router } from 'zeromq';
 import type { ReplicaConfig } from './config.ts';
 import { isPowerOfTwo } from './counters.ts';
+import { hasSpareDescriptors } from './descriptors.ts';
 import { encodeZ85 } from './keys.ts';
 import type { Logger } from './logger.ts';
+import { STATUS_FULL } from './reconnecting.ts';
 import type { ClientRole } from './roles.ts';
 import { CLIENT_ROLES, KEY_LISTS } from './roles.ts';
 
@@ -50,7 +52,7 @@ function encodeIdentity(routingId: string): Buffer {
 }
 
 export class Authenticator {
-  readonly #secret: string;
+  readonly #secret: string | undefined;
   /** The role of each public key that may connect. */
   readonly #roles: Readonly<Record<ZapDomain, ReadonlyMap<string, ClientRole>>>;
   readonly #hasRestrictedKeys: boolean;
@@ -60,17 +62,17 @@ export class Authenticator {
   readonly #log: Logger;
   readonly #context = new Context();
   readonly #handler = new Router({ context: this.#context, linger: 0, sendTimeout: 0 });
-  readonly #rejectionCounts: Record<ZapDomain, number> = { peer: 0, client: 0 };
+  readonly #rejectionCounts: Record<ZapDomain | 'full', number> = { peer: 0, client: 0, full: 0 };
   #connectionCount = 0;
 
-  constructor(keys: NonNullable<ReplicaConfig['keys']>, config: ReplicaConfig, log: Logger) {
-    const peers = config.replicas.flatMap(({ key }) => key ?? []);
+  constructor({ keys, replicas }: ReplicaConfig, log: Logger) {
+    const peers = replicas.flatMap(({ key }) => key ?? []);
     const peer = new Map<string, ClientRole>(peers.map((key) => [key, 'admin']));
     const client = new Map(peer);
     // A key in several lists gets the last of their roles, which is the least privileged.
     for (const role of CLIENT_ROLES)
-      for (const key of keys[KEY_LISTS[role]] ?? []) client.set(key, role);
-    this.#secret = keys.secret;
+      for (const key of keys?.[KEY_LISTS[role]] ?? []) client.set(key, role);
+    this.#secret = keys?.secret;
     this.#roles = { peer, client };
     this.#hasRestrictedKeys = [...client.values()].some((role) => role !== 'admin');
     this.#log = log;
@@ -86,8 +88,9 @@ export class Authenticator {
   async #handleRequests(): Promise<void> {
     for await (const frames of this.#handler) {
       const [domain, address, , , key] = frames.slice(4);
-      const role = this.#authenticate(String(domain), key?.toString('hex') ?? '', String(address));
-      const status = role === null ? STATUS_REJECTED : STATUS_ALLOWED;
+      const publicKey = key?.toString('hex') ?? '';
+      const role = this.#authenticate(String(domain), publicKey, String(address));
+      const status = role === null ? STATUS_REJECTED : this.#admit(publicKey);
       const reply = (metadata: Buffer | string): void => {
         // The reply repeats the envelope, the version and the request ID.
         const message = [...frames.slice(0, 4), status, '', '', metadata];
@@ -110,10 +113,24 @@ export class Authenticator {
     return CLIENT_ROLES.find((role) => this.#tokens.get(role) === token) ?? null;
   }
 
+  /** Returns the ZAP status for an authenticated connection. Replicas may use the reserve. */
+  #admit(key: string): string {
+    if (this.#roles.peer.has(key) || hasSpareDescriptors()) return STATUS_ALLOWED;
+    const count = ++this.#rejectionCounts.full;
+    if (isPowerOfTwo(count)) {
+      const advice = 'close idle clients, or raise the limit on open files (ulimit -n)';
+      this.#log(
+        `refused a client to keep file descriptors free (${String(count)} so far); ${advice}`,
+        'warn',
+      );
+    }
+    return String(STATUS_FULL);
+  }
+
   /** Returns the role of a key, or null if the key may not connect. */
   #authenticate(domain: string, key: string, address: string): ClientRole | null {
     if (domain !== 'peer' && domain !== 'client') return null;
-    const role = this.#roles[domain].get(key);
+    const role = this.#secret === undefined ? 'admin' : this.#roles[domain].get(key);
     if (role !== undefined) return role;
     const count = ++this.#rejectionCounts[domain];
     if (isPowerOfTwo(count)) {
@@ -129,13 +146,9 @@ export class Authenticator {
    * handler is running.
    */
   socketOptions(domain: ZapDomain): SocketOptions<Router> {
-    return {
-      context: this.#context,
-      curveServer: true,
-      curveSecretKey: encodeZ85(this.#secret),
-      zapDomain: domain,
-      zapEnforceDomain: true,
-    };
+    const options = { context: this.#context, zapDomain: domain, zapEnforceDomain: true };
+    if (this.#secret === undefined) return domain === 'client' ? options : {};
+    return { ...options, curveServer: true, curveSecretKey: encodeZ85(this.#secret) };
   }
 
   close(): void {

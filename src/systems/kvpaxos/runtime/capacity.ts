@@ -8,6 +8,7 @@ import { LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { LocalSettings } from '../protocol/cluster-settings.ts';
 import { storeBytes, UNIT_BYTES } from '../replica/quota.ts';
 import type { Capacity, Replica } from '../replica/replica.ts';
+import { isOutOfDescriptors } from './descriptors.ts';
 import type { Logger } from './logger.ts';
 
 /** The sizes of the data directory and of the free space on its file system, in bytes. */
@@ -66,8 +67,12 @@ export function capacityFor(
 async function measureDisk(dir: string): Promise<DiskUsage | null> {
   const system = await statfs(dir).catch(() => statfs(dirname(dir)).catch(() => null));
   if (system === null) return null;
+  const names = await readdir(dir).catch((error: unknown) =>
+    isOutOfDescriptors(error) ? null : [],
+  );
+  if (names === null) return null;
   let usedBytes = 0;
-  for (const name of await readdir(dir).catch(() => [])) {
+  for (const name of names) {
     // The replica may delete a file at any time.
     usedBytes += await stat(join(dir, name)).then(
       ({ blocks }) => blocks * 512,
@@ -98,7 +103,7 @@ export class CapacityMonitor {
 
   /** Sets the replica's capacity now and then periodically. */
   async start(): Promise<void> {
-    this.#disk = await measureDisk(this.#dir);
+    this.#disk = (await measureDisk(this.#dir)) ?? this.#disk;
     if (this.#isClosed) return;
     const { settings, store } = this.#replica;
     const capacity = capacityFor(settings, getHeapStatistics().heap_size_limit, this.#disk);

@@ -22,12 +22,12 @@ import { decodeParts, encodePart, isClientMessage } from './frame-parts.ts';
 import { receiveAll } from './receive-loop.ts';
 import type { ClientRole } from './roles.ts';
 import { denialOf } from './roles.ts';
-import { KEEPALIVE_OPTIONS, isIpv6 } from './socket-options.ts';
+import { DEAD_AFTER_S, KEEPALIVE_OPTIONS, isIpv6 } from './socket-options.ts';
 import type { Logger } from './logger.ts';
 
 export interface ClientSocketOptions {
   readonly config: ReplicaConfig;
-  /** Authenticates connections if the cluster uses encryption keys. */
+  /** Admits connections. Without it, every client is admitted. */
   readonly authenticator?: Authenticator | null;
   readonly counters: Counters;
   readonly tell: Logger;
@@ -75,6 +75,8 @@ export class ClientSocket {
       ...KEEPALIVE_OPTIONS,
       ...options.authenticator?.socketOptions('client'),
       linger: 0,
+      // A connection can be refused only in its handshake, so a silent one must not last.
+      handshakeInterval: DEAD_AFTER_S * 1000,
       // A send to a full or closed connection fails at once, instead of dropping the frame.
       mandatory: true,
       sendTimeout: 0,

@@ -1,11 +1,16 @@
-// Retries connections that were rejected because a key is unknown or only one side uses encryption.
-// ZeroMQ retries after every other failure, but not after these (libzmq 4.3.5; RFC 26 only requires
-// notifying the client). A retry can succeed once the other replica restarts with a new
-// configuration.
+// Retries connections that were rejected because a key is unknown, only one side uses encryption or
+// the replica is full. ZeroMQ retries after every other failure, but not after these (libzmq 4.3.5;
+// RFC 26 only requires notifying the client). A retry can succeed once the other replica has room,
+// or restarts with a new configuration.
 
 import type { Dealer, Push } from 'zeromq';
 
 const RETRY_MS = 1000;
+
+/** The ZAP status with which a replica refuses a client for lack of file descriptors. */
+export const STATUS_FULL = 500;
+export const REPLICA_IS_FULL =
+  "the replica has too many connections; close idle clients, or raise the replica's limit on open files";
 
 /** Replaces the connection with a new one, discarding any buffered messages. */
 export function reconnect(socket: Dealer | Push, endpoint: string): void {
@@ -33,8 +38,12 @@ export function connectWithRetry(
       reconnect(socket, endpoint);
     }, RETRY_MS).unref();
   };
-  socket.events.on('handshake:error:auth', () =>
-    scheduleRetry("the replica does not accept this client's key"),
+  socket.events.on('handshake:error:auth', ({ error }) =>
+    scheduleRetry(
+      error.status === STATUS_FULL
+        ? REPLICA_IS_FULL
+        : "the replica does not accept this client's key",
+    ),
   );
   socket.events.on('handshake:error:protocol', () =>
     scheduleRetry('only one side of the connection has encryption keys configured'),

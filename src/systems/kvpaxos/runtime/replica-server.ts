@@ -98,7 +98,7 @@ export class ReplicaServer {
   readonly #peers: PeerSockets;
   readonly #service: ReplicaService;
   readonly #clients: ClientSocket;
-  readonly #authenticator: Authenticator | null;
+  readonly #authenticator: Authenticator;
   readonly #timers = new Timers<TimerName>((timer) => this.#handleInput({ kind: 'timer', timer }));
   readonly #startedMs = nowMs();
   #files: Files | null = null;
@@ -127,8 +127,7 @@ export class ReplicaServer {
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
     );
-    this.#authenticator =
-      config.keys === undefined ? null : new Authenticator(config.keys, config, tell);
+    this.#authenticator = new Authenticator(config, tell);
     const shared = { config, tell, counters: this.#counters, authenticator: this.#authenticator };
     this.#startupProbe = new StartupProbe(config);
     this.#peers = new PeerSockets({
@@ -186,7 +185,7 @@ export class ReplicaServer {
     for (const [id, change] of files.peerRevisions) this.#peers.peerChangeCounts.set(id, change);
     this.#isInitialVoter = isVoterIn(recovery.contents, replica);
     if (isExposed(this.#config)) this.#log(NO_KEYS_WARNING, 'warn');
-    await this.#authenticator?.open();
+    await this.#authenticator.open();
     const inEffect = recovery.contents.snapshot?.header.configuration.settings;
     const listening = {
       peer: await this.#peers.listen(),
@@ -410,7 +409,7 @@ export class ReplicaServer {
     await this.#files?.close();
     this.#peers.close();
     this.#clients.close();
-    this.#authenticator?.close();
+    this.#authenticator.close();
   }
 
   /**

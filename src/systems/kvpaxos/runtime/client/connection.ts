@@ -11,7 +11,7 @@ import { FrameQueue } from '../frame-queue.ts';
 import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart, isClientReply } from '../frame-parts.ts';
 import { receiveAll } from '../receive-loop.ts';
-import { connectWithRetry, reconnect } from '../reconnecting.ts';
+import { connectWithRetry, reconnect, REPLICA_IS_FULL } from '../reconnecting.ts';
 import { StallDetector } from '../stall-detection.ts';
 import {
   isIpv6,
@@ -107,7 +107,9 @@ export class Connection {
       this.#dealer.connect(endpoint);
     } else {
       connectWithRetry(this.#dealer, endpoint, (reason) => {
-        this.#setState({ kind: 'rejected', reason });
+        this.#setState(
+          reason === REPLICA_IS_FULL ? { kind: 'down' } : { kind: 'rejected', reason },
+        );
         onRefused?.(reason);
       });
     }

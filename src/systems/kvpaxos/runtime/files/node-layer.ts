@@ -3,7 +3,9 @@
 
 import * as fs from 'node:fs';
 import { dirname, resolve, toNamespacedPath } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { isLinux, isWindows } from '../../../../platform/host.ts';
+import { isOutOfDescriptors } from '../descriptors.ts';
 import type { FileLayer, OpenFile, FileContents } from './layer.ts';
 import { withSyncedWrites } from './layer.ts';
 import { readWholeFile } from './read-whole.ts';
@@ -48,10 +50,22 @@ async function readFile(fd: number): Promise<FileContents> {
   );
 }
 
-const openFd = (path: string, flags: string | number): Promise<number> =>
-  fromCallback((done) => {
-    fs.open(path, flags, done);
-  });
+const DESCRIPTOR_RETRY_MS = 10;
+
+/**
+ * Opens a file, and waits for a free descriptor if there is none. ZeroMQ accepts connections before
+ * the replica can refuse them, so a burst of clients can briefly take all descriptors.
+ */
+async function openFd(path: string, flags: string | number): Promise<number> {
+  for (;;) {
+    try {
+      return await fromCallback<number>((done) => fs.open(path, flags, done));
+    } catch (error) {
+      if (!isOutOfDescriptors(error)) throw error;
+      await setTimeout(DESCRIPTOR_RETRY_MS);
+    }
+  }
+}
 
 /**
  * Opens a file so that every write is synced. On Linux, `O_DSYNC` is equivalent to calling
