@@ -39,6 +39,7 @@ import { WritePoller } from './polling.ts';
 import type { ReplicaStatus } from './status.ts';
 import { handleStatusQuery, statusOf } from './status.ts';
 import type { Logger } from './logger.ts';
+import { SyncMonitor } from './sync-monitor.ts';
 import { Timers } from './timers.ts';
 import { StartupProbe } from './startup-probe.ts';
 import { ReplayError } from '../replica/replay-guard.ts';
@@ -94,6 +95,7 @@ export class ReplicaServer {
   readonly #checkpointer: Checkpointer;
   readonly #capacity: CapacityMonitor;
   readonly #writePoller = new WritePoller();
+  readonly #syncMonitor: SyncMonitor;
   readonly #startupProbe: StartupProbe;
   readonly #peers: PeerSockets;
   readonly #service: ReplicaService;
@@ -123,6 +125,7 @@ export class ReplicaServer {
       nowMs,
       perform: (effect) => this.#perform(effect),
     });
+    this.#syncMonitor = new SyncMonitor(settings.electionMs, tell);
     this.#capacity = new CapacityMonitor(this.#replica, config.dir, tell);
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
@@ -263,6 +266,7 @@ export class ReplicaServer {
 
   #onDurable(): void {
     this.#writePoller.onDurable();
+    this.#syncMonitor.onDurable(this.#replica.durable < this.#replica.written);
     // Send the proposals that were held back during the last disk write. Followers can then write
     // them in parallel with this replica.
     this.#peers.flush();
@@ -327,6 +331,7 @@ export class ReplicaServer {
         assert(this.#files !== null, 'the disk must be open before the replica writes to it');
         this.#files.disk.write(effect);
         this.#checkpointer.onWrite(effect);
+        if (effect.kind === 'persist') this.#syncMonitor.onWrite();
         this.#writePoller.onWrite(effect, this.#replica.role.kind === 'leader');
         return;
       case 'send':
