@@ -199,11 +199,6 @@ export function addStatus(program: Command, context: StoreContext): void {
     .addHelpText('after', examples('kvpaxos transfer 2'))
     .action((to: number, flags: ConnectionFlags) => {
       const request = { kind: 'transfer', to: replicaId(to) } as const;
-      return applyChange(
-        context,
-        flags,
-        request,
-        `requested a leadership transfer to replica ${String(to)}`,
-      );
+      return applyChange(context, flags, request, `replica ${String(to)} is now the leader`);
     });
 }

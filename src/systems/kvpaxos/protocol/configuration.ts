@@ -133,6 +133,9 @@ export function sameConfiguration(left: Configuration, right: Configuration): bo
   );
 }
 
+/** The reason with which a leader rejects a change during another one. */
+export const CHANGE_IN_PROGRESS = 'another change is under way';
+
 /**
  * A cluster change that an operator can request. Quorums reset to majorities unless the change
  * specifies their sizes.

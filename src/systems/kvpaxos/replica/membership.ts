@@ -9,7 +9,7 @@
 import type { Leader } from '../paxos/proposer.ts';
 import { ballotAbove } from '../paxos/proposer.ts';
 import type { Change, Configuration, Member } from '../protocol/configuration.ts';
-import { majority, voterOf } from '../protocol/configuration.ts';
+import { CHANGE_IN_PROGRESS, majority, voterOf } from '../protocol/configuration.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import type { ClientMessage, PeerMessage } from '../protocol/message.ts';
@@ -211,7 +211,7 @@ export function onChange(step: Step, message: ChangeMessage): void {
     return;
   }
   if (attachToPendingChange(step, role, message)) return;
-  if (isBusy(role, replica)) return replyUnchanged('another change is under way');
+  if (isBusy(role, replica)) return replyUnchanged(CHANGE_IN_PROGRESS);
   const current = role.configuration;
   if (change.kind === 'transfer') {
     if (hasDisputed(replica, change.to))

@@ -1,6 +1,7 @@
 // Administrative operations on a cluster: reconfiguration and leadership transfer.
 
 import type { Change } from '../../protocol/configuration.ts';
+import { CHANGE_IN_PROGRESS } from '../../protocol/configuration.ts';
 import type { ReplicaId } from '../../protocol/ids.ts';
 import { clientId, replicaId } from '../../protocol/ids.ts';
 import type { ClientReply } from '../../protocol/message.ts';
@@ -21,12 +22,12 @@ function nextTarget(
   const nextReplica = replicaId((target + 1) % replicas);
   switch (reply?.kind) {
     case 'changed':
-    case 'unchanged':
     case 'refused':
       return null;
     case 'redirect':
       return reply.leader ?? nextReplica;
     case 'busy':
+    case 'unchanged':
       return target;
     case 'registered':
     case 'reply':
@@ -37,8 +38,8 @@ function nextTarget(
 }
 
 /**
- * Requests a change and retries until the leader applies or rejects it. Throws a `KvError` on
- * rejection or timeout.
+ * Requests a change, and retries until it has taken effect or the leader rejects it permanently.
+ * Throws a `KvError` on rejection or timeout.
  */
 export async function changeCluster(
   connection: ClusterConnection,
@@ -51,50 +52,66 @@ export async function changeCluster(
   // All attempts share one request ID, so that a replica recognizes a retry of the change in
   // progress.
   const request = 1;
+  let failure = new KvError('unknown', `no leader responded within ${String(timeoutMs)} ms`);
+  /** Whether an attempt that the leader did not reject may still take effect. */
+  let isInDoubt = false;
   for (let attempt = 0; performance.now() < deadline; attempt++) {
     const reply = await waitForReply(RETRY_MS, (onReply) => {
-      connection.setHandlers((_, message) => {
-        if (message.client === client && message.request === request) onReply(message);
+      connection.setHandlers((from, message) => {
+        if (from === target && message.client === client && message.request === request)
+          onReply(message);
       });
       connection.send(target, { kind: 'change', client, request, change });
     });
     const next = nextTarget(reply, target, connection.hello.replicas.length);
     if (next === null) {
       throwIfRejected(reply, attempt > 0);
-      return waitUntilSettled(connection, change, deadline);
+      if (change.kind !== 'transfer') return waitUntilSettled(connection, change, timeoutMs);
+      // The transfer has only begun, and it is abandoned if the election fails.
+      if (target === change.to) return;
+      failure = new KvError('unknown', `replica ${String(change.to)} did not become the leader`);
     }
+    if (reply?.kind === 'unchanged') failure = new KvError('fail', failureMessage(reply.reason));
+    if (reply?.kind !== 'redirect')
+      isInDoubt = reply?.kind !== 'unchanged' || reply.reason === CHANGE_IN_PROGRESS;
     // Back off briefly: there may be no leader yet, or the leader is busy with another change.
     if (reply !== null && next !== target) await pause(RETRY_MS / 10);
     else if (reply !== null) await pause(RETRY_MS / 3);
-    target = next;
+    target = next ?? target;
   }
-  throw new KvError('unknown', `no leader responded within ${String(timeoutMs)} ms`);
+  throw isInDoubt ? new KvError('unknown', failure.message) : failure;
 }
 
+/** A voter saves a configuration with a snapshot, which may take a millisecond for this much data. */
+const SNAPSHOT_BYTES_PER_MS = 5000;
+
 /**
- * Waits until enough voters know the new configuration that the removed voters can be stopped
+ * Waits until enough voters have saved the new configuration that the removed voters can be stopped
  * safely.
  */
 async function waitUntilSettled(
   connection: ClusterConnection,
-  change: Change,
-  deadline: number,
+  change: Exclude<Change, { readonly kind: 'transfer' }>,
+  timeoutMs: number,
 ): Promise<void> {
-  if (change.kind === 'transfer') return;
+  const deadline = performance.now() + timeoutMs;
+  let storeBytes = 0;
   do {
     const statuses = await connection.statuses(RETRY_MS);
+    for (const status of statuses.values())
+      storeBytes = Math.max(storeBytes, status?.storage?.storeBytes ?? 0);
     const configurations = new Map(
       [...statuses].map(([id, status]) => [id, status?.configuration ?? null]),
     );
     if (isReconfigurationSettled(configurations, change)) return;
     await pause(RETRY_MS / 10);
-  } while (performance.now() < deadline);
+  } while (performance.now() < deadline + storeBytes / SNAPSHOT_BYTES_PER_MS);
   const reason = 'the change was applied, but too few voters have confirmed the new configuration';
   throw new KvError('unknown', `${reason}; do not stop any of the previous voters yet`);
 }
 
 function throwIfRejected(reply: ClientReply | null, isRetry: boolean): void {
-  if (reply?.kind !== 'unchanged' && reply?.kind !== 'refused') return;
+  if (reply?.kind !== 'refused') return;
   // A denial speaks for one replica only. Another replica may give the key a different role.
   if (isRetry && isDenial(reply.reason)) {
     const warning = 'an earlier attempt may have taken effect, so check kvpaxos status';
