@@ -38,13 +38,22 @@ function canonicalLease(clock: Clock, lease: GrantedLease | null): unknown {
   return [lease.ballot, ticksUntil(clock, lease.untilMs)];
 }
 
+/** An explored log is too short for a member to lag, so the targets for catching up are omitted. */
 function canonicalProgress(clock: Clock, progress: FollowerProgress): unknown {
-  const { sentAtMs, heardAtMs, ...rest } = progress;
+  const { sentAtMs, heardAtMs, announcedUpTo: _, ...rest } = progress;
   return [rest, age(clock, sentAtMs), age(clock, heardAtMs)];
 }
 
 function canonicalLeader(clock: Clock, leader: Leader): unknown {
-  const { sentAtMs, followers, transferUntilMs, proposals, nextDigestMs: _, ...rest } = leader;
+  const {
+    sentAtMs,
+    followers,
+    transferUntilMs,
+    proposals,
+    nextDigestMs: _,
+    announcedUpTo: __,
+    ...rest
+  } = leader;
   return [
     rest,
     [...sortedByKey(sentAtMs)].map(([round, thenMs]) => [round, age(clock, thenMs)]),
@@ -87,6 +96,7 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
   const {
     id, peers, rules, settings, software, isWatched, changes, logUnits, lostElections, gathersReads,
     timeAppliedAtMs, clockCorrectionMs, capacity, requestedSettings, clusterSettings, replayGuard, awaitedState, comparison,
+    digests, isDiverged, durableConfiguration, unsyncedSnapshots, leaseGrantedAtMs,
     acceptor, life, written, durable, waiting, configuration, store, sessions, timeMs, role, leader,
     heardAtMs, highestRound, lease, restartedAtMs, firstPromiseRecord, log, pending, reads, followerReads, readId,
     heartbeatRoundBase, proposedSequences, outOfOrder, snapshot, pendingSnapshot, incoming, outgoing, joiners, peerCursor, ...unhandledFields
@@ -122,7 +132,10 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
     [
       canonicalSnapshot(snapshot),
       pendingSnapshot,
-      sortedByKey(joiners),
+      [...sortedByKey(joiners)].map(([from, joiner]) => [
+        from,
+        { ...joiner, localSlot: 0, targetSlot: 0 },
+      ]),
       peerCursor % (peers.length || 1),
     ],
     incoming === null ? null : { ...incoming, heardAtMs: age(clock, incoming.heardAtMs) },

@@ -56,7 +56,7 @@ export function onSnapshotChunk(step: Step, from: ReplicaId, message: MessageOf<
   applyDecided(step);
   endTermIfReconfigured(step);
   // No heartbeat prompts a non-voter, and under load the sender soon compacts the next slots.
-  if (!isServing(replica) && replica.log.nextToApply > 0) requestCatchUp(step, from);
+  if (!isServing(replica) && message.header.slot > 0) requestCatchUp(step, from);
 }
 
 /**

@@ -186,6 +186,40 @@ describe('a voter that has not applied the change to leases', () => {
   });
 });
 
+describe.each([{ leaseMs: 100 }, { reads: 'index' }] as const)(
+  'a long lease that is corrected to %j',
+  (corrected) => {
+    function leasedCluster() {
+      const cluster = smallCluster(3, { settings: { reads: 'lease', leaseMs: 2_000_000 } });
+      fireTimer(cluster, 0, 'election');
+      newWriter(cluster, 0, true).write(put('a'));
+      for (const id of [1, 2]) restart(cluster, id, corrected);
+      beat(cluster);
+      return cluster;
+    }
+
+    it('ends once every voter has the new value, and blocks no later election', () => {
+      const cluster = leasedCluster();
+      restart(cluster, 0, corrected);
+      fireTimer(cluster, 0, 'election');
+      beat(cluster);
+      expect(replicaOf(cluster, 2).clusterSettings).toMatchObject(corrected);
+      cluster.route = isolate(0);
+      fireTimer(cluster, 1, 'election');
+      expect(replicaOf(cluster, 1).role.kind).toBe('leader');
+    });
+
+    it('is honored while its holder has not promised, even if it granted a pre-vote', () => {
+      const cluster = leasedCluster();
+      restart(cluster, 0, corrected);
+      cluster.route = (envelope) =>
+        envelope.message.kind === 'prepare' ? isolate(0)(envelope) : envelope;
+      fireTimer(cluster, 1, 'election');
+      expect(replicaOf(cluster, 1).role.kind).toBe('candidate');
+    });
+  },
+);
+
 it('a leader that only completes a configuration change requests no lease', () => {
   const cluster = smallCluster(3, { settings: { reads: 'lease' } });
   fireTimer(cluster, 0, 'election');

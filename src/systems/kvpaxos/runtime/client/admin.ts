@@ -58,8 +58,10 @@ export async function changeCluster(
   for (let attempt = 0; performance.now() < deadline; attempt++) {
     const reply = await waitForReply(RETRY_MS, (onReply) => {
       connection.setHandlers((from, message) => {
-        if (from === target && message.client === client && message.request === request)
-          onReply(message);
+        if (message.client !== client || message.request !== request) return;
+        // The reply may answer an earlier attempt at another replica.
+        if (message.kind === 'changed') target = from;
+        onReply(message);
       });
       connection.send(target, { kind: 'change', client, request, change });
     });
