@@ -132,13 +132,19 @@ it('a diverged replica stays out of service across a restart, until it is repair
   expect((await cluster.cli.run('backup', 'backup', ...staleData)).stderr).toContain('differs');
   expect(await cluster.run('export', ...staleData)).toContain('started');
 
+  // The checkpoint after this write makes the peers remember the revision of replica 2.
+  await cluster.run('put', 'x', 'v');
+  await sleep(1500);
   await cluster.kill(0, 1, 2);
   cluster.settings = {};
   cluster.start([2]);
   await cluster.untilRole([2], 'diverged');
   await cluster.kill(2);
   cluster.wipe(2);
-  cluster.start([0, 1, 2]);
+  // The peers start too late to answer the empty replica's first query.
+  cluster.start([2]);
+  await cluster.untilRole([2], 'learner');
+  cluster.start([0, 1]);
   await cluster.untilRole([2]);
   expect(await cluster.run('export', ...staleData)).toContain('done');
   await cluster.run('status');

@@ -211,13 +211,14 @@ export class ReplicaServer {
       const voter = await this.#startupProbe.findVoter((lateVoter) => this.#onVoter(lateVoter));
       if (voter !== null) return this.#onVoter(voter);
     }
+    const wasEmpty = contents.records.length === 0;
     const change = await this.#startupProbe.highestChangeCount((lateChange) =>
-      this.#onLateChangeCount(lateChange),
+      this.#onLateChangeCount(files, lateChange, wasEmpty),
     );
     const isOutdated = change > files.changeBeforeOpen;
     const peerRevisions = this.#peers.peerChangeCounts;
     if (isOutdated) await files.saveMetadata({ peerRevisions, chosen: null }, change);
-    if (isOutdated && contents.records.length > 0) {
+    if (isOutdated && !wasEmpty) {
       this.#log(
         'the data directory is an outdated copy that lacks promises this replica made to its peers; the replica rejoins as a non-voting member and votes again once it has caught up',
         'warn',
@@ -258,10 +259,13 @@ export class ReplicaServer {
 
   /**
    * Stops the replica if a late response from a peer shows that the data directory is an outdated
-   * copy. `change` is the latest revision of the directory that the peer has seen.
+   * copy. `change` is the latest revision of the directory that the peer has seen. A replica that
+   * started with an empty directory is a new acceptor already, and only needs a higher revision.
    */
-  #onLateChangeCount(change: number): void {
-    if (change > (this.#files?.change() ?? 0)) this.#end({ kind: 'outdated' });
+  #onLateChangeCount(files: Files, change: number, wasEmpty: boolean): void {
+    if (this.#hasEnded || change <= files.change()) return;
+    if (wasEmpty) void files.saveMetadata({}, change);
+    else this.#end({ kind: 'outdated' });
   }
 
   #onDurable(): void {

@@ -276,6 +276,22 @@ describe('strings', () => {
     },
   );
 
+  test('long and short strings accept the same byte sequences', () => {
+    const decode = (padding: number, bytes: number[]) => {
+      const encoded = [padding + 1, 0, 0, 0, ...new Array<number>(padding).fill(0x61), ...bytes];
+      try {
+        return readString(newReader(new Uint8Array(encoded))).at(-1);
+      } catch (error) {
+        return error instanceof DecodeError;
+      }
+    };
+    const continuations = [0x7f, 0x80, 0x9f, 0xa0, 0xbf, 0xc0];
+    for (const first of [0x7f, 0x80, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0])
+      for (const second of continuations)
+        for (const third of continuations)
+          expect(decode(40, [first, second, third])).toBe(decode(0, [first, second, third]));
+  });
+
   test('rejects a long string that is truncated or has an invalid byte', () => {
     const writer = newWriter(1);
     writeString(writer, text(10_000));
