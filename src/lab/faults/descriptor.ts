@@ -60,6 +60,8 @@ export interface FaultDescriptor<Kind extends FaultKind> {
    * replica.
    */
   elsewhere?(target: Target, choose: Choose): Partial<Faults[Kind]>;
+  /** Returns simpler versions of the fault for the shrinker to try. Default: none. */
+  simpler?(fault: Faults[Kind]): Faults[Kind][];
   /**
    * Marks a crash with additional damage. The shrinker tries to replace such a fault with a plain
    * crash.

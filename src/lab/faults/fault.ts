@@ -34,34 +34,37 @@ export type ConnectionMode = 'hold' | 'reset';
 
 /**
  * An event that a fault or operation waits for. `nth` selects the occurrence, starting at 1. If
- * `replica` is set, only events on that replica count.
+ * `replica` is set, only events on that replica count. If `fromMs` is set, only events from that
+ * time on count.
  */
-export type Trigger =
+export type Trigger = { readonly fromMs?: number } &
   /** A replica becomes leader. */
-  | { readonly event: 'leads'; readonly nth: number; readonly replica?: number }
-  /** A replica sends a message of the given kind to a peer or a client. */
-  | {
-      readonly event: 'sends';
-      readonly message: string;
-      readonly nth: number;
-      readonly replica?: number;
-    }
-  /** A record of the given kind has become durable, but the replica has not been notified yet. */
-  | {
-      readonly event: 'syncs';
-      readonly record: string;
-      readonly nth: number;
-      readonly replica?: number;
-    }
-  /** A replica reaches the given coverage point. */
-  | {
-      readonly event: 'marks';
-      readonly mark: string;
-      readonly nth: number;
-      readonly replica?: number;
-    }
-  /** A client operation completes, with any outcome. */
-  | { readonly event: 'answers'; readonly nth: number };
+  (
+    | { readonly event: 'leads'; readonly nth: number; readonly replica?: number }
+    /** A replica sends a message of the given kind to a peer or a client. */
+    | {
+        readonly event: 'sends';
+        readonly message: string;
+        readonly nth: number;
+        readonly replica?: number;
+      }
+    /** A record of the given kind has become durable, but the replica has not been notified yet. */
+    | {
+        readonly event: 'syncs';
+        readonly record: string;
+        readonly nth: number;
+        readonly replica?: number;
+      }
+    /** A replica reaches the given coverage point. */
+    | {
+        readonly event: 'marks';
+        readonly mark: string;
+        readonly nth: number;
+        readonly replica?: number;
+      }
+    /** A client operation completes, with any outcome. */
+    | { readonly event: 'answers'; readonly nth: number }
+  );
 
 /** A kind of event that a system reports. With `isPerNode`, the system also reports the node. */
 export type TriggerKind =
@@ -103,6 +106,15 @@ interface LinkFaultFields extends FaultTiming {
   readonly most?: number;
   /** The fraction of matching messages to affect, in thousandths. */
   readonly perMille: number;
+}
+
+interface LateDeliveryFields extends LinkFaultFields {
+  readonly maxMs: number;
+  /**
+   * For kvpaxos: holds each message or copy until this event or the end of the fault, for at most
+   * `maxMs`. It then arrives even across a partition or after a restart of its receiver.
+   */
+  readonly until?: Trigger | 'end';
 }
 
 /** The system calls after which a server can crash. Other calls leave no trace outside the process. */
@@ -209,9 +221,9 @@ export interface Faults {
    * Messages are delayed by up to `maxMs`. With `steady`, the delay is exactly `maxMs`, which
    * preserves their order.
    */
-  readonly delay: { readonly maxMs: number; readonly steady?: true } & LinkFaultFields;
+  readonly delay: { readonly steady?: true } & LateDeliveryFields;
   /** Messages are delivered a second time, up to `maxMs` later. */
-  readonly duplicate: { readonly maxMs: number } & LinkFaultFields;
+  readonly duplicate: LateDeliveryFields;
   /**
    * Messages are briefly delayed, so that messages sent within the next `maxMs` can arrive first.
    */
@@ -228,6 +240,10 @@ export type FaultKind = Fault['kind'];
 
 /** A fault that drops, delays, duplicates or reorders messages. */
 export type LinkFault = Extract<Fault, { readonly perMille: number }>;
+
+/** Returns the event that releases the messages that a fault holds, if there is one. */
+export const releaseTriggerOf = (fault: Fault): Trigger | undefined =>
+  'until' in fault && fault.until !== 'end' ? fault.until : undefined;
 
 /** Returns the fault's target replica, or null if it has none. */
 export function targetOf(fault: Fault): Target | null {

@@ -23,11 +23,14 @@ const nth = boundedInt(
 const triggerReplica = z.exactOptional(
   replica('Count only events on this replica. Default: all replicas.'),
 );
+const fromMs = z.exactOptional(
+  ms('Count only events from this time on, in milliseconds. Default: 0.'),
+);
 
 export const triggerSchema = z
   .discriminatedUnion('event', [
     z
-      .strictObject({ event: z.literal('leads'), nth, replica: triggerReplica })
+      .strictObject({ event: z.literal('leads'), nth, replica: triggerReplica, fromMs })
       .describe('A replica becomes leader.'),
     z
       .strictObject({
@@ -39,6 +42,7 @@ export const triggerSchema = z
           ),
         nth,
         replica: triggerReplica,
+        fromMs,
       })
       .describe('A replica sends a message of the given kind.'),
     z
@@ -49,6 +53,7 @@ export const triggerSchema = z
           .describe('A record kind that the system defines, such as promise or acceptance.'),
         nth,
         replica: triggerReplica,
+        fromMs,
       })
       .describe(
         'A record of the given kind has become durable, but the replica has not been notified yet.',
@@ -63,10 +68,11 @@ export const triggerSchema = z
           ),
         nth,
         replica: triggerReplica,
+        fromMs,
       })
       .describe('A replica reaches the given coverage point.'),
     z
-      .strictObject({ event: z.literal('answers'), nth })
+      .strictObject({ event: z.literal('answers'), nth, fromMs })
       .describe('A client operation completes, with any outcome.'),
   ])
   .meta({ id: 'trigger', description: 'An event that a fault or operation waits for.' });

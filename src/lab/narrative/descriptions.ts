@@ -126,7 +126,8 @@ function ordinal(index: number): string {
 }
 
 /** Describes the event that triggers a fault, such as `r2 sends its second promise`. */
-export function describeTrigger(trigger: Trigger): string {
+export function describeTrigger({ fromMs, ...trigger }: Trigger): string {
+  if (fromMs !== undefined) return `${describeTrigger(trigger)} since ${String(fromMs)} ms`;
   const nth = ordinal(trigger.nth - 1);
   if (trigger.event === 'answers') return `the ${nth} operation has ended`;
   const { replica } = trigger;

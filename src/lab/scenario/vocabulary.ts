@@ -3,6 +3,7 @@
 
 import { findClosestName } from 'linlab/porcupine/text';
 import type { Trigger } from '../faults/fault.ts';
+import { releaseTriggerOf } from '../faults/fault.ts';
 import type { MessageAddress, Override, Scenario } from './scenario.ts';
 import { clusterSize } from './size.ts';
 
@@ -35,6 +36,10 @@ interface WithPath<T> {
 function triggersOf({ faults, clients }: Scenario): WithPath<Trigger>[] {
   const all = [
     ...faults.map(({ after }, index) => ({ it: after, path: ['faults', index, 'after'] })),
+    ...faults.map((fault, index) => ({
+      it: releaseTriggerOf(fault),
+      path: ['faults', index, 'until'],
+    })),
     ...clients.flatMap(({ operations }, client) =>
       operations.map(({ after }, index) => {
         return { it: after, path: ['clients', client, 'operations', index, 'after'] };

@@ -5,7 +5,7 @@ import type { FaultDescriptors, ReplicaMapping } from '../faults/descriptor.ts';
 import type { Fault, FaultKind, Faults, Trigger } from '../faults/fault.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 
-function remapTrigger(after: Trigger, { name }: ReplicaMapping): Trigger {
+export function remapTrigger(after: Trigger, { name }: ReplicaMapping): Trigger {
   if (!('replica' in after) || after.replica === undefined) return after;
   return { ...after, replica: name(after.replica) };
 }

@@ -1,7 +1,8 @@
 // Makes a shrunk scenario easier to read by rounding times, simplifying operations and shortening
 // names. No operations or faults are removed.
 
-import type { Fault } from '../faults/fault.ts';
+import type { FaultDescriptor } from '../faults/descriptor.ts';
+import type { Fault, FaultKind } from '../faults/fault.ts';
 import { crashPointOf } from '../faults/fault.ts';
 import type {
   ClientOperation,
@@ -47,6 +48,17 @@ async function roundFaults(state: ShrinkState): Promise<void> {
         times.map((ms) => withFault(state.current, position, { ...fault, [field]: ms })),
       );
     }
+  }
+}
+
+async function simplifyFaults(state: ShrinkState): Promise<void> {
+  for (const [position, fault] of state.current.faults.entries()) {
+    const descriptor: FaultDescriptor<FaultKind> | undefined = state.shrinking.faults[fault.kind];
+    const alternatives = (descriptor?.simpler?.(fault) ?? []) as Fault[];
+    await tryCandidates(
+      state,
+      alternatives.map((other) => withFault(state.current, position, other)),
+    );
   }
 }
 
@@ -126,6 +138,7 @@ async function roundOverrides(state: ShrinkState): Promise<void> {
  * failure.
  */
 export async function simplifyValues(state: ShrinkState): Promise<void> {
+  await simplifyFaults(state);
   await roundFaults(state);
   await simplifyOperations(state);
   await roundOverrides(state);

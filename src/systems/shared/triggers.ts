@@ -36,7 +36,10 @@ export class Triggers {
 
   /** Returns the time at which a trigger fired, or undefined if it has not fired. */
   timeOf(trigger: Trigger): number | undefined {
-    return this.#times.get(ownKeyOf(trigger))?.[trigger.nth - 1];
+    const { nth, fromMs = -Infinity } = trigger;
+    const times = this.#times.get(ownKeyOf(trigger)) ?? [];
+    const first = times.findIndex((atMs) => atMs >= fromMs);
+    return first < 0 ? undefined : times[first + nth - 1];
   }
 
   /** Calls `action` when the trigger fires, or immediately if there is no trigger. */

@@ -136,11 +136,26 @@ const cluster = z
   .exactOptional(clusterSchema)
   .describe('Cluster options. Omitted options use the kvpaxos defaults.');
 
+const operatorProgress = z
+  .exactOptional(
+    z.strictObject({
+      writers: boundedInt(
+        0,
+        32,
+        'Maximum number of writes that a client keeps in flight meanwhile.',
+      ),
+    }),
+  )
+  .describe(
+    "Make the liveness check heal all replicas and require that the operator's unfinished actions complete.",
+  );
+
 export const storeScenarioSchema = createScenarioSchema('linlab/scenario@1', {
   operation: kvOperationSchema,
   fault: faultSchemaOf(STORE_FAULTS, 'fault'),
   clusterFields: { cluster },
   ...SHARED_FIELDS,
+  endFields: { ...SHARED_FIELDS.endFields, operatorProgress },
 })
   .superRefine((scenario, context) => {
     const reject = createIssueReporter(context);

@@ -179,6 +179,9 @@ const sent = z.array(
       .array(z.number())
       .describe('Arrival times: none if the message was dropped, two if it was duplicated.'),
     because: z.enum(['sent', 'noise', 'fault', 'override', 'down']),
+    isHeld: z
+      .exactOptional(z.literal(true))
+      .describe('A fault held the message until its last arrival.'),
   }),
 );
 const frame = count('ID of the message that this step received.').nullable();

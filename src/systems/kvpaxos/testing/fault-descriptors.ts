@@ -26,6 +26,7 @@ import { MEMBERS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import { replica, boundedInt } from '../../../lab/scenario/schema-parts.ts';
 import type { Membership } from './faults.ts';
 import { describeWrongDirectory } from './faults.ts';
+import { withHolding } from './hold-descriptor.ts';
 import { majority } from '../protocol/configuration.ts';
 import { describeChange, labelChange } from '../report/narrative/cluster-descriptions.ts';
 import { settingsSchema } from '../schemas/settings.ts';
@@ -275,22 +276,34 @@ const changedSettings = settingsSchema
   })
   .describe("The new values. The other settings in the replica's file stay as they are.");
 
+const afterUpgrade = z
+  .exactOptional(z.literal(true))
+  .describe('Count atMs from when the status of every replica shows the newest format.');
+
 const changeSettings: FaultDescriptor<'change-settings'> = {
   ...defineReplicaFault(
     'change-settings',
     16,
     'A crash after which the replica restarts with other settings in its configuration file.',
     {
-      fields: { settings: changedSettings },
+      fields: { settings: changedSettings, afterUpgrade },
       isWorseCrash: true,
       state: 'down',
-      tell: ({ settings }, targetName) => {
+      tell: ({ settings, afterUpgrade: hasWaited }, targetName) => {
         const values = Object.entries(settings).map(([name, value]) => `${name}: ${String(value)}`);
-        return `${targetName} goes down for a change of its settings (${values.join(', ')})`;
+        const condition = hasWaited === true ? ' after every status has shown the upgrade' : '';
+        return `${targetName} goes down for a change of its settings (${values.join(', ')})${condition}`;
       },
     },
   ),
   draw: (draft, frame) => ({ target: generateTarget(draft, frame), settings: {} }),
+  simpler(fault) {
+    const entries = Object.entries(fault.settings);
+    return entries.map((_, index) => ({
+      ...fault,
+      settings: Object.fromEntries(entries.toSpliced(index, 1)),
+    }));
+  },
 };
 
 export const STORE_FAULTS = {
@@ -313,6 +326,8 @@ export const STORE_FAULTS = {
   reconfigure,
   transfer,
   ...otherFaults,
+  delay: withHolding(otherFaults.delay, 'held'),
+  duplicate: withHolding(otherFaults.duplicate, 'delivered, with a copy held'),
   'wrong-folder': wrongDirectory,
   'second-start': secondStart,
   'change-settings': changeSettings,

@@ -62,8 +62,14 @@ declare module '../../../lab/faults/fault.ts' {
     readonly 'wrong-folder': { readonly of: DirectoryOwner } & ReplicaFaultFields;
     /** Starts a second process on the data directory of a running replica. */
     readonly 'second-start': ReplicaFaultFields;
-    /** A crash after which the replica restarts with these settings in its configuration file. */
-    readonly 'change-settings': { readonly settings: ChangedSettings } & ReplicaFaultFields;
+    /**
+     * A crash after which the replica restarts with these settings in its configuration file. With
+     * `afterUpgrade`, `atMs` counts from when the status of every replica shows the newest format.
+     */
+    readonly 'change-settings': {
+      readonly settings: ChangedSettings;
+      readonly afterUpgrade?: true;
+    } & ReplicaFaultFields;
     /** A crash after which the replica restarts at a new address. */
     readonly move: ReplicaFaultFields;
     /** An operator requests a membership change, retrying until it completes or the fault ends. */

@@ -20,6 +20,8 @@ export interface SentFrame {
    */
   readonly arrivals: readonly number[];
   readonly because: 'sent' | 'noise' | 'fault' | 'override' | 'down';
+  /** Set if a fault held the message until its last arrival. */
+  readonly isHeld?: true;
 }
 
 /** A change in the state of the connection to replica `peer`. */
@@ -55,6 +57,14 @@ interface Step<StepInput, StepEffect> {
 declare module '../../../lab/scenario/scenario.ts' {
   interface ClientOperations {
     readonly store: KvOperation;
+  }
+  interface Scenario {
+    /**
+     * Makes the liveness check also require that the operator's unfinished actions complete, while
+     * a client keeps up to `writers` writes in flight. All replicas are healed, even with
+     * `progressBy`. Default: the operator gives up.
+     */
+    readonly operatorProgress?: { readonly writers: number };
   }
   interface ClusterPlan {
     /** Overrides for the settings of every replica. Default: none. */

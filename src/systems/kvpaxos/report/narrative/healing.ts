@@ -4,6 +4,10 @@
 import type { RunRecord } from '../../../../lab/run/record.ts';
 import type { RunEvent } from '../../../../lab/narrative/events.ts';
 
+/** Returns the time of the workload's last response, at which the faults are healed. */
+export const healedMsOf = ({ history }: Pick<RunRecord, 'history'>): number =>
+  history.at(-1)?.time ?? 0;
+
 /**
  * Returns the events with the healing event inserted, provided that every failure occurred after
  * healing.
@@ -12,16 +16,17 @@ export function withHealing(
   { scenario, history, failures }: RunRecord,
   events: readonly RunEvent[],
 ): RunEvent[] {
-  const atMs = history.at(-1)?.time ?? 0;
+  const atMs = healedMsOf({ history });
   const failedAfterHealing =
     failures.length > 0 && failures.every((failure) => failure.atMs > atMs);
   if (scenario.progressWithinMs === null || history.length === 0 || !failedAfterHealing)
     return [...events];
   const healingText =
-    scenario.progressBy === 'quorum'
+    scenario.progressBy === 'quorum' && scenario.operatorProgress === undefined
       ? 'a quorum is healed and isolated from the other replicas'
       : 'all faults are healed';
-  const text = `the last operation has ended: ${healingText}, and clients continue with another key`;
+  const operatorText = scenario.operatorProgress === undefined ? '' : ' the operator resumes,';
+  const text = `the last operation has ended: ${healingText},${operatorText} and clients continue with another key`;
   const last = events.findLastIndex(({ kind }) => kind === 'end');
   const insertIndex = events.findIndex(
     (event, index) => index > last && !(event.kind === 'other' && event.isDetail),

@@ -13,7 +13,8 @@ import { describeNotableDecisions } from './decisions.ts';
 import { describeFailure } from './failures.ts';
 import type { FaultNarrator } from './faults.ts';
 import { newFaultNarrator, narrateFault } from './faults.ts';
-import { withHealing } from './healing.ts';
+import { healedMsOf, withHealing } from './healing.ts';
+import { HeldMessageNarrator } from './held.ts';
 import type { ChosenTwice, PaxosTracker } from './paxos-tracker.ts';
 import { describeStuckProposals, newPaxosTracker, trackStep } from './paxos-tracker.ts';
 import type { RunEvent, RunOperation } from '../../../../lab/narrative/events.ts';
@@ -44,6 +45,7 @@ interface Narrator {
   readonly record: RunRecord;
   readonly events: RunEvent[];
   readonly faults: FaultNarrator;
+  readonly held: HeldMessageNarrator;
   readonly overrides: OverrideNarrator;
   /** Descriptions of the notable decisions, keyed by their effect. */
   readonly decisions: ReadonlyMap<object, string>;
@@ -53,6 +55,8 @@ interface Narrator {
   readonly inFlight: Map<string, RunOperation>;
   /** Replicas that have started. */
   readonly started: Set<number>;
+  /** Replicas that have installed a snapshot since the healing. */
+  readonly lateInstalls: Set<number>;
   /** The sessions whose clients have received confirmation of their registration. */
   readonly registered: Set<number>;
   /** The acceptor generation of each replica. */
@@ -95,6 +99,7 @@ function narrateSentMessages(narrator: Narrator, entry: ReplicaEntry | ClientEnt
     for (const text of narrateMessageOverrides(narrator.overrides, from, frame, message)) {
       addEvent(narrator, entry.atMs, text);
     }
+    narrator.held.recordSend({ frame, kind: message.kind, from, sentMs: entry.atMs });
     if (frame.because === 'fault') narrator.faults.linkFaultHits++;
   });
 }
@@ -158,6 +163,17 @@ function narrateWrite(narrator: Narrator, atMs: number, replica: number): void {
     addEvent(narrator, atMs, narrateSyncOverride(overrides, replica));
 }
 
+/** During the writes that accompany an operator's actions, a non-voter may install many snapshots. */
+function isRepeatedInstall(
+  { record, lateInstalls }: Narrator,
+  { atMs, replica }: ReplicaEntry,
+): boolean {
+  if (record.scenario.operatorProgress === undefined || atMs <= healedMsOf(record)) return false;
+  const isRepeated = lateInstalls.has(replica);
+  lateInstalls.add(replica);
+  return isRepeated;
+}
+
 function narrateEffect(
   narrator: Narrator,
   entry: ReplicaEntry,
@@ -193,7 +209,7 @@ function narrateEffect(
     case 'configure':
       return narrateConfiguration(narrator, entry, effect);
     case 'install': {
-      if (entry.input.kind === 'start') return;
+      if (entry.input.kind === 'start' || isRepeatedInstall(narrator, entry)) return;
       const description =
         effect.slot === 0
           ? 'the state before the first slot'
@@ -303,6 +319,8 @@ function narrateReplicaStep(narrator: Narrator, entry: ReplicaEntry): void {
 }
 
 function narrateEntry(narrator: Narrator, entry: TraceEntry): void {
+  if ('input' in entry)
+    addEvent(narrator, entry.atMs, narrator.held.narrateDelivery(entry.frame, entry.atMs));
   switch (entry.kind) {
     case 'replica':
       return narrateReplicaStep(narrator, entry);
@@ -336,11 +354,13 @@ export function eventsFromTrace(
     record,
     events: [],
     faults: newFaultNarrator(record.scenario),
+    held: new HeldMessageNarrator(),
     overrides: newOverrideNarrator(record.scenario.overrides),
     decisions: describeNotableDecisions(trace, byRequest),
     byRequest,
     inFlight: new Map(),
     started: new Set(),
+    lateInstalls: new Set(),
     registered: new Set(),
     generations: new Map(),
     configurations: new Set(),

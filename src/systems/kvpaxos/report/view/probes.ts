@@ -13,6 +13,7 @@ import {
 import { processName, replicaName, requestName } from '../narrative/names.ts';
 import type { LaneView, OperationView } from '../../../../report/view/run-view.ts';
 import { LABEL_TEXT_MAX } from '../../../../report/view/format.ts';
+import { FIRST_WRITER_PROCESS } from '../../testing/world/client.ts';
 import { showOperation } from '../panels/format.ts';
 
 type Invocation = TraceEntry & { readonly kind: 'client'; readonly input: { kind: 'invoke' } };
@@ -96,7 +97,7 @@ export function probesOf(record: RunRecord): Probes {
   const laneByRequest = new Map<string, string>();
   const busyLanes = new Set<string>();
   for (const entry of afterInvocations(record.trace ?? [], historyCount)) {
-    if (entry.kind !== 'client') continue;
+    if (entry.kind !== 'client' || entry.session >= FIRST_WRITER_PROCESS) continue;
     if (isInvocation(entry)) {
       const lanes = lanesOf(record, last, entry.session);
       const lane =

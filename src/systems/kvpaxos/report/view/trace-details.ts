@@ -17,6 +17,8 @@ import { operationsByRequest } from '../narrative/operations-by-request.ts';
 import { messageViews } from '../panels/messages.ts';
 import { buildReplicaTimelines } from '../panels/replicas.ts';
 import { buildSafetyFailure } from './failure.ts';
+import { healedMsOf } from '../narrative/healing.ts';
+import { FIRST_WRITER_PROCESS } from '../../testing/world/client.ts';
 import { probesOf } from './probes.ts';
 import { buildSlowOperationFailure, findSlowOperation } from './slow-operation.ts';
 import { buildStallFailure, withStallMarker } from './stall.ts';
@@ -56,6 +58,11 @@ function withWrongResponse(
   return [...events, { id, lane, kind: 'broken', atMs, label: reason, sentence: reason }];
 }
 
+/** The diagram omits the writes that accompany an operator's actions, of which there are thousands. */
+const isOfWriter = ({ regards }: MessageView): boolean =>
+  regards.length > 0 &&
+  regards.every((request) => Number.parseInt(request.slice(1), 10) >= FIRST_WRITER_PROCESS);
+
 export function traceDetails(
   record: ReportedRun,
   trace: readonly TraceEntry[],
@@ -63,15 +70,18 @@ export function traceDetails(
 ): RunDetails {
   const { scenario, failures, judgement } = record;
   const probes = probesOf(record);
-  // The first request of the final liveness check is sent when all faults are healed.
-  const healMs = probes.operations[0]?.callMs ?? null;
+  // Unless the operator acts first, the first probe is sent when all faults are healed.
+  const hasOperator = scenario.operatorProgress !== undefined && scenario.progressWithinMs !== null;
+  const healMs = hasOperator ? healedMsOf(record) : (probes.operations[0]?.callMs ?? null);
   const requests = [...operationsByRequest(trace, base.operations)];
   const names = new Map(requests.map(([name, { id }]) => [id, name]));
   const recorded = base.operations.map((view) => ({ ...view, request: names.get(view.id) ?? '' }));
   const operations = [...recorded, ...probes.operations];
   const laneByRequest = new Map(probes.laneByRequest);
   for (const [name, { lane }] of requests) laneByRequest.set(name, lane);
-  const messages = messageViews(trace, scenario.overrides, laneByRequest);
+  const messages = messageViews(trace, scenario.overrides, laneByRequest).filter(
+    (message) => !isOfWriter(message),
+  );
   const { periods, events } = buildReplicaTimelines(trace, scenario.faults, failures, healMs);
   const lanes = base.lanes.toSpliced(
     base.lanes.findIndex(({ kind }) => kind === 'replica'),

@@ -2,7 +2,13 @@
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 
-export function features({ cluster = {}, clients, progressBy }: Scenario): string[] {
+export function features({
+  cluster = {},
+  clients,
+  faults,
+  progressBy,
+  operatorProgress,
+}: Scenario): string[] {
   const { settings = {}, quorums, software } = cluster;
   const operations = clients.flatMap((plan) => plan.operations.map(({ operation }) => operation));
   const has = (kind: string): boolean => operations.some((operation) => operation.kind === kind);
@@ -26,6 +32,8 @@ export function features({ cluster = {}, clients, progressBy }: Scenario): strin
     watches: has('watch-keys'),
     'a wrong clock': cluster.clockOffsetsMs !== undefined,
     'a storage quota': settings.quotaBytes !== undefined,
+    'held messages': faults.some((fault) => 'until' in fault),
+    'operator actions that must complete': operatorProgress !== undefined,
     'only a quorum is healed': progressBy === 'quorum',
   };
   return Object.keys(hasFeature).filter((name) => hasFeature[name] === true);

@@ -7,6 +7,7 @@ import { newGenerator as newCaseGenerator } from '../../../../lab/generate/gener
 import { draftArbitrary as genericDraftArbitrary } from '../../../../lab/generate/draft-arbitrary.ts';
 import type { GenerationHooks } from '../../../../lab/generate/interpreter-types.ts';
 import { features } from './features.ts';
+import { followUpCase } from './follow-up.ts';
 import { interpret, interpretWithSpecialCases } from './interpret.ts';
 import { CLUSTER_KNOBS_MAX } from './knobs.ts';
 import { withOperatorActions } from './operator-actions.ts';
@@ -18,12 +19,13 @@ import { withOperatorActions } from './operator-actions.ts';
 export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTER_KNOBS_MAX };
 
 /**
- * The case generator for the store and its variants. It adds swarm features, dense cases, special cases
- * and operator actions.
+ * The case generator for the store and its variants. It adds swarm features, dense cases, special cases,
+ * follow-up cases and operator actions.
  */
 export const EXTENDED_STORE_CASES: GenerationHooks = {
   ...STORE_CASES,
   interpret: (draft, context) =>
+    followUpCase(draft, context) ??
     withOperatorActions(
       interpretWithSpecialCases(draft, context),
       context,

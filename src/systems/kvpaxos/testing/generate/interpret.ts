@@ -27,7 +27,7 @@ import { drawSwarm } from './swarm.ts';
 import { observerPlan, withBursts, withIdlePeriod } from './swarm-operations.ts';
 
 /** The time within which kvpaxos must respond after all faults have healed. */
-const PROGRESS_WITHIN_MS = 10_000;
+export const PROGRESS_WITHIN_MS = 10_000;
 
 /** Some features make the checker check several keys together, which is slow for many operations. */
 const MULTI_KEY_OPERATIONS_MAX = 24;
@@ -51,7 +51,7 @@ function rollingUpgrade(replicas: number, fromMs: number): Fault[] {
  * Only hosts with simulated time support torn writes, so this fault identifies them. Other hosts
  * cannot select messages by kind, and are too slow for a long fixed-rate workload.
  */
-const isSimulated = ({ faults }: InterpretContext): boolean => faults.includes('tear');
+export const isSimulated = ({ faults }: InterpretContext): boolean => faults.includes('tear');
 
 function quickRestarts({ restartsMs, firstReplica, voters }: Swarm): Fault[] {
   return restartsMs.map((atMs): Fault => {

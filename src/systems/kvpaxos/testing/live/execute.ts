@@ -15,8 +15,14 @@ import { LIVE_SETTINGS } from '../../runtime/config.ts';
 import { LabClient, pause } from './lab-client.ts';
 import type { ReplicaIncident } from './lab-cluster.ts';
 import { LabCluster } from './lab-cluster.ts';
-import type { ProbeClient } from './liveness.ts';
-import { checkClientProgress } from './liveness.ts';
+import type { ProbeClient, ProgressFailure } from './liveness.ts';
+import { checkClientProgress, checkProgress } from './liveness.ts';
+import { requestUnderLoad } from './operator.ts';
+import { sustainableWriters } from '../operator-load.ts';
+import type { OperatorFault } from '../operator-requests.ts';
+import { describeRequest } from '../operator-requests.ts';
+import { limitsOf } from '../world/limits.ts';
+import { raisedLeaseMs } from '../world/recovery.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
 import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
 import { ClientDriver, RunClock } from '../../../shared/clients.ts';
@@ -101,6 +107,37 @@ function runClients(
   });
 }
 
+const isAlwaysVoter = ({ replicas, faults }: Scenario, id: number): boolean =>
+  id < replicas && faults.every(({ kind }) => kind !== 'reconfigure');
+
+async function checkLiveness(
+  cluster: LabCluster,
+  scenario: Scenario,
+  clients: readonly LabClient[],
+  requests: readonly OperatorFault[],
+): Promise<ProgressFailure | null> {
+  const { progressWithinMs, operatorProgress } = scenario;
+  if (progressWithinMs === null) return null;
+  const limits = limitsOf(scenario);
+  // This host does not track whether the operator has taken a long lease back.
+  const withinMs = progressWithinMs + raisedLeaseMs(scenario, limits.leaseMs);
+  const failure = await checkClientProgress(withinMs, probeClients(scenario, clients));
+  if (failure !== null || operatorProgress === undefined) return failure;
+  const load = {
+    client: clients.at(-1) as LabClient,
+    writers: sustainableWriters(operatorProgress.writers, limits),
+  };
+  for (const fault of requests) {
+    // A transfer need not complete if its target does not vote, which only the simulator tracks.
+    if (fault.kind === 'transfer' && !isAlwaysVoter(scenario, fault.to)) continue;
+    const stall = await checkProgress(withinMs, [
+      [describeRequest(fault), (isFinished) => requestUnderLoad(cluster, fault, load, isFinished)],
+    ]);
+    if (stall !== null) return stall;
+  }
+  return null;
+}
+
 async function run(
   cluster: LabCluster,
   scenario: Scenario,
@@ -112,14 +149,15 @@ async function run(
   const clock = new RunClock();
   const faults = new LiveFaultInjector(cluster, scenario.faults);
   faults.start();
-  const { progressWithinMs } = scenario;
   const history = await runClients(scenario, clients, clock);
   const lastResponseMs = clock.nowMs();
   await faults.healAll();
-  const progressFailure =
-    progressWithinMs === null
-      ? null
-      : await checkClientProgress(progressWithinMs, probeClients(scenario, clients));
+  const progressFailure = await checkLiveness(
+    cluster,
+    scenario,
+    clients,
+    faults.unfinishedRequests,
+  );
   const clocks = {
     cluster: {},
     settings: { ...LIVE_SETTINGS, ...scenario.cluster?.settings },

@@ -6,23 +6,19 @@ import { unreachable } from '../../../../base/assert.ts';
 import type { Fault, FaultKind } from '../../../../lab/faults/fault.ts';
 import { missingSignalFor } from '../../../../platform/host.ts';
 import { Overlaps, beginPeriod } from '../../../shared/fault-tracking.ts';
-import type { DirectoryOwner, Membership } from '../faults.ts';
+import type { DirectoryOwner } from '../faults.ts';
 import { targetOf, resolveTarget } from '../../../../lab/faults/fault.ts';
 import { LIVE_FAULTS } from '../faults.ts';
 import { createPartitionFilter } from '../../../../lab/faults/partition-filter.ts';
-import type { Change } from '../../protocol/configuration.ts';
-import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
-import { clientId, replicaId } from '../../protocol/ids.ts';
 import type { FaultPeriod } from '../../../../lab/run/outcome.ts';
-import { Connection } from '../../runtime/client/connection.ts';
+import type { OperatorFault } from '../operator-requests.ts';
+import { isOperatorFault } from '../operator-requests.ts';
+import { requestChange } from './operator.ts';
 import type { LabCluster } from './lab-cluster.ts';
 import { startOnWrongDirectory, startSecondProcess } from './directory-faults.ts';
 import { faultDescriptorOf } from '../fault-descriptors.ts';
 
 type LiveFault = Extract<Fault, { readonly kind: (typeof LIVE_FAULTS)[number] }>;
-
-/** Retry interval for reconfiguration and leadership transfer requests. */
-const RETRY_MS = 60;
 
 function isLive(fault: Fault): fault is LiveFault {
   return (LIVE_FAULTS as readonly FaultKind[]).includes(fault.kind);
@@ -37,23 +33,11 @@ export function unsupportedLiveFaults(faults: readonly Fault[]): string[] {
     if (!isLive(fault)) return [fault.kind];
     if (missingSignalFor(fault.kind) !== null) return [`${fault.kind} on Windows`];
     if (fault.after !== undefined) return [`${fault.kind} after "${fault.after.event}"`];
+    for (const field of ['until', 'afterUpgrade'])
+      if (field in fault) return [`${fault.kind} with ${field}`];
     return 'message' in fault && fault.message !== undefined ? [`${fault.kind} by message`] : [];
   });
   return [...new Set(unsupported)];
-}
-
-function changeOf(change: Membership): Change {
-  switch (change.kind) {
-    case 'add':
-    case 'remove':
-      return { kind: change.kind, replica: replicaId(change.replica) };
-    case 'replace':
-      return { kind: 'replace', remove: replicaId(change.remove), add: replicaId(change.add) };
-    case 'set':
-      return { kind: 'set', voters: change.voters.map(replicaId) };
-    case 'quorums':
-      return change;
-  }
 }
 
 export class LiveFaultInjector {
@@ -65,6 +49,7 @@ export class LiveFaultInjector {
   /** A promise chain per replica that serializes killing and starting its process. */
   readonly #processActions = new Map<number, Promise<void>>();
   readonly #periods: FaultPeriod[] = [];
+  readonly #finishedRequests = new Set<Fault>();
   #directorySwaps = Promise.resolve();
   #isDone = false;
   #failure: unknown = null;
@@ -77,6 +62,13 @@ export class LiveFaultInjector {
   /** Number of faults that have started. */
   get startedCount(): number {
     return this.#periods.length;
+  }
+
+  /** The membership changes and transfers that the cluster has neither confirmed nor rejected. */
+  get unfinishedRequests(): OperatorFault[] {
+    return this.#faults
+      .filter(isOperatorFault)
+      .filter((fault) => !this.#finishedRequests.has(fault));
   }
 
   /** Returns the interval during which each fault was active, in milliseconds since `startedMs`. */
@@ -142,15 +134,15 @@ export class LiveFaultInjector {
         if (this.#pauses.begin(target)) this.#cluster.replicas[target]?.pause();
         return;
       case 'reconfigure':
-        this.#requestChange(changeOf(fault.change), index, performance.now() + fault.forMs);
+      case 'transfer': {
+        const untilMs = performance.now() + fault.forMs;
+        void requestChange(
+          this.#cluster,
+          fault,
+          () => this.#isDone || performance.now() > untilMs,
+        ).then((isFinished) => isFinished && this.#finishedRequests.add(fault));
         return;
-      case 'transfer':
-        this.#requestChange(
-          { kind: 'transfer', to: replicaId(fault.to % size) },
-          index,
-          performance.now() + fault.forMs,
-        );
-        return;
+      }
       case 'drop':
       case 'delay':
       case 'duplicate':
@@ -201,36 +193,6 @@ export class LiveFaultInjector {
 
   #resume(id: number): void {
     if (this.#pauses.end(id)) this.#cluster.replicas[id]?.resume();
-  }
-
-  /**
-   * Repeatedly sends a change request to the current leader until the change is applied, is
-   * permanently rejected or times out.
-   */
-  #requestChange(change: Change, request: number, untilMs: number): void {
-    const client = clientId(1 + Math.floor(Math.random() * 0xffff_fffe));
-    let isFinished = false;
-    const { links, cluster, size } = this.#cluster;
-    const connections = Array.from({ length: size }, (_, id) => {
-      return new Connection({
-        endpoint: links.endpoint(null, id),
-        cluster,
-        format: NEWEST_FORMAT,
-        onReply: ({ kind }) => {
-          if (kind === 'changed' || kind === 'refused') isFinished = true;
-        },
-      });
-    });
-    const sendRequest = (): void => {
-      if (isFinished || performance.now() > untilMs || this.#isDone) {
-        for (const connection of connections) connection.close();
-        return;
-      }
-      const leader = this.#cluster.leader();
-      if (leader !== null) connections[leader]?.send({ kind: 'change', client, request, change });
-      setTimeout(sendRequest, RETRY_MS);
-    };
-    sendRequest();
   }
 
   /**

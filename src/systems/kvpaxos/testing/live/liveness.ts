@@ -66,15 +66,24 @@ async function runProbes(
  * Reports a client that was not served within `withinMs`, or returns null if all clients were
  * served in time.
  */
-export async function checkClientProgress(
+export function checkClientProgress(
   withinMs: number,
   clients: ReadonlyMap<string, ProbeClient>,
 ): Promise<ProgressFailure | null> {
-  const waiting = new Set(clients.keys());
+  return checkProgress(
+    withinMs,
+    [...clients].map(([name, client]) => [name, (isFinished) => runProbes(client, isFinished)]),
+  );
+}
+
+/** Runs named tasks concurrently, and reports one that does not end within `withinMs`. */
+export async function checkProgress(
+  withinMs: number,
+  tasks: readonly (readonly [name: string, run: (isFinished: () => boolean) => Promise<void>])[],
+): Promise<ProgressFailure | null> {
+  const waiting = new Set(tasks.map(([name]) => name));
   let isFinished = false;
-  for (const [name, client] of clients) {
-    void runProbes(client, () => isFinished).then(() => waiting.delete(name));
-  }
+  for (const [name, run] of tasks) void run(() => isFinished).then(() => waiting.delete(name));
   const wait = async (ms: number): Promise<string[]> => {
     for (let remainingMs = ms; remainingMs > 0 && waiting.size > 0; remainingMs -= TICK_MS)
       await pause(TICK_MS);

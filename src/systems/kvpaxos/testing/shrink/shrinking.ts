@@ -35,8 +35,8 @@ export const KVPAXOS_SHRINK_HOOKS: ShrinkHooks = {
     return read === undefined && abortAfterMs === undefined ? planned : plain;
   },
   endingAsUsual: (scenario) => {
-    const { progressBy, ...withDefaultEnd } = scenario;
-    return progressBy === undefined ? scenario : withDefaultEnd;
+    const { progressBy, operatorProgress, ...withDefaultEnd } = scenario;
+    return (progressBy ?? operatorProgress) === undefined ? scenario : withDefaultEnd;
   },
   firstLeader: ['election-jitter'],
 };

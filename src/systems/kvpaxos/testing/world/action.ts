@@ -68,6 +68,8 @@ export interface ReplicaResult {
   readonly kind: 'replica';
   readonly effects: readonly Effect[];
   readonly digest: string | null;
+  /** The format that the replica's status shows after the step, or null if it shows none. */
+  readonly statusFormat: Format | null;
 }
 
 export interface ClientResult {

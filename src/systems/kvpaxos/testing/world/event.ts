@@ -39,10 +39,24 @@ export interface Delivery {
   readonly to: number;
   /** The receiving replica's incarnation when the message was sent. */
   readonly toIncarnation: number;
+  /** Whether a fault has held the message. `toIncarnation` is then the one at its release. */
+  readonly wasHeld: boolean;
+}
+
+/** A message that a fault with `until` holds. */
+export interface HeldMessage {
+  readonly fault: number;
+  readonly delivery: Delivery;
+  readonly sentAtMs: number;
+  /** The arrival times in the trace. The last one is corrected at the release. */
+  readonly arrivals: number[];
 }
 
 export type WorldEvent =
   | Delivery
+  | { readonly kind: 'release'; readonly held: HeldMessage }
+  /** The operator checks and continues the actions that were unfinished at the healing. */
+  | { readonly kind: 'finish-actions' }
   | {
       readonly kind: 'replica-timer';
       readonly replica: number;

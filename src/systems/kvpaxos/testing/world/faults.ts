@@ -15,7 +15,7 @@ import { leaderOf, oldLeaderOf } from './leader.ts';
 import type { Node } from './node.ts';
 import { crash, isDown } from './node.ts';
 import type { World } from './world.ts';
-import { markDisrupted, nodeAt, schedule } from './world.ts';
+import { markDisrupted, nodeAt, schedule, scheduleRelease } from './world.ts';
 import { moveReplica } from './connections.ts';
 
 /**
@@ -134,7 +134,10 @@ const linkFaultHandler: FaultHandler<LinkFault> = {
     beginLinkFault(world.network, index, fault, targetReplica);
     return null;
   },
-  end: (world, { index }) => endLinkFault(world.network, index),
+  end(world, { index, fault }) {
+    endLinkFault(world.network, index);
+    if ('until' in fault && fault.until === 'end') scheduleRelease(world, index);
+  },
 };
 
 /**

@@ -9,6 +9,7 @@ import { durableConfigurationNumber, isIntactVoter, newestConfiguration } from '
 import type { Node } from './node.ts';
 import { isDown } from './node.ts';
 import type { World } from './world.ts';
+import { schedule } from './world.ts';
 
 /**
  * Returns whether `newest` is the last configuration ever proposed and is durable on the given
@@ -25,7 +26,8 @@ function hasFinalConfiguration(world: World, node: Node, newest: Configuration):
  */
 function chooseQuorumToHeal(world: World): ReadonlySet<number> | null {
   const newest = newestConfiguration(world.nodes);
-  if (world.scenario.progressBy !== 'quorum' || newest === null) return null;
+  const { progressBy, operatorProgress } = world.scenario;
+  if (progressBy !== 'quorum' || operatorProgress !== undefined || newest === null) return null;
   const eligible = world.nodes.filter((node) => {
     const isVoter = newest.voters.some(({ replica }) => replica === node.id);
     return isVoter && isIntactVoter(node, newest) && hasFinalConfiguration(world, node, newest);
@@ -52,6 +54,7 @@ export function endFaults(world: World): number {
   world.partitions = [];
   world.network.isHealed = true;
   world.healedQuorum = healedQuorum;
+  for (const held of world.heldMessages) schedule(world, world.nowMs, { kind: 'release', held });
   for (const node of world.nodes) if (healedQuorum?.has(node.id) !== false) healNode(world, node);
   return healedQuorum === null ? 0 : Math.min(...healedQuorum);
 }

@@ -26,3 +26,18 @@ export interface LivenessCheck {
   /** Every healed replica must apply the slots below this one. */
   readonly catchUpSlot: number;
 }
+
+/** Tracks the actions that the operator still has to finish in the healed cluster. */
+export interface OperatorCheck {
+  readonly healedMs: number;
+  /** The time allowed for each action. */
+  readonly limitMs: number;
+  /** The client that keeps writing. It uses no lanes if there is no load. */
+  readonly writer: Client;
+  /** The number of writes that must still succeed before the operator sends a request. */
+  warmUpWrites: number;
+  /** Indexes of the faults whose requests remain, in order. */
+  readonly requests: number[];
+  /** The time at which the operator began to wait for the current action. */
+  sinceMs: number;
+}

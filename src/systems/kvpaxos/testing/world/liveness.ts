@@ -12,13 +12,13 @@ import { hasSeenProbe, watchProbe } from '../full-stack.ts';
 import { describeAttempts, isPrompt } from './responsiveness.ts';
 import type { Client, Lane } from './client.ts';
 import { newProbeClient, renewSession } from './client.ts';
-import { newestConfiguration } from './data-loss.ts';
+import { isIntactVoter, newestConfiguration } from './data-loss.ts';
 import { pagesMax } from './limits.ts';
 import { BASE_DELAY_MS } from './network.ts';
 import type { Node } from './node.ts';
 import { leaderOf } from './leader.ts';
-import { endFaults } from './heal.ts';
 import type { LivenessCheck } from './liveness-state.ts';
+import { initialLeaseMs, raisedLeaseMs } from './recovery.ts';
 import { clusterSize } from './size.ts';
 import type { World } from './world.ts';
 import { recordFailure, schedule, scheduleNextOperation } from './world.ts';
@@ -78,31 +78,48 @@ function limitMs({ scenario, recoveryMs }: World): number {
 }
 
 /**
- * Heals the cluster and starts the final liveness check. Some operation must succeed within
- * `withinMs`.
+ * Returns the longest lease for which the healed cluster may wait. An operator can take a lease back
+ * by correcting every file, but only if all voters are reachable and have kept their data.
  */
-export function startLivenessCheck(world: World, withinMs: number): void {
-  world.phase = 'serving';
-  endFaults(world);
+export function bindingLeaseMs(world: World): number {
+  const { nodes, healedQuorum, limits, memberships } = world;
+  const isComplete = memberships.every((each) => nodes.every((node) => isIntactVoter(node, each)));
+  if (healedQuorum !== null || !isComplete) return limits.leaseMs;
+  return Math.max(
+    ...nodes.map(
+      ({ changedSettings }) => changedSettings?.leaseMs ?? initialLeaseMs(world.scenario),
+    ),
+  );
+}
+
+/** Starts the check of the clients, in a cluster that was healed at `healedMs`. */
+export function startLivenessCheck(world: World, healedMs: number): void {
+  const { scenario } = world;
+  const withinMs =
+    (scenario.progressWithinMs ?? 0) + raisedLeaseMs(scenario, bindingLeaseMs(world));
+  const clients = world.clients.slice(0, scenario.clients.length);
   const { pendingMax, pipelineMax, sessionsMax } = world.limits;
   let lanes = 1;
-  for (const client of world.clients) {
+  for (const client of clients) {
     client.plan = livenessPlanFor(world, client);
     client.next = 0;
     client.lanesUsed = Math.min(client.lanes.length, pendingMax, pipelineMax);
     lanes = Math.max(lanes, client.lanesUsed);
   }
   world.liveness = {
-    healedMs: world.nowMs,
+    healedMs,
     capacity: Math.min(sessionsMax, Math.floor(pendingMax / lanes)),
-    waiting: [...world.clients].reverse(),
+    waiting: clients.reverse(),
     active: new Map(),
     isProbingReplicas: false,
     hasAnySuccess: false,
     catchUpSlot: world.invariants.chosen.length,
     isServed: false,
   };
-  schedule(world, world.nowMs + withinMs, { kind: 'served-by-now', client: null });
+  schedule(world, world.nowMs + withinMs, {
+    kind: 'served-by-now',
+    client: null,
+  });
   startWaitingClients(world, world.liveness);
 }
 

@@ -2,43 +2,29 @@
 // current leader. It retries until the request completes or the fault ends. Its requests bypass the
 // network and are never lost.
 
-import type { Fault } from '../../../../lab/faults/fault.ts';
 import type { Membership } from '../faults.ts';
-import type { Change } from '../../protocol/configuration.ts';
-import { majority } from '../../protocol/configuration.ts';
-import { clientId, replicaId } from '../../protocol/ids.ts';
+import type { Format } from '../../protocol/configuration.ts';
+import { majority, NEWEST_FORMAT } from '../../protocol/configuration.ts';
+import { clientId } from '../../protocol/ids.ts';
 import type { Effect, Input } from '../../replica/io.ts';
+import type { OperatorFault } from '../operator-requests.ts';
+import { changeOf, isOperatorFault, RETRY_INTERVAL_MS } from '../operator-requests.ts';
 import { OPERATOR } from './client.ts';
 import { hasIntactQuorum, newestConfiguration } from './data-loss.ts';
 import type { Node } from './node.ts';
 import { isDown } from './node.ts';
 import type { World } from './world.ts';
-import { schedule } from './world.ts';
+import { nodeAt, schedule, scheduleFault } from './world.ts';
 import { leaderOf } from './leader.ts';
-
-const RETRY_INTERVAL_MS = 60;
 
 const GENERATION_SETTLE_MS = 1000;
 
-type OperatorFault = Extract<Fault, { readonly kind: 'reconfigure' | 'transfer' }>;
-
-function changeOf(fault: OperatorFault): Change {
-  if (fault.kind === 'transfer') return { kind: 'transfer', to: replicaId(fault.to) };
-  const { change } = fault;
-  switch (change.kind) {
-    case 'add':
-    case 'remove':
-      return { kind: change.kind, replica: replicaId(change.replica) };
-    case 'replace':
-      return { kind: 'replace', remove: replicaId(change.remove), add: replicaId(change.add) };
-    case 'set':
-      return { kind: 'set', voters: change.voters.map(replicaId) };
-    case 'quorums':
-      return change;
-  }
+export interface OperatorRequest {
+  readonly node: Node;
+  readonly input: Input;
 }
 
-function votersAfter(before: readonly number[], change: Membership): readonly number[] {
+export function votersAfter(before: readonly number[], change: Membership): readonly number[] {
   switch (change.kind) {
     case 'add':
       return [...new Set([...before, change.replica])];
@@ -57,7 +43,7 @@ function votersAfter(before: readonly number[], change: Membership): readonly nu
  * Returns whether the change leaves a quorum of intact voters. The operator knows which replicas
  * have lost data and does not rely on them.
  */
-function isSafeChange(world: World, fault: OperatorFault): boolean {
+export function isSafeChange(world: World, fault: OperatorFault): boolean {
   if (fault.kind === 'transfer') return true;
   const current = newestConfiguration(world.nodes);
   if (current === null) return false;
@@ -88,16 +74,22 @@ function hasStableGeneration({ nodes, nowMs }: World, id: number): boolean {
  * Schedules the operator's next retry and returns its request and the leader to send it to. Returns
  * null if no request should be sent now.
  */
-export function nextOperatorRequest(
-  world: World,
-  index: number,
-): { node: Node; input: Input } | null {
+export function nextOperatorRequest(world: World, index: number): OperatorRequest | null {
   const fault = world.scenario.faults[index];
   if (fault === undefined || world.finishedOperatorFaults.has(index) || world.phase !== 'running')
     return null;
-  if (fault.kind !== 'reconfigure' && fault.kind !== 'transfer') return null;
+  if (!isOperatorFault(fault)) return null;
   if (world.nowMs > fault.atMs + fault.forMs) return null;
   schedule(world, world.nowMs + RETRY_INTERVAL_MS, { kind: 'operate', fault: index });
+  return requestFor(world, fault, index);
+}
+
+/** Returns the request of fault `index`, or null if it is unsafe or no leader can receive it. */
+export function requestFor(
+  world: World,
+  fault: OperatorFault,
+  index: number,
+): OperatorRequest | null {
   const node = leaderOf(world);
   if (node.leaderBallot === null || isDown(node) || node.pauses > 0) return null;
   if (!isSafeChange(world, fault)) return null;
@@ -112,4 +104,13 @@ export function recordOperatorReply(world: World, effect: Effect): void {
   if (effect.kind !== 'reply' || effect.message.client !== clientId(OPERATOR)) return;
   const { kind, request } = effect.message;
   if (kind === 'changed' || kind === 'refused') world.finishedOperatorFaults.add(request);
+}
+
+/** Records a replica's status. The operator proceeds at once if every status shows the upgrade. */
+export function recordStatus(world: World, replica: number, format: Format | null): void {
+  const { faultsAfterUpgrade, nodes } = world;
+  nodeAt(world, replica).statusFormat = format;
+  if (faultsAfterUpgrade.length === 0) return;
+  if (nodes.every(({ statusFormat }) => statusFormat === NEWEST_FORMAT))
+    for (const index of faultsAfterUpgrade.splice(0)) scheduleFault(world, index);
 }

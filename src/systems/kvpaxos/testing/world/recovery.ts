@@ -1,6 +1,7 @@
 // Derives the time that a cluster is allowed for recovery from its scenario's settings.
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
+import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { strictestSettings } from './strictest-settings.ts';
 import { BASE_DELAY_MS } from './network.ts';
 
@@ -20,9 +21,12 @@ const CATCH_UP_MS = 4 * BASE_DELAY_MS;
 const RECOVERY_MS_MAX = 1_000_000_000;
 
 /** Returns the time allowed for recovery, which covers elections, lease expiry and catch-up. */
-export function recoveryMs(scenario: Scenario): number {
+export function recoveryMs(
+  scenario: Scenario,
+  leaseMs = strictestSettings(scenario).leaseMs,
+): number {
   const { cluster, clients } = scenario;
-  const { electionMs, electionJitterMs, leaseMs } = strictestSettings(scenario);
+  const { electionMs, electionJitterMs } = strictestSettings(scenario);
   const slowestPerMille = Math.min(0, ...(cluster?.clocksPerMille ?? []));
   const localClockMs = ELECTIONS * (electionMs + electionJitterMs) + LEASES * leaseMs;
   const operations = clients.reduce((sum, client) => sum + client.operations.length, 0);
@@ -31,3 +35,10 @@ export function recoveryMs(scenario: Scenario): number {
   // arithmetic.
   return Math.min(virtualMs + operations * CATCH_UP_MS, RECOVERY_MS_MAX) | 0;
 }
+
+export const initialLeaseMs = ({ cluster }: Scenario): number =>
+  cluster?.settings?.leaseMs ?? DEFAULT_SETTINGS.leaseMs;
+
+/** Returns how much longer recovery may take because an operator has raised the lease to `leaseMs`. */
+export const raisedLeaseMs = (scenario: Scenario, leaseMs: number): number =>
+  LEASES * Math.max(0, leaseMs - initialLeaseMs(scenario));

@@ -43,6 +43,8 @@ interface Role {
   readonly steps: ScriptStep[];
   /** The number of frames sent to the role's current process. */
   frames: number;
+  /** The frames below this number went to a process that has been killed. */
+  firstFrame: number;
 }
 
 class ScriptWriter {
@@ -66,7 +68,7 @@ class ScriptWriter {
       if (receiver !== undefined) receiver.frames++;
     };
     this.#roles = Array.from({ length: plan.replicas + 1 }, () => {
-      return { hasher: new StepHasher(setup, onFrame), steps: [], frames: 0 };
+      return { hasher: new StepHasher(setup, onFrame), steps: [], frames: 0, firstFrame: 0 };
     });
   }
 
@@ -93,7 +95,11 @@ class ScriptWriter {
       JSON.stringify({ setup: this.#setup, steps: steps.splice(0), frames } satisfies Script),
     );
     this.stages.push({ scripts, victim });
-    if (victim !== null) (this.#roles[victim] as Role).frames = 0;
+    if (victim !== null)
+      Object.assign(this.#roles[victim] as Role, {
+        frames: 0,
+        firstFrame: this.#frameHashes.length,
+      });
   }
 
   #write(action: WorkerAction): ActionResult {
@@ -111,7 +117,9 @@ class ScriptWriter {
       result = performAction(this.actors, this.#plan, action);
       role.steps.push([order, role.hasher.hash(0, result), firstFrame, text]);
     } else {
-      const { input, frame } = action;
+      const { input } = action;
+      // The bytes of a held message may have died with a process, so the script carries it instead.
+      const frame = (action.frame?.frame ?? -1) < role.firstFrame ? null : action.frame;
       result = performAction(this.actors, this.#plan, action);
       role.steps.push([
         order,

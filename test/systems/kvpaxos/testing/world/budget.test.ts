@@ -56,7 +56,12 @@ describe('the step budget', () => {
       const world = newWorld({ ...LONG_IDLE_SCENARIO, replicas: 1, cluster: {} }, { hash: false });
       for (let action = nextAction(world); action !== null; action = nextAction(world)) {
         const timer = { kind: 'timer', timer: 'heartbeat', afterMs: 0, jitterMs: 0 } as const;
-        applyResult(world, action, { kind: 'replica', effects: [timer], digest: null });
+        applyResult(world, action, {
+          kind: 'replica',
+          effects: [timer],
+          digest: null,
+          statusFormat: null,
+        });
       }
       const outcome = outcomeOf(world);
       expect(outcome.isCutShort).toBeUndefined();
@@ -73,7 +78,12 @@ describe('the step budget', () => {
     assert(send !== undefined);
     const world = newWorld(scenario, { hash: false, stepsMax: 20_000 });
     for (let action = nextAction(world); action !== null; action = nextAction(world))
-      applyResult(world, action, { kind: 'replica', effects: [send, send], digest: null });
+      applyResult(world, action, {
+        kind: 'replica',
+        effects: [send, send],
+        digest: null,
+        statusFormat: null,
+      });
     const outcome = outcomeOf(world);
     expect([checkRun(outcome).signature, outcome.isCutShort]).toEqual(['message-storm', undefined]);
     const { signature } = checkRun({ ...outcome, history: [...NON_LINEARIZABLE_HISTORY] });
