@@ -110,7 +110,7 @@ function cluster(replicas: number, spares: number): fc.Arbitrary<ClusterPlan> {
 function trigger(replicas: number): fc.Arbitrary<Trigger> {
   const replica = fc.nat({ max: replicas - 1 });
   const onAnyReplica = { nth: positive };
-  const onOneReplica = { nth: positive, replica };
+  const onOneReplica = { nth: positive, replica, fromMs: ms };
   return fc.oneof(
     plainObject({ event: fc.constantFrom('leads' as const, 'answers' as const), ...onAnyReplica }),
     plainObject({ event: fc.constant('leads' as const), ...onOneReplica }),
@@ -174,6 +174,13 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       kind: fc.constant('change-settings' as const),
       target: replica,
       settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }),
+      ...timed,
+    }),
+    plainObject({
+      kind: fc.constantFrom('delay', 'duplicate'),
+      maxMs: ms,
+      perMille: fc.constant(1000),
+      until: fc.oneof(fc.constant('end' as const), trigger(replicas)),
       ...timed,
     }),
     plainObject({ kind: fc.constantFrom('second-start', 'move'), target: replica, ...timed }),

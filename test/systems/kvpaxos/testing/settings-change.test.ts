@@ -18,11 +18,12 @@ it('a restart with other settings makes replicas diverge only before format 4', 
   expect(failures[0]).toMatchObject({ id: 'same-state' });
 });
 
-it('generated settings changes are rolling, simultaneous or incomplete', () => {
+it('generated settings changes are rolling, simultaneous, incomplete or taken back', () => {
   const shapes = Array.from({ length: 40 }, (_, seed) => {
-    const faults = settingsChange({ ...scenario, replicas: 3 }, newDice(seed, 1));
+    const faults = settingsChange({ ...scenario, replicas: 3 }, newDice(seed, 1), true);
+    if (faults.length > 3) return 'taken back';
     if (faults.length < 3) return 'incomplete';
     return faults[0]?.atMs === faults[2]?.atMs ? 'simultaneous' : 'rolling';
   });
-  expect(new Set(shapes)).toEqual(new Set(['rolling', 'simultaneous', 'incomplete']));
+  expect(new Set(shapes)).toEqual(new Set(['rolling', 'simultaneous', 'incomplete', 'taken back']));
 });

@@ -48,6 +48,7 @@ function onPromise({ role, rules }: Replica): InvariantResult {
   const { promises, configuration } = role;
   if (!rules.isPhase1Quorum(promises.size, configuration)) return null;
   const missingVoters = configuration.voters.length - promises.size;
+  if (role.isUnanimous === true && missingVoters > 0) return null;
   for (const reports of reportsBySlot(role).values()) {
     const lost = reports.filter(({ command }) => command === null).length;
     if (lost > 0 && rules.mayHaveChosen(lost + missingVoters, configuration)) return null;

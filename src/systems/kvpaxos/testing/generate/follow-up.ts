@@ -172,7 +172,8 @@ function drawHolds(timed: readonly TimedEvent[], splitMs: number, dice: Dice): F
 /** Returns a follow-up case for a share of the drafts, and null for the others. */
 export function followUpCase(draft: Draft, context: InterpretContext): Scenario | null {
   const { replicas, faults: kinds, mayBeDense = false, index } = context;
-  const dice = newDice(draft.seed, 0xf011);
+  // The case ignores most of its draft, so the index keeps variations of one draft apart.
+  const dice = newDice(draft.seed, 0xf011 + (index ?? 0));
   const { chance, oneOf } = dice;
   if (!mayBeDense || replicas < 2 || !kinds.includes('partition')) return null;
   if (selectSpecialCase(index) !== null || !chance(FOLLOW_UP_SHARE)) return null;
