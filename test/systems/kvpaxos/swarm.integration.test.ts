@@ -1,4 +1,4 @@
-// Checks that generated cases find bugs in the client library and the server, and that they run
+// Checks that generated cases find bugs in the client library, the server and the replica, and that they run
 // identically over ZeroMQ.
 
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,38 @@ import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/gener
 import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
 import { KVPAXOS_DIRECTORY, listMutants } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
-import { expectSameOverZeromq } from '../../saved-scenarios.ts';
+import { expectSameOverZeromq, scenariosIn } from '../../saved-scenarios.ts';
+import {
+  ADD_SPARE,
+  holdHeartbeat,
+  RESTART,
+  scenarioUntil,
+} from './testing/world/operator-scenarios.ts';
+
+/** Bugs that kvpaxos has had, by the name of their scenario in `scenarios/found`. */
+const OPERATOR_BUGS = {
+  'settings-right-after-upgrade': [
+    'the status shows a format before it is durable',
+    'replica/adopt-configuration.ts',
+    'replica.configuration = configuration',
+    'replica.durableConfiguration = replica.configuration = configuration',
+    /same-state/,
+  ],
+  'replace-under-load': [
+    'a new member must reach the latest slot',
+    'replica/catch-up.ts',
+    'previous.localSlot',
+    'localSlot',
+    /^liveness/,
+  ],
+  'lease-taken-back': [
+    'a lease cannot be taken back',
+    'replica/election.ts',
+    'leaseMsOf(requestedSettings)',
+    'Infinity',
+    /^liveness/,
+  ],
+} as const;
 
 /** Each bug replaces the last occurrence of an expression. */
 const BUGS = [
@@ -95,6 +126,21 @@ const BUGS = [
     '(slots[middle]?.slot ?? slot) <= slot',
     /watch|liveness/,
   ],
+  [
+    'an aborted transfer restores the lease',
+    'replica/leader.ts',
+    'leader.transferUntilMs = null',
+    'Object.assign(leader, { transferUntilMs: null, isLeaseGivenUp: false })',
+    /stale-read/,
+  ],
+  [
+    'a restarted follower reuses its request IDs',
+    'replica/step.ts',
+    'freshLife * READ_IDS',
+    '0',
+    /stale-read/,
+  ],
+  ...Object.values(OPERATOR_BUGS),
 ] as const;
 
 /** One-line mutations that only small limits, boundary values or batched reads reveal. */
@@ -116,12 +162,14 @@ const mutantOf = (path: string, line: string): Mutant =>
 
 const signatures = new Map<string, string | null>();
 
+function patchOf([name, path, expression, text, signature]: (typeof BUGS)[number]): Mutant {
+  const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').lastIndexOf(expression);
+  expect(start, name).toBeGreaterThan(0);
+  return { name, path, start, end: start + expression.length, text, signature };
+}
+
 beforeAll(async () => {
-  const mutants = BUGS.map(([name, path, expression, text, signature]): Mutant => {
-    const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').lastIndexOf(expression);
-    expect(start, name).toBeGreaterThan(0);
-    return { name, path, start, end: start + expression.length, text, signature };
-  });
+  const mutants = BUGS.map(patchOf);
   mutants.push(...MUTATIONS.map(([path, line]) => mutantOf(path, line)));
   const hinted = mutants.map((mutant, nth) => ({ ...mutant, knownCase: KNOWN_CASES[nth] }));
   for await (const { mutant, as } of searchMutants(hinted, 3000)) {
@@ -159,4 +207,21 @@ it('cases with listings, watches and broken connections have the same trace over
   );
   expect(scenarios.length).toBeGreaterThan(3);
   await expectSameOverZeromq('kvpaxos', scenarios.slice(0, 4));
+});
+
+it('each saved finding of the operator fails when its bug is restored', async () => {
+  const found = scenariosIn('found').map(([, scenario]) => scenario);
+  const saved = Object.keys(OPERATOR_BUGS).flatMap((name) =>
+    found.filter((each) => each.name === name),
+  );
+  const mutants = Object.values(OPERATOR_BUGS).map(patchOf);
+  const cases = [];
+  for await (const result of searchMutants(mutants, saved.length, saved)) cases.push(result.found);
+  expect(cases).toEqual([1, 2, 3]);
+});
+
+it('a message held across a restart and a change under load have the same trace over ZeroMQ', async () => {
+  const faults = [holdHeartbeat('end'), RESTART, ADD_SPARE];
+  const fields = { cluster: { spares: 1 }, faults, operatorProgress: { writers: 4 } };
+  await expectSameOverZeromq('kvpaxos', [scenarioUntil(300, fields)]);
 });

@@ -11,6 +11,7 @@ import type { PlannedOperation, Scenario } from '../../../../src/lab/scenario/sc
 import type { KvOperation } from '../../../../src/systems/kvpaxos/kv/operation.ts';
 import { CORRECT_STORE, findSystem } from '../../../../src/systems/kvpaxos/testing/registry.ts';
 import { runs } from '../../../../checker/test/trust/runs.ts';
+import { ADD_SPARE, scenarioUntil } from '../testing/world/operator-scenarios.ts';
 
 const CASES = runs(40);
 const CONCURRENCY = 2;
@@ -58,6 +59,18 @@ describe('unmodified kvpaxos on the live host', () => {
     expect(injectedFaults).toBeGreaterThan(CASES);
     expect(successfulOperations).toBeGreaterThan(CASES * 4);
   }, 300_000);
+
+  it('finishes a membership change under load after the workload', async () => {
+    const outcome = await live.execute(
+      scenarioUntil(0, {
+        cluster: { spares: 1 },
+        faults: [ADD_SPARE],
+        progressWithinMs: PROGRESS_WITHIN_MS,
+        operatorProgress: { writers: 16 },
+      }),
+    );
+    expect(checkRun(outcome).verdict).toBe('linearizable');
+  }, 120_000);
 
   it('rejects a scenario with a fault that only the simulator supports', async () => {
     const scenario: Scenario = {

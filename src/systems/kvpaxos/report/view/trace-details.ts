@@ -6,7 +6,6 @@ import type { TraceEntry } from '../../../../lab/run/outcome.ts';
 import type { RunRecord } from '../../../../lab/run/record.ts';
 import type { ReportedRun, RunDetails } from '../../../../report/plugin.ts';
 import type {
-  MessageView,
   ConfigurationView,
   EventView,
   MessageView,

@@ -10,7 +10,7 @@ import type { ClusterPlan, Scenario } from '../../../../lab/scenario/scenario.ts
 import { generateCluster } from './cluster.ts';
 import { everyLink } from './faults.ts';
 import { followUpClients } from './follow-up-clients.ts';
-import { holdCopies, holdMessages } from './held-messages.ts';
+import { holdCopies, holdMessages, holdOne } from './held-messages.ts';
 import { isSimulated, PROGRESS_WITHIN_MS } from './interpret.ts';
 import { withOperatorProgress } from './operator-actions.ts';
 import type { Cause, EventContext, RareEvent } from './rare-events.ts';
@@ -36,6 +36,9 @@ const EVENTS: readonly RareEvent[] = [
   ...[members, members, restart, restart, transfer, abortedTransfer, unfinishedSettings],
 ];
 
+/** If election timeouts are at least this far apart, replica 0 wins the first election. */
+const STAGGER_MS = 20;
+
 const LIGHT_NOISE = { delayMsMax: 6, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 10 };
 
 /** An action at this time is still unfinished when the cluster is healed. */
@@ -43,7 +46,7 @@ const AFTER_WORKLOAD_MS = 60_000;
 
 function drawEvents({ faults }: InterpretContext, { oneOf, chance }: Dice): RareEvent[] {
   const supported = EVENTS.filter(({ kinds }) => kinds.every((kind) => faults.includes(kind)));
-  const events = Array.from({ length: oneOf(1, 1, 2, 2, 3) }, () => oneOf(...supported));
+  const events = Array.from({ length: oneOf(1, 1, 1, 2, 2, 3) }, () => oneOf(...supported));
   // The upgrade guide ends with a change of settings.
   if (events.at(-1) === upgrade && supported.includes(settings) && chance(0.7))
     events.push(settings);
@@ -68,7 +71,7 @@ function clusterFor(
     settings: {
       ...plan?.settings,
       // Quick elections leave more time in which two replicas consider themselves the leader.
-      electionJitterMs: oneOf(30, 30, 150),
+      electionJitterMs: chance(0.8) ? STAGGER_MS * (replicas + (plan?.spares ?? 0)) : 150,
       reads: chance(0.6) ? 'lease' : 'index',
       leaseMs: chance(0.85) ? LONG_LEASE_MS : 120,
       snapshotEverySlots: oneOf(3, 6, 24),
@@ -133,7 +136,10 @@ function drawStart(
   const delayMs = oneOf(0, 0, 6, 13, 25, 70);
   if (!hasTriggers || event.marks.length === 0 || chance(0.55))
     return { atMs: atMs + lengthMs + delayMs };
-  const after = { event: 'marks', mark: oneOf(...event.marks), nth: 1, fromMs: atMs } as const;
+  const mark = oneOf(...event.marks);
+  // The leader applies a configuration first, and the others follow.
+  const nth = mark === 'configuration-applied' ? oneOf(1, 2) : 1;
+  const after = { event: 'marks', mark, nth, fromMs: atMs } as const;
   return { after, atMs: delayMs };
 }
 
@@ -158,12 +164,16 @@ function bareQuorum(
 
 function drawHolds(timed: readonly TimedEvent[], splitMs: number, dice: Dice): Fault[] {
   const last = timed.at(-1) as TimedEvent;
+  const lateOnes = timed.flatMap(({ late, atMs }) =>
+    late === undefined ? [] : holdOne(late, atMs, splitMs),
+  );
+  if (lateOnes.length > 0) return lateOnes;
   const releaseMs = (): number => (dice.chance(0.2) ? last.atMs + 6 : splitMs);
   if (dice.chance(0.4))
     return [last.leader, last.subject].map((to) =>
       holdCopies(to, to === (last.successor ?? last.leader), replicasOf(last), releaseMs(), dice),
     );
-  return Array.from({ length: dice.oneOf(0, 1, 1, 2) }, () => {
+  return Array.from({ length: dice.oneOf(0, 1, 1, 2, 2) }, () => {
     const { event, atMs } = dice.oneOf(...timed);
     return holdMessages(event, atMs, releaseMs(), dice);
   });
@@ -206,7 +216,7 @@ export function followUpCase(draft: Draft, context: InterpretContext): Scenario 
     faults: faults
       .filter(({ kind }) => kinds.includes(kind))
       .sort((left, right) => left.atMs - right.atMs),
-    noise: chance(0.15) ? LIGHT_NOISE : null,
+    noise: chance(0.1) ? LIGHT_NOISE : null,
     seed: draft.seed,
     overrides: [],
     progressWithinMs: PROGRESS_WITHIN_MS,

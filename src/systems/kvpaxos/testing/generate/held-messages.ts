@@ -69,3 +69,9 @@ export function holdCopies(
     releaseMs + (until === 'end' && chance(isLeader ? 0.8 : 0.1) ? oneOf(...NEXT_TERM_MS) : 0);
   return { kind: 'duplicate', maxMs: HOLD_MS_MAX, links, perMille: 1000, atMs: 0, forMs, until };
 }
+
+/** Holds the first message of a kind from `atMs` until `releaseMs`. */
+export function holdOne(message: string, atMs: number, releaseMs: number): Fault {
+  const timing = { atMs, forMs: releaseMs - atMs, until: 'end' } as const;
+  return { kind: 'delay', maxMs: HOLD_MS_MAX, message, most: 1, perMille: 1000, ...timing };
+}

@@ -24,6 +24,8 @@ export interface Cause {
   readonly lengthMs: number;
   /** The replica that probably leads afterward. Default: the same as before. */
   readonly successor?: number;
+  /** A message that the event would lose, and that arrives with the partition instead. */
+  readonly late?: Message['kind'];
 }
 
 export interface RareEvent {
@@ -102,7 +104,8 @@ export const RARE_EVENTS = {
         direction: oneOf('in', 'in', 'in', 'out'),
       } as const;
       const outage: Fault = { kind: 'partition', shape, atMs: context.atMs, forMs: 20 };
-      return { faults: [outage, transferTo(context)], lengthMs: 380 };
+      const cause = { faults: [outage, transferTo(context)], lengthMs: 380 };
+      return oneOf<Cause>(cause, { ...cause, late: 'transfer' });
     },
   },
   members: {

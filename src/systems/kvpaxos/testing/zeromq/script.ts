@@ -1,5 +1,6 @@
 // A script lists the steps that one worker takes in one run, each with a hash of its result in the
 // simulator. It contains no network messages: a worker receives those from its peers, as frames.
+// The exception is a held message that was sent to a process that has since been killed.
 
 import type { Writer } from '../../../../base/bytes.ts';
 import { hashInt, mix, mixString } from '../../../../base/hash.ts';
