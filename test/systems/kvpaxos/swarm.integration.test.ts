@@ -33,9 +33,9 @@ const OPERATOR_BUGS = {
   ],
   'replace-under-load': [
     'a new member must reach the latest slot',
-    'replica/catch-up.ts',
-    'previous.localSlot',
-    'localSlot',
+    'replica/membership.ts',
+    '!rules.hasCaughtUp(joiner.fromSlot, joiner.targetSlot)',
+    '!rules.hasCaughtUp(joiner.fromSlot, replica.log.firstUndecided)',
     /^liveness/,
   ],
   'lease-taken-back': [
@@ -149,13 +149,19 @@ const MUTATIONS = [
   ['replica/reads.ts', "if (!(role.kind === 'leader' && first !=="],
   ['kv/commit.ts', 'commitUnits(commit) < unitsMax'],
   ['kv/commit.ts', 'ttlMs >= 0'],
-  ['client/oversized.ts', 'text.length >= VALUE_UNITS_MAX'],
-  ['client/oversized.ts', 'key.length >= KEY_UNITS_MAX'],
+  ['client/oversized.ts', 'text.length >= valueUnitsMax'],
+  ['client/oversized.ts', 'key.length >= keyUnitsMax'],
   ['kv/apply.ts', 'if (!(cachedDigest !== undefined))'],
 ] as const;
 
-/** For each mutant in order, a case that has caught it. These only save time. */
-const KNOWN_CASES = [53, 4, 755, 16, 29, 496, 538, 21, 20, 6, 4, 0, 0, 467, 21, 2552, 42, 23];
+/**
+ * For each mutant in order, a case that has caught it. These save time, and let the test reach the
+ * third bug, which only about one case in 10,000 reveals.
+ */
+const KNOWN_CASES = [
+  53, 559, 12_288, 145, 195, 496, 1053, 21, 39, 6, 27, 4, 71, 166, 100, 124, 7, 7, 1051, 21, 2552,
+  2552, 23,
+];
 
 const mutantOf = (path: string, line: string): Mutant =>
   listMutants(path).find(({ name }) => name.includes(line)) as Mutant;
