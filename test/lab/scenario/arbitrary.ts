@@ -126,6 +126,16 @@ function fault(replicas: number): fc.Arbitrary<Fault> {
     .map(([timed, after]) => (after === undefined ? timed : { ...timed, after }));
 }
 
+const holdingFault = (replicas: number): fc.Arbitrary<Fault> =>
+  plainObject({
+    kind: fc.constantFrom('delay', 'duplicate'),
+    maxMs: ms,
+    perMille: fc.constant(1000),
+    until: fc.oneof(fc.constant('end' as const), trigger(replicas)),
+    atMs: ms,
+    forMs: ms,
+  });
+
 function timedFault(replicas: number): fc.Arbitrary<Fault> {
   const replica = fc.nat({ max: replicas - 1 });
   const timed = { atMs: ms, forMs: ms };
@@ -176,13 +186,7 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       settings: plainObject({ sessionTtlMs: fc.integer({ min: 1, max: 9999 }) }),
       ...timed,
     }),
-    plainObject({
-      kind: fc.constantFrom('delay', 'duplicate'),
-      maxMs: ms,
-      perMille: fc.constant(1000),
-      until: fc.oneof(fc.constant('end' as const), trigger(replicas)),
-      ...timed,
-    }),
+    holdingFault(replicas),
     plainObject({ kind: fc.constantFrom('second-start', 'move'), target: replica, ...timed }),
     plainObject({
       kind: fc.constant('reconfigure' as const),
