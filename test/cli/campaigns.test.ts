@@ -81,7 +81,7 @@ describe('linlab run on a correct system', () => {
     'reports too few cases as inconclusive for a whole or merged campaign, but not for a shard',
     { tags: 'slow' },
     async () => {
-      const argv = ['run', ...SIM, '--seed', '321', '--cases', '3'];
+      const argv = ['run', ...SIM, '--seed', '321', '--cases', '3', '--faults', 'duplicate'];
       const result = await cli.run(...argv, '--out', 'calm');
       expect(result.code).toBe(2);
       expect(result.stdout).toContain('inconclusive: the leader never changed');

@@ -64,7 +64,7 @@ const SCENARIOS_WITHOUT_MUTANT: Readonly<Record<string, string>> = {
   'restart-with-other-settings': 'No rule can read the local settings of a replica.',
   'settings-right-after-upgrade': 'No rule controls the status. A source patch restores the bug.',
   'replace-under-load':
-    'No rule selects the slot that a member must reach. A source patch restores the bug.',
+    'No rule selects the slot that a member must reach, or makes it catch up after a snapshot.',
   'lease-taken-back': 'No rule can read the requested lease. A source patch restores the bug.',
   'abandoned-snapshot-transfer': 'No rule controls when a snapshot transfer is given up.',
 };

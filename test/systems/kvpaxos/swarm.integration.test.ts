@@ -31,13 +31,6 @@ const OPERATOR_BUGS = {
     'replica.durableConfiguration = replica.configuration = configuration',
     /same-state/,
   ],
-  'replace-under-load': [
-    'a new member must reach the latest slot',
-    'replica/membership.ts',
-    '!rules.hasCaughtUp(joiner.fromSlot, joiner.targetSlot)',
-    '!rules.hasCaughtUp(joiner.fromSlot, replica.log.firstUndecided)',
-    /^liveness/,
-  ],
   'lease-taken-back': [
     'a lease cannot be taken back',
     'replica/election.ts',
@@ -140,6 +133,13 @@ const BUGS = [
     '0',
     /stale-read/,
   ],
+  [
+    'a new member must reach the latest slot',
+    'replica/catch-up.ts',
+    'previous.localSlot',
+    'localSlot',
+    /^liveness/,
+  ],
   ...Object.values(OPERATOR_BUGS),
 ] as const;
 
@@ -159,7 +159,7 @@ const MUTATIONS = [
  * third bug, which only about one case in 10,000 reveals.
  */
 const KNOWN_CASES = [
-  53, 559, 12_288, 145, 195, 496, 1053, 21, 39, 6, 27, 4, 71, 166, 100, 124, 7, 7, 1051, 21, 2552,
+  53, 559, 12_288, 145, 195, 496, 1053, 21, 39, 6, 27, 4, 71, 100, 166, 124, 7, 7, 1051, 21, 2552,
   2552, 23,
 ];
 
@@ -215,7 +215,7 @@ it('cases with listings, watches and broken connections have the same trace over
   await expectSameOverZeromq('kvpaxos', scenarios.slice(0, 4));
 });
 
-it('each saved finding of the operator fails when its bug is restored', async () => {
+it('the saved findings about settings fail when their bugs are restored', async () => {
   const found = scenariosIn('found').map(([, scenario]) => scenario);
   const saved = Object.keys(OPERATOR_BUGS).flatMap((name) =>
     found.filter((each) => each.name === name),
@@ -223,7 +223,7 @@ it('each saved finding of the operator fails when its bug is restored', async ()
   const mutants = Object.values(OPERATOR_BUGS).map(patchOf);
   const cases = [];
   for await (const result of searchMutants(mutants, saved.length, saved)) cases.push(result.found);
-  expect(cases).toEqual([1, 2, 3]);
+  expect(cases).toEqual([1, 2]);
 });
 
 it('a message held across a restart and a change under load have the same trace over ZeroMQ', async () => {
