@@ -2,7 +2,7 @@
 const KVPAXOS = 'src/systems/kvpaxos';
 /** The store that users deploy. */
 const STORE = `${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|runtime)`;
-const PURE = `^(checker/src/(?!(cli|page/client|race|record|text|vitest)/)|src/base/|${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|testing/(sim|world|mutants))/)`;
+const PURE = `^(checker/src/(?!(cli|page/client|race|record|text|vitest|wire)/)|src/base/|${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|testing/(sim|world|mutants))/)`;
 /** The commands that exist only for kvpaxos. */
 const KVPAXOS_COMMANDS = 'src/cli/(store/|mutants/|kvpaxos[.]ts)';
 /** The checker's core types, which every checker layer may import. */
@@ -62,7 +62,7 @@ const allow = {
   'checker/src/formats': [CHECKER_API, 'checker/src/text/json-(token|parser).ts'],
   'checker/src/generate': [CHECKER_API],
   'checker/src/page': [CHECKER_API],
-  'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts'],
+  'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts', 'checker/src/wire'],
   'checker/src/record': [CHECKER_API],
   'checker/src/transactions': ['checker/src/base', 'checker/src/models/scalar.ts', ...CORE_TYPES],
   'checker/src/async': ['checker/src/base', 'checker/src/check', ...CORE_TYPES],
@@ -141,12 +141,12 @@ const allow = {
     'src/(base|lab|systems/(shared|definition))',
   ],
   'src/systems/process': [
-    'checker/src/race/services/wire.ts',
+    'checker/src/wire/index.ts',
     CHECKER_API,
     'src/(base|platform|lab|doctor/programs|systems/(shared|eventual|definition))',
   ],
   'src/systems/simulated': [
-    'checker/src/race/(index|services/wire).ts',
+    'checker/src/(race|wire)/index.ts',
     'src/(base|platform|lab|systems/(shared|process|object/watchdog))',
   ],
   'src/systems/maelstrom': [

@@ -4,11 +4,11 @@
  */
 
 export { race } from './race.ts';
-export { resultOf } from './references.ts';
-export { RaceError } from './failure.ts';
-export { InconclusiveError } from './evidence.ts';
+export { resultOf } from './engine/references.ts';
+export { RaceError } from './report/failure.ts';
+export { InconclusiveError } from './outcome/evidence.ts';
 export type { Arbitrary } from './arbitrary.ts';
-export type { Slow, SlowOptions } from './slow.ts';
+export type { Slow, SlowOptions } from './engine/slow.ts';
 export type {
   CallOf,
   Calls,
@@ -28,28 +28,28 @@ export type {
   /** @deprecated Use `CallTiming`. */
   CallTiming as When,
 } from './types.ts';
-export type { Thrown } from './run.ts';
+export type { Thrown } from './engine/run.ts';
 
-export { withSimulatedTime } from './install.ts';
-export type { SimulatedTimeSource } from './external.ts';
-export type { VirtualClock } from './clock/clock.ts';
-export { inVirtualTime } from './virtual.ts';
+export { withSimulatedTime } from './engine/install.ts';
+export type { SimulatedTimeSource } from './engine/external.ts';
+export type { VirtualClock } from './engine/clock/clock.ts';
+export { inVirtualTime } from './engine/virtual.ts';
 export type {
   VirtualTimeOptions,
   /** @deprecated Use `VirtualTimeOptions`. */
   VirtualTimeOptions as Opening,
-} from './virtual.ts';
-export { mayWait } from './check-run.ts';
+} from './engine/virtual.ts';
+export { mayWait } from './oracle/check-run.ts';
 export {
   detectRealIo,
   /** @deprecated Use `detectRealIo`. */
   detectRealIo as realWorkOf,
-} from './real-io.ts';
+} from './engine/real-io.ts';
 export type {
   RealIo,
   /** @deprecated Use `RealIo`. */
   RealIo as RealWork,
-} from './real-io.ts';
+} from './engine/real-io.ts';
 export type {
   Choice,
   InterleavedEvent,
@@ -62,5 +62,5 @@ export type {
   PendingEvent,
   /** @deprecated Use `PendingEvent`. */
   PendingEvent as Turn,
-} from './pending-event.ts';
-export type { World } from './world.ts';
+} from './engine/pending-event.ts';
+export type { World } from './engine/world.ts';

@@ -1,8 +1,8 @@
 /** Resolves deprecated option names and finds options that have no effect. */
 
-import type { MethodArbitraries } from './generate.ts';
-import type { Invariant } from './invariant.ts';
-import type { Call } from './plan.ts';
+import type { MethodArbitraries } from './search/generate.ts';
+import type { Invariant } from './engine/invariant.ts';
+import type { Call } from './engine/plan.ts';
 import type { CallTiming, RaceOptions } from './types.ts';
 import { unknownOptions } from './unknown-options.ts';
 

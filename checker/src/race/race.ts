@@ -5,37 +5,37 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
-import { BlindCases } from './blind-cases.ts';
-import { Budget } from './budget.ts';
+import { BlindCases } from './search/blind-cases.ts';
+import { Budget } from './search/budget.ts';
 import {
   decidesOnData,
   describeClockGap,
   serviceGaps,
   serviceLimits,
   dataRemarks,
-} from './conclusion.ts';
-import type { PlanProgress } from './coverage.ts';
-import { Arguments } from './directed/arguments.ts';
-import { DirectedSearch } from './directed/search.ts';
-import { InconclusiveError } from './evidence.ts';
-import { searchExhaustively } from './exhaustive-search.ts';
-import { FailureReporter } from './failure-reporter.ts';
-import { CaseGenerator } from './generate.ts';
-import { runExclusively } from './install.ts';
-import { describeLimits } from './limits.ts';
+} from './outcome/conclusion.ts';
+import type { PlanProgress } from './search/coverage.ts';
+import { Arguments } from './search/directed/arguments.ts';
+import { DirectedSearch } from './search/directed/search.ts';
+import { InconclusiveError } from './outcome/evidence.ts';
+import { searchExhaustively } from './search/exhaustive-search.ts';
+import { FailureReporter } from './outcome/failure-reporter.ts';
+import { CaseGenerator } from './search/generate.ts';
+import { runExclusively } from './engine/install.ts';
+import { describeLimits } from './engine/limits.ts';
 import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
-import type { Schedule } from './pending-event.ts';
-import type { Plan } from './plan.ts';
-import { clientsOf, isSetup, withMode } from './plan.ts';
-import { assertSupportedRuntime } from './platform.ts';
-import { loadPlan, replayPlan } from './replay.ts';
+import type { Schedule } from './engine/pending-event.ts';
+import type { Plan } from './engine/plan.ts';
+import { clientsOf, isSetup, withMode } from './engine/plan.ts';
+import { assertSupportedRuntime } from './engine/platform.ts';
+import { loadPlan, replayPlan } from './outcome/replay.ts';
 import { Runner } from './runner.ts';
-import { loadReplayString, testName } from './saved-failures.ts';
-import type { FailedRun, CheckedRun } from './shrink.ts';
-import type { Slow } from './slow.ts';
+import { loadReplayString, testName } from './outcome/saved-failures.ts';
+import type { FailedRun, CheckedRun } from './outcome/shrink.ts';
+import type { Slow } from './engine/slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
-import { JobSamples } from './unfinished-jobs.ts';
+import { JobSamples } from './search/unfinished-jobs.ts';
 import { validateRaceOptions } from './validate.ts';
 
 /**

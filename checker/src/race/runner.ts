@@ -1,33 +1,33 @@
 /** Executes plans against the object under test, and checks each run. */
 
-import type { FailureKind, Oracle } from './check-run.ts';
-import { UndecidedError, checkRun, findHang } from './check-run.ts';
-import { snapshot } from './copy.ts';
-import { MethodCoverage } from './coverage.ts';
-import { DataCheck } from './data-check.ts';
-import { DataComparison } from './data-comparison.ts';
-import { EvidenceTracker } from './evidence.ts';
-import { GeneratedValues } from './generated-values.ts';
-import { Ignored } from './ignored.ts';
-import type { Limit } from './limits.ts';
-import { DEFAULT_STEP_LIMITS, Limits } from './limits.ts';
-import { Observations } from './observations.ts';
+import type { FailureKind, Oracle } from './oracle/check-run.ts';
+import { UndecidedError, checkRun, findHang } from './oracle/check-run.ts';
+import { snapshot } from './engine/copy.ts';
+import { MethodCoverage } from './search/coverage.ts';
+import { DataCheck } from './oracle/data-check.ts';
+import { DataComparison } from './oracle/data-comparison.ts';
+import { EvidenceTracker } from './outcome/evidence.ts';
+import { GeneratedValues } from './oracle/generated-values.ts';
+import { Ignored } from './oracle/ignored.ts';
+import type { Limit } from './engine/limits.ts';
+import { DEFAULT_STEP_LIMITS, Limits } from './engine/limits.ts';
+import { Observations } from './oracle/observations.ts';
 import type { AnyRaceOptions } from './options.ts';
-import { ANY_RESULT, createOracle } from './oracle.ts';
-import type { Schedule } from './pending-event.ts';
-import type { Plan, PlannedCall } from './plan.ts';
-import { createReplaySchedule, hasMode } from './plan.ts';
-import { realNow } from './real-calls.ts';
-import { toComparable } from './results.ts';
-import type { ObjectFactory, Run, Subject } from './run.ts';
-import { execute } from './run.ts';
-import { createRandomSchedule, withDelayLimit, withIdleLimit } from './schedules.ts';
-import { NondeterminismError, SequentialModel } from './sequential-model.ts';
+import { ANY_RESULT, createOracle } from './oracle/oracle.ts';
+import type { Schedule } from './engine/pending-event.ts';
+import type { Plan, PlannedCall } from './engine/plan.ts';
+import { createReplaySchedule, hasMode } from './engine/plan.ts';
+import { realNow } from './engine/real-calls.ts';
+import { toComparable } from './engine/results.ts';
+import type { ObjectFactory, Run, Subject } from './engine/run.ts';
+import { execute } from './engine/run.ts';
+import { createRandomSchedule, withDelayLimit, withIdleLimit } from './engine/schedules.ts';
+import { NondeterminismError, SequentialModel } from './oracle/sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
-import type { CheckedRun, FailedRun } from './shrink.ts';
+import type { CheckedRun, FailedRun } from './outcome/shrink.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
-import { planFixedSetup } from './workflow.ts';
+import { planFixedSetup } from './engine/workflow.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
 /** If longer timers could overtake a response, every timeout and expiring lock would fail by default. */

@@ -5,7 +5,7 @@
 
 import type { Evidence, UNKNOWN } from '../index.ts';
 import type { Arbitrary, ResultArbitrary } from './arbitrary.ts';
-import type { Slow } from './slow.ts';
+import type { Slow } from './engine/slow.ts';
 
 type Method = (...args: never[]) => unknown;
 

@@ -4,12 +4,12 @@
  */
 
 import type { HistoryEvent } from '../index.ts';
-import { formatValue } from './format-value.ts';
-import type { MethodArbitraries } from './generate.ts';
-import { FINAL_CLIENT, clientLetter } from './plan.ts';
-import type { Call, Plan, PlannedCall } from './plan.ts';
-import type { Reference } from './references.ts';
-import { formatReference, referencesIn } from './references.ts';
+import { formatValue } from './engine/format-value.ts';
+import type { MethodArbitraries } from './search/generate.ts';
+import { FINAL_CLIENT, clientLetter } from './engine/plan.ts';
+import type { Call, Plan, PlannedCall } from './engine/plan.ts';
+import type { Reference } from './engine/references.ts';
+import { formatReference, referencesIn } from './engine/references.ts';
 
 interface UncheckedOptions {
   readonly object: unknown;

@@ -1,16 +1,16 @@
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { accessesOf, conflicts } from '../../src/race/access.ts';
-import { Arguments } from '../../src/race/directed/arguments.ts';
-import { pathsOf } from '../../src/race/directed/paths.ts';
-import { Planner } from '../../src/race/directed/planner.ts';
+import { accessesOf, conflicts } from '../../src/race/engine/access.ts';
+import { Arguments } from '../../src/race/search/directed/arguments.ts';
+import { pathsOf } from '../../src/race/search/directed/paths.ts';
+import { Planner } from '../../src/race/search/directed/planner.ts';
 import type { PendingEvent, Slow } from '../../src/race/index.ts';
 import { race } from '../../src/race/index.ts';
-import { runExclusively } from '../../src/race/install.ts';
-import { methodAccess } from '../../src/race/method-access.ts';
-import { createRng, pick } from '../../src/race/rng.ts';
+import { runExclusively } from '../../src/race/engine/install.ts';
+import { methodAccess } from '../../src/race/engine/method-access.ts';
+import { createRng, pick } from '../../src/race/engine/rng.ts';
 import { Runner } from '../../src/race/runner.ts';
-import { planWorkflow } from '../../src/race/workflow.ts';
+import { planWorkflow } from '../../src/race/engine/workflow.ts';
 import { createStore, readSettings } from './store.ts';
 
 const SEARCH = { seed: 1, runs: 12, keep: false } as const;

@@ -1,13 +1,13 @@
 /** Tests the parts of the directed search separately, because random runs hide their defects. */
 
 import { expect, it, vi } from 'vitest';
-import { Arguments } from '../../src/race/directed/arguments.ts';
-import { Planner } from '../../src/race/directed/planner.ts';
-import { DirectedSearch } from '../../src/race/directed/search.ts';
-import { CaseGenerator } from '../../src/race/generate.ts';
-import { runExclusively } from '../../src/race/install.ts';
-import { isSetup } from '../../src/race/plan.ts';
-import type { Run } from '../../src/race/run.ts';
+import { Arguments } from '../../src/race/search/directed/arguments.ts';
+import { Planner } from '../../src/race/search/directed/planner.ts';
+import { DirectedSearch } from '../../src/race/search/directed/search.ts';
+import { CaseGenerator } from '../../src/race/search/generate.ts';
+import { runExclusively } from '../../src/race/engine/install.ts';
+import { isSetup } from '../../src/race/engine/plan.ts';
+import type { Run } from '../../src/race/engine/run.ts';
 import { Runner } from '../../src/race/runner.ts';
 import type { Store } from './store.ts';
 import { createStore } from './store.ts';

@@ -4,8 +4,8 @@ import { basename, join, posix, win32 } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { race } from '../../src/race/index.ts';
-import { createFrameMatcher, nameWithin, parseFrame } from '../../src/race/platform.ts';
-import { failureFilePath } from '../../src/race/saved-failures.ts';
+import { createFrameMatcher, nameWithin, parseFrame } from '../../src/race/engine/platform.ts';
+import { failureFilePath } from '../../src/race/outcome/saved-failures.ts';
 import { createStore } from './store.ts';
 
 it.each([

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CaseGenerator } from '../../src/race/generate.ts';
+import { CaseGenerator } from '../../src/race/search/generate.ts';
 import type { Slow } from '../../src/race/index.ts';
 import { race } from '../../src/race/index.ts';
 import { Counter, SHORT_SEARCH, racyIncrement } from './counter.ts';

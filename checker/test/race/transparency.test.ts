@@ -8,7 +8,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SlowOptions } from '../../src/race/index.ts';
 import { inVirtualTime, race } from '../../src/race/index.ts';
-import { createRandomSchedule } from '../../src/race/schedules.ts';
+import { createRandomSchedule } from '../../src/race/engine/schedules.ts';
 
 const context = new AsyncLocalStorage<number>();
 

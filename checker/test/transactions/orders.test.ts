@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { IsolationLevel, Transaction, TransactionEvent } from '../../src/index.ts';
 import { checkTransactions } from '../../src/index.ts';
-import { createRng } from '../../src/race/rng.ts';
+import { createRng } from '../../src/race/engine/rng.ts';
 import { ORDER } from '../../src/transactions/graph.ts';
 import { hasExecution, isExecution } from '../../src/transactions/orders/replay.ts';
 import { readEvents } from '../../src/transactions/read-events.ts';

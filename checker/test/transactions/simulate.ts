@@ -1,7 +1,7 @@
 /** Records histories of a simulated database, which can be told to misbehave. */
 
 import type { MicroOperation, TransactionEvent } from '../../src/index.ts';
-import { createRng } from '../../src/race/rng.ts';
+import { createRng } from '../../src/race/engine/rng.ts';
 
 export interface Simulation {
   readonly seed: number;

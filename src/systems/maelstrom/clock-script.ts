@@ -17,7 +17,7 @@ function bundle(): string {
   const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof Esbuild;
   const file = fromRoot('node_modules/.cache/linlab/virtual-time.cjs');
   const outfile = `${file}.${randomUUID()}`;
-  const entryPoints = [fromRoot('checker/src/race/clock/preload.ts')];
+  const entryPoints = [fromRoot('checker/src/race/engine/clock/preload.ts')];
   buildSync({ entryPoints, outfile, bundle: true, platform: 'node', target: 'node20' });
   // Replace the file atomically, because nodes started by another linlab process may be reading it.
   renameSync(outfile, file);

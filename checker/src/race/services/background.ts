@@ -6,10 +6,10 @@
 import { AsyncResource, createHook, executionAsyncId } from 'node:async_hooks';
 import { subtle } from 'node:crypto';
 import timers from 'node:timers';
-import type { Replacements } from '../replacements.ts';
-import type { Method } from '../values.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER, currentWorld } from '../world.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import type { Method } from '../engine/values.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER, currentWorld } from '../engine/world.ts';
 import { isCompiling, usesRealTimers } from './callers.ts';
 import type { Host } from './host.ts';
 import { refusal } from './host.ts';

@@ -3,15 +3,15 @@
  * the workers continue until each of their timers has fired. The data that they poll is their queue.
  */
 
-import type { Row } from '../changes.ts';
-import { subtract } from '../changes.ts';
-import { defaultSchedule } from '../pending-event.ts';
-import type { Backlog } from '../real-services.ts';
-import { drain } from '../settle.ts';
-import type { World } from '../world.ts';
+import type { Row } from '../engine/changes.ts';
+import { subtract } from '../engine/changes.ts';
+import { defaultSchedule } from '../engine/pending-event.ts';
+import type { Backlog } from '../engine/real-services.ts';
+import { drain } from '../engine/settle.ts';
+import type { World } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import type { Message } from './host.ts';
-import type { Monitor } from './protocols/protocol.ts';
+import type { Monitor } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
 import { serverSource } from './sources.ts';
 

@@ -3,9 +3,9 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TIMER_FRAME, callerFiles } from '../clock/adopt.ts';
-import { parseFrame } from '../platform.ts';
-import { isOwnFrame } from '../real-io.ts';
+import { TIMER_FRAME, callerFiles } from '../engine/clock/adopt.ts';
+import { parseFrame } from '../engine/platform.ts';
+import { isOwnFrame } from '../own-frame.ts';
 
 /** These packages keep connections and timers across runs. The pause before MongoDB's retries is a call's own. */
 const DRIVER =

@@ -1,6 +1,6 @@
 import type { Host, Origin } from './host.ts';
 import type { ServerSettings } from './options.ts';
-import type { Monitor, Request, Response } from './protocols/protocol.ts';
+import type { Monitor, Request, Response } from '../../wire/protocol.ts';
 
 /** The server of a connection. */
 export interface ConnectionContext {

@@ -2,9 +2,9 @@
 
 import type { ConnectionContext } from './connection-context.ts';
 import type { Exchange } from './exchange.ts';
-import type { Request, Response } from './protocols/protocol.ts';
-import type { Sender } from './sender.ts';
-import { isFenced, isTest } from './sender.ts';
+import type { Request, Response } from '../../wire/protocol.ts';
+import type { Sender } from '../../wire/sender.ts';
+import { isFenced, isTest } from '../../wire/sender.ts';
 import { TransactionOwner } from './transaction.ts';
 
 /** A connection counts as shared in the run in which other code used it, and in the next one. */

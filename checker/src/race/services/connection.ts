@@ -4,21 +4,21 @@
  */
 
 import type { Socket } from 'node:net';
-import { drainMicrotasks } from '../event-loop.ts';
-import type { RequestFault } from '../pending-event.ts';
-import { outsideSimulation } from '../world.ts';
+import { drainMicrotasks } from '../engine/event-loop.ts';
+import type { RequestFault } from '../engine/pending-event.ts';
+import { outsideSimulation } from '../engine/world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
 import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
-import { isFenced, isTest } from './sender.ts';
+import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
 import { Link } from './link.ts';
 import { Outbox } from './outbox.ts';
-import type { Codec, Received, Request, Response, Session } from './protocols/protocol.ts';
-import { UnsupportedError } from './protocols/protocol.ts';
-import { Reader } from './protocols/reader.ts';
+import type { Codec, Received, Request, Response, Session } from '../../wire/protocol.ts';
+import { UnsupportedError } from '../../wire/protocol.ts';
+import { Reader } from '../../wire/reader.ts';
 import { Tap } from './tap.ts';
 import { INTERRUPTED } from './transaction.ts';
 

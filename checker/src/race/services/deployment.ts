@@ -1,11 +1,11 @@
 /** Starts, restarts and closes the instances of the application in each run. */
 
-import { Instance, instanceStorage } from '../instance.ts';
-import type { Instances } from '../real-services.ts';
-import { runOption } from '../settle.ts';
-import type { Slow } from '../slow.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER } from '../world.ts';
+import { Instance, instanceStorage } from '../engine/instance.ts';
+import type { Instances } from '../engine/real-services.ts';
+import { runOption } from '../engine/settle.ts';
+import type { Slow } from '../engine/slow.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER } from '../engine/world.ts';
 import { Workers } from './workers.ts';
 
 export interface DeploymentOptions {

@@ -1,6 +1,6 @@
 /** Infers from the text of a request what it writes, and whether it depends on the server's clock. */
 
-import type { Content, Monitor, Protocol } from './protocols/protocol.ts';
+import type { Content, Monitor, Protocol } from '../../wire/protocol.ts';
 
 export interface RequestText {
   readonly label: string;

@@ -1,10 +1,10 @@
 /** Schedules the calls of an in-process database, such as PGlite, that the application imports. */
 
-import type { Replacements } from '../replacements.ts';
-import type { Slow } from '../slow.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import type { Slow } from '../engine/slow.ts';
 import { listMethods } from '../validate.ts';
-import type { Method } from '../values.ts';
-import { currentWorld } from '../world.ts';
+import type { Method } from '../engine/values.ts';
+import { currentWorld } from '../engine/world.ts';
 import type { EmbeddedSettings } from './options.ts';
 
 export class Embedded {

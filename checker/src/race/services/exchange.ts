@@ -1,10 +1,10 @@
 /** A request of the application on its way to the server. */
 
-import { realNow } from '../real-calls.ts';
-import type { World } from '../world.ts';
+import { realNow } from '../engine/real-calls.ts';
+import type { World } from '../engine/world.ts';
 import type { Origin } from './host.ts';
-import type { Party } from './sender.ts';
-import type { Received, Request } from './protocols/protocol.ts';
+import type { Party } from '../../wire/sender.ts';
+import type { Received, Request } from '../../wire/protocol.ts';
 
 export interface Exchange {
   readonly request: Received<Request>;

@@ -1,12 +1,12 @@
 /** Decides which faults a run may still get. A run gets at most one. */
 
-import { CRASH } from '../instance.ts';
-import type { RequestFault } from '../pending-event.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER } from '../world.ts';
+import { CRASH } from '../engine/instance.ts';
+import type { RequestFault } from '../engine/pending-event.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER } from '../engine/world.ts';
 import type { Message, Origin } from './host.ts';
 import type { ServiceSettings } from './options.ts';
-import { isFenced } from './sender.ts';
+import { isFenced } from '../../wire/sender.ts';
 import type { Workers } from './workers.ts';
 import { SLOW_RECOVERY } from './workers.ts';
 

@@ -6,13 +6,13 @@
 
 import { fstatSync, realpathSync } from 'node:fs';
 import { types } from 'node:util';
-import type { Access } from '../pending-event.ts';
-import { findFile, nameWithin } from '../platform.ts';
-import type { Replacements } from '../replacements.ts';
-import type { Method } from '../values.ts';
-import { currentWorld, outsideSimulation } from '../world.ts';
+import type { Access } from '../engine/pending-event.ts';
+import { findFile, nameWithin } from '../engine/platform.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import type { Method } from '../engine/values.ts';
+import { currentWorld, outsideSimulation } from '../engine/world.ts';
 import type { Host } from './host.ts';
-import { isFenced } from './sender.ts';
+import { isFenced } from '../../wire/sender.ts';
 import type { DirectorySettings } from './options.ts';
 
 /** Starts an operation, which calls `done` with an error or null, followed by its results. */

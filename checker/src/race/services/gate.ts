@@ -1,17 +1,17 @@
 /** Records each message whose turn has come, and holds a request until the clock and the data are ready. */
 
-import { DataUse } from '../data-use.ts';
-import type { Access } from '../pending-event.ts';
-import type { Backlog } from '../real-services.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import { DataUse } from '../oracle/data-use.ts';
+import type { Access } from '../engine/pending-event.ts';
+import type { Backlog } from '../engine/real-services.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../engine/world.ts';
 import { BacklogReader } from './backlog.ts';
 import { EffectReader } from './effects.ts';
 import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
-import { isFenced } from './sender.ts';
+import { isFenced } from '../../wire/sender.ts';
 import type { ServiceSettings } from './options.ts';
-import { Queues } from './queues.ts';
+import { Queues } from '../libraries/queues.ts';
 import { requestAccess } from './request-access.ts';
 import { RowIds } from './row-ids.ts';
 import type { Server } from './server.ts';

@@ -1,10 +1,10 @@
 /** The interface through which each intercepted service takes part in the current run. */
 
-import type { Access } from '../pending-event.ts';
-import type { EventSpec, World } from '../world.ts';
+import type { Access } from '../engine/pending-event.ts';
+import type { EventSpec, World } from '../engine/world.ts';
 import type { ServiceSettings } from './options.ts';
-import type { Content, GeneratedId } from './protocols/protocol.ts';
-import type { Sender } from './sender.ts';
+import type { Content, GeneratedId } from '../../wire/protocol.ts';
+import type { Sender } from '../../wire/sender.ts';
 
 /** The call and the asynchronous context in which the application made a request. */
 export interface Origin extends Sender {

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import net from 'node:net';
 import tls from 'node:tls';
-import { outsideSimulation } from '../world.ts';
+import { outsideSimulation } from '../engine/world.ts';
 import type { ServerSettings } from './options.ts';
 import type {
   Client,
@@ -14,9 +14,9 @@ import type {
   Received,
   Request,
   Response,
-} from './protocols/protocol.ts';
-import { Reader } from './protocols/reader.ts';
-import { StalledError, withinTime } from './wait.ts';
+} from '../../wire/protocol.ts';
+import { Reader } from '../../wire/reader.ts';
+import { StalledError, withinTime } from '../../wire/wait.ts';
 
 type Reply = Received<Response>;
 

@@ -6,7 +6,7 @@
 import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Origin } from './host.ts';
-import { isTest } from './sender.ts';
+import { isTest } from '../../wire/sender.ts';
 
 interface Client {
   readonly socket: Socket;

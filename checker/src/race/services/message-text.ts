@@ -1,9 +1,9 @@
 /** Formats a message for the report of a failure. */
 
-import type { ExecutedStep, PendingEvent } from '../pending-event.ts';
+import type { ExecutedStep, PendingEvent } from '../engine/pending-event.ts';
 import { eventPlaces } from './callers.ts';
 import type { Message } from './host.ts';
-import { foldStatement, shorten, toOneLine, wrap } from './text.ts';
+import { foldStatement, shorten, toOneLine, wrap } from '../../wire/text.ts';
 
 export interface EventText {
   readonly text: string;

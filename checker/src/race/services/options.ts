@@ -3,17 +3,17 @@
 import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { RequestFault } from '../pending-event.ts';
+import type { RequestFault } from '../engine/pending-event.ts';
 import type { ServiceOptions } from '../types.ts';
 import { unknownOptions } from '../unknown-options.ts';
 import { validateOptionTypes, validateFaults } from '../validate.ts';
-import { className, isPlain, isReference } from '../values.ts';
-import { http, https } from './protocols/http.ts';
-import { mongodb } from './protocols/mongodb.ts';
-import { mysql } from './protocols/mysql.ts';
-import { postgres } from './protocols/postgres.ts';
-import type { Protocol } from './protocols/protocol.ts';
-import { redis } from './protocols/redis.ts';
+import { className, isPlain, isReference } from '../engine/values.ts';
+import { http, https } from '../../wire/http.ts';
+import { mongodb } from '../../wire/mongodb.ts';
+import { mysql } from '../../wire/mysql.ts';
+import { postgres } from '../../wire/postgres.ts';
+import type { Protocol } from '../../wire/protocol.ts';
+import { redis } from '../../wire/redis.ts';
 
 interface Settings {
   readonly name: string;

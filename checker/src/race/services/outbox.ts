@@ -1,6 +1,6 @@
 /** Holds the messages of one connection until the scheduler delivers them. Responses keep their order. */
 
-import type { RequestFault } from '../pending-event.ts';
+import type { RequestFault } from '../engine/pending-event.ts';
 import type { Host, Message, Origin } from './host.ts';
 import { Lane } from './lane.ts';
 import type { ServerSettings } from './options.ts';

@@ -6,12 +6,12 @@ import {
   createHook,
   executionAsyncResource,
 } from 'node:async_hooks';
-import { currentInstance, instanceStorage } from '../instance.ts';
-import type { Replacements } from '../replacements.ts';
-import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
+import { currentInstance, instanceStorage } from '../engine/instance.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import { SETUP_OWNER, currentWorld, outsideSimulation } from '../engine/world.ts';
 import type { Host, Origin } from './host.ts';
-import type { Party } from './sender.ts';
-import { isTest } from './sender.ts';
+import type { Party } from '../../wire/sender.ts';
+import { isTest } from '../../wire/sender.ts';
 
 /** These operations continue the code that started them. A timer starts independent work. */
 const CONTINUATION = /^(Immediate|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/;

@@ -1,7 +1,7 @@
 /** Removes passwords from the text of reports. */
 
 import type { ServiceSettings } from './options.ts';
-import { credentialsOf } from './protocols/protocol.ts';
+import { credentialsOf } from '../../wire/protocol.ts';
 
 const URL_PASSWORD = '(?<=://[^\\s/:@]{0,64}:)(?:[^\\s/@]+(?=@)|[^\\s/@\\d][^\\s/@]*(?=…))';
 

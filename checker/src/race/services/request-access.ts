@@ -1,7 +1,7 @@
 /** Derives the read and write sets of a request to a service. */
 
-import { UNKNOWN_ACCESS } from '../access.ts';
-import type { Access } from '../pending-event.ts';
+import { UNKNOWN_ACCESS } from '../engine/access.ts';
+import type { Access } from '../engine/pending-event.ts';
 import type { Effects, RequestText } from './effects.ts';
 import { bareName, sqlEffects } from './effects.ts';
 

@@ -1,11 +1,11 @@
 /** Tells the IDs that a run generated from those of rows that existed before its calls. */
 
-import type { IdOrigin } from '../id-origins.ts';
-import type { World } from '../world.ts';
+import type { IdOrigin } from '../engine/id-origins.ts';
+import type { World } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Message } from './host.ts';
-import type { GeneratedId } from './protocols/protocol.ts';
+import type { GeneratedId } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
 
 /** Only the highest IDs are read. Lower ones count as fixed. */

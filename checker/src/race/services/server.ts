@@ -1,22 +1,22 @@
 /** A listed network service: its connections, and which of them wait for a lock. */
 
 import type { Socket } from 'node:net';
-import { sleepRealTime } from '../event-loop.ts';
-import { realNow } from '../real-calls.ts';
+import { sleepRealTime } from '../engine/event-loop.ts';
+import { realNow } from '../engine/real-calls.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { Connection } from './connection.ts';
 import type { SentRequest } from './exchange.ts';
 import type { Host, Origin } from './host.ts';
 import { refusal } from './host.ts';
-import { isFenced } from './sender.ts';
+import { isFenced } from '../../wire/sender.ts';
 import { openClient } from './link.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
-import type { Monitor, Request, Response, SessionStates } from './protocols/protocol.ts';
-import { UnsupportedError } from './protocols/protocol.ts';
-import { Reader } from './protocols/reader.ts';
+import type { Monitor, Request, Response, SessionStates } from '../../wire/protocol.ts';
+import { UnsupportedError } from '../../wire/protocol.ts';
+import { Reader } from '../../wire/reader.ts';
 import { tappedSockets } from './tap.ts';
-import { withinTime } from './wait.ts';
+import { withinTime } from '../../wire/wait.ts';
 import { awaitClaims } from './transaction.ts';
 
 /**

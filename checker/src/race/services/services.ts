@@ -4,18 +4,18 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Change } from '../changes.ts';
-import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../event-loop.ts';
-import { CRASH, instanceStorage } from '../instance.ts';
-import type { PendingEvent, RequestFault } from '../pending-event.ts';
-import { defaultSchedule } from '../pending-event.ts';
-import { realNow } from '../real-calls.ts';
-import type { RealServices } from '../real-services.ts';
-import { Replacements } from '../replacements.ts';
-import { STEPS_MAX, drain, settle } from '../settle.ts';
-import type { Slow } from '../slow.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import type { Change } from '../engine/changes.ts';
+import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../engine/event-loop.ts';
+import { CRASH, instanceStorage } from '../engine/instance.ts';
+import type { PendingEvent, RequestFault } from '../engine/pending-event.ts';
+import { defaultSchedule } from '../engine/pending-event.ts';
+import { realNow } from '../engine/real-calls.ts';
+import type { RealServices } from '../engine/real-services.ts';
+import { Replacements } from '../engine/replacements.ts';
+import { STEPS_MAX, drain, settle } from '../engine/settle.ts';
+import type { Slow } from '../engine/slow.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../engine/world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
 import type { DeploymentOptions } from './deployment.ts';
@@ -34,7 +34,7 @@ import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
 import { createRedactor } from './redact.ts';
 import { UnrecoverableError } from './unrecoverable-error.ts';
-import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
+import { Alarm, StalledError, nextLoopIteration, withinTime } from '../../wire/wait.ts';
 
 interface Offer {
   readonly message: Message;

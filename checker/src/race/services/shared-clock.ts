@@ -3,10 +3,10 @@
  * application a lead. Before a request that could notice the lead, real time catches up.
  */
 
-import { sleepRealTime } from '../event-loop.ts';
-import { realNow } from '../real-calls.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import { sleepRealTime } from '../engine/event-loop.ts';
+import { realNow } from '../engine/real-calls.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import { REDIS_SCRIPT } from './effects.ts';
 import type { Message } from './host.ts';

@@ -1,8 +1,8 @@
 /** Routes the writes of sockets to the listed services, and refuses other services. */
 
 import net from 'node:net';
-import type { Replacements } from '../replacements.ts';
-import { SETUP_OWNER, currentWorld } from '../world.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import { SETUP_OWNER, currentWorld } from '../engine/world.ts';
 import { isCompiling } from './callers.ts';
 import type { Host, Origin } from './host.ts';
 import { refusal } from './host.ts';

@@ -2,11 +2,11 @@
 
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import type { Row } from '../changes.ts';
-import { parseBody } from '../service-results.ts';
+import type { Row } from '../engine/changes.ts';
+import { parseBody } from '../libraries/service-results.ts';
 import { bareName } from './effects.ts';
 import type { DirectorySettings, ServerSettings } from './options.ts';
-import type { Content, Monitor } from './protocols/protocol.ts';
+import type { Content, Monitor } from '../../wire/protocol.ts';
 
 const ROWS_MAX = 5_000;
 

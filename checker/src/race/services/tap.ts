@@ -1,7 +1,7 @@
 /** Diverts the incoming bytes of a socket that may already be in use, and writes to it directly. */
 
 import net from 'node:net';
-import { Replacements } from '../replacements.ts';
+import { Replacements } from '../engine/replacements.ts';
 
 const { _write: nativeWrite, _final: nativeFinal } = net.Socket.prototype;
 

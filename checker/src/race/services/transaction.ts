@@ -1,10 +1,10 @@
 /** Tracks who owns the open transaction of one connection. */
 
-import { realNow } from '../real-calls.ts';
+import { realNow } from '../engine/real-calls.ts';
 import type { Exchange } from './exchange.ts';
-import type { Party } from './sender.ts';
-import { isTest } from './sender.ts';
-import { Alarm } from './wait.ts';
+import type { Party } from '../../wire/sender.ts';
+import { isTest } from '../../wire/sender.ts';
+import { Alarm } from '../../wire/wait.ts';
 
 /** How long the end of a run waits for other code to continue a transaction. */
 const CLAIM_MS = 1000;

@@ -1,7 +1,7 @@
 /** Follows the work that `object` started in one run, such as queue workers and pollers. */
 
-import type { World } from '../world.ts';
-import { SETUP_OWNER } from '../world.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER } from '../engine/world.ts';
 import { BACKGROUND_MS } from './shared-clock.ts';
 
 /** A shorter timer only yields to the event loop. */

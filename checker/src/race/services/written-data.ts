@@ -1,7 +1,7 @@
 /** Reads the tables, Redis keys and files that a run writes, before and after its calls. */
 
-import type { Change, Row } from '../changes.ts';
-import { subtract } from '../changes.ts';
+import type { Change, Row } from '../engine/changes.ts';
+import { subtract } from '../engine/changes.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Embedded } from './embedded.ts';

@@ -12,7 +12,7 @@ import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { parseServices } from '../../../src/race/services/options.ts';
-import { benefitsFromOverlap } from '../../../src/race/services/protocols/postgres-commit.ts';
+import { benefitsFromOverlap } from '../../../src/wire/postgres-commit.ts';
 import { tappedSockets } from '../../../src/race/services/tap.ts';
 import { createRedactor } from '../../../src/race/services/redact.ts';
 import { messageOf } from '../message-of.ts';

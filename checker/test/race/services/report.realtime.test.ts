@@ -7,7 +7,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { parseRaceFile, renderRace } from '../../../src/page/index.ts';
-import { foldStatement } from '../../../src/race/services/text.ts';
+import { foldStatement } from '../../../src/wire/text.ts';
 import type { TestServer } from './servers.ts';
 import { startPostgres } from './servers.ts';
 import { inTransaction } from './sql-libraries.ts';

@@ -1,0 +1,68 @@
+/** Finds unfinished jobs cheaply enough for every run. Without a look at their queue, such jobs seem lost. */
+
+import { SETUP_OWNER } from '../engine/world.ts';
+import type { Effects } from '../services/effects.ts';
+import { bareName } from '../services/effects.ts';
+import type { Message } from '../services/host.ts';
+import type { Server } from '../services/server.ts';
+
+/** Only a BullMQ worker names this key. A queue without a worker keeps its jobs forever. */
+const WORKER_KEY = /^(.+):stalled$/;
+
+/** For each key that holds unfinished jobs, the command that counts them. */
+const COUNTERS = { wait: 'llen', active: 'llen', delayed: 'zcard', prioritized: 'zcard' } as const;
+
+/** A job may use the data of a call once or twice, but only polling returns to it this often. */
+const POLLS_MIN = 5;
+
+interface Queue {
+  readonly server: Server;
+  readonly database: string;
+  readonly prefix: string;
+}
+
+export class Queues {
+  readonly #queues = new Map<string, Queue>();
+  /** For each table or key that a call has written, the number of later requests by workers. */
+  readonly #polls = new Map<string, number>();
+
+  noteRequest({ content, origin }: Message, { named, written }: Effects, server: Server): void {
+    const isWorker = origin.owner === SETUP_OWNER;
+    for (const name of new Set((isWorker ? named : written).map(bareName))) {
+      const polls = this.#polls.get(name);
+      if (!isWorker) this.#polls.set(name, 0);
+      else if (polls !== undefined) this.#polls.set(name, polls + 1);
+    }
+    if (!isWorker || content === undefined || !('commands' in content)) return;
+    const database = content.database();
+    for (const prefix of named.flatMap((key) => WORKER_KEY.exec(key)?.[1] ?? []))
+      this.#queues.set(`${server.settings.name} ${database} ${prefix}`, {
+        server,
+        database,
+        prefix,
+      });
+  }
+
+  beginRun(): void {
+    this.#queues.clear();
+    this.#polls.clear();
+  }
+
+  /** Returns whether a call may be waiting for a job in a queue that `hasUnfinishedJobs` cannot read. */
+  isPolledAfterWrite(): boolean {
+    return this.#queues.size === 0 && [...this.#polls.values()].some((polls) => polls >= POLLS_MIN);
+  }
+
+  async hasUnfinishedJobs(): Promise<boolean> {
+    const counts = [...this.#queues.values()].flatMap(({ server, database, prefix }) =>
+      Object.entries(COUNTERS).map(async ([state, command]) => {
+        // A key of another type does not belong to a queue.
+        const rows = await server.monitor
+          ?.read([command, `${prefix}:${state}`], database)
+          .catch(() => []);
+        return Number(rows?.[0]?.[0]);
+      }),
+    );
+    return (await Promise.all(counts)).some((count) => count > 0);
+  }
+}

@@ -1,0 +1,87 @@
+/** Describes what a search with services that found no failure has left unchecked. */
+
+import { describeLongWait } from '../report/hints.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { Runner } from '../runner.ts';
+
+/** Returns whether the test leaves it to `race` whether to compare the written data. */
+export const decidesOnData = ({
+  compareData,
+  then,
+  invariant,
+  reference,
+  model,
+}: AnyRaceOptions): boolean =>
+  (compareData ?? then ?? invariant ?? reference ?? model) === undefined;
+
+/** Returns why a pass would be inconclusive, each reason with its remedy. */
+export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
+  const { services, observations, dataCheck } = runner;
+  if (services === null) return [];
+  const gaps: string[] = [];
+  if (observations.isAllRejected(test.invariant !== undefined || test.compareData === true))
+    gaps.push(
+      `${observations.rejections.join(', and ')}. Check the URLs, the credentials and the data that \`reset\` creates.`,
+    );
+  if (test.compareData === true && dataCheck?.hasCompared === false)
+    gaps.push(
+      `${['`compareData` found no written data to compare', ...dataLimits(runner)].join('; ')}. Check \`reset\` and \`ignore\`, or use \`invariant\`.`,
+    );
+  // Calls that only take and release a lock, or renew a timestamp, leave nothing else to compare.
+  const hasHiddenData = services.gate.data.unreadable.size > 0 || dataCheck?.hasChanged === true;
+  if (
+    decidesOnData(test) &&
+    observations.hasOnlyAcknowledgments &&
+    hasHiddenData &&
+    dataCheck?.hasCompared === false
+  )
+    gaps.push(
+      `${['the results show only that the calls succeeded, and their data could not be compared', ...dataLimits(runner)].join('; ')}. Read the data in \`then\` or \`invariant\`. If a race would make a call throw or hang, set \`compareData: false\`.`,
+    );
+  return gaps;
+}
+
+export const describeClockGap = (waitMsMax: number): string =>
+  `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${describeLongWait(waitMsMax)}`;
+
+function dataLimits({ services, dataCheck, comparesData }: Runner): string[] {
+  if (!comparesData || services === null || dataCheck === null) return [];
+  const varying = [...dataCheck.comparison.varying].join(', ');
+  const surplus = [...dataCheck.surplus].join(', ');
+  return [
+    ...[...services.gate.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
+    ...(varying === ''
+      ? []
+      : [`data that varies without concurrency was not compared: ${varying}`]),
+    ...(surplus === ''
+      ? []
+      : [`retries added to ${surplus}, so set \`compareData\` unless that data records attempts`]),
+  ].map(services.redact);
+}
+
+export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
+  const { services, observations, generatedValues, dataCheck } = runner;
+  if (services === null) return [];
+  const limits = [...observations.rejections, ...dataLimits(runner)];
+  const untraced = [...(generatedValues?.untracedPaths ?? [])].join(', ');
+  if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
+  if (test.crashes === true) limits.push('crashes did not clear the variables of modules');
+  if (observations.hasLedServer)
+    limits.push('timers skipped time that did not pass on the servers');
+  const subject = observations.hasVaried ? ` of ${runner.silentWriters.join(', ')}` : '';
+  if (runner.comparesData && test.compareData !== true && dataCheck?.hasCompared === false)
+    limits.push(`the results${subject} never varied, and no written data could be compared`);
+  return [...limits, ...services.limits];
+}
+
+/** Says in the summary how the written data was checked. */
+export function dataRemarks(test: AnyRaceOptions, runner: Runner): string[] {
+  const { observations, comparesData, dataCheck } = runner;
+  const compared = comparesData && dataCheck?.hasCompared ? ['written data compared'] : [];
+  const writers = [...observations.varied].filter((method) => runner.mayWrite(method));
+  if (writers.length === 0 || !decidesOnData(test)) return compared;
+  return [
+    ...compared,
+    `the writes of ${writers.join(', ')} were checked only through results (see \`compareData\`)`,
+  ];
+}

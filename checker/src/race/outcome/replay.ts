@@ -1,0 +1,52 @@
+/** Runs a replay string against code that may have changed since the failure. */
+
+import { DEFAULT_STEP_LIMITS } from '../engine/limits.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { Plan } from '../engine/plan.ts';
+import { generateRenamedPlans, hasMode } from '../engine/plan.ts';
+import { parsePlan } from '../engine/replay-string.ts';
+import type { Runner } from '../runner.ts';
+import type { CheckedRun } from './shrink.ts';
+import { validatePlanMethods, validateReferences } from '../validate.ts';
+
+const RENAMED_PLANS_MAX = 200;
+
+/** Parses a replay string, and throws if the test can no longer make its calls. */
+export function loadPlan({ methods, setup }: Runner, source: string, replay: string): Plan {
+  const plan = parsePlan(replay);
+  validatePlanMethods(source, plan, methods);
+  validateReferences(source, [...setup, ...plan.calls, ...plan.last]);
+  return plan;
+}
+
+/**
+ * Replays a saved plan. If it passes, tries substituting similar events for the steps that no
+ * longer match an event, or for all steps if `variesAll` is true.
+ */
+export async function replayPlan(
+  runner: Runner,
+  test: AnyRaceOptions,
+  plan: Plan,
+  variesAll: boolean,
+): Promise<CheckedRun> {
+  if (hasMode(plan, 'data')) runner.comparesData = test.compareData !== false;
+  const exact = await runner.attemptFully(plan);
+  if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
+  const { setupSteps, trace } = exact.run;
+  if (setupSteps > 0 && trace.length > DEFAULT_STEP_LIMITS.schedule) {
+    const attempt = await runner.attemptWithOldLimit(plan, setupSteps);
+    if (attempt.fault !== null) return attempt;
+  }
+  const events = exact.run.plan.order;
+  const steps = plan.order.filter(
+    (step) => variesAll || !events.some(({ name }) => name === step.name),
+  );
+  const isReal = exact.run.hasRealOverlap || runner.services !== null;
+  const repeated = isReal ? await runner.repeat(plan) : null;
+  if (repeated !== null) return repeated;
+  for (const other of [...generateRenamedPlans(plan, steps, events)].slice(0, RENAMED_PLANS_MAX)) {
+    const attempt = await runner.attempt(other);
+    if (attempt.fault !== null) return attempt;
+  }
+  return exact;
+}

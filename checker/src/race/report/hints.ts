@@ -1,0 +1,87 @@
+/** Advice for searches that end without a reproducible failure or a pass. */
+
+import { CRASH } from '../engine/instance.ts';
+import type { Run } from '../engine/run.ts';
+import { BACKGROUND_MS } from '../services/shared-clock.ts';
+import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
+
+export const NOT_REPRODUCIBLE_HINT =
+  'Replaying the same calls under the same schedule gave a different result. The scheduler controls only calls, `slow()` dependencies and timers. Check for other sources of nondeterminism, such as state shared between runs.';
+
+export const REAL_TIMING_HINT =
+  'Calls overlapped inside a real dependency, whose timing cannot be replayed. Also check that `object` resets its state.';
+
+const CONCURRENT_HINT =
+  'The calls ran with real concurrency, so the race may be inside a single request. A replay repeats them many times, and can miss a rare race.';
+
+export const describeLongWait = (waitMsMax: number): string =>
+  `that takes longer than the service's \`timeoutMs\` of ${waitMsMax} ms. Shorten the sleeps, timeouts, expiry times and \`lateMs\` in this test, or raise \`timeoutMs\`.`;
+
+export const TIMEOUT_HINT =
+  'This is a deadlock, unless the call is only slow: then raise `timeoutMs` in `slow(target, { real: true, timeoutMs })`. If it may block forever, lower `timeoutMs` and set `allowInconclusive: true`.';
+
+export const describeIncompleteSearch = (runs: number): string =>
+  `race: the exhaustive search is incomplete: no failure was found in ${runs} interleavings, but more remain. Raise \`runs\`, or use fewer calls.`;
+
+export const UNRECOVERABLE_HINT =
+  'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
+
+export const describeUnfinishedJobs = (places: readonly string[]): string =>
+  `a run failed while the workers seemed to have unfinished jobs${places.length === 0 ? '' : ` in ${places.join(', ')}`}, which may be the only cause. Shorten the jobs' delays, backoff and rate limit in this test, and leave out repeating jobs and unrelated pollers. After a fault, a job must be recovered within ${BACKGROUND_MS} ms, as with BullMQ's \`lockDuration: 300\` and \`stalledInterval: 150\`.`;
+
+/** Returns advice for the failures that are typical of services. */
+export function serviceHints(headline: string, run: Run): string[] {
+  const hints: string[] = [];
+  const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== CRASH)?.turn.kind;
+  const crash = run.trace.findIndex(({ mishap }) => mishap === CRASH);
+  if (
+    crash >= 0 &&
+    run.trace.slice(crash).some(({ turn }) => turn.owner === SETUP_OWNER && turn.of !== '')
+  )
+    hints.push(
+      `\`object\` ran again after the crash, so it must not reset data. Workers had ${BACKGROUND_MS} ms to recover an abandoned job, so their leases must be shorter.`,
+    );
+  const served = new Map(
+    run.trace.flatMap(({ turn }) =>
+      /^[A-Y]\d/.test(turn.owner) && turn.of !== ''
+        ? [[turn.owner.charAt(0), instanceOf(turn)?.index]]
+        : [],
+    ),
+  );
+  if (new Set(served.values()).size > 1)
+    hints.push(
+      `The clients used different instances (${[...served]
+        .map((entry) => entry.join(': '))
+        .sort()
+        .join(', ')}), which share no mutex or cache in memory.`,
+    );
+  if (/could not serialize|deadlock (detected|found)|write ?conflict/i.test(headline))
+    hints.push(
+      'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',
+    );
+  if (headline.startsWith('uncaught') && fault === 'question')
+    hints.push(
+      "A lost connection would end the process. With pg, add an 'error' listener to the pool and to each of its clients.",
+    );
+  if (headline.includes('but never does') && fault === 'answer')
+    hints.push('The request has no timeout in this process.');
+  if (headline.includes('writes this data'))
+    hints.push(
+      'If this difference is harmless, list the table, key or field in `ignore`, or set `compareData: false`.',
+    );
+  hints.push(...replayHints(run));
+  return hints;
+}
+
+/** Explains why a failure may not recur. */
+export function replayHints({ trace, isConcurrent }: Run): string[] {
+  const hints: string[] = [];
+  if (
+    trace.some(({ turn }) => turn.label === `${turn.of}.eval=` && turn.tell().includes('NOSCRIPT'))
+  )
+    hints.push(
+      'Redis answered NOSCRIPT in this run, which it does only until it has cached the script. To repeat that, `reset` must run SCRIPT FLUSH.',
+    );
+  if (isConcurrent) hints.push(CONCURRENT_HINT);
+  return hints;
+}

@@ -1,0 +1,94 @@
+/** Builds calls from a few values for each argument, so that they meet on the same data. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { distinctOf } from '../generate.ts';
+import type { Call } from '../../engine/plan.ts';
+import { mapReferences, referencesIn } from '../../engine/references.ts';
+
+type Values = readonly unknown[];
+
+const VALUES_MAX = 6;
+
+const indexIn = (values: Values, value: unknown): number =>
+  values.findIndex((other) => isDeepStrictEqual(other, value));
+
+/** Makes successive values refer to the first and the second producer, which later calls do not change. */
+function alternateReferences(value: unknown, index: number): unknown {
+  if (referencesIn([value]).length === 0) return value;
+  const seen: string[] = [];
+  return mapReferences(value, ({ $result, path }) => {
+    const earlier = seen.filter((each) => each === $result + path).length;
+    seen.push($result + path);
+    return { $result, path, nth: (index + earlier) % 2 };
+  });
+}
+
+export class Arguments {
+  readonly methods: readonly string[];
+  readonly #values = new Map<string, readonly Values[]>();
+
+  constructor(samples: ReadonlyMap<string, readonly Values[]>) {
+    this.methods = [...samples.keys()];
+    for (const [method, lists] of samples)
+      this.#values.set(
+        method,
+        lists.map((values) => distinctOf(values.slice(0, VALUES_MAX).map(alternateReferences))),
+      );
+  }
+
+  /**
+   * Returns a call that reuses the arguments of `others` where it can. Two arguments of one kind get
+   * different values, as the accounts of a transfer should.
+   */
+  like(method: string, ...others: readonly Call[]): Call {
+    const used = others.flatMap((call) => call.slice(1));
+    const args: unknown[] = [];
+    for (const values of this.#of(method)) {
+      const candidates = [...used.filter((value) => indexIn(values, value) >= 0), ...values];
+      args.push(
+        candidates[
+          Math.max(
+            0,
+            candidates.findIndex((value) => indexIn(args, value) < 0),
+          )
+        ],
+      );
+    }
+    return [method, ...args];
+  }
+
+  /** Replaces each argument with the value that is `distance(position)` places after it. */
+  shift([method, ...args]: Call, distance: (position: number) => number): Call {
+    const shifted = this.#of(method).map(
+      (values, at) =>
+        values[(Math.max(0, indexIn(values, args[at])) + distance(at)) % values.length],
+    );
+    return [method, ...shifted];
+  }
+
+  /** Returns the calls that differ in one argument, in all but the first, or by a swap. */
+  variants(call: Call): Call[] {
+    const [method, ...args] = call;
+    return distinctOf([
+      call,
+      this.shift(call, (at) => Number(at > 0)),
+      this.like(method, [method, ...args.toReversed()]),
+      ...args.map((_, changed) => this.shift(call, (at) => Number(at === changed))),
+    ]).slice(1);
+  }
+
+  /** Returns a call for each key that `others` use, or for two keys if they use none. */
+  forKeysOf(method: string, others: readonly Call[]): Call[] {
+    const [keys] = this.#of(method);
+    if (keys === undefined) return [[method]];
+    const used = others.flatMap((call) => call.slice(1)).filter((arg) => indexIn(keys, arg) >= 0);
+    const unused = keys.slice(0, referencesIn(keys).length > 0 ? 1 : 2);
+    return distinctOf(used.length > 0 ? used : unused).map((key) =>
+      this.like(method, [method, key], ...others),
+    );
+  }
+
+  #of(method: string): readonly Values[] {
+    return this.#values.get(method) ?? [];
+  }
+}

@@ -1,0 +1,163 @@
+/** Extracts from a sequential run the path that each call took, and the earlier calls that it needs. */
+
+import { pairEvents } from '../../../index.ts';
+import {
+  OTHER_DATA,
+  accessesOf,
+  affects,
+  changesData,
+  conflicts,
+  updatesOf,
+} from '../../engine/access.ts';
+import { hasSucceeded } from '../coverage.ts';
+import type { Access } from '../../engine/pending-event.ts';
+import type { Call } from '../../engine/plan.ts';
+import { FIXED_SETUP } from '../../engine/plan.ts';
+import { mapReferences, referencesIn } from '../../engine/references.ts';
+import type { Run } from '../../engine/run.ts';
+import { findJobEvents } from './actors.ts';
+
+export interface Request {
+  /** The name of the event without its owner, such as `db.put?*2`. */
+  readonly name: string;
+  /** The name of the call's previous request. */
+  readonly previous: string | undefined;
+  /** Whether a worker sends it. The name then includes the owner. */
+  readonly isJob?: boolean;
+  /** It names families of keys, because IDs differ between runs. */
+  readonly access: Access;
+}
+
+/** One way through a method. */
+export interface Path {
+  /** It is equal for calls with the same kinds of requests and of result. */
+  readonly key: string;
+  readonly method: string;
+  readonly call: Call;
+  readonly setup: readonly Call[];
+  readonly requests: readonly Request[];
+  readonly hasReturned: boolean;
+  readonly hasSucceeded: boolean;
+  /** The accesses of the requests that write. */
+  readonly writes: readonly Access[];
+}
+
+/** `stock:pen` and `stock:ink` belong to one family. */
+const familyOf = (name: string): string => name.replace(/(?<=.)[:/].*|[\da-f-]{8,}.*|\d.*/s, '');
+
+const toFamilies = (access: Access): Access => ({
+  ...access,
+  reads: access.reads.map(familyOf),
+  writes: access.writes.map(familyOf),
+  inserts: (access.inserts ?? []).map(familyOf),
+});
+
+export const conflictsWith = (access: Access, { requests }: Path): boolean =>
+  requests.some((other) => conflicts(toFamiliesOnce(access), other.access));
+
+const families = new WeakMap<Access, Access>();
+
+function toFamiliesOnce(access: Access): Access {
+  const known = families.get(access) ?? toFamilies(access);
+  families.set(access, known).set(known, known);
+  return known;
+}
+
+export const mayAffect = ({ writes }: Path, { requests }: Path): boolean =>
+  writes.some((write) => requests.some(({ access }) => affects(write, access)));
+
+/** Returns whether a path leaves data behind that `other` uses. Locks and logs do not count. */
+export const leavesDataFor = (path: Path, other: Path): boolean =>
+  mayAffect({ ...path, writes: path.writes.filter(changesData) }, other);
+
+/** Keeps words such as "sold out" and status codes, but no data or IDs, which would multiply the paths. */
+function kindOf(output: unknown): string {
+  const { status = output } = Object(output) as { status?: unknown };
+  const isWord = typeof status === 'string' && /^[a-z _]{2,20}$/i.test(status);
+  const isCode = typeof status === 'number' && status !== output;
+  return String(isWord || isCode ? status : (output ?? null) === null);
+}
+
+interface Step extends Path {
+  readonly id: string;
+  readonly producers: readonly (string | undefined)[];
+  readonly exact: readonly Access[];
+}
+
+export function pathsOf({ history, trace }: Run): Path[] {
+  const accesses = accessesOf(trace);
+  const sent = trace.flatMap(({ turn }, index) => {
+    const access = accesses[index];
+    return access ? [{ turn, access }] : [];
+  });
+  const jobEvents = findJobEvents(trace);
+  const jobs = sent
+    .filter(({ turn }) => jobEvents.has(turn))
+    .map(({ turn, access }) => ({
+      name: turn.name,
+      previous: undefined,
+      isJob: true,
+      access: toFamiliesOnce(access),
+    }));
+  const steps = pairEvents(history).flatMap(({ input, completeIndex }): Step[] => {
+    const { id, call } = input.plannedCall;
+    if (id.startsWith(FIXED_SETUP)) return [];
+    const own = sent.filter(({ turn }) => turn.owner === id);
+    const direct = own.map(({ turn, access }, at) => ({
+      name: turn.name.slice(id.length + 1),
+      previous: own[at - 1]?.turn.name.slice(id.length + 1),
+      access: toFamiliesOnce(access),
+    }));
+    // A call that enqueues a job inherits the job's conflicts.
+    const feedsWorkers = direct.some(({ access }) =>
+      jobs.some((job) => affects(access, job.access)),
+    );
+    const requests = feedsWorkers ? [...direct, ...jobs] : direct;
+    const writes = requests.map(({ access }) => access).filter((each) => each.writes.length > 0);
+    const end = history[completeIndex ?? -1];
+    // Keys that are arguments say nothing about the path.
+    const kinds = own.map(({ turn, access }) => {
+      const names = [...access.reads, ...access.writes].filter((name) => !call.includes(name));
+      return turn.label + (names.includes(OTHER_DATA) ? '' : names.map(familyOf).join());
+    });
+    const result = writes.some((each) => updatesOf(each).length > 0) ? kindOf(end?.output) : '';
+    const producers = referencesIn(call).map((reference) => reference.call);
+    const step: Step = {
+      id,
+      key: [call[0], hasSucceeded(end), result, ...new Set(kinds)].join(' '),
+      method: call[0],
+      call:
+        producers.length === 0
+          ? call
+          : mapReferences(call, ({ $result, path, nth }) => ({ $result, path, nth })),
+      setup: [],
+      requests,
+      writes,
+      hasReturned: end !== undefined,
+      hasSucceeded: hasSucceeded(end),
+      producers,
+      exact: own.map(({ access }) => access),
+    };
+    return [step];
+  });
+  return steps.map((step, index) => ({ ...step, setup: setupOf(step, steps.slice(0, index)) }));
+}
+
+/** A rejected call rarely changes anything, except for later calls of its own method. */
+function dependsOn(later: Step, earlier: Step): boolean {
+  if (later.producers.includes(earlier.id)) return true;
+  if (earlier.method === later.method) return true;
+  return (
+    earlier.hasSucceeded &&
+    earlier.exact.some(
+      (write) => changesData(write) && later.exact.some((access) => affects(write, access)),
+    )
+  );
+}
+
+function setupOf(step: Step, earlierSteps: readonly Step[]): Call[] {
+  const needed = [step];
+  for (const earlier of earlierSteps.toReversed())
+    if (needed.some((later) => dependsOn(later, earlier))) needed.unshift(earlier);
+  return needed.slice(0, -1).map(({ call }) => call);
+}

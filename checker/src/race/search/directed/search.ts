@@ -1,0 +1,298 @@
+/** The default search. It divides its work between learning, the planned cases and random cases. */
+
+import { UNKNOWN_ACCESS } from '../../engine/access.ts';
+import type { PlanProgress } from '../coverage.ts';
+import type { CaseGenerator } from '../generate.ts';
+import type { Schedule } from '../../engine/pending-event.ts';
+import type { Call, Plan } from '../../engine/plan.ts';
+import type { Rng } from '../../engine/rng.ts';
+import { createRng, pick } from '../../engine/rng.ts';
+import type { Run } from '../../engine/run.ts';
+import type { Runner } from '../../runner.ts';
+import type { FailedRun } from '../../outcome/shrink.ts';
+import type { CallLists } from '../../engine/workflow.ts';
+import type { Arguments } from './arguments.ts';
+import { Learner } from './learner.ts';
+import type { Path } from './paths.ts';
+import { conflictsWith, mayAffect } from './paths.ts';
+import type { Case, Group } from './planner.ts';
+import { Planner } from './planner.ts';
+import { createPreemptingSchedule } from './preemptions.ts';
+
+/**
+ * The share of the calls that each activity makes while it has work. Conflict detection misses state in
+ * memory, triggers and timers, so `blind` ignores all that was learned.
+ */
+const SHARES = { learn: 2.5, plan: 5, related: 1.2, blind: 1.8 } as const;
+/** The share of learning once only variations of known states are left. */
+const LATE_LEARNING_SHARE = 1;
+const READERS_MAX = 3;
+const RELATED_CLIENTS_MAX = 4;
+/** Further schedules of a random case are cheap, because its sequential results are known. */
+const SCHEDULES_PER_CASE = 3;
+
+interface RelatedCase {
+  readonly each: Case;
+  readonly chosen: readonly Path[];
+  runs: number;
+}
+
+type Activity = keyof typeof SHARES;
+
+export interface SearchContext {
+  readonly runner: Runner;
+  readonly cases: CaseGenerator;
+  readonly args: Arguments;
+  readonly finalArgs: Arguments;
+  readonly clients: number;
+  readonly preemptions: number;
+  /** Returns whether only later calls can reveal what these methods wrote. */
+  needsReaders(methods: readonly string[]): boolean;
+  /** Executes, checks and counts a run. Returns false if it was discarded or left its schedule. */
+  run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean>;
+  record(failure: FailedRun): Promise<void>;
+  onLearningRun(): void;
+  runBlind(): Promise<unknown>;
+}
+
+export class DirectedSearch {
+  readonly #context: SearchContext;
+  readonly #random: Rng;
+  readonly #learner: Learner;
+  readonly #planner: Planner;
+  readonly #plans = new WeakMap<Case, Plan>();
+  /** The random activities start late, because a few planned runs find most races. */
+  readonly #spent: Record<Activity, number> = { learn: 0, plan: 0, related: 12, blind: 12 };
+  #hasFaults = false;
+  #related: RelatedCase | null = null;
+
+  constructor(context: SearchContext) {
+    this.#context = context;
+    this.#random = createRng(context.runner.seed ^ 0x5bd1e995);
+    this.#planner = new Planner({
+      ...context,
+      hasFaults: () => this.#hasFaults,
+      isCurrent: (path) => this.#learner.isCurrent(path),
+      isRejection: (path) => this.#learner.isRejection(path),
+      run: (each, create) => this.#runCase(each, create),
+    });
+    this.#learner = new Learner(context.args, this.#random, {
+      onPath: (path) => this.#planner.addPath(path, this.#learner.paths),
+      onBoundary: (last, next) => this.#planner.addBoundary(last, next),
+    });
+  }
+
+  get hasWork(): boolean {
+    return !this.#learner.rounds.isEmpty || this.#planner.hasWork;
+  }
+
+  get progress(): PlanProgress {
+    const { groups } = this.#planner;
+    const isFinished = ({ tasks, isCutShort }: Group): boolean => tasks.isEmpty && !isCutShort;
+    const pairs = groups.filter(({ methods }) => methods.length === 2);
+    const faults = groups.filter(({ methods }) => methods.length === 1);
+    const pairOf = ({ methods: [a = '', b = ''] }: Group): [string, string] => [a, b];
+    const orders = pairs.reduce((sum, { runs }) => sum + runs, 0);
+    const untried = pairs.filter(({ runs }) => runs === 0).length;
+    const { rounds, isCutShort } = this.#learner;
+    const remarks = [
+      pairs.length === 0
+        ? 'no conflicting call pairs were found'
+        : `${pairs.filter(isFinished).length} of ${pairs.length} conflicting call pairs finished${untried > 0 ? ` and ${untried} not started` : ''}, in ${orders} orders with up to ${this.#context.preemptions} preemptions`,
+      faults.length > 0 &&
+        `faults finished for ${faults.filter(isFinished).length} of ${faults.length} methods`,
+      !rounds.isEmpty && 'more setup sequences remain to be learned',
+      isCutShort && 'some methods had too many paths or too long a setup to plan',
+      groups.some((group) => group.isCutShort) &&
+        'some cases had too many orders or did not follow their schedule',
+    ];
+    return {
+      isFinished: rounds.isEmpty && !isCutShort && groups.every(isFinished),
+      hasWork: this.hasWork,
+      finishedPairs: pairs.filter(isFinished).map(pairOf),
+      unfinishedPairs: pairs.filter((group) => !isFinished(group)).map(pairOf),
+      remarks: remarks.filter((remark) => remark !== false),
+    };
+  }
+
+  /** Work is counted in calls, not in time, so that a seed gives the same runs on every machine. */
+  async step(): Promise<void> {
+    const { rounds, paths } = this.#learner;
+    const { runner } = this.#context;
+    const { hasWork } = this.#planner;
+    const shares: Record<Activity, number> = {
+      learn: rounds.isEmpty ? 0 : rounds.rank < 1 || !hasWork ? SHARES.learn : LATE_LEARNING_SHARE,
+      plan: hasWork ? SHARES.plan : 0,
+      related: paths.some(({ writes }) => writes.length > 0) ? SHARES.related : 0,
+      blind: SHARES.blind * (hasWork ? 1 : 2),
+    };
+    const activity = (Object.keys(shares) as Activity[])
+      .filter((name) => shares[name] > 0)
+      .reduce((a, b) => (this.#spent[b] < this.#spent[a] ? b : a));
+    const before = runner.work.calls;
+    if (activity === 'learn') await this.#learner.step((calls) => this.#runSequence(calls));
+    else if (activity === 'plan') await this.#planner.step();
+    else if (activity === 'related') await this.#runRelated();
+    else await this.#context.runBlind();
+    this.#spent[activity] += (1 + runner.work.calls - before) / shares[activity];
+  }
+
+  /** Races a method against itself, after the setup that lets it succeed if that is known. */
+  async exercise(method: string): Promise<void> {
+    const { args, clients } = this.#context;
+    if (!args.methods.includes(method)) return;
+    const find = (): Path | undefined =>
+      this.#learner.paths.find((path) => path.method === method && path.hasSucceeded);
+    while (find() === undefined && this.#learner.rounds.rank <= 1)
+      await this.#learner.step((calls) => this.#runSequence(calls));
+    const { setup = [], call = args.like(method) } = find() ?? {};
+    await this.#runCase({ setup, clients: [[call], [call]].slice(0, clients) }, (late) =>
+      createPreemptingSchedule(late, (_, [to]) => (to === undefined ? undefined : { to })),
+    );
+  }
+
+  #plan(lists: CallLists): Plan {
+    const { cases, args } = this.#context;
+    return cases.plan(lists, (method, nth) => {
+      // Two results are more likely to conflict if they have the same parent.
+      const call = args.like(method);
+      return args.shift(call, (at) => ('$result' in Object(call[at + 1]) ? 0 : nth));
+    });
+  }
+
+  #finalCalls(calls: readonly Call[]): Call[] {
+    const { finalArgs } = this.#context;
+    return finalArgs.methods.flatMap((method) => finalArgs.forKeysOf(method, calls));
+  }
+
+  async #runSequence(calls: readonly Call[]): Promise<Run> {
+    const { runner } = this.#context;
+    const run = await runner.executeSequence(this.#plan({ setup: calls, clients: [] }));
+    this.#context.onLearningRun();
+    this.#hasFaults ||= run.faults.size > 0;
+    if (await runner.acceptSequence(run)) return run;
+    const last = this.#finalCalls(calls);
+    const hasPassed = await this.#context.run(this.#plan({ clients: [calls], last }));
+    const fault = hasPassed && run.limitsReached.size === 0 ? await runner.recheck(run, 0) : null;
+    // A failure that does not recur still counts, but an invariant may need the final calls.
+    if (fault !== null && (fault.kind !== 'invariant' || last.length === 0))
+      await this.#context.record({ run, fault });
+    return run;
+  }
+
+  async #runCase<S extends Schedule>(
+    each: Case,
+    create: (late: ReadonlySet<string>) => S,
+  ): Promise<S | null> {
+    const [own = [], ...others] = each.clients;
+    const calls = each.clients.flat();
+    const plan =
+      this.#plans.get(each) ??
+      this.#plan({
+        setup: each.setup,
+        clients: [[...own, ...this.#readersOf(calls)], ...others],
+        last: this.#finalCalls(calls),
+      });
+    this.#plans.set(each, plan);
+    const readers = plan.calls.filter(({ client }) => client === 'A').slice(own.length);
+    const late = new Set(readers.map(({ id }) => id));
+    let schedule: S | null = null;
+    return (await this.#context.run(plan, () => (schedule = create(late)))) ? schedule : null;
+  }
+
+  /** Returns calls whose results depend on what `calls` write, because a lost update shows only later. */
+  #readersOf(calls: readonly Call[]): Call[] {
+    const { args, finalArgs } = this.#context;
+    const methods = calls.map(([method]) => method);
+    if (!this.#context.needsReaders(methods)) return [];
+    const { paths } = this.#learner;
+    const writers = paths.filter(({ method }) => methods.includes(method));
+    const affected = args.methods.filter((method) =>
+      paths.some((path) => path.method === method && writers.some((each) => mayAffect(each, path))),
+    );
+    // A reader may fill a cache, so one path without writes is enough.
+    const readers = affected.filter((method) =>
+      paths.some(
+        (path) => path.method === method && path.hasSucceeded && !this.#learner.hasEffect(path),
+      ),
+    );
+    const isPure = (method: string): boolean =>
+      paths.every((path) => path.method !== method || !this.#learner.hasEffect(path));
+    const pure = readers.filter((method) => isPure(method) || methods.includes(method));
+    const candidates = pure.some(isPure) || finalArgs.methods.length > 0 ? pure : affected;
+    // Repeating a racing call could repair its lost update before another call has seen the loss.
+    const riskOf = (method: string): number =>
+      isPure(method) ? -1 : Number(methods.includes(method));
+    return candidates
+      .filter((method) => !finalArgs.methods.includes(method))
+      .map((method) => ({ method, rank: this.#random() + riskOf(method) }))
+      .sort((a, b) => a.rank - b.rank)
+      .flatMap(({ method }) => args.forKeysOf(method, calls))
+      .slice(0, READERS_MAX);
+  }
+
+  /** Runs random calls that conflict with one path, with a few random preemptions and at most one fault. */
+  async #runRelated(): Promise<void> {
+    if (this.#related === null || this.#related.runs >= SCHEDULES_PER_CASE)
+      this.#related = this.#drawRelated();
+    const { each, chosen } = this.#related;
+    this.#related.runs++;
+    await this.#runCase(each, (late) => this.#randomPreemptions(late, chosen));
+  }
+
+  #drawRelated(): RelatedCase {
+    const { args } = this.#context;
+    const count = Math.min(this.#context.clients, RELATED_CLIENTS_MAX);
+    const { paths } = this.#learner;
+    const random = this.#random;
+    const preferSuccess = (list: readonly Path[]): Path => {
+      const path = pick(random, list);
+      return this.#learner.isRejection(path) ? pick(random, list) : path;
+    };
+    const chosen = [preferSuccess(paths.filter(({ writes }) => writes.length > 0))];
+    const [variety, length] = [pick(random, [0, 0.3, 0.6]), count + pick(random, [0, 0, 1, 2])];
+    while (chosen.length < length) {
+      const anchor = pick(random, chosen);
+      const related = paths.filter((path) => mayAffect(path, anchor) || mayAffect(anchor, path));
+      chosen.push(preferSuccess([anchor, ...related]));
+    }
+    const calls = chosen.map(({ call }) =>
+      args.shift(call, () => (random() < variety ? pick(random, [1, 1, 2]) : 0)),
+    );
+    // Several calls during one preemption can restore the value that the first call has read.
+    const clients =
+      count > 1 && random() < 0.3
+        ? [calls.slice(0, 1), calls.slice(1)]
+        : Array.from({ length: count }, (_, client) =>
+            calls.filter((__, at) => at % count === client),
+          );
+    const each: Case = { setup: pick(random, chosen).setup, clients };
+    return { each, chosen, runs: 0 };
+  }
+
+  #randomPreemptions(late: ReadonlySet<string>, paths: readonly Path[]): Schedule {
+    const random = this.#random;
+    const probability = pick(random, [0.15, 0.3, 0.5]);
+    const steady = pick(random, ['B', '']);
+    const contended = new Set<string>();
+    let faultIn =
+      random() < 0.5 ? Math.floor(random() * paths.flatMap(({ writes }) => writes).length) : -1;
+    return createPreemptingSchedule(
+      late,
+      ({ kind, owner, of, access = UNKNOWN_ACCESS, mishaps }, rivals) => {
+        const qualified = { store: of, ...access };
+        const isHot =
+          kind === 'question' &&
+          (access.ends === true || paths.some((path) => conflictsWith(qualified, path)));
+        const isHotResponse = contended.delete(owner) && kind === 'answer';
+        if (isHot) contended.add(owner);
+        if (isHot && mishaps.length > 0 && faultIn-- === 0) return { fault: pick(random, mishaps) };
+        const chance =
+          kind === 'call' ? 0.5 : isHot ? probability : isHotResponse ? probability / 3 : 0;
+        return owner[0] !== steady && rivals.length > 0 && random() < chance
+          ? { to: pick(random, rivals) }
+          : undefined;
+      },
+    );
+  }
+}

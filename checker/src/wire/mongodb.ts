@@ -1,0 +1,144 @@
+/** Names and describes MongoDB's commands and their results. */
+
+import { isPlain, isReference } from '../race/engine/values.ts';
+import type { Document } from './bson.ts';
+import { toNumber } from './bson.ts';
+import type { MongoRequest } from './mongodb-messages.ts';
+import {
+  HEADER_LENGTH,
+  batchOf,
+  decodeMessage,
+  encodeMessage,
+  hasHeader,
+  hasMoreToCome,
+} from './mongodb-messages.ts';
+import { createMongoMonitor } from './mongodb-monitor.ts';
+import type { Codec, Collections, Protocol, Response } from './protocol.ts';
+import { HANDSHAKE } from './protocol.ts';
+import type { Parser, Reader } from './reader.ts';
+
+/** These commands may contain credentials. */
+const LOGIN = /^(hello|ismaster|saslStart|saslContinue|authenticate)$/i;
+const SILENT = /^(ping|buildInfo|endSessions|killCursors)$/i;
+const WRITE = /^(insert|update|delete|findAndModify|drop)$/i;
+/** The fields that a driver or server adds to every message. */
+const ENVELOPE =
+  /^(\$.*|lsid|txnNumber|autocommit|startTransaction|ordered|singleBatch|batchSize|cursor|api[A-Z].*|ok|operationTime|opTime|electionId|recoveryToken|lastErrorObject)$/;
+const DOCUMENTS_SHOWN = 3;
+/** Drivers do not retry after the error InternalError. */
+const INTERNAL_ERROR = 1;
+
+function* readMessage(reader: Reader): Parser<Buffer> {
+  const header = yield* reader.peek(HEADER_LENGTH);
+  if (!hasHeader(header)) throw new RangeError('a message has an unknown opcode');
+  return yield* reader.take(header.readInt32LE());
+}
+
+const isDocument = (value: unknown): value is Document => isReference(value) && isPlain(value);
+
+function format(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(format).join(', ')}]`;
+  if (!isDocument(value)) return JSON.stringify(value);
+  return `{${Object.entries(value)
+    .map(([name, field]) => `${name}: ${format(field)}`)
+    .join(', ')}}`;
+}
+
+function formatPayload(entries: readonly (readonly [string, unknown])[]): string {
+  return entries
+    .filter(([name, value]) => !ENVELOPE.test(name) && value !== false)
+    .map(([name, value]) => `${name}: ${format(value)}`)
+    .join(', ');
+}
+
+/** Returns the collections that the stages of a pipeline name, at any depth. */
+function findCollections(value: unknown, stages: RegExp): string[] {
+  if (!Array.isArray(value) && !isDocument(value)) return [];
+  const nameOf = (target: unknown): string[] => {
+    if (isDocument(target)) return nameOf(target['from'] ?? target['into'] ?? target['coll']);
+    return typeof target === 'string' ? [target] : [];
+  };
+  return Object.entries(value).flatMap(([name, field]) => [
+    ...(stages.test(name) ? nameOf(field) : []),
+    ...findCollections(field, stages),
+  ]);
+}
+
+function collectionsOf(name: string, command: Document, bytes: Buffer): Collections {
+  const { [name]: target, collection = target, pipeline, $db } = command;
+  const own = typeof collection === 'string' ? [collection] : [];
+  const written = WRITE.test(name) ? own : findCollections(pipeline, /^\$(out|merge)$/);
+  return {
+    collections: [...own, ...findCollections(pipeline, /^\$(lookup|graphLookup|unionWith)$/)],
+    written,
+    usesClock: bytes.includes('$$NOW'),
+    database: () => String($db),
+  };
+}
+
+function findUnsupported(name: string, command: Document, bytes: Buffer): string | undefined {
+  if (SILENT.test(name)) return undefined;
+  if (hasMoreToCome(bytes)) return 'unacknowledged writes';
+  if (name === 'bulkWrite') return "the client's `bulkWrite`";
+  if (command['tailable'] === true) return 'a tailable cursor';
+  return name === 'aggregate' && bytes.includes('\u0003$changeStream\0')
+    ? 'a change stream'
+    : undefined;
+}
+
+function describeResult(reply: Document): string {
+  const batch = 'value' in reply ? [reply['value'] ?? []].flat() : batchOf(reply);
+  if (batch === undefined) return formatPayload(Object.entries(reply)) || 'OK';
+  const more = batch.length > DOCUMENTS_SHOWN ? [`and ${batch.length - DOCUMENTS_SHOWN} more`] : [];
+  return [...batch.slice(0, DOCUMENTS_SHOWN).map(format), ...more].join(', ') || 'no documents';
+}
+
+const codec: Codec<MongoRequest> = {
+  *readRequest(reader): Parser<MongoRequest> {
+    const bytes = yield* readMessage(reader);
+    const [id, command] = [bytes.readInt32LE(4), decodeMessage(bytes)];
+    const [[name] = [''], ...options] = Object.entries(command);
+    if (LOGIN.test(name))
+      return { ...HANDSHAKE, id, command, isHeartbeat: 'maxAwaitTimeMS' in command };
+    const content = collectionsOf(name, command, bytes);
+    const words = [name, ...content.collections.slice(0, 1)];
+    const start = command['startTransaction'] === true ? 'startTransaction; ' : '';
+    return {
+      id,
+      command,
+      content,
+      kind: SILENT.test(name) ? 'silent' : 'scheduled',
+      label: words.map((word) => word.replaceAll(/\W/g, '_')).join('.'),
+      describe: () => `${start}${words.join(' ')} ${formatPayload(options)}`,
+      hasResponse: () => !hasMoreToCome(bytes),
+      unsupported: findUnsupported(name, command, bytes),
+    };
+  },
+
+  *readResponse(reader): Parser<Response> {
+    const reply = decodeMessage(yield* readMessage(reader));
+    const [{ errmsg, code, codeName = code } = reply] = (reply['writeErrors'] ?? []) as Document[];
+    const error = typeof errmsg === 'string' ? `${errmsg} (${String(codeName)})` : undefined;
+    return {
+      error,
+      describe: () => (error === undefined ? describeResult(reply) : `error: ${error}`),
+    };
+  },
+
+  async identify(query) {
+    const { bytes, error } = await query(encodeMessage({ hello: 1, $db: 'admin' }));
+    return error === undefined ? { id: toNumber(decodeMessage(bytes)['connectionId']) } : null;
+  },
+
+  reject: async ({ id }) =>
+    encodeMessage({ ok: 0, code: INTERNAL_ERROR, errmsg: 'the instance crashed' }, id),
+};
+
+export const mongodb: Protocol = {
+  name: 'mongo',
+  defaultPort: 27_017,
+  hasClock: true,
+  startsRequest: hasHeader,
+  createCodec: () => codec,
+  createMonitor: createMongoMonitor,
+};

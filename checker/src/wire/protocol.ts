@@ -1,0 +1,248 @@
+/** The contract between the scheduler and the wire protocol of one kind of service. */
+
+import { randomBytes } from 'node:crypto';
+import type { World } from '../race/engine/world.ts';
+import type { Sender } from './sender.ts';
+import type { Parser, Reader } from './reader.ts';
+
+/** The MongoDB collections that a command names, and those that it may change. */
+export interface Collections {
+  readonly collections: readonly string[];
+  readonly written: readonly string[];
+  readonly usesClock: boolean;
+  database(): string;
+}
+
+/** The full text of a request's statements, its Redis commands as Latin-1 words, or its collections. */
+export type Content =
+  | Collections
+  | { readonly sql: string }
+  | { readonly commands: readonly (readonly string[])[]; database(): string };
+
+/** Both names are quoted for SQL. `table` is empty if the server does not name an auto-increment column. */
+export interface IdSource {
+  readonly table: string;
+  readonly column: string;
+}
+
+export type GeneratedId = IdSource & { readonly id: string };
+
+export interface Request {
+  /**
+   * Only `scheduled` requests are events of a run. The others, such as logging in or preparing a
+   * statement, depend on the age of the connection, so they are sent immediately.
+   */
+  readonly kind: 'handshake' | 'silent' | 'scheduled';
+  /** Names the event in replay strings. It contains neither whitespace nor parameters. */
+  readonly label: string;
+  describe(): string;
+  readonly content?: Content;
+  /** Default: true. It is called when the request is sent. */
+  hasResponse?(): boolean;
+  /** Whether its effect, such as a lock, lasts until the connection closes. */
+  readonly holdsSession?: boolean;
+  /** Whether the driver uses the connection only to watch the server from now on. */
+  readonly isHeartbeat?: boolean;
+  /** Names a feature that other code may use, but that cannot be scheduled. */
+  readonly unsupported?: string | undefined;
+  /** The session whose running request this one cancels. */
+  readonly cancels?: number;
+  /** For a blocking command: its timeout, and the same command without a timeout. */
+  readonly blocking?: { readonly timeoutMs: number; readonly bytes: Buffer };
+}
+
+export type Cell = string | null;
+
+export interface Response {
+  describe(): string;
+  /** Whether the server sent the message on its own, and not in response to the current request. */
+  readonly isNotification?: boolean;
+  /** Whether the client must send another handshake message. */
+  readonly continuesHandshake?: boolean;
+  readonly rows?: readonly (readonly Cell[])[];
+  readonly error?: string | undefined;
+  /** The notifications inside the response to a query of our own, which belong to the application. */
+  readonly notifications?: readonly Received<Response>[];
+  /** The values of auto-increment columns. */
+  readonly generatedIds?: readonly GeneratedId[];
+}
+
+export type Received<T> = T & { readonly bytes: Buffer };
+
+/** Sends one request of our own, and resolves to its response. */
+export type Query = (bytes: Buffer) => Promise<Received<Response>>;
+
+export interface Pipeline {
+  readonly query: Query;
+  /** Calls `send`, and passes all the requests that it makes to the server in one write. */
+  together<T>(send: () => T): T;
+}
+
+/** A request without any effect, whose response can be told from those to all earlier requests. */
+export interface Marker {
+  readonly bytes: Buffer;
+  /** Returns the offset at which the response starts, or -1. */
+  find(received: Buffer): number;
+}
+
+/** The server's side of a connection. */
+export interface Session {
+  readonly id: number;
+}
+
+/** Parses the messages of one connection. It throws UnsupportedError for a feature it cannot follow. */
+export interface Codec<R extends Request = Request> {
+  /** Whether the connection has subscribed to notifications, and can take a request of our own now. */
+  readonly isListening?: boolean;
+  /** `isOwn` marks a query of our own. */
+  readRequest(reader: Reader, isOwn?: boolean): Parser<R>;
+  /** `request` is null if no response is expected. */
+  readResponse(reader: Reader, request: R | null): Parser<Response>;
+  /**
+   * Asks the server for the state that a connection gained before it was intercepted. Resolves to
+   * undefined if a query before `next` could change the outcome of that request.
+   */
+  identify?(query: Query, next: R | null): Promise<Session | null | undefined>;
+  /** Sends `request` and commits it after `pause`. Returns null, without sending it, if it is unsuitable. */
+  deferCommit?(
+    request: R,
+    query: Query,
+    send: () => Promise<Received<Response>>,
+    pause: () => Promise<void>,
+  ): Promise<Received<Response>> | null;
+  /** Returns a request that makes the server detect deadlocks sooner, until the open transaction ends. */
+  hastenDeadlocks?(): Buffer | null;
+  /** Returns a request that rolls back the open transaction, or null if there is none. */
+  rollback?(): Buffer | null;
+  /**
+   * Returns an error response to `request`, which is not sent. Drivers would repeat the request if they
+   * lost the connection instead, and other instances may be using it.
+   */
+  reject?(request: R, query: Query): Promise<Buffer>;
+  /** Returns a request that ends the effect of those with `holdsSession`. It accompanies `reject`. */
+  releaseSession?(): Buffer | null;
+}
+
+/**
+ * For each session that still exists: `running`, or the sessions that block it. The list is empty if
+ * the server does not name them.
+ */
+export type SessionStates = Map<number, 'running' | readonly number[]>;
+
+export interface ListedSession {
+  /** The client's port as the server sees it. */
+  readonly port: number;
+  readonly isIdle: boolean;
+  readonly isSubscriber: boolean;
+}
+
+/** Lets the keys that a run creates expire in its virtual time. */
+export interface Expiry<R extends Request = Request> {
+  /** Expires the keys that are due before `request` is sent, and returns a remark for each. */
+  catchUp(request: R, nowMs: number): Promise<string[]>;
+  /** Sends a call's request and records the keys that it creates. Returns null, without sending it, if it has none. */
+  observe<T>(
+    request: R,
+    world: World,
+    pipeline: Pipeline,
+    send: () => Promise<T>,
+  ): Promise<T> | null;
+  finishRun(): void;
+}
+
+/** Tracks transactions that are not tied to one connection. */
+export interface Transactions<R extends Request = Request> {
+  record(request: R, response: Response, sender: Sender): void;
+  /** Returns whether `request` continues a transaction that is not only the work of calls. */
+  isProtected(request: R): boolean;
+  abort(isSelected: (owner: Sender) => boolean): Promise<void>;
+}
+
+/** Observes the application's sessions through a connection of its own. */
+export interface Monitor<R extends Request = Request> {
+  /** False if a connection pooler or missing permissions hide which session serves a connection. */
+  readonly hasSessions: boolean;
+  /** Describes what the monitor cannot see, and the remedy. */
+  readonly limit?: string | undefined;
+  readonly expiry?: Expiry<R>;
+  readonly transactions?: Transactions<R>;
+  listSessions?(): Promise<readonly ListedSession[]>;
+  /** Estimates whether all of `requests` are blocked, when their sessions are unknown. */
+  seemBlocked?(requests: readonly R[], quietMs: number): Promise<boolean>;
+  /** `quietMs` is the time since the server last received or answered a request. */
+  inspect(ids: readonly number[], quietMs: number): Promise<SessionStates>;
+  /** Makes a blocked request fail, or makes its own timeout expire. */
+  unblock(id: number, reason: 'error' | 'timeout'): Promise<unknown>;
+  /**
+   * Runs one read-only SQL statement or Redis command. A Redis reply is flattened into one row. For
+   * MongoDB, the words are a collection and a limit, and each row holds a document as JSON.
+   */
+  read(words: readonly string[], database?: string): Promise<readonly (readonly Cell[])[]>;
+  /** Returns whether a key expires in the virtual time of the current run. */
+  ownsExpiry?(database: string, key: string): boolean;
+}
+
+/** A connection of our own. */
+export interface Client {
+  readonly query: Query;
+  /** Resolves to the first message of a server that speaks first. */
+  readonly greeting: Promise<Received<Response>>;
+  startTls(): Promise<void>;
+}
+
+export interface Protocol {
+  /** The default name of the service in reports. */
+  readonly name: string;
+  readonly defaultPort: number;
+  /** Whether the server sends the first message. */
+  readonly greets?: boolean;
+  /** Whether requests commonly use the server's clock. */
+  readonly hasClock?: boolean;
+  /** Describes a blocked request. */
+  readonly waitText?: string;
+  /** It is needed if clients send requests without waiting for earlier responses. */
+  readonly marker?: Marker;
+  /** Matches the first bytes of a notification, as Latin-1. */
+  readonly notification?: RegExp;
+  /** A client that has received fewer bytes has not logged in yet. Default: 1. */
+  readonly loginBytesMin?: number;
+  /** Matches the error of a request that a client has canceled. */
+  readonly cancellation?: RegExp;
+  /** Returns whether a connection that is already in use can be intercepted before this write. */
+  startsRequest(bytes: Buffer): boolean;
+  createCodec(url: URL): Codec;
+  /** Logs in with the credentials of `url`. */
+  createMonitor?(client: Client, url: URL): Promise<Monitor>;
+}
+
+/** Its message names a protocol feature that the scheduler cannot follow. */
+export class UnsupportedError extends Error {}
+
+/** Returns a query function that throws if the server responds with an error. */
+export const checked =
+  (query: Query): Query =>
+  async (bytes) => {
+    const response = await query(bytes);
+    if (response.error !== undefined) throw new Error(response.error);
+    return response;
+  };
+
+/** Decodes a part of a URL. A percent sign that does not start an escape is kept. */
+export const decodePart = (part: string): string =>
+  part.replaceAll(/(%[\da-f]{2})+/gi, (escapes) =>
+    Buffer.from(escapes.replaceAll('%', ''), 'hex').toString(),
+  );
+
+export const credentialsOf = (url: URL): { readonly user: string; readonly password: string } => ({
+  user: url.searchParams.get('user') ?? decodePart(url.username),
+  password: url.searchParams.get('password') ?? decodePart(url.password),
+});
+
+/** Names a command, database or statement that does not exist. */
+export const UNUSED_NAME = `porcupine_ts_${randomBytes(6).toString('hex')}`;
+
+export const HANDSHAKE: Omit<Request, 'content'> = {
+  kind: 'handshake',
+  label: '',
+  describe: () => 'the handshake',
+};
