@@ -1,7 +1,7 @@
 /**
  * Runs the tests of publicly reported bugs in npm packages. docs/known-bugs.md describes the method.
  *
- * Usage: npm run bench -- known-bugs [NAME or KIND...] [--seed N] [--no-build] [--check-loop] [--write]
+ * Usage: npm run bench -- known-bugs [NAME or KIND...] [--seed N] [--runs N] [--no-build] [--check-loop] [--write]
  */
 
 import { fork } from 'node:child_process';
@@ -29,6 +29,7 @@ const { values: flags, positionals: filters } = parseArgs({
   allowPositionals: true,
   options: {
     seed: { type: 'string', default: '1' },
+    runs: { type: 'string' },
     'no-build': { type: 'boolean' },
     'check-loop': { type: 'boolean' },
     write: { type: 'boolean' },
@@ -46,6 +47,7 @@ async function run(
   const env = {
     PATH: process.env['PATH'],
     SEED: flags.seed,
+    RUNS: flags.runs,
     RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
     SERVICE: service?.url,
     FIXED: isFixed ? '1' : '',
@@ -81,7 +83,7 @@ async function measure(bug: KnownBug): Promise<Result> {
   const hasFix = bug.fix !== 'none';
   const linlab = await run(bug, 'linlab');
   const fixed = hasFix ? await run(bug, 'fixed') : NOT_RUN;
-  const loop = isSimulated(bug) ? NOT_RUN : await run(bug, 'loop');
+  const loop = isSimulated(bug) || flags.runs ? NOT_RUN : await run(bug, 'loop');
   if (flags['check-loop'] && hasFix && loop === 'found') await run(bug, 'fixed-loop');
   return { linlab, fixed, loop };
 }
@@ -93,6 +95,8 @@ for (const filter of filters) {
   if (!CASES.some((bug) => matches(bug, filter)))
     throw new Error(`No case matches "${filter}". See examples/known-bugs/cases.yaml.`);
 }
+if (flags.runs && flags.write)
+  throw new Error('The page shows results with default settings. Remove --runs or --write.');
 if (!flags['no-build']) npm(CHECKOUT, 'run', 'build');
 mkdirSync(logs, { recursive: true });
 await installDriver();
@@ -101,6 +105,7 @@ const results = new Map<string, Result>();
 try {
   for (const bug of CASES) {
     if (filters.length > 0 && !filters.some((filter) => matches(bug, filter))) continue;
+    if (flags.runs && isSimulated(bug)) continue;
     const result = await measure(bug);
     results.set(bug.name, result);
     if (!flags.write) continue;

@@ -11,6 +11,7 @@ export * from 'linlab';
 export { kvModel, models } from 'linlab/porcupine';
 
 const seed = Number(process.env['SEED']);
+const budget = process.env['RUNS'] ? { runs: Number(process.env['RUNS']) } : {};
 
 function finish(error: Error | null): Promise<never> {
   const outcome: Outcome = error && { name: error.name, message: error.message };
@@ -20,7 +21,7 @@ function finish(error: Error | null): Promise<never> {
 const report = (test: Promise<unknown>): Promise<never> => test.then(() => finish(null), finish);
 
 export function race(test: LoopTest & Parameters<typeof realRace>[0]): Promise<never> {
-  if (!process.env['LOOP']) return report(realRace({ ...test, seed, keep: false }));
+  if (!process.env['LOOP']) return report(realRace({ ...test, ...budget, seed, keep: false }));
   process.on('uncaughtException', (error) => void finish(new LoopError(String(error))));
   return report(loop(test, seed));
 }
