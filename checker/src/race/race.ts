@@ -5,8 +5,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
-import { BlindCases } from './search/blind-cases.ts';
-import { Budget } from './search/budget.ts';
+import { budgetOf } from './search/budget.ts';
 import {
   decidesOnData,
   describeClockGap,
@@ -14,11 +13,10 @@ import {
   serviceLimits,
   dataRemarks,
 } from './outcome/conclusion.ts';
-import type { PlanProgress } from './search/coverage.ts';
-import { Arguments } from './search/directed/arguments.ts';
-import { DirectedSearch } from './search/directed/search.ts';
+import { describeIncompleteSearch } from './report/hints.ts';
+import type { SearchProgress } from './search/search.ts';
+import { Search } from './search/search.ts';
 import { InconclusiveError } from './outcome/evidence.ts';
-import { searchExhaustively } from './search/exhaustive-search.ts';
 import { FailureReporter } from './outcome/failure-reporter.ts';
 import { CaseGenerator } from './search/generate.ts';
 import { runExclusively } from './engine/install.ts';
@@ -26,8 +24,6 @@ import { describeLimits } from './engine/limits.ts';
 import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './engine/pending-event.ts';
-import type { Plan } from './engine/plan.ts';
-import { clientsOf, isSetup, withMode } from './engine/plan.ts';
 import { assertSupportedRuntime } from './engine/platform.ts';
 import { loadPlan, replayPlan } from './outcome/replay.ts';
 import { Runner } from './runner.ts';
@@ -35,15 +31,8 @@ import { loadReplayString, testName } from './outcome/saved-failures.ts';
 import type { FailedRun, CheckedRun } from './outcome/shrink.ts';
 import type { Slow } from './engine/slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
-import { JobSamples } from './search/unfinished-jobs.ts';
 import { validateRaceOptions } from './validate.ts';
 
-/**
- * A search that has reached its limit continues up to this many blind runs while its result would be
- * inconclusive.
- */
-const RUNS_FOR_EVIDENCE = 30;
-const DEFAULT_CLIENTS = 3;
 /**
  * The number of alternative schedules to try for a saved failure that passes under its recorded
  * schedule.
@@ -51,8 +40,6 @@ const DEFAULT_CLIENTS = 3;
 const SAVED_FAILURE_SCHEDULES = 200;
 /** The time limit for those schedules if the run does real I/O. */
 const SAVED_FAILURE_MS = 1_000;
-/** The runs with real concurrency use real timers until they have waited this long. */
-const CONCURRENT_REAL_TIME_MS = 500;
 
 /**
  * Tests an asynchronous object for race conditions by calling it from concurrent clients under many
@@ -81,39 +68,34 @@ export function race<C extends object, const I = unknown>(
     const options = resolveAliases(test);
     validateRaceOptions(options);
     for (const warning of ignoredOptions(options, name)) console.warn(`race: ${warning}`);
-    return new Search(options, name).run();
+    return new Race(options, name).run();
   });
 }
 
-class Search {
+class Race {
   readonly #test: AnyRaceOptions;
   readonly #name: string | null;
   readonly #runner: Runner;
   readonly #reporter: FailureReporter;
   readonly #cases: CaseGenerator;
-  readonly #budget: Budget;
-  readonly #blindCases: BlindCases;
-  readonly #jobSamples = new JobSamples();
-  /** With services: the cases that have passed, with the time that each skipped. */
-  readonly #passed = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
+  readonly #budget: ReturnType<typeof budgetOf>;
   /** A difference in the data, which counts only if the results turn out to reveal nothing. */
   #dataFailure: { readonly failure: FailedRun; readonly runNumber: number } | null = null;
   #variedCount = 0;
 
   constructor(options: AnyRaceOptions, name: string | null) {
-    this.#budget = new Budget(options);
+    this.#budget = budgetOf(options);
     const thorough = isThorough(options) && !options.exhaustive;
     // Setting `runs` removes every time limit.
     const test = Object.assign(
       options,
       { thorough },
-      thorough && { runs: options.runs ?? this.#budget.defaults.runs },
+      thorough && { runs: options.runs ?? this.#budget.runs },
     );
     this.#test = test;
     this.#name = name;
     this.#runner = new Runner(test);
     this.#cases = new CaseGenerator(test.calls, test.then ?? {}, this.#runner.setup);
-    this.#blindCases = new BlindCases(test, this.#runner, this.#cases, this.#budget);
     this.#reporter = new FailureReporter(test, name, this.#runner, this.#cases);
   }
 
@@ -147,31 +129,39 @@ class Search {
     }
     await this.#recheckSavedFailure();
     this.#runner.limitDelays();
-    this.#budget.start();
-    const { progress, ...result } =
-      exhaustive === false
-        ? await this.#searchByConflicts()
-        : await searchExhaustively(this.#test, this.#runner, this.#cases, this.#record.bind(this));
+    const startMs = performance.now();
+    const { evidence, limits } = this.#runner;
+    const search: Search = new Search(this.#test, this.#runner, this.#cases, {
+      record: (attempt, runNumber) => this.#record(attempt, runNumber),
+      elapsedMs: () => performance.now() - startMs,
+      // Results get `minRuns` to vary before a difference in the data counts, however slow the machine is.
+      needsEvidence: () =>
+        (this.#dataFailure !== null && counts.scheduled < this.#budget.minRuns) ||
+        (this.#test.allowInconclusive !== true && this.#gaps().length > 0),
+      isOver: () => counts.concurrent > 0 && evidence.unrepeatedFailure !== null,
+    });
+    const { counts } = search.progress;
+    await search.run();
     await this.#reportDataFailure();
-    this.#budget.counts.scheduled = result.runs;
-    await this.#searchConcurrently();
-    await this.#jobSamples.examine(this.#runner, (run) => this.#record(run, this.#budget.total));
-    await this.#reportDataFailure();
-    return this.#conclude({ ...result, runs: this.#budget.total }, progress);
+    const { runs, complete, plan } = search.progress;
+    if (exhaustive && plan.hasWork) throw new Error(describeIncompleteSearch(runs));
+    if (limits.reached.has('time') && counts.scheduled < this.#budget.recommendedRuns)
+      evidence.recordTimeLimit(counts.scheduled);
+    return this.#conclude({ runs, complete }, this.#test.runs === 0 ? undefined : search.progress);
   }
 
   /**
    * Prints the summary of a search without failures, or throws if it is inconclusive. A replay
    * covers only one case, so a single completed call is enough evidence.
    */
-  async #conclude(result: RaceResult, progress?: PlanProgress): Promise<RaceResult> {
+  async #conclude(result: RaceResult, progress?: SearchProgress): Promise<RaceResult> {
     const isReplay = progress === undefined;
     await this.#runner.services?.finishRun();
     const { evidence } = this.#runner.evidence;
     const gaps = isReplay && evidence.completed > 0 ? [] : this.#gaps();
     const { services, dataCheck } = this.#runner;
-    const { minRuns } = this.#budget.defaults;
-    const isShort = !isReplay && !this.#test.exhaustive && !this.#budget.hasMinimum;
+    const { minRuns } = this.#budget;
+    const isShort = !isReplay && !this.#test.exhaustive && !progress.hasMinimum;
     if (
       services?.clock.hasGivenUp ||
       (services && isShort && this.#runner.limits.reached.has('waiting'))
@@ -199,15 +189,20 @@ class Search {
       ...describeLimits(this.#runner.limits.reached),
       ...serviceLimits(this.#test, this.#runner),
     ];
+    const { learning = 0, concurrent = 0 } = progress?.counts ?? {};
     const remarks = [
-      ...this.#budget.remarks,
+      ...(services && this.#test.runs === undefined && learning > 0
+        ? [`${learning} sequential runs for learning`]
+        : []),
+      ...(concurrent > 0 ? [`${concurrent} runs with real concurrency`] : []),
       ...dataRemarks(this.#test, this.#runner),
       ...(services?.clock.isRealTime ? ['timers ran in real time'] : []),
       ...limits,
     ];
     const reached = remarks.map((remark) => `; ${remark.replace(/\.$/, '')}`).join('');
     const { coverage, text } =
-      (progress && this.#runner.coverage.summarize(Object.keys(this.#test.calls), progress)) ?? {};
+      (progress && this.#runner.coverage.summarize(Object.keys(this.#test.calls), progress.plan)) ??
+      {};
     process.stderr.write(
       `race${name}: ${verdict}, ${runs}, ${describeEvidence(evidence)}${generated}${reached}\n${text === undefined ? '' : `  coverage: ${text}\n`}`,
     );
@@ -220,109 +215,6 @@ class Search {
 
   #gaps(): string[] {
     return [...this.#runner.evidence.gaps(), ...serviceGaps(this.#test, this.#runner)];
-  }
-
-  /** Finds the races that no schedule reaches, such as those inside one statement. */
-  async #searchConcurrently(): Promise<void> {
-    const { services, evidence, limits } = this.#runner;
-    const { counts } = this.#budget;
-    const cases = [...this.#passed.values()];
-    if (services === null || counts.scheduled === 0 || cases.length === 0) return;
-    // The small cases are the latest ones.
-    if (this.#budget.needsSmallCases) cases.reverse();
-    const { clock } = services;
-    const hasWaitedLong = this.#runner.watchWaiting();
-    let realTimeMs = CONCURRENT_REAL_TIME_MS;
-    for (;;)
-      for (const { plan, skippedMs } of cases) {
-        if (!this.#budget.allowsConcurrentRun(cases.length)) {
-          if (this.#budget.lacksConcurrentRuns) limits.reached.add('concurrency');
-          return;
-        }
-        if (clock.hasGivenUp || hasWaitedLong() || evidence.unrepeatedFailure !== null) return;
-        const { waitedMs } = clock;
-        clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
-        const attempt = await this.#runner.attemptFully(withMode(plan, 'concurrent'));
-        realTimeMs -= clock.waitedMs - waitedMs;
-        const runNumber = counts.scheduled + ++counts.concurrent;
-        if (attempt.fault === null) continue;
-        // A failure that needs real time would not recur without it.
-        if (clock.waitedMs > waitedMs && !clock.isRealTime) {
-          this.#runner.useRealTime();
-          if ((await this.#runner.recheck(attempt.run, 0)) === null) continue;
-        }
-        await this.#record(attempt, runNumber);
-      }
-  }
-
-  async #searchByConflicts(): Promise<RaceResult & { readonly progress?: PlanProgress }> {
-    const { runs, thorough = false } = this.#test;
-    const { services, limits, evidence } = this.#runner;
-    const budget = this.#budget;
-    const { counts, defaults } = budget;
-    if (runs === 0) return { runs, complete: false };
-    // Results get `minRuns` to vary before a difference in the data counts, however slow the machine is.
-    const hasTime = (): boolean =>
-      budget.hasScheduledTime ||
-      (this.#dataFailure !== null && counts.scheduled < defaults.minRuns);
-    const clock = services?.clock;
-    const hasWaitedLong = (): boolean =>
-      clock !== undefined && (clock.hasGivenUp || (!thorough && clock.waitedMs > clock.waitMsMax));
-    const search = await this.#createDirectedSearch();
-    const hasWork = (): boolean => budget.hasScheduledRuns || (thorough && search.hasWork);
-    while (hasWork() && hasTime() && !hasWaitedLong())
-      await budget.measure(() => (budget.isBlindRunDue ? this.#runBlind() : search.step()));
-    const needsEvidence = (): boolean =>
-      this.#test.allowInconclusive !== true && !hasWaitedLong() && this.#gaps().length > 0;
-    for (const method of this.#runner.methods)
-      if (evidence.evidence.completedByType[method] === 0 && needsEvidence())
-        await search.exercise(method);
-    while (counts.blind < RUNS_FOR_EVIDENCE && needsEvidence()) await this.#runBlind();
-    if (hasWork() && (hasWaitedLong() || !thorough))
-      limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
-    if (limits.reached.has('time') && counts.scheduled < defaults.recommendedRuns)
-      evidence.recordTimeLimit(counts.scheduled);
-    return { runs: counts.scheduled, complete: false, progress: search.progress };
-  }
-
-  async #createDirectedSearch(): Promise<DirectedSearch> {
-    const [runner, cases] = [this.#runner, this.#cases];
-    return new DirectedSearch({
-      runner,
-      cases,
-      args: new Arguments(await cases.sampleArguments('calls', runner.seed)),
-      finalArgs: new Arguments(await cases.sampleArguments('then', runner.seed)),
-      clients: this.#test.clients ?? DEFAULT_CLIENTS,
-      preemptions: this.#budget.defaults.preemptions,
-      needsReaders: (methods) =>
-        (runner.sequentialModel !== null || this.#test.model !== undefined) &&
-        !(
-          runner.comparesData &&
-          runner.dataCheck?.hasCompared &&
-          methods.every((method) => runner.silentWriters.includes(method))
-        ),
-      run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
-      record: (failure) => this.#record(failure, this.#budget.counts.scheduled),
-      onLearningRun: () => void this.#budget.counts.learning++,
-      runBlind: () => this.#runBlind(),
-    });
-  }
-
-  /** Returns whether the run has passed under its schedule. */
-  async #run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean> {
-    const attempt = await this.#runner.attemptFully(plan, createSchedule);
-    await this.#record(attempt, ++this.#budget.counts.scheduled);
-    this.#runner.sequentialModel?.clearCache('too many');
-    const { run, fault } = attempt;
-    return (fault === null || fault.kind === 'data') && !this.#runner.evidence.isUndecided(run);
-  }
-
-  /** Runs random calls under a random schedule. */
-  async #runBlind(): Promise<void> {
-    const runner = this.#runner;
-    const count = this.#budget.counts.blind++;
-    const plan = await this.#blindCases.next(count, this.#test.clients ?? DEFAULT_CLIENTS);
-    await this.#run(plan, () => runner.randomSchedule(runner.seed + count, count % 3 === 2));
   }
 
   /** Reports a failed run, or counts a passed one as evidence. */
@@ -338,14 +230,6 @@ class Search {
     const { varied } = runner.observations;
     runner.addPassedRun(run);
     if (runner.services === null || runNumber === null) return;
-    if (runner.services.deployment !== null) this.#jobSamples.add(run);
-    const { calls, last } = run.plan;
-    if (
-      this.#test.clients === 1 ||
-      this.#test.exhaustive ||
-      clientsOf(calls.filter((call) => !isSetup(call))).length > 1
-    )
-      this.#passed.set(calls, { plan: { calls, last, order: [] }, skippedMs: run.skippedMs });
     // A method whose results have begun to vary may account for the difference.
     if (
       this.#dataFailure !== null &&
@@ -356,8 +240,7 @@ class Search {
     this.#variedCount = varied.size;
     runner.comparesData = this.#needsData && this.#dataFailure === null;
     // If some results vary, the others get the rest of the search to do so too.
-    if (runNumber >= this.#budget.defaults.minRuns && varied.size === 0)
-      await this.#reportDataFailure();
+    if (runNumber >= this.#budget.minRuns && varied.size === 0) await this.#reportDataFailure();
   }
 
   get #needsData(): boolean {

@@ -57,7 +57,6 @@ export class Runner {
   readonly setup: readonly PlannedCall[];
   readonly knownFacts = new Set<string>();
   readonly limits = new Limits();
-  readonly work = { calls: 0 };
   readonly coverage = new MethodCoverage();
   readonly services: Services | null;
   readonly generatedValues: GeneratedValues | null;
@@ -126,14 +125,12 @@ export class Runner {
       make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
-      work: this.work,
       ignored,
       generatedValues: this.generatedValues,
     };
     this.#subject = {
       ...factory,
       setup: this.setup,
-      work: this.work,
       invariant,
       comparesData: () => services?.gate.data.isEnabled === true,
       mayRefuse: test.mayRefuse ?? (() => false),

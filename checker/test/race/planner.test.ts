@@ -27,7 +27,7 @@ async function plan(
   const cases = new CaseGenerator(calls, {}, []);
   const plannerStep = vi.spyOn(Planner.prototype, 'step');
   const runs: Run[] = [];
-  const runBlind = vi.fn(async () => {});
+  const runBlind = vi.fn(async () => ({ calls: [], last: [], order: [] }));
   const search = new DirectedSearch({
     runner,
     cases,
@@ -39,7 +39,8 @@ async function plan(
     async run(each, createSchedule) {
       const { run } = await runner.attempt(each, createSchedule?.());
       if (plannerStep.mock.calls.length > 0) runs.push(run);
-      return isChecked;
+      if (!isChecked) runner.evidence.markUndecided(run);
+      return { run, fault: null };
     },
     record: async () => {},
     onLearningRun() {},

@@ -55,15 +55,12 @@ export interface ObjectFactory {
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
-  /** Counts the calls of all executions, including the sequential ones. */
-  readonly work?: { calls: number };
   readonly ignored?: Ignored;
   /** Null unless the test has services. */
   readonly generatedValues?: GeneratedValues | null;
 }
 
 export interface Subject extends ObjectFactory {
-  readonly work: { calls: number };
   /** The calls of the `setup` option. */
   readonly setup: readonly PlannedCall[];
   readonly invariant: Invariant | undefined;
@@ -351,7 +348,6 @@ class Clients {
    * the client needs a new ID, because the call may still take effect.
    */
   async #call(plannedCall: PlannedCall, process: number): Promise<number> {
-    this.#subject.work.calls++;
     const startStep = this.#world.trace.length - 1;
     const atMs = this.#world.nowMs;
     const ids = this.#world.services === null ? undefined : this.#world.ids;

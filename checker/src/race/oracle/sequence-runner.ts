@@ -122,7 +122,6 @@ export class SequenceRunner {
     const sequence = { state, object, world, results, result: 'waits' as CallResult, outcomes };
     const call = async (): Promise<void> => {
       await this.#wait(world, lastCall.atMs);
-      if (this.#subject.work) this.#subject.work.calls++;
       let output: unknown;
       try {
         const isSkipped = results.findMissing(lastCall.plannedCall.call) !== undefined;

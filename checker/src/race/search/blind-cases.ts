@@ -1,15 +1,13 @@
 /** Chooses the random calls of blind runs, which ignore the learned conflicts. */
 
-import type { Budget } from './budget.ts';
 import { decidesOnData } from '../outcome/conclusion.ts';
-import type { CaseGenerator } from './generate.ts';
+import type { CaseGenerator, CaseSize } from './generate.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { first } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
 import type { Runner } from '../runner.ts';
 
 const BATCH_SIZE = 50;
-const SMALL_CASE_CLIENTS = 2;
 /** Every nth case calls only the methods whose results hide their writes, so that all its data counts. */
 const SILENT_CASE_INTERVAL = 6;
 
@@ -17,28 +15,22 @@ export class BlindCases {
   readonly #test: AnyRaceOptions;
   readonly #runner: Runner;
   readonly #cases: CaseGenerator;
-  readonly #budget: Budget;
-  /** The unused cases for each number of clients. */
-  readonly #batches: Plan[][] = [];
+  readonly #size: CaseSize;
+  readonly #batch: Plan[] = [];
 
-  constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, budget: Budget) {
-    [this.#test, this.#runner, this.#cases, this.#budget] = [test, runner, cases, budget];
+  constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, size: CaseSize) {
+    [this.#test, this.#runner, this.#cases, this.#size] = [test, runner, cases, size];
   }
 
   /** `count` is the number of earlier blind runs. */
-  async next(count: number, clientsMax: number): Promise<Plan> {
-    const { isLate, needsSmallCases, defaults } = this.#budget;
+  async next(count: number): Promise<Plan> {
     const { observations, silentWriters, seed } = this.#runner;
-    const clients = needsSmallCases ? Math.min(clientsMax, SMALL_CASE_CLIENTS) : clientsMax;
-    const size = { clients, callsPerClient: defaults.callsPerClient };
-    const batch = (this.#batches[clients] ??= []);
+    const [size, batch] = [this.#size, this.#batch];
     if (batch.length === 0)
       batch.push(...(await this.#cases.generate(size, seed + count, BATCH_SIZE)));
     const plan = first(batch.splice(0, 1));
     const isMixed = decidesOnData(this.#test) && observations.hasVaried && silentWriters.length > 0;
-    // A late search estimates the cost of blind runs from the first ones, so those must be typical.
-    const silentTurn = isLate ? SILENT_CASE_INTERVAL - 1 : 0;
-    if (!isMixed || count % SILENT_CASE_INTERVAL !== silentTurn) return plan;
+    if (!isMixed || count % SILENT_CASE_INTERVAL !== 0) return plan;
     return (await this.#cases.generate(size, seed + count, 1, silentWriters))[0] ?? plan;
   }
 }

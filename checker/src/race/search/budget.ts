@@ -1,6 +1,5 @@
 /** Counts the runs of a search, and divides its runs and its time between its phases. */
 
-import { performance } from 'node:perf_hooks';
 import type { AnyRaceOptions } from '../options.ts';
 
 /**
@@ -37,46 +36,32 @@ const CONCURRENT = { share: 0.3, runs: 30 } as const;
 /** The parts of `minRuns` that the time limit cannot take away. Learning may use the rest. */
 const RESERVED = { scheduled: 10, blind: 2, concurrent: 4 } as const;
 
-/**
- * A late search makes blind runs if directed ones cost `blind` times as much. A smaller ratio may be
- * chance. Above `small`, it also shrinks their cases, to regain the time of the first directed runs.
- */
-const LATE_COST_RATIO = { blind: 1.25, small: 2 } as const;
-
-/** The first directed run may open connections and compile code, so its cost alone says little. */
-const DIRECTED_SAMPLES = 2;
-
-const medianOf = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
+export const budgetOf = ({ services }: AnyRaceOptions): (typeof BUDGETS)[keyof typeof BUDGETS] =>
+  BUDGETS[services === undefined ? 'simulated' : 'services'];
 
 const concurrentRunsOf = (runs: number): number =>
   Math.max(CONCURRENT.runs, Math.floor(runs * CONCURRENT.share));
 
 export class Budget {
-  readonly defaults: (typeof BUDGETS)[keyof typeof BUDGETS];
+  readonly defaults: ReturnType<typeof budgetOf>;
   /** The blind runs are among the scheduled ones. */
   readonly counts = { learning: 0, scheduled: 0, blind: 0, concurrent: 0 };
-  /** The duration of each of the first scheduled runs, including its check. */
-  readonly #costsMs: Record<'blind' | 'directed', number[]> = { blind: [], directed: [] };
   readonly #test: AnyRaceOptions;
   readonly #hasServices: boolean;
-  #startMs = 0;
+  readonly #elapsedMs: () => number;
 
-  constructor(test: AnyRaceOptions) {
+  constructor(test: AnyRaceOptions, elapsedMs: () => number) {
     this.#test = test;
     this.#hasServices = test.services !== undefined;
-    this.defaults = BUDGETS[this.#hasServices ? 'services' : 'simulated'];
-  }
-
-  start(): void {
-    this.#startMs = performance.now();
+    this.#elapsedMs = elapsedMs;
+    this.defaults = budgetOf(test);
   }
 
   get #hasTimeLimit(): boolean {
     return this.#test.runs === undefined && !this.#test.exhaustive;
   }
 
-  get #runsMax(): number {
+  get runsMax(): number {
     return this.#test.exhaustive ? this.counts.scheduled : (this.#test.runs ?? this.defaults.runs);
   }
 
@@ -90,7 +75,7 @@ export class Budget {
   }
 
   #hasUsed(share: number): boolean {
-    return this.#hasTimeLimit && performance.now() - this.#startMs > this.defaults.ms * share;
+    return this.#hasTimeLimit && this.#elapsedMs() > this.defaults.ms * share;
   }
 
   /** Real concurrency cannot make up for too few scheduled runs. */
@@ -101,51 +86,22 @@ export class Budget {
   }
 
   get #earlyRunsMax(): number {
-    const all = this.#runsMax;
+    const all = this.runsMax;
     return this.#hasServices
       ? Math.max(Math.min(all, CONCURRENT.runs), all - concurrentRunsOf(all))
       : all;
   }
 
-  /** Makes one step of the search, and records its cost. */
-  async measure(step: () => Promise<void>): Promise<void> {
-    if (!this.#countsAll) return step();
-    const [{ scheduled, blind }, startMs] = [this.counts, performance.now()];
-    await step();
-    if (this.counts.scheduled === scheduled || scheduled >= this.defaults.minRuns) return;
-    const kind = this.counts.blind > blind ? 'blind' : 'directed';
-    this.#costsMs[kind].push(performance.now() - startMs);
-  }
-
-  /** Whether the rest of `minRuns` would exceed the time limit after another directed run. */
-  get isLate(): boolean {
-    const { blind, directed } = this.#costsMs;
-    if (directed.length < DIRECTED_SAMPLES) return false;
-    // The wait for workers to recover from a crash makes a run slow, but no less useful.
-    if (this.#test.crashes === true) return false;
-    const runMs = medianOf(blind.length < RESERVED.blind ? directed : blind);
-    const runsLeft = Math.max(RESERVED.concurrent, this.defaults.minRuns - this.#earlyRuns);
-    return this.#hasUsed(1 - (medianOf(directed) + (runsLeft - 1) * runMs) / this.defaults.ms);
-  }
-
-  #isLateAndExceeds(ratio: number): boolean {
-    const { blind, directed } = this.#costsMs;
-    return (
-      blind.length >= RESERVED.blind && this.isLate && medianOf(directed) > ratio * medianOf(blind)
-    );
-  }
-
-  /** Whether only small cases still fit, as when random calls return early and planned ones need a long setup. */
-  get needsSmallCases(): boolean {
-    return this.#isLateAndExceeds(LATE_COST_RATIO.small);
+  /** Whether the scheduled runs that even the slowest service gets are over. */
+  get isPastOpening(): boolean {
+    return this.counts.scheduled >= RESERVED.scheduled;
   }
 
   /** The directed search starts its random cases late, so a short search would have none. */
   get isBlindRunDue(): boolean {
     const { scheduled, blind } = this.counts;
-    if (blind >= RESERVED.blind) return this.#isLateAndExceeds(LATE_COST_RATIO.blind);
-    const isEnding = this.#countsAll && this.#hasUsed(1 - CONCURRENT.share);
-    return isEnding || this.isLate || scheduled >= this.#earlyRunsMax - RESERVED.blind;
+    const opening = Math.min(RESERVED.scheduled, this.#earlyRunsMax);
+    return blind < RESERVED.blind && scheduled - blind >= opening - RESERVED.blind;
   }
 
   get hasScheduledRuns(): boolean {
@@ -154,13 +110,12 @@ export class Budget {
 
   get hasScheduledTime(): boolean {
     const share = this.#hasServices ? 1 - CONCURRENT.share : 1;
-    if (this.#countsAll && this.counts.blind < RESERVED.blind) return true;
     return this.counts.scheduled === 0 || !this.hasMinimum || !this.#hasUsed(share);
   }
 
   allowsConcurrentRun(caseCount: number): boolean {
     const { concurrent } = this.counts;
-    const max = Math.max(concurrentRunsOf(this.#runsMax), this.#test.thorough ? caseCount : 0);
+    const max = Math.max(concurrentRunsOf(this.runsMax), this.#test.thorough ? caseCount : 0);
     return concurrent < RESERVED.concurrent || (concurrent < max && !this.#hasUsed(1));
   }
 
@@ -171,16 +126,7 @@ export class Budget {
   /** The number of runs in the result. */
   get total(): number {
     const { scheduled, concurrent } = this.counts;
-    const counted = this.hasMinimum ? Math.min(this.#runsMax, this.#earlyRuns + concurrent) : 0;
+    const counted = this.hasMinimum ? Math.min(this.runsMax, this.#earlyRuns + concurrent) : 0;
     return Math.max(scheduled, counted);
-  }
-
-  /** Describes the runs that had no concurrent schedule. */
-  get remarks(): string[] {
-    const { learning, concurrent } = this.counts;
-    return [
-      ...(this.#countsAll && learning > 0 ? [`${learning} sequential runs for learning`] : []),
-      ...(concurrent > 0 ? [`${concurrent} runs with real concurrency`] : []),
-    ];
   }
 }

@@ -14,8 +14,19 @@ const NAMES_SHOWN = 8;
 export interface PlanProgress extends Omit<Coverage, 'neverSucceeded' | 'neverWrote'> {
   /** Whether a longer search would cover more. */
   readonly hasWork: boolean;
+  /** The number of unfinished pairs that have had no run. */
+  readonly untriedPairs: number;
   readonly remarks: readonly string[];
 }
+
+export const NO_PROGRESS: PlanProgress = {
+  isFinished: false,
+  hasWork: true,
+  finishedPairs: [],
+  unfinishedPairs: [],
+  untriedPairs: 0,
+  remarks: [],
+};
 
 /** Recognizes the usual forms of rejection. A text such as "sold out" counts as a success. */
 export function hasSucceeded(end: RunEvent | undefined): boolean {
@@ -43,7 +54,7 @@ export class MethodCoverage {
 
   summarize(
     methods: readonly string[],
-    { hasWork, remarks, ...plan }: PlanProgress,
+    { hasWork, remarks, untriedPairs: _, ...plan }: PlanProgress,
   ): { readonly coverage: Coverage; readonly text: string } {
     const neverSucceeded = methods.filter((method) => !this.#succeeded.has(method));
     const neverWrote = methods.filter((method) => !this.#wrote.has(method));
@@ -85,6 +96,7 @@ export function exhaustiveProgress(
   return {
     isFinished,
     hasWork: false,
+    untriedPairs: 0,
     finishedPairs: pairs.filter(isCovered),
     unfinishedPairs: pairs.filter((pair) => !isCovered(pair)),
     remarks: [

@@ -1,14 +1,12 @@
 /** Runs the cases of the `exhaustive` option under every order of their events. */
 
 import type { PlanProgress } from './coverage.ts';
-import { exhaustiveProgress } from './coverage.ts';
+import { NO_PROGRESS, exhaustiveProgress } from './coverage.ts';
 import { ExhaustiveScheduler } from './exhaustive.ts';
 import type { CaseGenerator } from './generate.ts';
-import { describeIncompleteSearch } from '../report/hints.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Runner } from '../runner.ts';
 import type { CheckedRun } from '../outcome/shrink.ts';
-import type { RaceResult } from '../types.ts';
 
 /** The default run limit for an exhaustive search. */
 const DEFAULT_EXHAUSTIVE_RUNS = 100_000;
@@ -20,8 +18,8 @@ export async function searchExhaustively(
   test: AnyRaceOptions,
   runner: Runner,
   cases: CaseGenerator,
-  record: (attempt: CheckedRun, runNumber: number) => Promise<void>,
-): Promise<RaceResult & { readonly progress: PlanProgress }> {
+  host: { record(attempt: CheckedRun): Promise<void>; isOver(): boolean },
+): Promise<{ readonly progress: PlanProgress; readonly complete: boolean }> {
   const calls = typeof test.exhaustive === 'object' ? test.exhaustive : null;
   const { runs: runsMax = DEFAULT_EXHAUSTIVE_RUNS, clients = EXHAUSTIVE_CASE_SIZE.clients } = test;
   const size = {
@@ -36,10 +34,10 @@ export async function searchExhaustively(
   let runs = 0;
   for (const plan of plans) {
     for (let scheduler = new ExhaustiveScheduler(), isFirst = true; ;) {
-      if (runs >= runsMax) throw new Error(describeIncompleteSearch(runs));
+      if (runs++ >= runsMax || host.isOver()) return { progress: NO_PROGRESS, complete: false };
       const [facts, steps] = [knownFacts.size, limits.steps];
       const attempt = await runner.attempt(plan, runner.limitIdling(scheduler.schedule));
-      await record(attempt, ++runs);
+      await host.record(attempt);
       // Only the first run shows how many steps a case needs. Later ones prolong its retry loops.
       limits.adapt(attempt.run.limitsReached, isFirst);
       // A new limit, or a new fact about a dependency, changes the events of the case.
@@ -56,7 +54,6 @@ export async function searchExhaustively(
     isFinished,
   );
   return {
-    runs,
     progress,
     complete: isFinished && (calls !== null || progress.unfinishedPairs.length === 0),
   };

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
+import { serializePlan } from '../../../src/race/engine/replay-string.ts';
+import type { Run } from '../../../src/race/engine/run.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { Runner } from '../../../src/race/runner.ts';
@@ -72,17 +74,23 @@ it('runs random calls even in the shortest search', async () => {
   expect(runBlind).toHaveBeenCalledTimes(2);
 });
 
-it('keeps its time limit if the planned calls cost much more than random ones', async () => {
-  // Planned calls repeat their arguments, which random calls rarely do.
-  let first: string | undefined;
-  const op = async (text: string) => {
-    callMs += text === (first ??= text) ? 200 : 25;
-    await readFile(file).then(() => append(text));
-  };
-  const { runs } = await search(0, op, { calls: { op: [fc.noBias(fc.nat()).map(String)] } });
-  expect(runs).toBeGreaterThanOrEqual(20);
-  // The last run may be a planned one.
-  expect(callMs).toBeLessThan(2_500 + 400);
+it('only shortens the sequence of scheduled runs with a slower service', async () => {
+  const attempt = vi.spyOn(Runner.prototype, 'attemptFully');
+  async function sequence(resetMs: number, options = {}) {
+    attempt.mockClear();
+    await search(resetMs, (text) => readFile(file).then(() => append(text)), options);
+    const runs = (await Promise.all(attempt.mock.results.map(({ value }) => value))).map(
+      ({ run }) => run as Run,
+    );
+    return runs.filter((run) => !run.isConcurrent).map(({ plan }) => serializePlan(plan));
+  }
+  const full = await sequence(0, { runs: 60 });
+  for (const resetMs of [70, 1_000]) {
+    const short = await sequence(resetMs);
+    expect(short.length).toBeGreaterThanOrEqual(10);
+    expect(short.length).toBeLessThan(full.length);
+    expect(short).toEqual(full.slice(0, short.length));
+  }
 });
 
 it('is inconclusive without evidence, however little time there was', async () => {

@@ -5,11 +5,12 @@ import type { PlanProgress } from '../coverage.ts';
 import type { CaseGenerator } from '../generate.ts';
 import type { Schedule } from '../../engine/pending-event.ts';
 import type { Call, Plan } from '../../engine/plan.ts';
+import { clientsOf, isSetup } from '../../engine/plan.ts';
 import type { Rng } from '../../engine/rng.ts';
 import { createRng, pick } from '../../engine/rng.ts';
 import type { Run } from '../../engine/run.ts';
 import type { Runner } from '../../runner.ts';
-import type { FailedRun } from '../../outcome/shrink.ts';
+import type { CheckedRun, FailedRun } from '../../outcome/shrink.ts';
 import type { CallLists } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
@@ -48,11 +49,11 @@ export interface SearchContext {
   readonly preemptions: number;
   /** Returns whether only later calls can reveal what these methods wrote. */
   needsReaders(methods: readonly string[]): boolean;
-  /** Executes, checks and counts a run. Returns false if it was discarded or left its schedule. */
-  run(plan: Plan, createSchedule?: () => Schedule): Promise<boolean>;
+  /** Executes, checks and counts a run. */
+  run(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun>;
   record(failure: FailedRun): Promise<void>;
   onLearningRun(): void;
-  runBlind(): Promise<unknown>;
+  runBlind(): Promise<Plan>;
 }
 
 export class DirectedSearch {
@@ -63,6 +64,7 @@ export class DirectedSearch {
   readonly #plans = new WeakMap<Case, Plan>();
   /** The random activities start late, because a few planned runs find most races. */
   readonly #spent: Record<Activity, number> = { learn: 0, plan: 0, related: 12, blind: 12 };
+  #stepCost = 0;
   #hasFaults = false;
   #related: RelatedCase | null = null;
 
@@ -111,14 +113,14 @@ export class DirectedSearch {
       hasWork: this.hasWork,
       finishedPairs: pairs.filter(isFinished).map(pairOf),
       unfinishedPairs: pairs.filter((group) => !isFinished(group)).map(pairOf),
+      untriedPairs: untried,
       remarks: remarks.filter((remark) => remark !== false),
     };
   }
 
-  /** Work is counted in calls, not in time, so that a seed gives the same runs on every machine. */
-  async step(): Promise<void> {
+  /** Makes a run of the activity that is furthest behind its share, or of the `requested` one. */
+  async step(requested?: 'blind'): Promise<void> {
     const { rounds, paths } = this.#learner;
-    const { runner } = this.#context;
     const { hasWork } = this.#planner;
     const shares: Record<Activity, number> = {
       learn: rounds.isEmpty ? 0 : rounds.rank < 1 || !hasWork ? SHARES.learn : LATE_LEARNING_SHARE,
@@ -126,15 +128,27 @@ export class DirectedSearch {
       related: paths.some(({ writes }) => writes.length > 0) ? SHARES.related : 0,
       blind: SHARES.blind * (hasWork ? 1 : 2),
     };
-    const activity = (Object.keys(shares) as Activity[])
-      .filter((name) => shares[name] > 0)
-      .reduce((a, b) => (this.#spent[b] < this.#spent[a] ? b : a));
-    const before = runner.work.calls;
+    const activity =
+      requested ??
+      (Object.keys(shares) as Activity[])
+        .filter((name) => shares[name] > 0)
+        .reduce((a, b) => (this.#spent[b] < this.#spent[a] ? b : a));
+    this.#stepCost = 1;
     if (activity === 'learn') await this.#learner.step((calls) => this.#runSequence(calls));
     else if (activity === 'plan') await this.#planner.step();
     else if (activity === 'related') await this.#runRelated();
-    else await this.#context.runBlind();
-    this.#spent[activity] += (1 + runner.work.calls - before) / shares[activity];
+    else this.#charge(await this.#context.runBlind(), true);
+    this.#spent[activity] += this.#stepCost / shares[activity];
+  }
+
+  /**
+   * Estimates the calls of a run and of the sequential runs that check a new case. The true number
+   * depends on caches and repetitions, through which time could steer the search.
+   */
+  #charge({ calls, last }: Plan, isNew: boolean): void {
+    const needsOrders = isNew && this.#context.runner.sequentialModel !== null;
+    const orders = needsOrders ? clientsOf(calls.filter((call) => !isSetup(call))).length : 0;
+    this.#stepCost += (calls.length + last.length) * (1 + orders);
   }
 
   /** Races a method against itself, after the setup that lets it succeed if that is known. */
@@ -168,11 +182,13 @@ export class DirectedSearch {
   async #runSequence(calls: readonly Call[]): Promise<Run> {
     const { runner } = this.#context;
     const run = await runner.executeSequence(this.#plan({ setup: calls, clients: [] }));
+    this.#charge(run.plan, false);
     this.#context.onLearningRun();
     this.#hasFaults ||= run.faults.size > 0;
     if (await runner.acceptSequence(run)) return run;
     const last = this.#finalCalls(calls);
-    const hasPassed = await this.#context.run(this.#plan({ clients: [calls], last }));
+    const attempt = await this.#context.run(this.#plan({ clients: [calls], last }));
+    const hasPassed = attempt.fault === null || attempt.fault.kind === 'data';
     const fault = hasPassed && run.limitsReached.size === 0 ? await runner.recheck(run, 0) : null;
     // A failure that does not recur still counts, but an invariant may need the final calls.
     if (fault !== null && (fault.kind !== 'invariant' || last.length === 0))
@@ -193,11 +209,16 @@ export class DirectedSearch {
         clients: [[...own, ...this.#readersOf(calls)], ...others],
         last: this.#finalCalls(calls),
       });
+    this.#charge(plan, !this.#plans.has(each));
     this.#plans.set(each, plan);
     const readers = plan.calls.filter(({ client }) => client === 'A').slice(own.length);
     const late = new Set(readers.map(({ id }) => id));
     let schedule: S | null = null;
-    return (await this.#context.run(plan, () => (schedule = create(late)))) ? schedule : null;
+    const { run, fault } = await this.#context.run(plan, () => (schedule = create(late)));
+    // A failed run leads to further orders too, because they may do more harm.
+    const isUnchecked =
+      fault === null ? this.#context.runner.evidence.isUndecided(run) : run.hasLagged;
+    return isUnchecked ? null : schedule;
   }
 
   /** Returns calls whose results depend on what `calls` write, because a lost update shows only later. */

@@ -1,0 +1,162 @@
+/**
+ * Chooses the runs of a test and hands each to its host. The scheduled runs form a sequence that only
+ * the test and the seed determine. Time can end that sequence, but never chooses its next run.
+ */
+
+import type { Schedule } from '../engine/pending-event.ts';
+import type { Plan } from '../engine/plan.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { CheckedRun } from '../outcome/shrink.ts';
+import type { Runner } from '../runner.ts';
+import { BlindCases } from './blind-cases.ts';
+import { Budget } from './budget.ts';
+import { ConcurrentSearch } from './concurrent.ts';
+import type { PlanProgress } from './coverage.ts';
+import { NO_PROGRESS } from './coverage.ts';
+import { Arguments } from './directed/arguments.ts';
+import { DirectedSearch } from './directed/search.ts';
+import { searchExhaustively } from './exhaustive-search.ts';
+import type { CaseGenerator } from './generate.ts';
+import { JobSamples } from './unfinished-jobs.ts';
+
+/** A search that lacks evidence exceeds its limits until it has made this many blind runs. */
+const RUNS_FOR_EVIDENCE = 30;
+const DEFAULT_CLIENTS = 3;
+
+export interface SearchHost {
+  /** Receives each checked run. The search continues after a failure, unless this method throws. */
+  record(attempt: CheckedRun, runNumber: number): Promise<void>;
+  /** Returns the time that counts toward the default time limit. */
+  elapsedMs(): number;
+  /** Returns whether a pass would be inconclusive. The answer steers the search, so it must not depend on time. */
+  needsEvidence(): boolean;
+  /** Returns whether the search should end, whatever is left of its budget. */
+  isOver(): boolean;
+}
+
+export interface SearchProgress {
+  /** The runs that count toward `runsMax`. */
+  readonly runs: number;
+  readonly runsMax: number;
+  readonly counts: Readonly<Budget['counts']>;
+  /** Whether there were enough runs for a pass. */
+  readonly hasMinimum: boolean;
+  /** Whether an exhaustive search has covered all its cases. */
+  readonly complete: boolean;
+  readonly plan: PlanProgress;
+}
+
+export class Search {
+  readonly #test: AnyRaceOptions;
+  readonly #runner: Runner;
+  readonly #cases: CaseGenerator;
+  readonly #host: SearchHost;
+  readonly #budget: Budget;
+  readonly #concurrent: ConcurrentSearch;
+  readonly #jobSamples = new JobSamples();
+  #strategy: { readonly progress: PlanProgress; readonly complete?: boolean } | undefined;
+
+  constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, host: SearchHost) {
+    [this.#test, this.#runner, this.#cases, this.#host] = [test, runner, cases, host];
+    this.#budget = new Budget(test, () => host.elapsedMs());
+    this.#concurrent = new ConcurrentSearch(test, runner, this.#budget);
+  }
+
+  get progress(): SearchProgress {
+    const { total, runsMax, counts, hasMinimum } = this.#budget;
+    const { progress = NO_PROGRESS, complete = false } = this.#strategy ?? {};
+    return { runs: total, runsMax, counts, hasMinimum, complete, plan: progress };
+  }
+
+  async run(): Promise<void> {
+    const [test, runner, host] = [this.#test, this.#runner, this.#host];
+    if (test.exhaustive) {
+      this.#strategy = await searchExhaustively(test, runner, this.#cases, {
+        record: (attempt) => this.#record(attempt),
+        isOver: () => host.isOver(),
+      });
+      if (this.#strategy.progress.hasWork) return;
+    } else if (test.runs !== 0) await this.#searchByConflicts();
+    // These runs depend on real timing, so they come last, where they cannot affect a scheduled run.
+    for await (const attempt of this.#concurrent.findFailures(() => host.isOver())) {
+      const { scheduled, concurrent } = this.#budget.counts;
+      await host.record(attempt, scheduled + concurrent);
+    }
+    if (!host.isOver())
+      await this.#jobSamples.examine(runner, (run) => host.record(run, this.#budget.total));
+  }
+
+  async #searchByConflicts(): Promise<void> {
+    const { thorough = false } = this.#test;
+    const { services, limits, evidence, methods } = this.#runner;
+    const [budget, host, clock] = [this.#budget, this.#host, services?.clock];
+    const search = (this.#strategy = await this.#createDirectedSearch());
+    const hasWork = (): boolean => budget.hasScheduledRuns || (thorough && search.hasWork);
+    const hasWaitedLong = (): boolean =>
+      clock !== undefined && (clock.hasGivenUp || (!thorough && clock.waitedMs > clock.waitMsMax));
+    const unexercised = new Set(methods);
+    for (let step = 0; !hasWaitedLong(); step++) {
+      if (host.isOver()) return;
+      for (const method of unexercised)
+        if (evidence.evidence.completedByType[method] !== 0) unexercised.delete(method);
+      const [method] = unexercised;
+      const needsEvidence =
+        (method !== undefined || budget.counts.blind < RUNS_FOR_EVIDENCE) && host.needsEvidence();
+      if (!needsEvidence && !(hasWork() && budget.hasScheduledTime)) break;
+      // Evidence is sought early on every machine, because a slow one cannot end without it.
+      const seeksEvidence = needsEvidence && (!hasWork() || budget.isPastOpening);
+      if (seeksEvidence && method !== undefined) {
+        unexercised.delete(method);
+        await search.exercise(method);
+      } else if (budget.isBlindRunDue || (seeksEvidence && (!hasWork() || step % 3 > 0)))
+        await search.step('blind');
+      else await search.step();
+    }
+    if (hasWork()) limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
+  }
+
+  async #createDirectedSearch(): Promise<DirectedSearch> {
+    const [runner, cases, { counts, defaults }] = [this.#runner, this.#cases, this.#budget];
+    const { clients = DEFAULT_CLIENTS, model } = this.#test;
+    const blindCases = new BlindCases(this.#test, runner, cases, { ...defaults, clients });
+    return new DirectedSearch({
+      runner,
+      cases,
+      args: new Arguments(await cases.sampleArguments('calls', runner.seed)),
+      finalArgs: new Arguments(await cases.sampleArguments('then', runner.seed)),
+      clients,
+      preemptions: defaults.preemptions,
+      needsReaders: (methods) =>
+        (runner.sequentialModel !== null || model !== undefined) &&
+        !(
+          runner.comparesData &&
+          runner.dataCheck?.hasCompared &&
+          methods.every((method) => runner.silentWriters.includes(method))
+        ),
+      run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
+      record: (failure) => this.#host.record(failure, counts.scheduled),
+      onLearningRun: () => void counts.learning++,
+      runBlind: async () => {
+        const count = counts.blind++;
+        const plan = await blindCases.next(count);
+        await this.#run(plan, () => runner.randomSchedule(runner.seed + count, count % 3 === 2));
+        return plan;
+      },
+    });
+  }
+
+  async #run(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
+    const attempt = await this.#runner.attemptFully(plan, createSchedule);
+    await this.#record(attempt);
+    this.#runner.sequentialModel?.clearCache('too many');
+    return attempt;
+  }
+
+  async #record(attempt: CheckedRun): Promise<void> {
+    await this.#host.record(attempt, ++this.#budget.counts.scheduled);
+    const { services } = this.#runner;
+    if (services === null || (attempt.fault !== null && attempt.fault.kind !== 'data')) return;
+    if (services.deployment !== null) this.#jobSamples.add(attempt.run);
+    this.#concurrent.add(attempt.run);
+  }
+}
