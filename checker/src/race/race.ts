@@ -13,6 +13,7 @@ import {
   serviceLimits,
   dataRemarks,
 } from './outcome/conclusion.ts';
+import { describeServiceLimit } from './report/service-limits.ts';
 import { describeIncompleteSearch } from './report/hints.ts';
 import type { SearchProgress } from './search/search.ts';
 import { Search } from './search/search.ts';
@@ -172,7 +173,10 @@ class Race {
         `${result.runs} runs are too few to find a race. Set \`runs\` to at least ${minRuns}.`,
       );
     if (gaps.length > 0 && this.#test.allowInconclusive !== true)
-      throw new InconclusiveError([...gaps, ...(services?.limits ?? [])], evidence);
+      throw new InconclusiveError(
+        [...gaps, ...(services?.unchecked.map(describeServiceLimit) ?? [])],
+        evidence,
+      );
     const warning = isReplay
       ? null
       : this.#runner.evidence.weakEvidenceWarning(

@@ -1,9 +1,10 @@
 /** The parts of the protocols that linlab bundles for its simulator. They are not a public API. */
 
+export { SocketClient } from './client.ts';
 export { postgres } from './postgres.ts';
 export { encodeMessage, encodeStatements } from './postgres-monitor.ts';
 export { UnsupportedError } from './protocol.ts';
-export type { Codec, Monitor, Protocol, Received, Request, Response } from './protocol.ts';
+export type { Monitor, Protocol, Received, Request, Response } from './protocol.ts';
 export { Reader } from './reader.ts';
 export { redis } from './redis.ts';
 export { encodeCommand } from './redis-commands.ts';

@@ -1,6 +1,5 @@
 /** Names and describes MongoDB's commands and their results. */
 
-import { isPlain, isReference } from '../race/engine/values.ts';
 import type { Document } from './bson.ts';
 import { toNumber } from './bson.ts';
 import type { MongoRequest } from './mongodb-messages.ts';
@@ -34,7 +33,8 @@ function* readMessage(reader: Reader): Parser<Buffer> {
   return yield* reader.take(header.readInt32LE());
 }
 
-const isDocument = (value: unknown): value is Document => isReference(value) && isPlain(value);
+const isDocument = (value: unknown): value is Document =>
+  Object.getPrototypeOf(value ?? 0) === Object.prototype;
 
 function format(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(format).join(', ')}]`;

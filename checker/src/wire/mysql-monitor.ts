@@ -117,7 +117,10 @@ export async function createMysqlMonitor(client: Client, url: URL): Promise<Moni
     hasSessions: true,
     limit: seesLocks
       ? undefined
-      : `The database user lacks ${isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema'}, so lock waits were guessed. Grant it for faster runs.`,
+      : {
+          code: 'hidden-lock-waits',
+          detail: isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema',
+        },
     async read([sql = '']) {
       // `reset` may have created the database since the login.
       await client.query(encodeQuery(`use ${quoteName(decodePart(url.pathname.slice(1)))}`));

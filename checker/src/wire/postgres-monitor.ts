@@ -102,9 +102,7 @@ export async function createPostgresMonitor(client: Client, url: URL): Promise<M
   const hasSessions = welcome.includes(Buffer.concat([Buffer.from('K'), int32(12), int32(pid)]));
   return {
     hasSessions,
-    limit: hasSessions
-      ? undefined
-      : 'PostgreSQL is behind a connection pooler, so lock waits were estimated. Connect directly for exact replays.',
+    limit: hasSessions ? undefined : { code: 'pooler' },
     async inspect(ids) {
       // A chain of lock waits may lead through the sessions of other code.
       const rows =

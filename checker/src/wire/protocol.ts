@@ -1,7 +1,6 @@
 /** The contract between the scheduler and the wire protocol of one kind of service. */
 
 import { randomBytes } from 'node:crypto';
-import type { World } from '../race/engine/world.ts';
 import type { Sender } from './sender.ts';
 import type { Parser, Reader } from './reader.ts';
 
@@ -136,14 +135,20 @@ export interface ListedSession {
   readonly isSubscriber: boolean;
 }
 
+export interface RunClock {
+  readonly nowMs: number;
+  /** It is set once the run depends on the time. */
+  looked: boolean;
+}
+
 /** Lets the keys that a run creates expire in its virtual time. */
 export interface Expiry<R extends Request = Request> {
-  /** Expires the keys that are due before `request` is sent, and returns a remark for each. */
+  /** Expires the keys that are due before `request` is sent, and returns their names. */
   catchUp(request: R, nowMs: number): Promise<string[]>;
   /** Sends a call's request and records the keys that it creates. Returns null, without sending it, if it has none. */
   observe<T>(
     request: R,
-    world: World,
+    clock: RunClock,
     pipeline: Pipeline,
     send: () => Promise<T>,
   ): Promise<T> | null;
@@ -158,12 +163,18 @@ export interface Transactions<R extends Request = Request> {
   abort(isSelected: (owner: Sender) => boolean): Promise<void>;
 }
 
+/** The reason why a monitor cannot see every wait. */
+export interface MonitorLimit {
+  readonly code: 'pooler' | 'hidden-lock-waits' | 'real-blocking-timeouts';
+  /** The missing privilege. */
+  readonly detail?: string;
+}
+
 /** Observes the application's sessions through a connection of its own. */
 export interface Monitor<R extends Request = Request> {
   /** False if a connection pooler or missing permissions hide which session serves a connection. */
   readonly hasSessions: boolean;
-  /** Describes what the monitor cannot see, and the remedy. */
-  readonly limit?: string | undefined;
+  readonly limit?: MonitorLimit | undefined;
   readonly expiry?: Expiry<R>;
   readonly transactions?: Transactions<R>;
   listSessions?(): Promise<readonly ListedSession[]>;
@@ -187,7 +198,11 @@ export interface Client {
   readonly query: Query;
   /** Resolves to the first message of a server that speaks first. */
   readonly greeting: Promise<Received<Response>>;
+  /** The messages that the server has sent on its own. Their reader removes them. */
+  readonly notifications: Received<Response>[];
   startTls(): Promise<void>;
+  /** Opens another connection, which is destroyed together with this one. */
+  openSibling(): Client;
 }
 
 export interface Protocol {

@@ -3,12 +3,10 @@
  * shortened, so a process that is killed leaves nothing to restore.
  */
 
-import { sleepRealTime } from '../race/engine/event-loop.ts';
-import { realNow } from '../race/engine/real-calls.ts';
-import type { World } from '../race/engine/world.ts';
-import type { Expiry, Pipeline, Response } from './protocol.ts';
+import type { Expiry, Pipeline, Response, RunClock } from './protocol.ts';
 import type { RedisRequest } from './redis-commands.ts';
 import { encodeCommand, toUtf8 } from './redis-commands.ts';
+import { Alarm, realNow } from './wait.ts';
 
 /** The reply to PTTL, and the interval of real time in which the key then expires. */
 interface Reading {
@@ -73,16 +71,16 @@ export class RedisExpiry implements Expiry<RedisRequest> {
 
   observe<T>(
     request: RedisRequest,
-    world: World,
+    clock: RunClock,
     pipeline: Pipeline,
     send: () => Promise<T>,
   ): Promise<T> | null {
-    return request.keys.length === 0 ? null : this.#observe(request, world, pipeline, send);
+    return request.keys.length === 0 ? null : this.#observe(request, clock, pipeline, send);
   }
 
   async #observe<T>(
     request: RedisRequest,
-    world: World,
+    clock: RunClock,
     pipeline: Pipeline,
     send: () => Promise<T>,
   ): Promise<T> {
@@ -109,9 +107,9 @@ export class RedisExpiry implements Expiry<RedisRequest> {
           database,
           key,
           reading,
-          dueMs: world.nowMs + relativeTtlOf(request, reading),
+          dueMs: clock.nowMs + relativeTtlOf(request, reading),
         });
-        world.looked ||= reading.ttlMs >= 0;
+        clock.looked ||= reading.ttlMs >= 0;
       }
     }
     return response;
@@ -121,7 +119,7 @@ export class RedisExpiry implements Expiry<RedisRequest> {
     const named = request.keys.map((key) => `${request.database()} ${key}`);
     // Each task uses WATCH, so they must not overlap.
     return (this.#lastTask = this.#lastTask.then(async () => {
-      const notes: string[] = [];
+      const expired: string[] = [];
       for (const [id, entry] of this.#keys) {
         const ttlMs = Math.ceil(entry.dueMs - nowMs);
         // Changing the expiry of a watched key would abort the client's transaction.
@@ -131,12 +129,12 @@ export class RedisExpiry implements Expiry<RedisRequest> {
         if (!isOwn || ttlMs <= 0) this.#keys.delete(id);
         if (!isOwn || ttlMs > 0) continue;
         // A time to live of 0 would send subscribers the event `del` instead of `expired`.
-        while (realNow() < entry.reading.latestMs) await sleepRealTime(1);
+        while (realNow() < entry.reading.latestMs) await new Alarm().sleep(1);
         await this.#command(entry.database, 'pttl', entry.key);
-        notes.push(`${toUtf8(entry.key)} has expired`);
+        expired.push(toUtf8(entry.key));
       }
       if (request.name === 'watch') for (const id of named) this.#watched.add(id);
-      return notes;
+      return expired;
     }));
   }
 

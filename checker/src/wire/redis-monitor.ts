@@ -36,9 +36,7 @@ export async function createRedisMonitor(client: Client, url: URL): Promise<Moni
   const expiry = new RedisExpiry(attemptIn);
   return {
     hasSessions,
-    limit: hasSessions
-      ? undefined
-      : 'The Redis user may not run CLIENT INFO, LIST and UNBLOCK, so blocking commands timed out in real time. Allow `+client` for faster runs.',
+    limit: hasSessions ? undefined : { code: 'real-blocking-timeouts' },
     expiry,
     ownsExpiry: (database, key) => expiry.owns(database, key),
     async inspect(ids) {

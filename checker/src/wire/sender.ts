@@ -1,7 +1,5 @@
 /** Classifies the code that sends a request. */
 
-import type { Instance } from '../race/engine/instance.ts';
-
 /**
  * - `call`: a call of the current run, or work that it or a running instance started.
  * - `setup`: `reset`, `object` or `invariant`.
@@ -15,7 +13,7 @@ export const isTest = ({ party }: { readonly party: Party }): boolean =>
 
 export interface Sender {
   readonly party: Party;
-  readonly instance: Instance | undefined;
+  readonly instance: { readonly isFenced: boolean } | undefined;
 }
 
 export const isFenced = ({ instance }: Sender): boolean => instance?.isFenced === true;

@@ -8,6 +8,8 @@ const {
   setImmediate: setRealImmediate,
 } = timers;
 
+export const realNow = performance.now.bind(performance);
+
 /** Real work did not finish in time. That is no verdict on the application. */
 export class StalledError extends Error {
   constructor(work: string, timeoutMs: number) {

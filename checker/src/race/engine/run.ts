@@ -79,7 +79,13 @@ export interface Subject extends ObjectFactory {
 export interface Run extends Readonly<
   Pick<
     World,
-    'skippedMs' | 'hasLedServer' | 'hasLagged' | 'hasWritten' | 'isConcurrent' | 'requests'
+    | 'skippedMs'
+    | 'hasLedServer'
+    | 'hasLagged'
+    | 'hasExpiredKey'
+    | 'hasWritten'
+    | 'isConcurrent'
+    | 'requests'
   >
 > {
   readonly plan: Plan;
@@ -187,6 +193,7 @@ async function executeOnce(
     skippedMs: world.skippedMs,
     hasLedServer: world.hasLedServer,
     hasLagged: world.hasLagged,
+    hasExpiredKey: world.hasExpiredKey,
     hasWritten: world.hasWritten,
     requests: world.requests,
     pendingEvents,

@@ -195,6 +195,8 @@ export class World {
   hasLagged = false;
   /** Whether a call has sent a request that can change data. */
   hasWritten = false;
+  /** Whether a Redis key has expired in virtual time. */
+  hasExpiredKey = false;
   /** With services: the requests of each call, by its ID. */
   readonly requests = new Map<string, CallRequests>();
   #ids: IdOrigins | undefined;

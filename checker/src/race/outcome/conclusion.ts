@@ -2,6 +2,7 @@
 
 import { describeLongWait } from '../report/hints.ts';
 import type { AnyRaceOptions } from '../options.ts';
+import { describeServiceLimit } from '../report/service-limits.ts';
 import type { Runner } from '../runner.ts';
 
 /** Returns whether the test leaves it to `race` whether to compare the written data. */
@@ -71,7 +72,10 @@ export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
   const subject = observations.hasVaried ? ` of ${runner.silentWriters.join(', ')}` : '';
   if (runner.comparesData && test.compareData !== true && dataCheck?.hasCompared === false)
     limits.push(`the results${subject} never varied, and no written data could be compared`);
-  return [...limits, ...services.limits];
+  return [
+    ...limits,
+    ...services.unchecked.filter(({ code }) => code !== 'unseen-writes').map(describeServiceLimit),
+  ];
 }
 
 /** Says in the summary how the written data was checked. */

@@ -60,8 +60,11 @@ const CONCURRENT_SHRINK_TRIES = 10;
  * Returns whether the skipped time of a failure also passed for its services. That holds for a Redis
  * key that expired in virtual time, and for the object's own intervals over files whose times nobody read.
  */
-function usesOneClock({ run: { trace }, fault }: FailedRun, hasOnlyFiles: boolean): boolean {
-  if (!hasOnlyFiles) return trace.some(({ turn }) => /has\s+expired\)/.test(turn.tell()));
+function usesOneClock(
+  { run: { trace, hasExpiredKey }, fault }: FailedRun,
+  hasOnlyFiles: boolean,
+): boolean {
+  if (!hasOnlyFiles) return hasExpiredKey;
   return (
     fault.kind !== 'invariant' &&
     trace.every(({ turn: { kind, label, owner } }) =>

@@ -6,10 +6,12 @@ import { fileURLToPath } from 'node:url';
 import { TIMER_FRAME, callerFiles } from '../engine/clock/adopt.ts';
 import { parseFrame } from '../engine/platform.ts';
 import { isOwnFrame } from '../own-frame.ts';
-
-/** These packages keep connections and timers across runs. The pause before MongoDB's retries is a call's own. */
-const DRIVER =
-  /^node:|node_modules[\\/](pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|@prisma|\.prisma|knex|tarn|sequelize-pool|undici|agentkeepalive|mongoose|mongodb(?!.lib.(sessions|operations)))[\\/]/;
+import {
+  DRIVER,
+  INFRASTRUCTURE_FRAME,
+  QUERY_BUILDER,
+  TYPESCRIPT_LOADER,
+} from '../libraries/packages.ts';
 
 const LIBRARY = /\bnode:|node_modules[\\/]/;
 
@@ -28,32 +30,43 @@ export function usesRealTimers(isImmediate: boolean): boolean {
 
 /** Returns whether the caller is a TypeScript loader, which uses another process or thread for an import. */
 export const isCompiling = (): boolean =>
-  callerFiles(isCompiling).some((file) => /node_modules[\\/](esbuild|tsx)[\\/]/.test(file));
+  callerFiles(isCompiling).some((file) => TYPESCRIPT_LOADER.test(file));
 
 interface Trace {
   readonly error: Error;
   readonly cause: Trace | undefined;
 }
 
-/** Returns the innermost application frame, and its caller in another file, such as "db.ts:4 < seats.ts:9". */
-function placeOf(stack = ''): string | null {
-  const lines = new Map<string, string>();
-  for (const frame of stack.split('\n').slice(1)) {
-    const [file, line = ''] = parseFrame(frame) ?? [];
-    if (file === undefined || LIBRARY.test(frame) || isOwnFrame(frame)) continue;
-    const path = relative('.', file.startsWith('file:') ? fileURLToPath(file) : file);
-    if (!lines.has(path)) lines.set(path, line);
-  }
-  return (
-    [...lines]
-      .slice(0, 2)
-      .map(([path, line]) => `${path}:${line}`)
-      .join(' < ') || null
-  );
+export interface Places {
+  /** The innermost application frame, and its caller in another file, such as "db.ts:4 < seats.ts:9". */
+  readonly place: string | null;
+  /** The same for the library that sent a statement on behalf of the application. */
+  readonly libraryPlace: string | null;
 }
 
+type Frame = readonly [file: string, line: string];
+
+function framesOf({ stack = '' }: Error): Frame[] {
+  return stack
+    .split('\n')
+    .slice(1)
+    .flatMap((frame) => {
+      const [file, line = ''] = parseFrame(frame) ?? [];
+      if (file === undefined || isOwnFrame(frame)) return [];
+      if ([DRIVER, QUERY_BUILDER, INFRASTRUCTURE_FRAME].some((each) => each.test(file))) return [];
+      return [[file.startsWith('file:') ? fileURLToPath(file) : file, line] as const];
+    });
+}
+
+const formatFrames = (frames: readonly Frame[]): string | null =>
+  frames
+    .filter(([file], index) => frames.findIndex(([other]) => other === file) === index)
+    .slice(0, 2)
+    .map(([file, line]) => `${relative('.', file).replace(/.*node_modules[\\/]/, '')}:${line}`)
+    .join(' < ') || null;
+
 /** The source lines of the events in a traced run. */
-export const eventPlaces = new WeakMap<object, string | null>();
+export const eventPlaces = new WeakMap<object, Places>();
 
 /**
  * Finds the application code that caused a request. Drivers write from callbacks, so this records
@@ -65,16 +78,23 @@ export class SourceTracer {
     init: (_id, _type, _trigger, resource) => void this.#traces.set(resource, this.#capture()),
   }).enable();
 
-  currentPlace(): string | null {
+  currentPlaces(): Places {
+    const frames: Frame[] = [];
+    const isApplication = ([file]: Frame): boolean => !LIBRARY.test(file);
     for (let trace: Trace | undefined = this.#capture(); trace !== undefined; trace = trace.cause) {
-      const place = placeOf(trace.error.stack);
-      if (place !== null) return place;
+      const added = framesOf(trace.error);
+      frames.push(...added);
+      if (added.some(isApplication)) break;
     }
-    return null;
+    const end = frames.findIndex(isApplication);
+    return {
+      place: formatFrames(frames.filter(isApplication)),
+      libraryPlace: formatFrames(frames.slice(0, end < 0 ? STACK_DEPTH : end)),
+    };
   }
 
   note(event: object): void {
-    eventPlaces.set(event, this.currentPlace());
+    eventPlaces.set(event, this.currentPlaces());
   }
 
   stop(): void {

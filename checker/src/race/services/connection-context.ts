@@ -1,4 +1,4 @@
-import type { Host, Origin } from './host.ts';
+import type { Host, Origin, ServiceLimit } from './host.ts';
 import type { ServerSettings } from './options.ts';
 import type { Monitor, Request, Response } from '../../wire/protocol.ts';
 
@@ -7,7 +7,7 @@ export interface ConnectionContext {
   readonly host: Host;
   readonly settings: ServerSettings;
   readonly monitor: Monitor | null;
-  readonly limits: Set<string>;
+  readonly limits: Set<ServiceLimit['code']>;
   readonly otherRequests: number;
   /** Whether a notification that arrives now may have been caused by a scheduled request. */
   readonly expectsNotifications: boolean;

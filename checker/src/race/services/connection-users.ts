@@ -80,20 +80,15 @@ export class ConnectionUsers {
     // Nothing is withheld from a run that has had its fault.
     if (host.world?.trace.some(({ mishap }) => mishap !== null) === true) return false;
     if (settings.faults.length > 0 || settings.losesResponses || host.world?.faults.has('crashes'))
-      limits.add(
-        `No faults were injected into connections to ${settings.name} that carried the requests or transactions of other code. Give the calls their own connections.`,
-      );
+      limits.add('faults-withheld');
     return false;
   }
 
   /** Returns whether a crash may close the connection. */
   mayClose(): boolean {
-    const { settings, limits } = this.#context;
     if (!this.transaction.isProtected && [...this.unanswered].every(({ origin }) => isTest(origin)))
       return true;
-    limits.add(
-      `A crashed instance kept a connection to ${settings.name} that other code was using. Give the calls their own connections.`,
-    );
+    this.#context.limits.add('crash-kept-connection');
     return false;
   }
 }

@@ -14,13 +14,12 @@ import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
 import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
-import { Link } from './link.ts';
+import { Link } from '../../wire/link.ts';
 import { Outbox } from './outbox.ts';
 import type { Codec, Received, Request, Response, Session } from '../../wire/protocol.ts';
 import { UnsupportedError } from '../../wire/protocol.ts';
 import { Reader } from '../../wire/reader.ts';
 import { Tap } from './tap.ts';
-import { INTERRUPTED } from './transaction.ts';
 
 type Reply = Received<Response>;
 
@@ -92,7 +91,7 @@ export class Connection {
     });
     const { marker } = protocol;
     if (isNew || marker === undefined) return;
-    void this.#link.exclusively(async () => {
+    void this.#exclusively(async () => {
       await this.#link.synchronize(marker, this.#tap.deliver);
       if (this.users.unanswered.size === 0) await this.#identify(null);
     });
@@ -154,7 +153,7 @@ export class Connection {
     const { marker } = this.#context.settings.protocol;
     if (marker === undefined || !this.#isIdle) return null;
     if (this.#codec.isListening === true && this.#link.ownWork === null)
-      return this.#link.exclusively(() => this.#link.query(marker.bytes));
+      return this.#exclusively(() => this.#link.query(marker.bytes));
     return this.users.unanswered.size === 0 ? this.#link.ownWork : null;
   }
 
@@ -175,7 +174,7 @@ export class Connection {
     }
     if (isWaiting && session) await this.#context.monitor?.unblock(session.id, 'error');
     const release = holdsSession && this.#isIdle && this.#codec.releaseSession?.();
-    if (release) await this.#link.exclusively(() => this.#link.query(release));
+    if (release) await this.#exclusively(() => this.#link.query(release));
   }
 
   /** Rolls back a transaction that the run's calls left open. */
@@ -184,7 +183,7 @@ export class Connection {
     const rollback = this.#codec.rollback?.();
     if (!rollback || !this.#isIdle || this.users.unanswered.size > 0) return;
     if (!this.users.transaction.finishRun(this.#context.otherRequests > 0)) return;
-    await this.#link.exclusively(() => this.#link.query(rollback));
+    await this.#exclusively(() => this.#link.query(rollback));
   }
 
   /** Returns the socket to the application, as soon as no response to a query of our own is outstanding. */
@@ -203,6 +202,10 @@ export class Connection {
     this.socket.uncork();
     const response = this.#link.reader.flush();
     if (response.length > 0 && !this.isClosed) this.#tap.deliver(response);
+  }
+
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return outsideSimulation(() => this.#link.exclusively(work));
   }
 
   async #identify(request: Request | null): Promise<void> {
@@ -250,12 +253,12 @@ export class Connection {
     this.isOpening = false;
     this.#markSent(exchange);
     if (request.kind !== 'handshake' && this.session === undefined)
-      void this.#link.exclusively(() => this.#identify(request)).catch(host.fail);
+      void this.#exclusively(() => this.#identify(request)).catch(host.fail);
     await this.#link.ownWork;
     if (request.cancels !== undefined) await this.#context.prepareCancel(request.cancels, origin);
     const fault = chosenFault !== null && this.users.mayFail(exchange) ? chosenFault : null;
     const isAdmitted = this.users.transaction.admit(exchange);
-    if (!isAdmitted) this.#context.limits.add(INTERRUPTED);
+    if (!isAdmitted) this.#context.limits.add('interrupted-transaction');
     const isSent = isAdmitted && fault !== 'refused';
     let response: Reply | null = null;
     if (isFenced(origin) && isScheduled(exchange)) response = await this.#reject(exchange);
@@ -287,7 +290,7 @@ export class Connection {
   async #reject(exchange: Exchange): Promise<Reply | null> {
     const { request } = exchange;
     const link = this.#link;
-    const bytes = await link.exclusively(async () => this.#codec.reject?.(request, link.query));
+    const bytes = await this.#exclusively(async () => this.#codec.reject?.(request, link.query));
     this.#unsent.delete(request.bytes);
     if (bytes !== undefined) return { bytes, describe: () => 'not sent' };
     return this.users.mayClose() ? null : this.#send(exchange, false);
@@ -309,7 +312,11 @@ export class Connection {
       this.#markSent(exchange);
       return link.send(request, world ? this.#removeTimeout(exchange) : request.bytes);
     };
-    if (world && expiry) notes.push(...(await expiry.catchUp(request, world.nowMs)));
+    if (world && expiry)
+      for (const key of await expiry.catchUp(request, world.nowMs)) {
+        notes.push(`${key} has expired`);
+        world.hasExpiredKey = true;
+      }
     const wasOpen = this.#isInTransaction;
     let wrapped: Promise<Reply> | null | undefined;
     if (world !== null && (party === 'call' || (party === 'setup' && exchange.origin.instance))) {
@@ -319,11 +326,11 @@ export class Connection {
           this.#offerCommit(exchange),
         );
     }
-    const response = await (wrapped ? link.exclusively(() => wrapped) : send());
+    const response = await (wrapped ? this.#exclusively(() => wrapped) : send());
     this.users.noteResponse(exchange, response, this.#isInTransaction);
     const mayDeadlock = party === 'call' && host.world?.direct !== true;
     const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
-    if (setting) await this.#link.exclusively(() => link.query(setting));
+    if (setting) await this.#exclusively(() => link.query(setting));
     return response;
   }
 

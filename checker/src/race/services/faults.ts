@@ -4,16 +4,15 @@ import { CRASH } from '../engine/instance.ts';
 import type { RequestFault } from '../engine/pending-event.ts';
 import type { World } from '../engine/world.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
-import type { Message, Origin } from './host.ts';
+import type { Message, Origin, ServiceLimit } from './host.ts';
 import type { ServiceSettings } from './options.ts';
 import { isFenced } from '../../wire/sender.ts';
 import type { Workers } from './workers.ts';
-import { SLOW_RECOVERY } from './workers.ts';
 
 export class Faults {
   hasOccurred = false;
   mayCrash = false;
-  readonly limits = new Set<string>();
+  unchecked: readonly ServiceLimit[] = [];
   /** By service and kind of event. Pending events share these lists, so they are changed in place. */
   readonly #lists = new Map<string, RequestFault[]>();
 
@@ -48,7 +47,7 @@ export class Faults {
     workers.isActive = true;
     if (workers.canRecover || !this.mayCrash) return;
     this.end('crash');
-    this.limits.add(SLOW_RECOVERY);
+    this.unchecked = [{ code: 'slow-recovery' }];
   }
 
   end(kind: 'crash' | 'network'): void {

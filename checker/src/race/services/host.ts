@@ -1,16 +1,36 @@
 /** The interface through which each intercepted service takes part in the current run. */
 
+import type { Instance } from '../engine/instance.ts';
+import type { Places } from './callers.ts';
 import type { Access } from '../engine/pending-event.ts';
 import type { EventSpec, World } from '../engine/world.ts';
 import type { ServiceSettings } from './options.ts';
-import type { Content, GeneratedId } from '../../wire/protocol.ts';
+import type { Content, GeneratedId, MonitorLimit } from '../../wire/protocol.ts';
 import type { Sender } from '../../wire/sender.ts';
+
+/** Something that `race` could not schedule or see in a service. */
+export interface ServiceLimit {
+  readonly code:
+    | MonitorLimit['code']
+    | 'unseen-writes'
+    | 'untraced-writes'
+    | 'other-code'
+    | 'overtaken'
+    | 'interrupted-transaction'
+    | 'faults-withheld'
+    | 'crash-kept-connection'
+    | 'slow-recovery';
+  /** The services, tables or keys that it concerns. */
+  readonly names?: readonly string[];
+  readonly detail?: string;
+}
 
 /** The call and the asynchronous context in which the application made a request. */
 export interface Origin extends Sender {
   readonly owner: string;
-  /** The source line, which is only determined for the run that is reported. */
-  readonly place: string | null;
+  readonly instance: Instance | undefined;
+  /** The source lines, which are only determined for the run that is reported. */
+  readonly places: Places | null;
   /** Calls `work` as part of the call, or in real time if no run is in progress. */
   enter<T>(work: () => T): T;
   /** Like `enter`, but also restores the application's AsyncLocalStorage values. */

@@ -1,18 +1,20 @@
 /** Formats a message for the report of a failure. */
 
 import type { ExecutedStep, PendingEvent } from '../engine/pending-event.ts';
+import type { Places } from './callers.ts';
 import { eventPlaces } from './callers.ts';
 import type { Message } from './host.ts';
 import { foldStatement, shorten, toOneLine, wrap } from '../../wire/text.ts';
 
-export interface EventText {
+export interface EventText extends Places {
   readonly text: string;
   /** Remarks, such as a lock wait. */
   readonly notes: readonly string[];
-  readonly place: string | null;
   /** It is equal for a request and its response. */
   readonly sender: unknown;
 }
+
+const NOWHERE: Places = { place: null, libraryPlace: null };
 
 type Redact = (text: string) => string;
 
@@ -28,17 +30,17 @@ function messageText(
   // A response stays whole, because the report picks the fields that matter.
   const isWhole = kind !== 'question' || hasFilter;
   const text = isWhole ? line : content && 'sql' in content ? foldStatement(line) : shorten(line);
-  return { text, notes, place: kind === 'question' ? origin.place : null, sender: origin };
+  return { text, notes, ...((kind === 'question' && origin.places) || NOWHERE), sender: origin };
 }
 
 /** Describes a message of a service or of a `slow` dependency. */
 export function textOf(turn: PendingEvent): EventText {
   const known = eventMessages.get(turn);
-  const place = eventPlaces.get(turn) ?? null;
+  const places = eventPlaces.get(turn) ?? NOWHERE;
   if (known !== undefined)
-    return { ...messageText(...known), place: known[0].origin.place ?? place };
+    return { ...messageText(...known), ...(known[0].origin.places ?? places) };
   const text = toOneLine(turn.tell()).replace(/^.*? (?=⇒ )/, '');
-  return { text, notes: [], place, sender: turn.owner };
+  return { text, notes: [], ...places, sender: turn.owner };
 }
 
 /** Gives requests the source lines that the same statements had in a traced run, where those are unambiguous. */
@@ -48,8 +50,11 @@ export function copyPlaces(
 ): void {
   for (const { turn } of untraced) {
     const alike = traced.filter((step) => step.turn.label === turn.label);
-    const [place = null, other] = new Set(alike.map((step) => textOf(step.turn).place));
-    if (other === undefined) eventPlaces.set(turn, place);
+    const common = (key: keyof Places): string | null => {
+      const [first = null, other] = new Set(alike.map((step) => textOf(step.turn)[key]));
+      return other === undefined ? first : null;
+    };
+    eventPlaces.set(turn, { place: common('place'), libraryPlace: common('libraryPlace') });
   }
 }
 

@@ -73,7 +73,7 @@ export class Parties {
     return this.#immediate?._destroyed === false;
   }
 
-  captureOrigin(place: string | null, hasBegunCalls: boolean): Origin {
+  captureOrigin(places: Origin['places'], hasBegunCalls: boolean): Origin {
     const { world } = this.#host;
     const sender = this.#current();
     const instance = isTest({ party: sender }) ? currentInstance() : undefined;
@@ -94,7 +94,7 @@ export class Parties {
       isTest({ party })
         ? run(work)
         : context.runInAsyncScope(() => this.#resumeOutside(party, work));
-    return { owner, party, instance, place, enter, run, resume };
+    return { owner, party, instance, places, enter, run, resume };
   }
 
   #current(): Party {

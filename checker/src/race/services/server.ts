@@ -6,10 +6,10 @@ import { realNow } from '../engine/real-calls.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { Connection } from './connection.ts';
 import type { SentRequest } from './exchange.ts';
-import type { Host, Origin } from './host.ts';
+import type { Host, Origin, ServiceLimit } from './host.ts';
 import { refusal } from './host.ts';
 import { isFenced } from '../../wire/sender.ts';
-import { openClient } from './link.ts';
+import { SocketClient } from '../../wire/client.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
 import type { Monitor, Request, Response, SessionStates } from '../../wire/protocol.ts';
@@ -43,14 +43,14 @@ export class Server implements ConnectionContext {
   readonly host: Host;
   readonly settings: ServerSettings;
   readonly connections = new Set<Connection>();
-  /** Describes each limit of the scheduling that the race has reached. */
-  readonly limits = new Set<string>();
+  /** The limits of the scheduling that the race has reached. */
+  readonly limits = new Set<ServiceLimit['code']>();
   /** The number of socket writes with which code outside the test has used the server's data. */
   otherRequests = 0;
   monitor: Monitor | null = null;
   readonly #bySocket = new WeakMap<Socket, Connection>();
   #addresses: readonly string[] = [];
-  #closeMonitor: (() => void) | undefined;
+  #client: SocketClient | undefined;
   /** Counts requests and responses, so that an outdated inspection can be recognized. */
   #version = 0;
   #blockedVersion = -1;
@@ -73,8 +73,8 @@ export class Server implements ConnectionContext {
     const { name, host, port, protocol, url, timeoutMs } = settings;
     this.#addresses = await resolveAddresses(settings);
     if (protocol.createMonitor === undefined) return;
-    const client = openClient(settings, this.#addresses.every(isLoopback));
-    this.#closeMonitor = client.close;
+    const client = new SocketClient({ ...settings, isLocal: this.#addresses.every(isLoopback) });
+    this.#client = client;
     try {
       const timeout = (): Error => new Error(`it did not respond within ${timeoutMs} ms`);
       this.monitor = await withinTime(protocol.createMonitor(client, url), timeoutMs, timeout);
@@ -84,7 +84,11 @@ export class Server implements ConnectionContext {
         `race: cannot connect to the service ${name} at ${host}:${port}: ${message}. ${remedyFor(message)}`,
       );
     }
-    if (this.monitor.limit !== undefined) this.limits.add(this.monitor.limit);
+  }
+
+  get unchecked(): ServiceLimit[] {
+    const limits = [this.monitor?.limit ?? [], [...this.limits].map((code) => ({ code }))].flat();
+    return limits.map((limit) => ({ ...limit, names: [this.settings.name] }));
   }
 
   serves({
@@ -132,10 +136,7 @@ export class Server implements ConnectionContext {
     if (origin.party !== 'other' && !isLoop) return origin;
     const usesData = this.#usesData(bytes);
     if (usesData) this.otherRequests++;
-    if (usesData && this.host.world !== null)
-      this.limits.add(
-        `Code that the test did not start sent requests to ${this.settings.name}, which were not scheduled. To schedule a worker, start it in \`object\`.`,
-      );
+    if (usesData && this.host.world !== null) this.limits.add('other-code');
     return { ...origin, party: 'other' };
   }
 
@@ -251,10 +252,7 @@ export class Server implements ConnectionContext {
     const canContinue =
       world.pending.some(({ dueMs }) => (dueMs ?? 0) <= virtualMs + elapsedMs) ||
       [...this.connections].some(({ outbox }) => outbox.hasOffers);
-    if (canContinue)
-      this.limits.add(
-        `Other events overtook slow requests to ${this.settings.name}, so those runs depended on real time.`,
-      );
+    if (canContinue) this.limits.add('overtaken');
     return canContinue;
   }
 
@@ -361,7 +359,7 @@ export class Server implements ConnectionContext {
     const restored = connections.map((connection) => connection.restore());
     // Their timeouts were removed, so these commands would block forever.
     await Promise.allSettled(connections.map(async ({ endBlocking }) => endBlocking?.()));
-    this.#closeMonitor?.();
+    this.#client?.destroy();
     await Promise.all(restored);
   }
 }

@@ -24,7 +24,7 @@ import { Embedded } from './embedded.ts';
 import { Faults } from './faults.ts';
 import { Files } from './files.ts';
 import { Gate } from './gate.ts';
-import type { Host, Message, Origin } from './host.ts';
+import type { Host, Message, Origin, ServiceLimit } from './host.ts';
 import { describeMessage, eventMessages } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
@@ -121,9 +121,8 @@ export class Services implements Host, RealServices<World> {
     this.gate = new Gate(settings, this.#servers, this.#embedded, this.clock);
   }
 
-  /** Describes the limits that the connections have reached. */
-  get limits(): string[] {
-    return [this.#faults, ...this.#servers].flatMap(({ limits }) => [...limits]);
+  get unchecked(): ServiceLimit[] {
+    return [this.gate.data, this.#faults, ...this.#servers].flatMap(({ unchecked }) => unchecked);
   }
 
   get hasEmbedded(): boolean {
@@ -352,7 +351,7 @@ export class Services implements Host, RealServices<World> {
 
   captureOrigin(): Origin {
     return this.#parties.captureOrigin(
-      this.tracer?.currentPlace() ?? null,
+      this.tracer?.currentPlaces() ?? null,
       this.gate.hasBegunCalls,
     );
   }

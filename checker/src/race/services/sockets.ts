@@ -6,7 +6,7 @@ import { SETUP_OWNER, currentWorld } from '../engine/world.ts';
 import { isCompiling } from './callers.ts';
 import type { Host, Origin } from './host.ts';
 import { refusal } from './host.ts';
-import { ownSockets } from './link.ts';
+import { ownSockets } from '../../wire/client.ts';
 import { LocalSockets } from './local-sockets.ts';
 import { isLoopback } from './options.ts';
 import type { Server } from './server.ts';

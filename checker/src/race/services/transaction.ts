@@ -9,9 +9,6 @@ import { Alarm } from '../../wire/wait.ts';
 /** How long the end of a run waits for other code to continue a transaction. */
 const CLAIM_MS = 1000;
 
-export const INTERRUPTED =
-  'Other code used a connection after `race` had rolled back its open transaction, so `race` closed that connection. Give the calls their own pool.';
-
 /**
  * Gives other code time to continue a transaction that seems to be a call's. A shared pool runs a
  * waiting callback, and all that follows from it, in the context of the call that released a connection.

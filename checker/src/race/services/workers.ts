@@ -7,8 +7,6 @@ import { BACKGROUND_MS } from './shared-clock.ts';
 /** A shorter timer only yields to the event loop. */
 const PERIOD_MS_MIN = 5;
 
-export const SLOW_RECOVERY = `No instance crashed once its workers were active, because they need more than ${BACKGROUND_MS} ms to recover a job. Shorten their intervals, such as BullMQ's \`lockDuration\` and \`stalledInterval\`.`;
-
 export class Workers {
   /** Whether a worker has received a message since the calls began. */
   isActive = false;

@@ -5,7 +5,7 @@ import { subtract } from '../engine/changes.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Embedded } from './embedded.ts';
-import type { Message } from './host.ts';
+import type { Message, ServiceLimit } from './host.ts';
 import type { DirectorySettings } from './options.ts';
 import type { Server } from './server.ts';
 import type { Source } from './sources.ts';
@@ -29,6 +29,14 @@ export class WrittenData {
   constructor(directories: readonly DirectorySettings[], embedded: readonly Embedded[]) {
     this.#directories = directories;
     this.#embedded = embedded;
+  }
+
+  get unchecked(): ServiceLimit[] {
+    return [...this.unreadable].map(([name, detail]) => ({
+      code: 'unseen-writes',
+      names: [name],
+      detail,
+    }));
   }
 
   async beginCalls(): Promise<void> {

@@ -1,11 +1,10 @@
 // The server's side of one simulated connection. It runs each request until it is answered or blocked.
 
 import type { Monitor, Received, Request, Response } from '#wire';
-import { encodeCommand, encodeMessage, encodeStatements, Reader } from '#wire';
+import { Alarm, encodeCommand, encodeMessage, encodeStatements, Reader, SocketClient } from '#wire';
 import type { DatabaseKind } from '../definition.ts';
 import { Backend } from './backend.ts';
 import { ENGINES } from './engines.ts';
-import { Session } from './session.ts';
 import { PASSWORD } from './url.ts';
 
 /** A simulated client. It is told about everything in the order in which the server did it. */
@@ -43,7 +42,7 @@ const IDLE_TIMEOUT_VALUES = IDLE_TIMEOUTS.map((name) => `current_setting('${name
 
 export class Link {
   readonly requests = new Reader();
-  readonly session: Session;
+  readonly session: SocketClient;
   /** The request that is blocked, or null. */
   request: Received<Request> | null = null;
   /** The virtual time at which the last request started or ended. */
@@ -52,13 +51,15 @@ export class Link {
   backend: Backend | null = null;
   readonly #host: LinkHost;
   readonly #client: Client;
+  readonly #alarm = new Alarm();
+  #response: Promise<Received<Response>> | undefined;
   #id: number | null = null;
   #blockers = '';
   #hasIdleTimeout = false;
 
   constructor(host: LinkHost, client: Client) {
     [this.#host, this.#client] = [host, client];
-    this.session = new Session(ENGINES[host.kind].protocol, host.url);
+    this.session = new SocketClient({ protocol: ENGINES[host.kind].protocol, url: host.url });
   }
 
   /** The virtual time at which a timeout may expire. */
@@ -79,13 +80,16 @@ export class Link {
     if (request === null) return requests.hasEnded && session.close().then(() => true);
     this.#host.prepare(request);
     if (this.#id === null && this.#host.kind === 'redis') {
-      await session.query(encodeCommand('auth', PASSWORD));
-      this.#id = Number((await session.query(encodeCommand('client', 'id')))?.rows?.[0]?.[0]);
+      await session.link.query(encodeCommand('auth', PASSWORD));
+      this.#id = Number((await session.link.query(encodeCommand('client', 'id'))).rows?.[0]?.[0]);
     }
     this.#hasIdleTimeout ||= IDLE_TIMEOUTS.some((name) => request.bytes.includes(name));
     [this.request, this.sinceMs] = [request, this.#host.nowMs()];
-    session.send(request, request.blocking?.bytes ?? request.bytes);
-    if (session.isWaiting && request.blocking === undefined) await session.sleep(SUSPECT_MS);
+    this.#response = session.link
+      .send(request, request.blocking?.bytes ?? request.bytes)
+      .finally(() => this.#alarm.wake());
+    if (session.link.isWaiting && request.blocking === undefined)
+      await this.#alarm.sleep(SUSPECT_MS);
     await this.#follow(request);
     if (this.request !== null) this.#client.onBlocked(request);
     return true;
@@ -114,7 +118,7 @@ export class Link {
     await this.backend?.untilAsleep();
     const state = (await monitor.inspect([id], 0)).get(id) ?? 'running';
     if (state !== 'running') return state.toSorted((left, right) => left - right).join();
-    if (this.backend === null || !this.session.isWaiting) return null;
+    if (this.backend === null || !this.session.link.isWaiting) return null;
     const [row] = await monitor.read([
       `select wait_event from pg_stat_get_activity(${String(id)})`,
     ]);
@@ -123,31 +127,31 @@ export class Link {
 
   async #follow(request: Received<Request>): Promise<void> {
     const { session } = this;
-    while (session.isWaiting) {
+    while (session.link.isWaiting) {
       const blockers = await this.#findBlockers();
-      if (!session.isWaiting) break;
+      if (!session.link.isWaiting) break;
       if (blockers !== null) {
         this.#blockers = blockers;
         // One commit can release several sessions. They are stopped, so that they continue in turn.
         await this.backend?.untilAsleep();
         return this.backend?.signal('SIGSTOP');
       }
-      await session.sleep(SUSPECT_MS);
+      await this.#alarm.sleep(SUSPECT_MS);
     }
     [this.request, this.sinceMs] = [null, this.#host.nowMs()];
-    const asksForPassword =
-      this.#id === null && session.response?.bytes.toString('latin1', 0, 1) === 'R';
-    const response = asksForPassword ? await this.#logIn() : session.response;
-    if (response !== null) this.#client.onResponse(response, request);
+    const reply = await this.#response;
+    const asksForPassword = this.#id === null && reply?.bytes.toString('latin1', 0, 1) === 'R';
+    const response = asksForPassword ? await this.#logIn() : reply;
+    if (response?.bytes.length) this.#client.onResponse(response, request);
     const isFarewell = /^X|^\*1\s+\$4\s+quit/i.test(request.bytes.toString('latin1', 0, 12));
     if (isFarewell || (this.#id === null && response?.error !== undefined)) await session.close();
   }
 
-  async #logIn(): Promise<Received<Response> | null> {
-    const welcome = await this.session.query(encodeMessage('p', `${PASSWORD}\0`));
-    if (welcome === null || welcome.error !== undefined) return welcome;
+  async #logIn(): Promise<Received<Response>> {
+    const welcome = await this.session.link.query(encodeMessage('p', `${PASSWORD}\0`));
+    if (welcome.error !== undefined) return welcome;
     const sql = `select pg_backend_pid(), concat(${IDLE_TIMEOUT_VALUES}), setseed(${String(this.#client.seed)})`;
-    const [pid, timeouts] = (await this.session.query(encodeStatements(sql)))?.rows?.[0] ?? [];
+    const [pid, timeouts] = (await this.session.link.query(encodeStatements(sql))).rows?.[0] ?? [];
     if (pid) this.backend = new Backend((this.#id = Number(pid)));
     this.#hasIdleTimeout = /[1-9]/.test(timeouts ?? '');
     return welcome;
@@ -161,7 +165,7 @@ export class Link {
     const [{ session }, { marker }] = [this, ENGINES[this.#host.kind].protocol];
     if (mayBeKilled && (await this.backend?.untilAsleep()) === false) await session.close();
     if (marker && this.request === null && session.codec.isListening)
-      await session.query(marker.bytes);
+      await session.link.query(marker.bytes);
     for (const message of session.notifications.splice(0)) this.#client.onResponse(message, null);
   }
 }

@@ -3,7 +3,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Monitor } from '#wire';
-import { withinTime } from '#wire';
+import { SocketClient, withinTime } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import { Child } from '../../../platform/child.ts';
 import { signalGroup } from '../../../platform/group.ts';
@@ -18,7 +18,6 @@ import { DATABASE_READY } from '../roles.ts';
 import { Backend } from './backend.ts';
 import { ENGINES } from './engines.ts';
 import { DatabaseFiles } from './files.ts';
-import { Session } from './session.ts';
 import { databaseUrl } from './url.ts';
 
 const START_OR_STOP_MS = 60_000;
@@ -104,7 +103,8 @@ export class DatabaseServer {
     const started = new Promise<void>((resolve) => (onStart = resolve));
     await withinTime(Promise.race([started, child.ended]), START_OR_STOP_MS, failure);
     if (child.exit !== null) throw failure();
-    return Session.monitor(ENGINES[this.files.kind].protocol, this.url);
+    const [{ protocol }, { url }] = [ENGINES[this.files.kind], this];
+    return protocol.createMonitor?.(new SocketClient({ protocol, url }), url) as Promise<Monitor>;
   }
 
   /** This happens in every run, so it avoids the slow search for the server's descendants. */

@@ -6,6 +6,7 @@
 
 import { createHook } from 'node:async_hooks';
 import timers from 'node:timers';
+import { INFRASTRUCTURE_FRAME } from '../../libraries/packages.ts';
 import type { CurrentClock, VirtualClock } from './clock.ts';
 import type { Callback } from './handles.ts';
 import { Immediate, Timeout } from './handles.ts';
@@ -31,9 +32,6 @@ interface NativeImmediate extends NodeJS.Immediate {
 }
 
 export const TIMER_FRAME = /^node:(timers|internal\/(timers|async_hooks|abort_controller))/;
-
-/** Timers of Node and of the test runner guard real I/O, so they must not expire early. */
-const INFRASTRUCTURE_FRAME = /^node:|node_modules[\\/]@?vitest[\\/]/;
 
 /** Enough to reach past Node's timer frames. */
 const FRAMES_MAX = 16;

@@ -1,26 +1,11 @@
-/** Pairs requests with responses on one socket, and opens the connections that monitors use. */
+/** Pairs requests with responses on one socket. */
 
-import { readFileSync } from 'node:fs';
-import net from 'node:net';
-import tls from 'node:tls';
-import { outsideSimulation } from '../engine/world.ts';
-import type { ServerSettings } from './options.ts';
-import type {
-  Client,
-  Codec,
-  Marker,
-  Pipeline,
-  Query,
-  Received,
-  Request,
-  Response,
-} from '../../wire/protocol.ts';
-import { Reader } from '../../wire/reader.ts';
-import { StalledError, withinTime } from '../../wire/wait.ts';
+import type { Codec, Marker, Pipeline, Query, Received, Request, Response } from './protocol.ts';
+import { Reader } from './reader.ts';
 
 type Reply = Received<Response>;
 
-const NO_REPLY: Reply = { bytes: Buffer.alloc(0), describe: () => '' };
+export const NO_REPLY: Reply = { bytes: Buffer.alloc(0), describe: () => '' };
 
 export class Link implements Pipeline {
   readonly reader = new Reader();
@@ -66,7 +51,7 @@ export class Link implements Pipeline {
   };
 
   exclusively<T>(work: () => Promise<T>): Promise<T> {
-    const result = outsideSimulation(() => this.ownWork?.then(work) ?? work());
+    const result = this.ownWork?.then(work) ?? work();
     const finish = (): void => {
       if (this.ownWork === finished) this.ownWork = null;
     };
@@ -121,80 +106,4 @@ export class Link implements Pipeline {
     for (const { resolve } of this.#waiting.splice(0))
       resolve({ bytes: this.reader.flush(), error, describe: () => error });
   }
-}
-
-/** The sockets of monitors, which are never intercepted. */
-export const ownSockets = new WeakSet<net.Socket>();
-
-/** Follows libpq, in which only the `verify` modes check the certificate. */
-function tlsOptionsOf(url: URL, isLocal: boolean): tls.ConnectionOptions {
-  const read = (name: string): Buffer | undefined => {
-    const path =
-      url.searchParams.get(name) ??
-      (url.protocol.startsWith('postgres') ? process.env[`PG${name.toUpperCase()}`] : '');
-    return path && path !== 'system' ? readFileSync(path) : undefined;
-  };
-  if (url.protocol === 'mongodb:') {
-    const pem = read('tlsCertificateKeyFile');
-    return { ca: read('tlsCAFile'), key: pem, cert: pem, rejectUnauthorized: !isLocal };
-  }
-  const mode = url.searchParams.get('sslmode') ?? '';
-  // Prisma uses `sslcert` without a key for the server's certificate.
-  const key = read('sslkey');
-  return {
-    ca: read('sslrootcert'),
-    ...(key && { key, cert: read('sslcert') }),
-    rejectUnauthorized: /^verify/i.test(mode) || (url.protocol === 'rediss:' && !isLocal),
-    ...(/^verify.ca$/i.test(mode) && { checkServerIdentity: () => undefined }),
-  };
-}
-
-export function openClient(
-  { name, host, port, protocol, url, timeoutMs }: ServerSettings,
-  isLocal: boolean,
-): Client & { close(): void } {
-  let onGreeting: (message: Reply) => void;
-  const greeting = new Promise<Reply>((resolve) => (onGreeting = resolve));
-  const link = new Link(
-    protocol.createCodec(url),
-    (bytes) => socket.write(bytes),
-    (message) => onGreeting(message),
-  );
-  const close = (error: string): void => {
-    link.close(error);
-    onGreeting({ ...NO_REPLY, error });
-  };
-  const listen = (target: net.Socket): net.Socket => {
-    ownSockets.add(target);
-    return target
-      .on('data', (chunk) => {
-        try {
-          link.receive(chunk);
-        } catch {
-          close('it does not respond in this protocol');
-        }
-      })
-      .on('error', (error: NodeJS.ErrnoException) => close(error.message || String(error.code)))
-      .on('close', () => close('the connection was closed'));
-  };
-  let socket = listen(new net.Socket()).setNoDelay();
-  socket.connect({ host, port });
-  let lastQuery = Promise.resolve(NO_REPLY);
-  const query: Query = (bytes) => {
-    if (protocol.name !== 'redis') return (lastQuery = lastQuery.then(() => link.query(bytes)));
-    // The commands of one tick share a round trip.
-    socket.cork();
-    queueMicrotask(() => socket.uncork());
-    return link.query(bytes);
-  };
-  return {
-    query: (bytes) =>
-      withinTime(query(bytes), timeoutMs, () => new StalledError(`the service ${name}`, timeoutMs)),
-    greeting,
-    startTls: async () => {
-      const servername = net.isIP(host) === 0 ? host : '';
-      socket = listen(tls.connect({ socket, host, servername, ...tlsOptionsOf(url, isLocal) }));
-    },
-    close: () => void socket.destroy(),
-  };
 }
