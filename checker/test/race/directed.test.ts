@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { accessesOf, conflicts } from '../../src/race/engine/access.ts';
 import { Arguments } from '../../src/race/search/directed/arguments.ts';
-import { pathsOf } from '../../src/race/search/directed/paths.ts';
+import { pathsOf, stepsOf } from '../../src/race/search/directed/paths.ts';
 import { Planner } from '../../src/race/search/directed/planner.ts';
 import type { PendingEvent, Slow } from '../../src/race/index.ts';
 import { race } from '../../src/race/index.ts';
@@ -166,15 +166,18 @@ describe('the planned orders of a pair', { tags: 'slow' }, () => {
               schedule,
             );
             missing.delete(await outcome());
-            return schedule;
+            return { schedule, hasFailed: false };
           },
         });
         await runExclusively(async () => {
           const learn = async (method: string) =>
             pathsOf(
-              await runner.executeSequence(
-                planWorkflow([], { setup: [[method]], clients: [] }, () => null),
+              stepsOf(
+                await runner.executeSequence(
+                  planWorkflow([], { setup: [[method]], clients: [] }, () => null),
+                ),
               ),
+              new Set(),
             );
           for (const path of await learn('a')) planner.addPath(path, await learn('b'));
           while (planner.hasWork) await planner.step();

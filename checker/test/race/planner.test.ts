@@ -1,6 +1,6 @@
 /** Tests the parts of the directed search separately, because random runs hide their defects. */
 
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Arguments } from '../../src/race/search/directed/arguments.ts';
 import { Planner } from '../../src/race/search/directed/planner.ts';
 import { DirectedSearch } from '../../src/race/search/directed/search.ts';
@@ -15,14 +15,14 @@ import { createStore } from './store.ts';
 /** Finishes the plan for an object, and returns only the planned runs. */
 async function plan(
   create: (db: Store) => Record<string, () => unknown>,
-  { clients = 2, fails = false, isChecked = true, hasReaders = false } = {},
+  { clients = 2, fails = false, isChecked = true, hasFailures = false, hasReaders = false } = {},
 ) {
   const calls = Object.fromEntries(Object.keys(create(createStore())).map((name) => [name, []]));
   const runner = new Runner({
     seed: 1,
     object: (slow) => create(slow(createStore(), { name: 'db', fails })),
     calls,
-    invariant: () => true,
+    invariant: (_, all) => all.filter(({ result }) => result === 'first').length < 2,
   });
   const cases = new CaseGenerator(calls, {}, []);
   const plannerStep = vi.spyOn(Planner.prototype, 'step');
@@ -37,10 +37,10 @@ async function plan(
     preemptions: 2,
     needsReaders: () => hasReaders,
     async run(each, createSchedule) {
-      const { run } = await runner.attempt(each, createSchedule?.());
+      const { run, fault } = await runner.attempt(each, createSchedule?.());
       if (plannerStep.mock.calls.length > 0) runs.push(run);
       if (!isChecked) runner.evidence.markUndecided(run);
-      return { run, fault: null };
+      return { run, fault: hasFailures ? fault : null };
     },
     record: async () => {},
     onLearningRun() {},
@@ -73,6 +73,74 @@ it(
     expect(runBlind.mock.calls.length).toBeGreaterThan(2);
   },
 );
+
+/** Returns whether all calls of client B ran between the start of A's call and its last event. */
+const isInOnePause = ({ trace }: Run) =>
+  /^s*A+B+A+$/.test(trace.map(({ turn }) => turn.owner[0]).join(''));
+
+describe('the plan', { tags: 'slow' }, () => {
+  it('deletes and creates a row during one pause of an update', async () => {
+    const { runs } = await plan((db) => ({
+      create: () => db.cas('version', 0, 1),
+      remove: () => db.put('version', 0),
+      update: async () => (await db.get('version')) === 1 && db.cas('version', 1, 2),
+    }));
+    expect(runs.filter(isInOnePause).map(caseOf)).toContain('create A:update B:remove B:create');
+  });
+
+  it('uses methods that change only memory, in setups and during a pause', async () => {
+    const { runs } = await plan((db) => {
+      let [isOpen, isDirty] = [false, false];
+      return {
+        open: () => void (isOpen = true),
+        close: () => void (isOpen = isDirty = false),
+        save: async () => isDirty && db.put('file', 1),
+        type: () => void (isDirty = isOpen),
+      };
+    });
+    expect(runs.filter(isInOnePause).map(caseOf)).toContain('open type A:save B:close B:open');
+  });
+
+  it('combines independent conditions in one setup', async () => {
+    const { cases } = await plan((db) => ({
+      join: () => db.put('member', 1),
+      claim: async () =>
+        (await db.get('member')) === 1 && (await db.get('offer')) === 1 && db.incr('claims'),
+      announce: () => db.put('offer', 1),
+    }));
+    expect(cases).toContain('join announce A:claim B:claim');
+  });
+
+  it('overlaps every conflicting pair before it repeats one', async () => {
+    const { runs } = await plan((db) => ({
+      ...counter(db),
+      clear: () => db.put('n', 0),
+      get: () => db.get('n'),
+    }));
+    const pairs = runs
+      .slice(0, 5)
+      .filter(isInOnePause)
+      .map((run) =>
+        caseOf(run)
+          .match(/(?<=:)\w+/g)
+          ?.sort()
+          .join(),
+      );
+    expect(new Set(pairs)).toEqual(
+      new Set(['add,add', 'add,clear', 'add,get', 'clear,clear', 'clear,get']),
+    );
+  });
+
+  it('finishes a pair whose runs fail', async () => {
+    const object = (db: Store) => ({
+      claim: async () => (await db.get('n')) === 0 && db.incr('n').then(() => 'first'),
+    });
+    const { runs, progress } = await plan(object, { hasFailures: true });
+    expect(runs[0]?.invariantError).toBe('it returned false');
+    expect(runs).toHaveLength((await plan(object)).runs.length);
+    expect(progress.isFinished).toBe(true);
+  });
+});
 
 it('plans three equal calls', async () => {
   const { cases } = await plan(counter, { clients: 3 });

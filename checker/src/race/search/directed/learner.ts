@@ -1,6 +1,7 @@
 /**
- * Finds the paths through each method in sequential runs. Each new path that writes leads to a state
- * from which the methods are called again, which discovers sequences such as create, pay, refund.
+ * Finds the paths through each method in sequential runs. Each new path that may change data or memory
+ * leads to a state from which the methods are called again, which discovers sequences such as
+ * create, pay, refund.
  */
 
 import type { Call } from '../../engine/plan.ts';
@@ -10,8 +11,8 @@ import type { Run } from '../../engine/run.ts';
 import { keyOf } from '../../oracle/sequential-model.ts';
 import { Agenda } from './agenda.ts';
 import type { Arguments } from './arguments.ts';
-import type { Path } from './paths.ts';
-import { leavesDataFor, pathsOf } from './paths.ts';
+import type { Path, Step } from './paths.ts';
+import { leavesDataFor, mergeSetups, needs, pathsOf, stepsOf, usesMemory } from './paths.ts';
 
 const PATHS_PER_METHOD = 8;
 const SETUP_CALLS_MAX = 12;
@@ -19,26 +20,51 @@ const SETUP_CALLS_MAX = 12;
 const REPETITIONS = 6;
 
 /** Rounds of a lower rank run first. */
-const RANKS = { state: 0, repetition: 0.5, reverse: 1, variety: 2 } as const;
+const RANKS = {
+  shortening: -1,
+  continuation: -0.5,
+  state: 0,
+  repetition: 0.5,
+  combination: 0.8,
+  reverse: 1,
+  variety: 2,
+} as const;
+
+const WALK_RANKS = [
+  RANKS.repetition,
+  RANKS.repetition,
+  RANKS.reverse,
+  RANKS.reverse,
+  RANKS.variety,
+  RANKS.variety,
+];
+const WALK_METHODS = 3;
 
 interface Round {
   readonly setup: readonly Call[];
   readonly calls: readonly Call[];
 }
 
+const keyOfAll = (calls: readonly Call[]): string => calls.map(keyOf).join();
+
 export interface Discoveries {
   onPath(path: Path): void;
   /** `last` is the last call that takes its path, because it makes `next` take another one. */
-  onBoundary(last: Path, next: Path): void;
+  onBoundary(last: Path, next: Path, isFirst: boolean): void;
 }
 
 export class Learner {
   /** Whether a path was left out because of a limit. */
   isCutShort = false;
-  readonly rounds = new Agenda<Round>();
+  /** An entry gives no round if it has become useless, or if it only adds further entries. */
+  readonly rounds = new Agenda<() => Round | void>();
   readonly #paths = new Map<string, Path>();
   readonly #effects = new Map<Path, boolean>();
   readonly #seen = new Set<string>();
+  readonly #sequences: Step[][] = [];
+  /** For each call with its setup: the path that it last took, and all the calls before it. */
+  readonly #outcomes = new Map<string, { readonly key: string; readonly history: string }>();
+  readonly #memoryReaders = new Set<string>();
   readonly #args: Arguments;
   readonly #random: Rng;
   readonly #listener: Discoveries;
@@ -84,11 +110,24 @@ export class Learner {
   }
 
   async step(execute: (calls: readonly Call[]) => Promise<Run>): Promise<void> {
-    const { rank } = this.rounds;
-    const { setup = [], calls = [] } = this.rounds.take() ?? {};
-    const paths = pathsOf(await execute([...setup, ...calls]));
-    const fresh = paths.filter((path) => path.hasReturned && this.#keep(path));
-    for (const path of paths) if (this.isCurrent(path)) this.#listener.onPath(path);
+    while (!this.rounds.isEmpty) {
+      const { rank } = this.rounds;
+      const round = this.rounds.take()?.();
+      const calls = round ? [...round.setup, ...round.calls] : [];
+      if (round && this.#isNew(keyOfAll(calls)))
+        return this.#learn(round, rank, stepsOf(await execute(calls)));
+    }
+  }
+
+  #learn({ setup, calls }: Round, rank: number, steps: Step[]): void {
+    this.#sequences.push(steps);
+    const revised = this.#findMemoryReaders(steps)
+      ? this.#sequences.flatMap((each) => pathsOf(each, this.#memoryReaders))
+      : [];
+    const paths = pathsOf(steps, this.#memoryReaders);
+    const candidates = [...paths, ...revised];
+    for (const path of candidates) if (path.hasReturned) this.#keep(path);
+    const current = candidates.filter((path) => this.isCurrent(path));
     // An early cancel() hides what pay() would have done, and a call that blocks hides all later ones.
     const cause = calls.findIndex(([method]) =>
       paths
@@ -98,32 +137,123 @@ export class Learner {
     const hidden =
       cause < 0 ? [] : calls.slice(cause + 1).filter(([method]) => !this.#hasWorked(method));
     if (rank === RANKS.state) this.#add(rank, setup, hidden);
-    for (const path of fresh) if (path.writes.length > 0) this.#continueFrom(path);
+    for (const path of current)
+      if (path.readsMemory) this.#shorten(path);
+      else this.#publish(path);
     for (const [index, next] of paths.entries()) {
       const last = paths[index - 1];
       if (last?.method !== next.method || last.key === next.key || !next.hasReturned) continue;
-      if (
-        leavesDataFor(last, next) &&
-        this.#isNew(
-          `${last.key} ${next.key} ${last.setup.length} ${keyOf(last.call) === keyOf(next.call)}`,
-        )
-      )
-        this.#listener.onBoundary(last, next);
+      const kind = `${last.key} ${next.key} ${keyOf(last.call) === keyOf(next.call)}`;
+      if (leavesDataFor(last, next) && this.#isNew(`${kind} ${last.setup.length}`))
+        this.#listener.onBoundary(last, next, this.#isNew(kind));
     }
   }
 
-  /** Returns whether the path is new. */
-  #keep(path: Path): boolean {
+  /**
+   * If one setup leads to two paths, a call that was left out of it has changed something that no request
+   * shows. Forgets the paths whose setups are therefore too short, and returns whether there were any.
+   */
+  #findMemoryReaders(steps: readonly Step[]): boolean {
+    for (const [index, path] of pathsOf(steps, this.#memoryReaders).entries()) {
+      if (path.readsMemory) continue;
+      const input = keyOfAll([...path.setup, path.call]);
+      const history = keyOfAll(steps.slice(0, index).map(({ call }) => call));
+      const known = this.#outcomes.get(input);
+      this.#outcomes.set(input, { key: path.key, history });
+      const hasDiverged =
+        known !== undefined && known.key !== path.key && known.history !== history;
+      const isCached =
+        path.requests.length === 0 &&
+        steps.some(({ call, requests }) => requests.length > 0 && keyOf(call) === keyOf(path.call));
+      if (!hasDiverged && !isCached) continue;
+      this.#memoryReaders.add(path.method);
+      for (const old of this.paths)
+        if (old.method === path.method || needs(old, path)) this.#paths.delete(old.key);
+      this.#findMemoryReaders(steps);
+      return true;
+    }
+    return false;
+  }
+
+  #keep(path: Path): void {
     const old = this.#paths.get(path.key);
-    if (old !== undefined && old.setup.length <= path.setup.length) return false;
+    if (old !== undefined && old.setup.length <= path.setup.length) return;
     const count = this.paths.filter(({ method }) => method === path.method).length;
-    if (old === undefined && (count >= PATHS_PER_METHOD || path.setup.length > SETUP_CALLS_MAX)) {
+    const isTooLong = path.setup.length > SETUP_CALLS_MAX && !path.readsMemory;
+    if (old === undefined && (count >= PATHS_PER_METHOD || isTooLong)) {
       this.isCutShort = true;
-      return false;
+      return;
     }
     this.#paths.set(path.key, path);
     this.#effects.clear();
-    return old === undefined;
+  }
+
+  /** Only experiments can tell which calls of its setup a path needs for their effect on memory. */
+  #shorten(path: Path): void {
+    const { setup, call } = path;
+    const isWanted = (): boolean => this.isCurrent(path);
+    const candidates = [
+      setup.filter(([method]) => this.#usesMemory(method)),
+      setup.slice(setup.length >> 1),
+      ...setup.map(([method]) => setup.filter(([other]) => other !== method)),
+      ...setup.map((_, at) => setup.toSpliced(at, 1)),
+    ];
+    for (const shorter of candidates)
+      if (shorter.length < setup.length) this.#add(RANKS.shortening, shorter, [call], isWanted);
+    this.rounds.add(RANKS.shortening, () => (isWanted() ? this.#publish(path) : undefined));
+  }
+
+  #usesMemory(method: string): boolean {
+    return this.paths.some((path) => path.method === method && usesMemory(path));
+  }
+
+  /** Takes a path whose setup is as short as is known. */
+  #publish(path: Path): void {
+    this.#listener.onPath(path);
+    const { setup, call, writes, hasSucceeded } = path;
+    const mayChangeMemory = usesMemory(path) && hasSucceeded;
+    // Edits of one row all seem to depend on each other, but most need only the call that creates it.
+    if (writes.length > 0 && hasSucceeded && setup.length > 1 && !needs(path, path))
+      this.#add(RANKS.shortening, setup.slice(0, referencesIn(call).length > 0 ? 0 : 1), [call]);
+    if (writes.length > 0 || mayChangeMemory)
+      this.rounds.add(RANKS.continuation, () => {
+        if (!this.isCurrent(path) || !this.#isNew(path.key)) return;
+        this.#continueFrom(path);
+        for (const rank of mayChangeMemory ? WALK_RANKS : [])
+          this.rounds.add(rank, () => this.#walkFrom(path));
+      });
+    for (const other of this.paths) {
+      this.#combine(path, other);
+      this.#combine(other, path);
+    }
+  }
+
+  /** Calls only a few random methods, twice each, because one such as close() undoes the progress of the others. */
+  #walkFrom({ setup, call }: Path): Round {
+    const state = [...setup, call];
+    const calls = this.#args.methods
+      .map((method) => ({ method, rank: this.#random() - Number(this.#usesMemory(method)) / 2 }))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, WALK_METHODS)
+      .map(({ method }) => this.#args.like(method, ...state.toReversed()));
+    return { setup: state, calls: [...calls, ...calls] };
+  }
+
+  /** A path may end at a condition that only an unrelated call fulfills, such as a feature flag. */
+  #combine(path: Path, other: Path): void {
+    if (other.method === path.method || needs(path, other) || this.isRejection(other)) return;
+    const isLikely = leavesDataFor(other, path) || (usesMemory(path) && usesMemory(other));
+    if (!isLikely && !usesMemory(path)) return;
+    const isStuck = path.writes.length === 0 && (path.readsMemory || !path.hasSucceeded);
+    this.#add(
+      isLikely && isStuck ? RANKS.combination : RANKS.variety,
+      [
+        ...mergeSetups(path.setup, other.setup),
+        this.#args.like(other.method, path.call, other.call),
+      ],
+      [path.call],
+      () => this.isCurrent(path) && this.isCurrent(other),
+    );
   }
 
   #continueFrom(path: Path): void {
@@ -133,11 +263,15 @@ export class Learner {
     const isAffected = (next: Call): boolean => {
       const known = this.paths.filter(({ method }) => method === next[0]);
       const isDependent = referencesIn(next).some(({ $result }) => $result === path.method);
-      return isDependent || known.length === 0 || known.some((other) => leavesDataFor(path, other));
+      return (
+        isDependent ||
+        known.length === 0 ||
+        known.some((other) => leavesDataFor(path, other) || usesMemory(other))
+      );
     };
     const calls = args.methods.map((method) => args.like(method, ...state.toReversed()));
     if (path.hasSucceeded) this.#explore(state, calls.filter(isAffected));
-    if (!leavesDataFor(path, path)) return;
+    if (!leavesDataFor(path, path) && !(usesMemory(path) && path.hasSucceeded)) return;
     const followers = calls.filter((next) => next[0] !== path.method && isAffected(next));
     // A rule such as "keep one admin" applies only once a second entity has reached the same state.
     const twin = state.map((each) => args.shift(each, (at) => Number(at === 0)));
@@ -150,6 +284,8 @@ export class Learner {
       this.#add(path.hasSucceeded ? RANKS.repetition : RANKS.variety, setup, [
         ...repeated,
         ...followers,
+        // A second read reveals a cache.
+        ...followers.filter(([method]) => changed < 0 && !this.#hasWorked(method)),
       ]);
     }
   }
@@ -183,9 +319,13 @@ export class Learner {
     for (const call of calls) this.#add(RANKS.variety, setup, [call]);
   }
 
-  #add(rank: number, setup: readonly Call[], calls: readonly Call[]): void {
-    if (calls.length > 0 && this.#isNew([...setup, ...calls].map(keyOf).join()))
-      this.rounds.add(rank, { setup, calls });
+  #add(
+    rank: number,
+    setup: readonly Call[],
+    calls: readonly Call[],
+    isWanted = (): boolean => true,
+  ): void {
+    if (calls.length > 0) this.rounds.add(rank, () => (isWanted() ? { setup, calls } : undefined));
   }
 
   #isNew(key: string): boolean {

@@ -15,6 +15,7 @@ import type { Call } from '../../engine/plan.ts';
 import { FIXED_SETUP } from '../../engine/plan.ts';
 import { mapReferences, referencesIn } from '../../engine/references.ts';
 import type { Run } from '../../engine/run.ts';
+import { keyOf } from '../../oracle/sequential-model.ts';
 import { findJobEvents } from './actors.ts';
 
 export interface Request {
@@ -37,9 +38,13 @@ export interface Path {
   readonly setup: readonly Call[];
   readonly requests: readonly Request[];
   readonly hasReturned: boolean;
+  /** Whether the call counts as evidence. Its result may still be a rejection. */
+  readonly hasCompleted: boolean;
   readonly hasSucceeded: boolean;
   /** The accesses of the requests that write. */
   readonly writes: readonly Access[];
+  /** Whether the method has taken different paths on the same stored data. */
+  readonly readsMemory: boolean;
 }
 
 /** `stock:pen` and `stock:ink` belong to one family. */
@@ -70,6 +75,25 @@ export const mayAffect = ({ writes }: Path, { requests }: Path): boolean =>
 export const leavesDataFor = (path: Path, other: Path): boolean =>
   mayAffect({ ...path, writes: path.writes.filter(changesData) }, other);
 
+/** A call without a request can only have worked on memory. */
+export const usesMemory = ({ readsMemory, requests }: Path): boolean =>
+  readsMemory || requests.length === 0;
+
+/** Appends the calls of `b` that `a` lacks. */
+export function mergeSetups(a: readonly Call[], b: readonly Call[]): Call[] {
+  const unmatched = a.map(keyOf);
+  const isExtra = (call: Call): boolean => {
+    const index = unmatched.indexOf(keyOf(call));
+    if (index >= 0) unmatched.splice(index, 1);
+    return index < 0;
+  };
+  return [...a, ...b.filter(isExtra)];
+}
+
+/** Returns whether the setup of the first path calls the method of the second. */
+export const needs = ({ setup }: Path, { method }: Path): boolean =>
+  setup.some(([name]) => name === method);
+
 /** Keeps words such as "sold out" and status codes, but no data or IDs, which would multiply the paths. */
 function kindOf(output: unknown): string {
   const { status = output } = Object(output) as { status?: unknown };
@@ -78,13 +102,15 @@ function kindOf(output: unknown): string {
   return String(isWord || isCode ? status : (output ?? null) === null);
 }
 
-interface Step extends Path {
+/** One call of a sequential run. */
+export interface Step extends Omit<Path, 'setup' | 'readsMemory'> {
   readonly id: string;
+  readonly hasResult: boolean;
   readonly producers: readonly (string | undefined)[];
   readonly exact: readonly Access[];
 }
 
-export function pathsOf({ history, trace }: Run): Path[] {
+export function stepsOf({ history, trace }: Run): Step[] {
   const accesses = accessesOf(trace);
   const sent = trace.flatMap(({ turn }, index) => {
     const access = accesses[index];
@@ -99,7 +125,7 @@ export function pathsOf({ history, trace }: Run): Path[] {
       isJob: true,
       access: toFamiliesOnce(access),
     }));
-  const steps = pairEvents(history).flatMap(({ input, completeIndex }): Step[] => {
+  return pairEvents(history).flatMap(({ input, completeIndex }): Step[] => {
     const { id, call } = input.plannedCall;
     if (id.startsWith(FIXED_SETUP)) return [];
     const own = sent.filter(({ turn }) => turn.owner === id);
@@ -130,17 +156,32 @@ export function pathsOf({ history, trace }: Run): Path[] {
         producers.length === 0
           ? call
           : mapReferences(call, ({ $result, path, nth }) => ({ $result, path, nth })),
-      setup: [],
       requests,
       writes,
       hasReturned: end !== undefined,
+      hasCompleted: end?.type === 'ok' && end.note === undefined,
       hasSucceeded: hasSucceeded(end),
+      hasResult: (end?.output ?? null) !== null,
       producers,
       exact: own.map(({ access }) => access),
     };
     return [step];
   });
-  return steps.map((step, index) => ({ ...step, setup: setupOf(step, steps.slice(0, index)) }));
+}
+
+/** Any earlier call may matter to a method in `memoryReaders`, so its setup has them all. */
+export function pathsOf(steps: readonly Step[], memoryReaders: ReadonlySet<string>): Path[] {
+  return steps.map((step, index) => {
+    const needed = [step];
+    for (const earlier of steps.slice(0, index).reverse())
+      if (needed.some((later) => memoryReaders.has(later.method) || dependsOn(later, earlier)))
+        needed.unshift(earlier);
+    const setup = needed.slice(0, -1).map(({ call }) => call);
+    const readsMemory = memoryReaders.has(step.method);
+    // A read that finds nothing may not fill a cache.
+    const key = readsMemory ? `${step.key} ${step.hasResult}` : step.key;
+    return { ...step, key, setup, readsMemory };
+  });
 }
 
 /** A rejected call rarely changes anything, except for later calls of its own method. */
@@ -153,11 +194,4 @@ function dependsOn(later: Step, earlier: Step): boolean {
       (write) => changesData(write) && later.exact.some((access) => affects(write, access)),
     )
   );
-}
-
-function setupOf(step: Step, earlierSteps: readonly Step[]): Call[] {
-  const needed = [step];
-  for (const earlier of earlierSteps.toReversed())
-    if (needed.some((later) => dependsOn(later, earlier))) needed.unshift(earlier);
-  return needed.slice(0, -1).map(({ call }) => call);
 }

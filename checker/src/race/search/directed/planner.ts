@@ -1,14 +1,28 @@
-/** Plans and runs the cases for the learned paths: conflicting pairs, triples of one call, and faults. */
+/** Plans and runs the cases for the learned paths: conflicting pairs, two calls in one pause, triples of one call, and faults. */
 
-import { affects } from '../../engine/access.ts';
 import type { Schedule } from '../../engine/pending-event.ts';
 import type { Call } from '../../engine/plan.ts';
 import { keyOf } from '../../oracle/sequential-model.ts';
 import { findJobEvents, workersOf } from './actors.ts';
 import { Agenda } from './agenda.ts';
 import type { Arguments } from './arguments.ts';
-import type { Path, Request } from './paths.ts';
-import { conflictsWith, mayAffect } from './paths.ts';
+import type { Path } from './paths.ts';
+import {
+  conflictsWith,
+  leavesDataFor,
+  mayAffect,
+  mergeSetups,
+  needs,
+  usesMemory,
+} from './paths.ts';
+import type { Pause } from './pauses.ts';
+import {
+  atResponse,
+  findDataPauses,
+  findMemoryPauses,
+  findStaleWrite,
+  responseTo,
+} from './pauses.ts';
 import type { Deviation } from './preemptions.ts';
 import {
   createPreemptingSchedule,
@@ -24,20 +38,35 @@ const COSTS = {
   /** The first call writes nothing after it has read data that the other call changes. */
   unsuspicious: 1,
   otherMethod: 0.2,
+  /** The other call makes the first one fail if it runs earlier, so a check may be outdated. */
+  invalidation: -0.15,
+  /** One call repeats the setup of the other, so it may have no effect left. */
+  repeatedSetup: 0.1,
   rejection: 0.7,
   otherArguments: 0.4,
   otherSetup: 0.9,
+  setupCall: 0.01,
   enumeration: 0.7,
   heldResponse: 0.8,
   thirdClient: 1,
+  /** Only one of the calls is known to use memory, and their requests do not conflict. */
+  unrelated: 0.8,
+  secondCall: 0.3,
+  /** The second call in a pause neither restores the setup of the paused call nor needs the first. */
+  unrelatedCall: 0.6,
+  laterPause: 0.3,
   retry: 0.3,
   /** The first requests of a handler tend to read only settings. */
   earlierRequest: 0.03,
   /** It applies for each doubling of a pair's runs, so that no pair takes the whole budget. */
   runs: 0.25,
+  /** It applies for each doubling of a pair's failed runs, most of which repeat a finding. */
+  failures: 0.3,
 } as const;
 
 const ORDERS_PER_CASE = 2_000;
+/** The number of places at which a call is paused for two others. */
+const LONG_PAUSES_MAX = 3;
 
 export interface Case {
   readonly setup: readonly Call[];
@@ -51,56 +80,57 @@ export interface PlannerContext {
   hasFaults(): boolean;
   isCurrent(path: Path): boolean;
   isRejection(path: Path): boolean;
-  /** Runs a case. Returns its schedule, or null if the run could not be checked as scheduled. */
-  run<S extends Schedule>(each: Case, create: (late: ReadonlySet<string>) => S): Promise<S | null>;
+  /** Runs a case. Returns null if the run could not be checked as scheduled. */
+  run<S extends Schedule>(
+    each: Case,
+    create: (late: ReadonlySet<string>) => S,
+  ): Promise<{ schedule: S; hasFailed: boolean } | null>;
 }
 
-/** The work for two methods, or for the faults of one. A task returns a promise if it starts a run. */
+/**
+ * The work for two methods, or for the faults of one. The group without methods has the pairs for which
+ * no conflict is known. A task returns a promise if it starts a run.
+ */
 export interface Group {
   readonly methods: readonly string[];
   readonly tasks: Agenda<() => Promise<void> | void>;
   runs: number;
+  failures: number;
   isCutShort: boolean;
 }
 
-interface Entry extends Case {
+interface PlannedCase extends Case {
   readonly group: Group;
+  /** The first call is paused at each of these events in turn. */
+  readonly pauses?: readonly Pause[];
+  /** Whether only the pauses are tried, and no other order. */
+  readonly isGuess?: boolean;
+}
+
+interface Entry extends PlannedCase {
   readonly rank: number;
   /** For each planned order, whether it has run. */
   readonly orders: Map<string, boolean>;
 }
 
-/** Returns the write that ends the widest window in which `other` can invalidate a read of `path`. */
-function findStaleWrite(path: Path, other: Path): Request | undefined {
-  const read = path.requests.findIndex(
-    ({ access }) =>
-      access.writes.length === 0 && other.writes.some((write) => affects(write, access)),
-  );
-  const writes = path.requests.filter(
-    ({ access }, at) => read >= 0 && at > read && access.writes.length > 0,
-  );
-  return writes.find(({ access }) => conflictsWith(access, other));
-}
+/** Returns whether `path` shows that the method of `x` fails directly after that of `y`. */
+const showsInvalidation = (path: Path, x: Path, y: Path): boolean =>
+  !path.hasSucceeded &&
+  x.hasSucceeded &&
+  y.hasSucceeded &&
+  path.method === x.method &&
+  path.setup.at(-1)?.[0] === y.method;
 
-/** Appends the calls of `b` that `a` lacks. */
-function mergeSetups(a: readonly Call[], b: readonly Call[]): Call[] {
-  const unmatched = a.map(keyOf);
-  const isExtra = (call: Call): boolean => {
-    const index = unmatched.indexOf(keyOf(call));
-    if (index >= 0) unmatched.splice(index, 1);
-    return index < 0;
-  };
-  return [...a, ...b.filter(isExtra)];
-}
-
-const responseTo = (request: string): string => request.replace(/\?(?=(\*\d+)?$)/, '=');
-
-const rankOf = ({ tasks, runs }: Group): number => tasks.rank + COSTS.runs * Math.log2(1 + runs);
+const rankOf = ({ tasks, runs, failures }: Group): number =>
+  tasks.rank + COSTS.runs * Math.log2(1 + runs) + COSTS.failures * Math.log2(1 + failures);
 
 export class Planner {
   readonly #groups = new Map<string, Group>();
   readonly #entries = new Map<string, Entry>();
   readonly #context: PlannerContext;
+  readonly #paths: Path[] = [];
+  /** Each function plans the cases in which a path follows the second call of a pair. */
+  readonly #extensions: ((path: Path) => void)[] = [];
   #keepsRequestOrder = false;
 
   constructor(context: PlannerContext) {
@@ -115,10 +145,18 @@ export class Planner {
     return this.groups.some(({ tasks }) => !tasks.isEmpty);
   }
 
-  /** Executes the most promising run, if there is one. */
+  get hasUntried(): boolean {
+    return this.groups.some(({ runs, tasks }) => runs === 0 && !tasks.isEmpty);
+  }
+
+  /** Executes the most promising run, if there is one. No group gets a second run while another has had none. */
   async step(): Promise<void> {
     while (this.hasWork) {
-      const group = this.groups.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+      const open = this.groups.filter(({ tasks }) => !tasks.isEmpty);
+      const untried = open.filter(({ runs }) => runs === 0);
+      const group = (untried.length > 0 ? untried : open).reduce((a, b) =>
+        rankOf(b) < rankOf(a) ? b : a,
+      );
       const run = group.tasks.take()?.();
       if (run !== undefined) return run;
     }
@@ -129,48 +167,81 @@ export class Planner {
     const { setup, call, method } = path;
     if (path.writes.length > 0 && this.#context.hasFaults()) {
       const rank = path.hasSucceeded ? 0 : COSTS.rejection;
-      this.#groupOf([method]).tasks.add(rank, () => {
+      const group = this.#groupOf([method]);
+      group.tasks.add(rank, () => {
         if (!this.#context.isCurrent(path)) return;
-        this.#addCase({ setup, clients: [[call]] }, rank - COSTS.enumeration);
-        this.#addCase({ setup, clients: [[call, call]] }, rank - COSTS.enumeration + COSTS.retry);
+        this.#addCase({ group, setup, clients: [[call]] }, rank - COSTS.enumeration);
+        this.#addCase(
+          { group, setup, clients: [[call, call]] },
+          rank - COSTS.enumeration + COSTS.retry,
+        );
       });
     }
-    for (const other of this.#context.clients > 1 ? known : []) {
-      if (!mayAffect(path, other) && !mayAffect(other, path)) continue;
+    if (this.#context.clients < 2) return;
+    this.#paths.push(path);
+    for (const other of known) {
       this.#addPair(path, other);
       if (other !== path) this.#addPair(other, path);
+      // A new rejection raises the priority of pairs that are already planned.
+      for (const y of other.method === method ? known : [])
+        if (showsInvalidation(path, other, y)) this.#addPair(other, y);
     }
+    for (const extend of this.#extensions) extend(path);
   }
 
-  addBoundary(last: Path, { call }: Path): void {
+  addBoundary(last: Path, { call }: Path, isFirst: boolean): void {
     if (this.#context.clients < 2) return;
     const write = findStaleWrite(last, last);
-    const rank = write === undefined ? COSTS.unsuspicious : -COSTS.otherArguments;
-    this.#addCase({ setup: last.setup, clients: [[last.call], [call]] }, rank, write);
+    const rank = write === undefined || !isFirst ? COSTS.unsuspicious : -COSTS.otherArguments;
+    const [group, pauses] = [this.#groupOf([last.method, last.method]), write ? [write] : []];
+    this.#addCase({ group, pauses, setup: last.setup, clients: [[last.call], [call]] }, rank);
   }
 
+  #rankOfPair(x: Path, y: Path, hasPause: boolean): number {
+    const { isRejection } = this.#context;
+    return (
+      (findStaleWrite(x, y) === undefined ? COSTS.unsuspicious * (hasPause ? 0.6 : 1) : 0) +
+      COSTS.setupCall * Math.max(x.setup.length, y.setup.length) +
+      (this.#paths.some((path) => showsInvalidation(path, x, y)) ? COSTS.invalidation : 0) +
+      (x !== y && (needs(x, y) || needs(y, x)) ? COSTS.repeatedSetup : 0) +
+      (x === y ? 0 : COSTS.otherMethod) +
+      COSTS.rejection * (Number(isRejection(x)) + Number(isRejection(y)))
+    );
+  }
+
+  /** Plans the cases in which `y` interrupts `x`. */
   #addPair(x: Path, y: Path): void {
     const { args, clients, isCurrent, isRejection } = this.#context;
-    const write = findStaleWrite(x, y);
+    const hasConflict = mayAffect(x, y) || mayAffect(y, x);
+    const pauses = [...findDataPauses(x, [y]).slice(0, 1), ...findMemoryPauses(x, [y])];
+    if (!hasConflict && pauses.length === 0) return;
+    const isRelated = hasConflict || (usesMemory(x) && usesMemory(y)) || needs(x, y);
     const contended = x.requests.filter(({ access }) => conflictsWith(access, y));
-    const rank =
-      (write === undefined ? COSTS.unsuspicious * (contended.length > 1 ? 0.6 : 1) : 0) +
-      (x === y ? 0 : COSTS.otherMethod) +
-      COSTS.rejection * (Number(isRejection(x)) + Number(isRejection(y)));
+    const rank = this.#rankOfPair(x, y, pauses.length > 0) + (isRelated ? 0 : COSTS.unrelated);
+    // With a single conflict, only what the call does with the response can be stale.
+    if (pauses.length === 0)
+      pauses.push(...contended.filter(({ isJob }) => !isJob).map(atResponse));
+    const group = this.#groupOf(isRelated ? [x.method, y.method] : []);
     // Most cases never run in a short search, so they are built on demand.
-    this.#groupOf([x.method, y.method]).tasks.add(rank, () => {
+    group.tasks.add(rank, () => {
       if (!isCurrent(x) || !isCurrent(y)) return;
       const add = (setup: readonly Call[], cost: number, ...others: Call[]): void =>
         this.#addCase(
-          { setup, clients: [x.call, ...others].map((call) => [call]) },
+          {
+            group,
+            pauses,
+            isGuess: !hasConflict,
+            setup,
+            clients: [x.call, ...others].map((call) => [call]),
+          },
           rank + cost,
-          write ?? contended.slice(1).at(-1),
         );
       const aligned = x === y ? x.call : args.like(y.method, x.call, y.call);
       const merged = mergeSetups(x.setup, y.setup);
       // A setup that contains the first call has probably used up its effect.
       const isSpent = merged.slice(x.setup.length).some(([method]) => method === x.method);
       add(merged, isSpent ? COSTS.otherSetup : 0, aligned);
+      if (!isRelated) return;
       add(x.setup, isSpent ? 0 : COSTS.otherArguments, aligned);
       if (isSpent)
         add(
@@ -180,6 +251,13 @@ export class Planner {
         );
       add(merged, COSTS.otherSetup, y.call);
       if (isRejection(x) || isRejection(y)) return;
+      if (leavesDataFor(y, x) || usesMemory(x)) {
+        const pair = { group, setup: isSpent ? x.setup : merged, clients: [[x.call], [aligned]] };
+        const extend = (z: Path): void =>
+          this.#addSecondCall(pair, [x, y, z], rank + COSTS.secondCall);
+        this.#extensions.push(extend);
+        for (const z of this.#paths) extend(z);
+      }
       for (const call of args.variants(aligned)) {
         add(isSpent ? x.setup : merged, COSTS.otherArguments, call);
         if (x !== y) continue;
@@ -193,21 +271,54 @@ export class Planner {
     });
   }
 
-  /** `guess` is the request of the first call before which a preemption is most likely to fail. */
-  #addCase(each: Case, rank: number, guess?: Request): void {
+  /** Runs `y` and `z` while `x` is paused. A check in `x` that notices a delete may miss a delete and a create. */
+  #addSecondCall(
+    { group, setup, clients }: PlannedCase,
+    [x, y, z]: [Path, Path, Path],
+    rank: number,
+  ): void {
+    const { args, isCurrent, isRejection } = this.#context;
+    const isLikely = y.method !== z.method && (needs(x, z) || needs(z, y));
+    if (!leavesDataFor(z, x) && !(usesMemory(x) && (isLikely || usesMemory(z)))) return;
+    const pauses = [...findDataPauses(x, [y, z]), ...findMemoryPauses(x, [y, z])]
+      .filter(({ isJob }) => !isJob)
+      .slice(0, isLikely ? LONG_PAUSES_MAX : 1);
+    if (pauses.length === 0) return;
+    const total = rank + (isLikely ? 0 : COSTS.unrelatedCall);
+    group.tasks.add(total, () => {
+      if (![x, y, z].every(isCurrent) || isRejection(z)) return;
+      const [paused = [], others = []] = clients;
+      const aligned = args.like(z.method, ...others, ...paused, ...setup.toReversed(), z.call);
+      // Restoring exactly the old state is usually harmless, so another argument comes first.
+      const [varied = aligned, ...rest] = args.variants(aligned);
+      for (const call of [varied, aligned, ...(isLikely ? rest : [])]) {
+        const cost = rest.includes(call) ? COSTS.otherArguments : 0;
+        this.#addCase(
+          { group, pauses, isGuess: true, setup, clients: [paused, [...others, call]] },
+          total + cost,
+        );
+      }
+    });
+  }
+
+  #addCase(each: PlannedCase, rank: number): void {
+    const { group, pauses = [], isGuess = false } = each;
     const key = [each.setup, ...each.clients].map((calls) => calls.map(keyOf).join()).join(' | ');
     const known = this.#entries.get(key);
-    if (known !== undefined && known.rank <= rank) return;
-    const group = this.#groupOf(each.clients.slice(0, 2).map(([call]) => call?.[0] ?? ''));
-    const entry: Entry = { ...each, group, rank, orders: known?.orders ?? new Map() };
+    const entry: Entry = {
+      ...each,
+      rank: Math.min(rank, known?.rank ?? rank),
+      orders: known?.orders ?? new Map(),
+    };
     this.#entries.set(key, entry);
-    if (guess?.isJob === true) this.#addJobGuesses(entry, guess);
-    else if (guess !== undefined) group.tasks.add(rank, () => this.#startGuess(entry, guess));
-    group.tasks.add(rank + COSTS.enumeration, () => this.#start(entry, []));
+    for (const [index, pause] of pauses.entries())
+      if (pause.isJob === true) this.#addJobGuesses(entry, pause);
+      else group.tasks.add(rank + index * COSTS.laterPause, () => this.#startGuess(entry, pause));
+    if (!isGuess) group.tasks.add(rank + COSTS.enumeration, () => this.#start(entry, []));
   }
 
   /** A job waits for the other call, and then for the job of that call. */
-  #addJobGuesses(entry: Entry, { name: at }: Request): void {
+  #addJobGuesses(entry: Entry, { name: at }: Pause): void {
     const waits = ['B1', workersOf(0), workersOf(1)].map((to) => ({ at, to }));
     // A worker that polls would otherwise start only after both calls.
     for (const order of [waits, [{ at: 'B1', to: workersOf(0) }, ...waits]])
@@ -215,11 +326,12 @@ export class Planner {
   }
 
   /** On a shared connection, no request can overtake `guess`, so the previous response waits instead. */
-  #startGuess(entry: Entry, guess: Request): Promise<void> | void {
+  #startGuess(entry: Entry, guess: Pause): Promise<void> | void {
     const { name, previous } = guess;
     const isEarly = this.#keepsRequestOrder && previous !== undefined;
     const at = `A1:${isEarly ? responseTo(previous) : name}`;
-    return this.#start(entry, [{ at, to: 'B1' }], true)?.then(() => {
+    const order = (entry.clients[1] ?? []).map((_, index) => ({ at, to: `B${index + 1}` }));
+    return this.#start(entry, order, true)?.then(() => {
       if (!isEarly && this.#keepsRequestOrder)
         entry.group.tasks.add(entry.rank, () => this.#startGuess(entry, guess));
     });
@@ -248,12 +360,13 @@ export class Planner {
     const { group, clients } = entry;
     let remaining: Deviation[] = [];
     group.runs++;
-    const schedule = await this.#context.run(entry, (late) =>
+    const result = await this.#context.run(entry, (late) =>
       createPreemptingSchedule(late, follow((remaining = [...deviations]))),
     );
-    group.isCutShort ||= schedule === null || (remaining.length > 0 && !isGuess);
-    if (schedule === null) return;
-    const { decisions } = schedule;
+    group.isCutShort ||= result === null || (remaining.length > 0 && !isGuess);
+    if (result === null) return;
+    const { decisions } = result.schedule;
+    group.failures += Number(result.hasFailed);
     this.#keepsRequestOrder ||= isGuess && isFutile(decisions);
     if (clients.length === 1) {
       if (deviations.length > 0) return;
@@ -264,7 +377,7 @@ export class Planner {
       for (const fault of [...ofCall, ...ofJob]) this.#addOrder(entry, [fault], COSTS.enumeration);
       return;
     }
-    if (decisions.some(({ preempted }) => preempted?.kind === 'answer')) return;
+    if (entry.isGuess || decisions.some(({ preempted }) => preempted?.kind === 'answer')) return;
     const reversals = findReversals(decisions);
     // A preemption before the first conflict only lets the other call start, so it is free.
     const opening = reversals[0]?.length === 1 ? reversals[0][0] : deviations[0];
@@ -297,6 +410,7 @@ export class Planner {
       methods,
       tasks: new Agenda(),
       runs: 0,
+      failures: 0,
       isCutShort: false,
     };
     this.#groups.set(key, group);

@@ -15,18 +15,20 @@ import type { CallLists } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
 import type { Path } from './paths.ts';
-import { conflictsWith, mayAffect } from './paths.ts';
+import { conflictsWith, mayAffect, usesMemory } from './paths.ts';
 import type { Case, Group } from './planner.ts';
 import { Planner } from './planner.ts';
 import { createPreemptingSchedule } from './preemptions.ts';
 
 /**
- * The share of the calls that each activity makes while it has work. Conflict detection misses state in
- * memory, triggers and timers, so `blind` ignores all that was learned.
+ * The share of the calls that each activity makes while it has work. Conflict detection is only a
+ * guess and knows no timers, so `blind` ignores all that was learned.
  */
 const SHARES = { learn: 2.5, plan: 5, related: 1.2, blind: 1.8 } as const;
 /** The share of learning once only variations of known states are left. */
 const LATE_LEARNING_SHARE = 1;
+/** The share of learning while it shortens setups, which makes all later runs cheaper. */
+const SHORTENING_SHARE = 10;
 const READERS_MAX = 3;
 const RELATED_CLIENTS_MAX = 4;
 /** Further schedules of a random case are cheap, because its sequential results are known. */
@@ -80,7 +82,7 @@ export class DirectedSearch {
     });
     this.#learner = new Learner(context.args, this.#random, {
       onPath: (path) => this.#planner.addPath(path, this.#learner.paths),
-      onBoundary: (last, next) => this.#planner.addBoundary(last, next),
+      onBoundary: (...boundary) => this.#planner.addBoundary(...boundary),
     });
   }
 
@@ -121,10 +123,16 @@ export class DirectedSearch {
   /** Makes a run of the activity that is furthest behind its share, or of the `requested` one. */
   async step(requested?: 'blind'): Promise<void> {
     const { rounds, paths } = this.#learner;
-    const { hasWork } = this.#planner;
+    const { hasWork, hasUntried } = this.#planner;
     const shares: Record<Activity, number> = {
-      learn: rounds.isEmpty ? 0 : rounds.rank < 1 || !hasWork ? SHARES.learn : LATE_LEARNING_SHARE,
-      plan: hasWork ? SHARES.plan : 0,
+      learn: rounds.isEmpty
+        ? 0
+        : rounds.rank < 0
+          ? SHORTENING_SHARE
+          : rounds.rank < 1 || !hasWork
+            ? SHARES.learn
+            : LATE_LEARNING_SHARE,
+      plan: hasWork ? SHARES.plan * (hasUntried ? 2 : 1) : 0,
       related: paths.some(({ writes }) => writes.length > 0) ? SHARES.related : 0,
       blind: SHARES.blind * (hasWork ? 1 : 2),
     };
@@ -155,11 +163,12 @@ export class DirectedSearch {
   async exercise(method: string): Promise<void> {
     const { args, clients } = this.#context;
     if (!args.methods.includes(method)) return;
-    const find = (): Path | undefined =>
-      this.#learner.paths.find((path) => path.method === method && path.hasSucceeded);
-    while (find() === undefined && this.#learner.rounds.rank <= 1)
+    const find = (outcome: 'hasSucceeded' | 'hasCompleted'): Path | undefined =>
+      this.#learner.paths.find((path) => path.method === method && path[outcome]);
+    while (find('hasCompleted') === undefined && this.#learner.rounds.rank <= 1)
       await this.#learner.step((calls) => this.#runSequence(calls));
-    const { setup = [], call = args.like(method) } = find() ?? {};
+    const { setup = [], call = args.like(method) } =
+      find('hasSucceeded') ?? find('hasCompleted') ?? {};
     await this.#runCase({ setup, clients: [[call], [call]].slice(0, clients) }, (late) =>
       createPreemptingSchedule(late, (_, [to]) => (to === undefined ? undefined : { to })),
     );
@@ -199,7 +208,7 @@ export class DirectedSearch {
   async #runCase<S extends Schedule>(
     each: Case,
     create: (late: ReadonlySet<string>) => S,
-  ): Promise<S | null> {
+  ): Promise<{ schedule: S; hasFailed: boolean } | null> {
     const [own = [], ...others] = each.clients;
     const calls = each.clients.flat();
     const plan =
@@ -218,7 +227,7 @@ export class DirectedSearch {
     // A failed run leads to further orders too, because they may do more harm.
     const isUnchecked =
       fault === null ? this.#context.runner.evidence.isUndecided(run) : run.hasLagged;
-    return isUnchecked ? null : schedule;
+    return isUnchecked || schedule === null ? null : { schedule, hasFailed: fault !== null };
   }
 
   /** Returns calls whose results depend on what `calls` write, because a lost update shows only later. */
@@ -229,7 +238,11 @@ export class DirectedSearch {
     const { paths } = this.#learner;
     const writers = paths.filter(({ method }) => methods.includes(method));
     const affected = args.methods.filter((method) =>
-      paths.some((path) => path.method === method && writers.some((each) => mayAffect(each, path))),
+      paths.some(
+        (path) =>
+          path.method === method &&
+          writers.some((each) => mayAffect(each, path) || (usesMemory(each) && usesMemory(path))),
+      ),
     );
     // A reader may fill a cache, so one path without writes is enough.
     const readers = affected.filter((method) =>
@@ -296,11 +309,16 @@ export class DirectedSearch {
     const probability = pick(random, [0.15, 0.3, 0.5]);
     const steady = pick(random, ['B', '']);
     const contended = new Set<string>();
+    // The steady client makes all its calls during one pause.
+    let isPaused = false;
     let faultIn =
       random() < 0.5 ? Math.floor(random() * paths.flatMap(({ writes }) => writes).length) : -1;
     return createPreemptingSchedule(
       late,
       ({ kind, owner, of, access = UNKNOWN_ACCESS, mishaps }, rivals) => {
+        isPaused ||= owner[0] === steady;
+        const next = rivals.find((id) => id[0] === steady);
+        if (isPaused && owner[0] !== steady && next !== undefined) return { to: next };
         const qualified = { store: of, ...access };
         const isHot =
           kind === 'question' &&
