@@ -220,6 +220,7 @@ export class Runner {
     const { limits, services } = this;
     const conditions = [
       limits.steps,
+      services?.gate.data.revision,
       services?.gate.rowIds.columnCount,
       services?.clock.isWaitedFor,
     ];

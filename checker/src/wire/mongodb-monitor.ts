@@ -9,6 +9,11 @@ import type { Client, Monitor, Response, Transactions } from './protocol.ts';
 import { checked, credentialsOf, decodePart } from './protocol.ts';
 import { authenticateWithScram } from './scram.ts';
 
+export interface MongoMonitor extends Monitor<MongoRequest> {
+  /** Returns the commands that change a database, in lower case. */
+  listWriteCommands(): Promise<Set<string>>;
+}
+
 type Run = (command: Document, database?: string) => Promise<Document>;
 
 /** Reading a collection waits this long for a lock. */
@@ -77,7 +82,7 @@ async function logIn(run: Run, url: URL): Promise<void> {
   });
 }
 
-export async function createMongoMonitor(client: Client, url: URL): Promise<Monitor<MongoRequest>> {
+export async function createMongoMonitor(client: Client, url: URL): Promise<MongoMonitor> {
   if ((url.searchParams.get('tls') ?? url.searchParams.get('ssl')) === 'true')
     await client.startTls();
   const run: Run = async (command, $db = 'admin') =>
@@ -107,6 +112,19 @@ export async function createMongoMonitor(client: Client, url: URL): Promise<Moni
   return {
     hasSessions: true,
     transactions,
+    async listWriteCommands() {
+      const commands = (await run({ listCommands: 1 }))['commands'] as Record<string, Document>;
+      // Only the primary may run them. Before version 5, the flags had other names.
+      const writes = ([, flags]: [string, Document]): boolean =>
+        !['adminOnly', 'secondaryOk', 'secondaryOverrideOk', 'slaveOk', 'slaveOverrideOk'].some(
+          (flag) => flags[flag],
+        );
+      return new Set(
+        Object.entries(commands)
+          .filter(writes)
+          .map(([name]) => name.toLowerCase()),
+      );
+    },
     inspect: async (ids) =>
       new Map(
         (await findOperations(ids)).map((each) => [

@@ -19,7 +19,6 @@ import type { Parser, Reader } from './reader.ts';
 /** These commands may contain credentials. */
 const LOGIN = /^(hello|ismaster|saslStart|saslContinue|authenticate)$/i;
 const SILENT = /^(ping|buildInfo|endSessions|killCursors)$/i;
-const WRITE = /^(insert|update|delete|findAndModify|drop)$/i;
 /** The fields that a driver or server adds to every message. */
 const ENVELOPE =
   /^(\$.*|lsid|txnNumber|autocommit|startTransaction|ordered|singleBatch|batchSize|cursor|api[A-Z].*|ok|operationTime|opTime|electionId|recoveryToken|lastErrorObject)$/;
@@ -51,28 +50,33 @@ function formatPayload(entries: readonly (readonly [string, unknown])[]): string
     .join(', ');
 }
 
-/** Returns the collections that the stages of a pipeline name, at any depth. */
-function findCollections(value: unknown, stages: RegExp): string[] {
+/** Returns the collection that a stage or an output option names. */
+function namespaceOf(target: unknown, database: unknown): string[] {
+  if (!isDocument(target))
+    return typeof target === 'string' ? [`${String(database)}.${target}`] : [];
+  const { from, into, coll, replace, merge, reduce, db = database } = target;
+  return namespaceOf(from ?? into ?? coll ?? replace ?? merge ?? reduce, db);
+}
+
+/** Returns the arguments of the matching stages of a pipeline, at any depth. */
+function findStages(value: unknown, stages: RegExp): unknown[] {
   if (!Array.isArray(value) && !isDocument(value)) return [];
-  const nameOf = (target: unknown): string[] => {
-    if (isDocument(target)) return nameOf(target['from'] ?? target['into'] ?? target['coll']);
-    return typeof target === 'string' ? [target] : [];
-  };
   return Object.entries(value).flatMap(([name, field]) => [
-    ...(stages.test(name) ? nameOf(field) : []),
-    ...findCollections(field, stages),
+    ...(stages.test(name) ? [field] : []),
+    ...findStages(field, stages),
   ]);
 }
 
 function collectionsOf(name: string, command: Document, bytes: Buffer): Collections {
-  const { [name]: target, collection = target, pipeline, $db } = command;
-  const own = typeof collection === 'string' ? [collection] : [];
-  const written = WRITE.test(name) ? own : findCollections(pipeline, /^\$(out|merge)$/);
+  const { [name]: target, collection = target, pipeline, out, to, $db } = command;
+  const resolve = (own: unknown, stages: RegExp): string[] =>
+    [own, ...findStages(pipeline, stages)].flatMap((each) => namespaceOf(each, $db));
   return {
-    collections: [...own, ...findCollections(pipeline, /^\$(lookup|graphLookup|unionWith)$/)],
-    written,
+    command: name,
+    collections: resolve(collection, /^\$(lookup|graphLookup|unionWith)$/),
+    outputs:
+      name === 'renameCollection' ? [target, to].map(String) : resolve(out, /^\$(out|merge)$/),
     usesClock: bytes.includes('$$NOW'),
-    database: () => String($db),
   };
 }
 
@@ -101,7 +105,10 @@ const codec: Codec<MongoRequest> = {
     if (LOGIN.test(name))
       return { ...HANDSHAKE, id, command, isHeartbeat: 'maxAwaitTimeMS' in command };
     const content = collectionsOf(name, command, bytes);
-    const words = [name, ...content.collections.slice(0, 1)];
+    const words = [
+      name,
+      ...content.collections.slice(0, 1).map((each) => each.replace(/.*?\./, '')),
+    ];
     const start = command['startTransaction'] === true ? 'startTransaction; ' : '';
     return {
       id,

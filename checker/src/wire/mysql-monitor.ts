@@ -2,7 +2,7 @@
 
 import { createHash, publicEncrypt } from 'node:crypto';
 import type { Client, Monitor } from './protocol.ts';
-import { checked, credentialsOf, decodePart } from './protocol.ts';
+import { checked, credentialsOf } from './protocol.ts';
 import { Fields } from './reader.ts';
 
 export const COMMAND = {
@@ -121,11 +121,7 @@ export async function createMysqlMonitor(client: Client, url: URL): Promise<Moni
           code: 'hidden-lock-waits',
           detail: isMariadb ? 'the PROCESS privilege' : 'SELECT on performance_schema',
         },
-    async read([sql = '']) {
-      // `reset` may have created the database since the login.
-      await client.query(encodeQuery(`use ${quoteName(decodePart(url.pathname.slice(1)))}`));
-      return (await query(encodeQuery(sql))).rows ?? [];
-    },
+    read: async ([sql = '']) => (await query(encodeQuery(sql))).rows ?? [],
     async inspect(ids, quietMs) {
       const { rows = [] } = await query(encodeQuery('show processlist'));
       const rowLockWaits = await findRowLockWaits(client, isMariadb);

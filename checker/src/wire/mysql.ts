@@ -9,7 +9,7 @@ import {
 } from './mysql-monitor.ts';
 import { readBinaryValues, readLength, readText } from './mysql-values.ts';
 import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
-import { HANDSHAKE, UNUSED_NAME, UnsupportedError } from './protocol.ts';
+import { HANDSHAKE, UNUSED_NAME, UnsupportedError, decodePart } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
@@ -26,6 +26,7 @@ interface Statement {
 
 interface MysqlRequest extends Request {
   readonly command?: number;
+  readonly nextDatabase?: string | undefined;
   readonly statement?: Statement;
   /** The prepared statement that the request executes. */
   readonly executed?: Statement | undefined;
@@ -85,6 +86,12 @@ class MysqlCodec implements Codec<MysqlRequest> {
   /** Whether an EOF packet follows column definitions. It depends on the client's capabilities. */
   #hasEofPackets = true;
   #hasAttributes = false;
+  #database: string;
+
+  /** The URL's database is assumed until the server has been asked. */
+  constructor({ pathname }: URL) {
+    this.#database = decodePart(pathname.slice(1));
+  }
 
   *readRequest(reader: Reader): Parser<MysqlRequest> {
     const sequence = (yield* reader.peek(4))[3];
@@ -102,8 +109,13 @@ class MysqlCodec implements Codec<MysqlRequest> {
       return this.#readExecute(command, new Fields(packet.subarray(1)));
     if (command === COMMAND.close) this.#statements.delete(packet.readUInt32LE(1));
     const text = packet.toString('utf8', 1).replace(NO_ATTRIBUTES, '');
-    const request = sqlRequest(text, () => formatStatement(text, []));
-    if (command === COMMAND.query) return { ...request, command };
+    const request = sqlRequest(
+      text,
+      () => formatStatement(text, []),
+      () => this.#database,
+    );
+    if (command === COMMAND.query)
+      return { ...request, command, nextDatabase: /^\s*use\s+`?([^`;\s]+)/i.exec(text)?.[1] };
     const statement = { text, parameterCount: 0, types: [], columns: [] };
     if (command === COMMAND.prepare) this.#lastPrepared = statement;
     return {
@@ -111,6 +123,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
       kind: command === COMMAND.quit ? 'handshake' : 'silent',
       command,
       statement,
+      nextDatabase: command === COMMAND.useDatabase ? text : undefined,
       hasResponse: () =>
         command !== COMMAND.quit && command !== COMMAND.close && command !== COMMAND.longData,
     };
@@ -127,7 +140,11 @@ class MysqlCodec implements Codec<MysqlRequest> {
     // The number of parameters is unknown until the server has prepared the statement.
     let parameters = id === LAST_STATEMENT_ID ? null : read();
     const describe = (): string => formatStatement(text, (parameters ??= read()));
-    return { ...sqlRequest(text, describe), command: COMMAND.execute, executed };
+    return {
+      ...sqlRequest(text, describe, () => this.#database),
+      command: COMMAND.execute,
+      executed,
+    };
   }
 
   #readParameters(statement: Statement, fields: Fields): Cell[] {
@@ -154,6 +171,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
       const continuesHandshake = packet[0] !== PACKET.ok && packet[0] !== PACKET.error;
       return { ...result.toResponse(), continuesHandshake, isNotification: request === null };
     }
+    if (packet[0] === PACKET.ok) this.#database = request.nextDatabase ?? this.#database;
     for (; ; packet = yield* readPacket(reader)) {
       if (packet[0] === PACKET.error) result.fail(readError(packet));
       else if (request.statement !== undefined) {
@@ -225,10 +243,12 @@ class MysqlCodec implements Codec<MysqlRequest> {
 
   async identify(query: Query): Promise<Session | null> {
     // The handshake may have been missed. Without query attributes, the header is a syntax error.
-    const sql = 'select connection_id()';
+    const sql = 'select connection_id(), database()';
     const attempt = await query(encodeQuery(NO_ATTRIBUTES + sql));
     this.#hasAttributes = attempt.error === undefined;
-    const id = (this.#hasAttributes ? attempt : await query(encodeQuery(sql))).rows?.[0]?.[0];
+    const [id, database] =
+      (this.#hasAttributes ? attempt : await query(encodeQuery(sql))).rows?.[0] ?? [];
+    this.#database = database ?? '';
     return id === undefined ? null : { id: Number(id) };
   }
 
@@ -258,6 +278,6 @@ export const mysql: Protocol = {
       throw new UnsupportedError('compression');
     return true;
   },
-  createCodec: () => new MysqlCodec(),
+  createCodec: (url) => new MysqlCodec(url),
   createMonitor: createMysqlMonitor,
 };

@@ -294,6 +294,12 @@ class PostgresCodec implements Codec<PostgresRequest> {
     return { id: Number(pid) };
   }
 
+  stateAround({ ending }: PostgresRequest): 'idle' | 'transaction' | null {
+    if (!'QS'.includes(ending) || !this.#isReady || this.#isSkipping || this.#status === 'E')
+      return null;
+    return this.#status === 'I' ? 'idle' : 'transaction';
+  }
+
   deferCommit(
     { ending, content }: PostgresRequest,
     query: Query,

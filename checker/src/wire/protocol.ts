@@ -4,19 +4,30 @@ import { randomBytes } from 'node:crypto';
 import type { Sender } from './sender.ts';
 import type { Parser, Reader } from './reader.ts';
 
-/** The MongoDB collections that a command names, and those that it may change. */
+/** A MongoDB command. Collections have the form "database.collection". */
 export interface Collections {
+  readonly command: string;
+  /** The command's own collection, followed by those that its pipeline reads. */
   readonly collections: readonly string[];
-  readonly written: readonly string[];
+  /** The collections that receive its output. */
+  readonly outputs: readonly string[];
   readonly usesClock: boolean;
-  database(): string;
 }
 
-/** The full text of a request's statements, its Redis commands as Latin-1 words, or its collections. */
-export type Content =
-  | Collections
-  | { readonly sql: string }
-  | { readonly commands: readonly (readonly string[])[]; database(): string };
+/** The full text of a request's statements. */
+export interface Sql {
+  readonly sql: string;
+  /** Returns the default database of a MySQL session. */
+  readonly database?: () => string;
+}
+
+/** Redis commands as Latin-1 words. */
+export interface Commands {
+  readonly commands: readonly (readonly string[])[];
+  readonly database: () => string;
+}
+
+export type Content = Collections | Sql | Commands;
 
 /** Both names are quoted for SQL. `table` is empty if the server does not name an auto-increment column. */
 export interface IdSource {
@@ -59,6 +70,8 @@ export interface Response {
   /** Whether the client must send another handshake message. */
   readonly continuesHandshake?: boolean;
   readonly rows?: readonly (readonly Cell[])[];
+  /** A Redis reply with its nesting. */
+  readonly value?: unknown;
   readonly error?: string | undefined;
   /** The notifications inside the response to a query of our own, which belong to the application. */
   readonly notifications?: readonly Received<Response>[];
@@ -102,6 +115,8 @@ export interface Codec<R extends Request = Request> {
    * undefined if a query before `next` could change the outcome of that request.
    */
   identify?(query: Query, next: R | null): Promise<Session | null | undefined>;
+  /** Returns null unless a query of our own can run now, directly before or after `request`. */
+  stateAround?(request: R): 'idle' | 'transaction' | null;
   /** Sends `request` and commits it after `pause`. Returns null, without sending it, if it is unsuitable. */
   deferCommit?(
     request: R,

@@ -9,15 +9,70 @@ import { RedisExpiry } from './redis-expiry.ts';
 /** Without CLIENT LIST, a blocking command that takes this long is assumed to be blocked. */
 const BLOCKED_GUESS_MS = 5;
 
-export async function createRedisMonitor(client: Client, url: URL): Promise<Monitor<RedisRequest>> {
-  if (url.protocol === 'rediss:') await client.startTls();
+/** The positions of a command's keys are `first` to `last`, which counts from the end if negative. */
+export interface CommandInfo {
+  readonly flags: readonly string[];
+  readonly first: number;
+  readonly last: number;
+  readonly step: number;
+}
+
+interface ExecutedCommand {
+  readonly database: string;
+  readonly isScripted: boolean;
+  readonly words: readonly string[];
+}
+
+export interface RedisMonitor extends Monitor<RedisRequest> {
+  /** A subcommand has a name such as "xgroup|create". */
+  listCommands(): Promise<Map<string, CommandInfo>>;
+  /** Resolves to a function that stops the feed, and returns the commands that all clients have run. */
+  startFeed(): Promise<() => Promise<ExecutedCommand[]>>;
+}
+
+const parseCommands = (list: unknown = []): [string, CommandInfo][] =>
+  (list as unknown[][]).flatMap(([name, , flags, first, last, step, , , , subcommands]) => [
+    [
+      String(name).toLowerCase(),
+      { flags: flags as string[], first: Number(first), last: Number(last), step: Number(step) },
+    ],
+    ...parseCommands(subcommands),
+  ]);
+
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  a: '\u0007',
+  b: '\b',
+};
+
+function parseFeedLine({ value }: Response): ExecutedCommand {
+  const [, database = '', sender] = /\[(\d+) (\S+)\]/.exec(String(value)) ?? [];
+  const words = [...String(value).matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"/g)].map(([, word = '']) =>
+    word.replaceAll(/\\(x..|.)/g, (_, code: string) =>
+      code.length > 1 ? String.fromCodePoint(Number(`0${code}`)) : (ESCAPES[code] ?? code),
+    ),
+  );
+  return { database, isScripted: sender === 'lua', words };
+}
+
+async function logIn({ query }: Client, url: URL): Promise<void> {
+  const { user, password } = credentialsOf(url);
+  const login = [user || 'default', password].map((word) => Buffer.from(word).toString('latin1'));
+  if (user + password !== '')
+    await (password === '' ? query : checked(query))(encodeCommand('auth', ...login));
+}
+
+export async function createRedisMonitor(client: Client, url: URL): Promise<RedisMonitor> {
+  const secure = async (target: Client): Promise<Client> => {
+    if (url.protocol === 'rediss:') await target.startTls();
+    return target;
+  };
+  await logIn(await secure(client), url);
   const attempt = (...words: string[]): Promise<Response> => client.query(encodeCommand(...words));
   const command = async (...words: string[]): Promise<string> =>
     (await checked(client.query)(encodeCommand(...words))).rows?.[0]?.[0] ?? '';
-  const { user, password } = credentialsOf(url);
-  const login = [user || 'default', password].map((word) => Buffer.from(word).toString('latin1'));
-  if (password !== '') await command('auth', ...login);
-  else if (user !== '') await attempt('auth', ...login);
   // No client has the ID 0.
   const probes = [
     await attempt('client', 'info'),
@@ -28,6 +83,7 @@ export async function createRedisMonitor(client: Client, url: URL): Promise<Moni
   if (denial !== undefined && !/^(NOPERM|ERR)/.test(denial)) throw new Error(denial);
   const hasSessions = denial === undefined;
 
+  let feedClient: Client | undefined;
   let selected = '0';
   const attemptIn = async (database: string, ...words: string[]): Promise<Response> => {
     const selection = database === selected ? null : command('select', (selected = database));
@@ -38,6 +94,17 @@ export async function createRedisMonitor(client: Client, url: URL): Promise<Moni
     hasSessions,
     limit: hasSessions ? undefined : { code: 'real-blocking-timeouts' },
     expiry,
+    listCommands: async () =>
+      new Map(parseCommands((await checked(client.query)(encodeCommand('command'))).value)),
+    async startFeed() {
+      const feed = (feedClient ??= await secure(client.openSibling()));
+      // RESET has also logged the connection out.
+      await Promise.all([logIn(feed, url), checked(feed.query)(encodeCommand('monitor'))]);
+      return async () => {
+        await feed.query(encodeCommand('reset'));
+        return feed.notifications.splice(0).map(parseFeedLine);
+      };
+    },
     ownsExpiry: (database, key) => expiry.owns(database, key),
     async inspect(ids) {
       const list = await command('client', 'list', 'id', ...ids.map(String));

@@ -90,6 +90,7 @@ class RedisCodec implements Codec<RedisRequest> {
   /** The commands since MULTI, or null outside a transaction. */
   #queued: (readonly string[])[] | null = null;
   #hasSubscribed = false;
+  #isMonitoring = false;
 
   /** Whether the server queues commands. Unlike `#queued`, this follows the responses. */
   #isInMulti = false;
@@ -109,8 +110,12 @@ class RedisCodec implements Codec<RedisRequest> {
       ? (yield* reader.line()).split(/\s+/)
       : ((yield* readValue(reader)) as readonly string[]);
     const name = command[0]?.toLowerCase() ?? '';
-    if (name === 'monitor' || (name === 'client' && command[1]?.toLowerCase() === 'reply'))
+    if (
+      (name === 'monitor' && !isOwn) ||
+      (name === 'client' && command[1]?.toLowerCase() === 'reply')
+    )
       throw new UnsupportedError(name === 'monitor' ? 'MONITOR' : 'CLIENT REPLY');
+    this.#isMonitoring ||= name === 'monitor';
     this.#hasSubscribed ||=
       name.endsWith('subscribe') || (name === 'client' && command[1]?.toLowerCase() === 'tracking');
     const base = { name, isOwn, database: () => this.#database, keys: [], numbers: [] };
@@ -148,7 +153,10 @@ class RedisCodec implements Codec<RedisRequest> {
     const topic = Array.isArray(value) ? String(value[0]) : '';
     // A message can arrive before CLIENT INFO has revealed the subscription.
     const mayBePush = this.#hasSubscribed || request?.name === 'client';
-    const isPush = type === '>' || (mayBePush && /^[ps]?(message|(un)?subscribe)$/.test(topic));
+    const isPush =
+      type === '>' ||
+      (this.#isMonitoring && /^\d/.test(String(value))) ||
+      (mayBePush && /^[ps]?(message|(un)?subscribe)$/.test(topic));
     const error = '-!'.includes(type) ? toUtf8(String(value)) : undefined;
     const isNotification = request === null || (isPush && topic !== request.name);
     if (isNotification) this.#hasSubscribed = true;
@@ -157,6 +165,7 @@ class RedisCodec implements Codec<RedisRequest> {
     else if (error === undefined && request.name === 'select') this.#database = request.database();
     return {
       isNotification,
+      value,
       rows: [flatten(value)],
       error,
       describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),

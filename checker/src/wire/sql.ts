@@ -20,7 +20,7 @@ const ROWS_SHOWN = 3;
 export const guessIdSource = (name: string): IdSource | undefined =>
   /^(id|nextval)$/.test(name) ? { table: '', column: name === 'id' ? name : '' } : undefined;
 
-export function sqlRequest(text: string, describe: () => string): Request {
+export function sqlRequest(text: string, describe: () => string, database?: () => string): Request {
   const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
   const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
   const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
@@ -30,7 +30,7 @@ export function sqlRequest(text: string, describe: () => string): Request {
     label,
     holdsSession: SESSION_LOCK.test(code),
     describe,
-    content: { sql: text },
+    content: { sql: text, ...(database && { database }) },
   };
 }
 

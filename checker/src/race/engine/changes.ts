@@ -8,6 +8,10 @@ export interface Change {
   readonly name: string;
   readonly isTable: boolean;
   readonly idColumns: readonly string[];
+  /** For each column with a foreign key, the table that it refers to. */
+  readonly references?: Readonly<Record<string, string>>;
+  /** The number of rows after the calls. */
+  readonly rowCount?: number;
   readonly added: readonly Row[];
   readonly removed: readonly Row[];
 }

@@ -7,7 +7,7 @@
 import type { World } from './world.ts';
 
 /** `async`: the method returns a promise. `hook`: the dependency uses the result of its callback. */
-type Fact = 'async' | 'async with callback' | 'hook' | 'service' | 'entity';
+type Fact = 'async' | 'async with callback' | 'hook' | 'service' | 'entity' | 'write';
 
 export class Discoveries {
   readonly #world: World;

@@ -10,8 +10,19 @@ export interface Instances {
   call<T>(client: number, work: (object: object) => Promise<T>): Promise<T>;
 }
 
-/** For each distinct state of the data that idle workers poll, the name of its table, key or service. */
-export type Backlog = ReadonlyMap<string, string>;
+/** A row or another sign of work in the data that idle workers poll. */
+export interface Leftover {
+  /** The name of its table, key or service. */
+  readonly place: string;
+  /** One fact names the place. The others give the value of a column, or say that it has one. */
+  readonly facts: readonly string[];
+  /** The facts that only the workers' last write to the row has made true. */
+  readonly lastFacts: readonly string[];
+  /** Returns whether the workers' requests so far have used the column of a fact. */
+  readonly matters: (fact: string) => boolean;
+}
+
+export type Backlog = readonly Leftover[];
 
 /** The real services, such as databases, whose messages are events of a run. */
 export interface RealServices<World> {
@@ -32,7 +43,9 @@ export interface RealServices<World> {
   /** Injects no further faults in this run, and delivers the responses that were held back. */
   heal(): void;
   /** Is called when the object has been created. */
-  beginCalls(): Promise<void>;
+  beginCalls(knownFacts: Set<string>): Promise<void>;
+  /** Advances the ID counters of the tables that calls have written. */
+  skipIds(): Promise<void>;
   /** Returns the data that the calls have changed, or null if it is not compared. */
   readChanges(): Promise<readonly Change[] | null>;
   /** Returns the milliseconds since `epochMs` that the application's clock shows. */

@@ -129,9 +129,10 @@ export interface Run extends Readonly<
 export async function execute(subject: Subject, plan: Plan, schedule: Schedule): Promise<Run> {
   for (;;) {
     const world = new World();
+    world.tracksJobs = hasMode(plan, 'backlog');
     const run = await executeOnce(subject, plan, schedule, world);
     if (world.learned && run.timedOut === null) continue;
-    if (world.services === null || !hasMode(plan, 'backlog')) return run;
+    if (world.services === null || !world.tracksJobs) return run;
     return { ...run, backlog: await world.services.gate.readBacklog(world) };
   }
 }
@@ -237,7 +238,7 @@ export async function createObject(
   // Workers connect in the background.
   if (world.services?.deployment) await drain(world);
   world.setupSteps = world.trace.length;
-  if (world.services !== null) await world.services.beginCalls();
+  if (world.services !== null) await world.services.beginCalls(knownFacts);
   const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);

@@ -197,6 +197,8 @@ export class World {
   hasWritten = false;
   /** Whether a Redis key has expired in virtual time. */
   hasExpiredKey = false;
+  /** Whether the run records the states through which workers move their jobs. */
+  tracksJobs = false;
   /** With services: the requests of each call, by its ID. */
   readonly requests = new Map<string, CallRequests>();
   #ids: IdOrigins | undefined;

@@ -72,6 +72,14 @@ export class SequenceRunner {
   }
 
   async runTo(state: ModelState): Promise<Sequence> {
+    const sequence = await this.#runTo(state);
+    if (state.lastCall !== READ_DATA || !sequence.world.learned) return sequence;
+    // The calls have written data that was not read before them.
+    this.#latest = null;
+    return this.runTo(state);
+  }
+
+  async #runTo(state: ModelState): Promise<Sequence> {
     const latest = this.#latest;
     this.#latest = null;
     const canReuse = latest !== null && hasNewestObject(latest.world) && latest.result !== 'waits';

@@ -3,6 +3,7 @@
 import { operationsOf } from '../../index.ts';
 import type { Plan } from '../engine/plan.ts';
 import { SETUP_CLIENT, withMode } from '../engine/plan.ts';
+import type { Backlog, Leftover } from '../engine/real-services.ts';
 import type { Run } from '../engine/run.ts';
 import type { Runner } from '../runner.ts';
 import type { CheckedRun, FailedRun } from '../outcome/shrink.ts';
@@ -49,17 +50,38 @@ async function findSurplus(
   probe: () => Promise<CheckedRun>,
   controls: readonly Plan[],
 ): Promise<string[]> {
-  const statesOf = async (plan: Plan): Promise<Iterable<string>> => {
+  const backlogOf = async (plan: Plan): Promise<Backlog> => {
     const { run, fault } = await runner.attemptOnce(withMode(plan, 'backlog'));
-    return (fault === null && run.backlog?.keys()) || [];
+    return (fault === null && run.backlog) || [];
   };
-  // This run comes first, because it reveals the queues of workers that no rate limit holds back.
-  const initial = await statesOf(NO_CALLS);
-  const backlog = new Map((await probe()).run.backlog);
-  for (const state of initial) backlog.delete(state);
-  for (const control of controls)
-    for (const state of backlog.size === 0 ? [] : await statesOf(control)) backlog.delete(state);
-  return [...new Set(backlog.values())];
+  // The run without calls reveals the queues of workers that no rate limit holds back.
+  const earlier = new Map<Plan, Backlog>();
+  for (const plan of [NO_CALLS, ...controls]) earlier.set(plan, await backlogOf(plan));
+  let surplus = (await probe()).run.backlog ?? [];
+  // Without controls, the probe is a passing run that had no fault.
+  if (controls.length === 0) surplus = surplus.filter(({ lastFacts }) => lastFacts.length === 0);
+  for (const [plan, leftovers] of earlier) {
+    if (surplus.length === 0) break;
+    // A time or an ID that is equal before and after the probe is the same in the probe.
+    const stable = new Set((await backlogOf(plan)).flatMap(({ facts }) => facts));
+    surplus = surplus.filter(
+      (each) => !leftovers.some((control) => isInStateOf(each, control, stable)),
+    );
+  }
+  return [...new Set(surplus.map(({ place }) => place))];
+}
+
+/** If the workers have changed the control's row, their last write alone marks a job as finished. */
+function isInStateOf(
+  { place, facts }: Leftover,
+  control: Leftover,
+  stable: ReadonlySet<string>,
+): boolean {
+  const isState = (fact: string): boolean => stable.has(fact) && control.matters(fact);
+  const state = (control.lastFacts.some(isState) ? control.lastFacts : control.facts).filter(
+    isState,
+  );
+  return place === control.place && state.length > 0 && state.every((fact) => facts.includes(fact));
 }
 
 /** Each repetition of a crash takes a second. */
@@ -71,20 +93,21 @@ const countMethods = ({ calls }: Plan): number => new Set(calls.map(({ call }) =
 export class JobSamples {
   #widest: Plan = NO_CALLS;
   /** The key is the name of the worker's request that had the fault. */
-  readonly #faulty = new Map<string, Plan>();
+  readonly #faulty = new Map<string, readonly [Plan, controls: Plan[]]>();
 
-  add({ plan, trace, limitsReached }: Run): void {
+  add(run: Run): void {
+    const { plan, trace, limitsReached } = run;
     if (!limitsReached.has('idle') && !limitsReached.has('background')) return;
     const { turn } = trace.find(({ mishap }) => mishap !== null) ?? {};
     if (turn === undefined && countMethods(plan) > countMethods(this.#widest)) this.#widest = plan;
     if (turn?.owner === SETUP_OWNER && this.#faulty.size < FAULT_SAMPLES)
-      this.#faulty.set(turn.name, plan);
+      this.#faulty.set(turn.name, [plan, controlsOf(run).slice(0, 1)]);
   }
 
   /** Repeats the runs until one adds the limit `jobs`. `record` receives any that fails this time. */
   async examine(runner: Runner, record: (attempt: CheckedRun) => Promise<void>): Promise<void> {
     const { reached } = runner.limits;
-    for (const plan of [this.#widest, ...this.#faulty.values()]) {
+    for (const [plan, controls] of [[this.#widest, []] as const, ...this.#faulty.values()]) {
       if (plan === NO_CALLS || reached.has('jobs')) continue;
       const probe = async (): Promise<CheckedRun> => {
         const attempt = await runner.attempt(withMode(plan, 'backlog'));
@@ -92,7 +115,7 @@ export class JobSamples {
         // A repetition with higher step limits does not keep the mode.
         return attempt.run.backlog ? attempt : runner.attemptOnce(withMode(plan, 'backlog'));
       };
-      if ((await findSurplus(runner, probe, [])).length > 0) reached.add('jobs');
+      if ((await findSurplus(runner, probe, controls)).length > 0) reached.add('jobs');
     }
   }
 }

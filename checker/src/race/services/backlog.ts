@@ -6,24 +6,24 @@
 import type { Row } from '../engine/changes.ts';
 import { subtract } from '../engine/changes.ts';
 import { defaultSchedule } from '../engine/pending-event.ts';
-import type { Backlog } from '../engine/real-services.ts';
+import type { Backlog, Leftover } from '../engine/real-services.ts';
 import { drain } from '../engine/settle.ts';
 import type { World } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import type { Message } from './host.ts';
 import type { Monitor } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
-import { serverSource } from './sources.ts';
+import { wordsOf } from './data/sql.ts';
+import type { Source, Store } from './data/store.ts';
+import { getOrCreate } from './data/store.ts';
 
 /** Enough steps for several rounds of polling. */
 const POLLING_STEPS = 60;
 
-const FINISHED =
-  /^(is_?)?(done|completed?|finished|succe(ss|eded)|processed|published|sent|delivered)(_?(at|on))?$/i;
-const STATE_COLUMN = /stat(e|us)$/i;
-const TIME = /^(\d{4}-\d\d-\d\d|\d{10})/;
-const ID_COLUMN = /^id$|_id$|Id$/;
-const RETRY_COLUMN = /attempt|retr[iy]|tries/i;
+/** The servers write their date types in this way. */
+const DATE = /^"\d{4}-\d\d-\d\d[ T]\d\d:/;
+/** A column that is only returned does not select a job. */
+const OUTPUT_LIST = /\bselect\b[^()]*?\bfrom\b|\breturning\b[^()]*/gi;
 
 /** For each type of Redis key that can hold jobs, the command that counts them. */
 const COUNTERS: Readonly<Record<string, string>> = {
@@ -32,59 +32,80 @@ const COUNTERS: Readonly<Record<string, string>> = {
   hash: 'hlen',
 };
 
-/** A column such as `published_at` may hold the time at which a job is due. */
-const hasHappened = (value: string): boolean =>
-  /^(t|true|y|yes|1)$/i.test(value) || (TIME.test(value) && Date.parse(value) <= Date.now());
-
-const isFinished = (row: Row): boolean =>
-  Object.entries(row).some(([column, value]) =>
-    STATE_COLUMN.test(column)
-      ? FINISHED.test(String(value))
-      : FINISHED.test(column) && hasHappened(String(value)),
-  );
-
-/** A new time alone is only a heartbeat. */
-const withoutTimes = (row: Row): Row =>
-  Object.fromEntries(Object.entries(row).filter(([, value]) => !TIME.test(String(value))));
-
-/** Keeps the values that could be the state of a job: nulls, flags, words and single digits. */
-function stateOf(row: Row, { name, sql }: Polled): string {
-  const words = new Set([...sql].join(' ').toLowerCase().match(/\w+/g));
-  // A stored routine or the application itself may select the jobs.
-  const showsColumns = words.has(name.toLowerCase()) && words.has('where');
-  const isRelevant = (column: string): boolean =>
-    !showsColumns || words.has(column.toLowerCase()) || RETRY_COLUMN.test(column);
-  const isKept = (column: string, value: unknown): boolean =>
-    value === null || (!ID_COLUMN.test(column) && /^(\d|[a-z_ -]+)$/i.test(String(value)));
-  return Object.entries(row)
-    .filter(([column]) => isRelevant(column))
-    .map(([column, value]) => (isKept(column, value) ? `${column}=${String(value)}` : column))
-    .sort()
-    .join();
-}
-
-/** The items of a Redis key have no state, so the result has one row that is named after their number. */
+/** The items of a Redis key have no state, so only their number counts. */
 async function countItems(monitor: Monitor, database: string, key: string): Promise<Row[]> {
   const ask = async (...words: string[]): Promise<string> =>
     String(await monitor.read(words, database));
-  if (FINISHED.test(key.replace(/.*:/, ''))) return [];
   const type = await ask('type', key);
   const counter = COUNTERS[type];
   const counts =
     type === 'stream'
       ? (await ask('xinfo', 'groups', key)).match(/(?<=,(pending|lag),)\d+/g)
       : counter && [await ask(counter, key)];
-  return [...(counts ?? [])].filter(Number).map((count) => ({ [count]: null }));
+  return [...(counts ?? [])].filter(Number).map((count) => ({ count }));
 }
 
 interface Polled {
-  readonly name: string;
-  /** The statements that have named it. */
-  readonly sql: Set<string>;
-  /** Resolves to null if the name is not that of a readable table. */
+  readonly source: Source;
+  /** The words of the workers' requests for it. Null if they do not show which columns select a job. */
+  words: Set<string> | null;
+  /** Resolves to null if it cannot be read. */
   readonly read: () => Promise<readonly Row[] | null>;
-  /** The unfinished rows at the end of the run. */
+  /** The rows at the end of the run. */
   rows: ReturnType<Polled['read']>;
+  /** The rows before each write of a worker in this run, by their JSON. */
+  readonly versions: Map<string, Row>;
+}
+
+function factsOf({ source: { id, idColumns = [], references = {} } }: Polled, row: Row): string[] {
+  return Object.entries(row).flatMap(([column, value]) => {
+    const [name, text] = [`${id}\0${column}\0`, JSON.stringify(value)];
+    if (value === null) return name + text;
+    return idColumns.includes(column) || column in references || DATE.test(text)
+      ? name
+      : [name, name + text];
+  });
+}
+
+function noteWords(polled: Polled, { content, describe }: Message, isPoll: boolean): void {
+  const text =
+    content && 'sql' in content ? content.sql.replaceAll(OUTPUT_LIST, ' ') : describe().join();
+  const words = wordsOf(text);
+  // A stored routine or the application itself may select the jobs.
+  const hasFilter =
+    /\bwhere\b|\b(filter|query|q): \{[^}]/i.test(text) &&
+    text.toLowerCase().includes(polled.source.name.toLowerCase());
+  if (isPoll && !hasFilter) polled.words = null;
+  for (const word of words) polled.words?.add(word);
+}
+
+const sign = (place: string, fact: string): Leftover => ({
+  place,
+  facts: [fact],
+  lastFacts: [],
+  matters: () => true,
+});
+
+async function leftoversOf(polled: Polled): Promise<Leftover[]> {
+  const { id, name: place } = polled.source;
+  const [rows, later] = [(await polled.rows) ?? [], (await polled.read()) ?? []];
+  const factsIn = (list: readonly Row[]): string[] => list.flatMap((row) => factsOf(polled, row));
+  const columnOf = (fact: string): string => fact.split('\0')[1] ?? '';
+  const matters = (fact: string): boolean =>
+    wordsOf(columnOf(fact)).every((word) => polled.words?.has(word) !== false);
+  const versions = [...polled.versions.values()];
+  const replaced = new Set(factsIn(subtract(versions, rows)));
+  const gone = new Set(factsIn(subtract(rows, later)));
+  return [
+    ...rows.map((row) => {
+      const facts = factsOf(polled, row);
+      const lastFacts = replaced.size === 0 ? [] : facts.filter((fact) => !replaced.has(fact));
+      return { place, facts: [id, ...facts], lastFacts, matters };
+    }),
+    ...factsIn(subtract(later, rows))
+      .filter((fact) => !gone.has(fact))
+      .map((fact) => sign(place, `${id} changes ${columnOf(fact)}`)),
+  ];
 }
 
 export class BacklogReader {
@@ -95,35 +116,50 @@ export class BacklogReader {
   #usesClock = false;
   isReading = false;
 
+  beginRun(): void {
+    for (const { versions } of this.#polled.values()) versions.clear();
+  }
+
+  /** Records the state that a job is about to leave. */
+  async beforeJobWrite(message: Message, store: Store | undefined): Promise<void> {
+    const { content, service } = message;
+    for (const { id, isTable } of (content &&
+      (await store?.sourcesOf(content, 'written').catch(() => []))) ??
+      []) {
+      const polled = this.#polled.get(`${service.name} ${id}`);
+      if (polled === undefined || !isTable) continue;
+      noteWords(polled, message, false);
+      for (const row of (await polled.read()) ?? []) polled.versions.set(JSON.stringify(row), row);
+    }
+  }
+
   /** The request must wait for the result, because it may change the data. */
-  async beforeRequest(
-    { content }: Message,
+  async beforePoll(
+    message: Message,
     { named, usesClock }: Effects,
     { monitor, settings }: Server,
+    store: Store | undefined,
   ): Promise<void> {
-    if (monitor === null || content === undefined) return;
+    const { content } = message;
+    if (monitor === null || store === undefined || content === undefined) return;
     // Redis hides the clock in scripts and expiry times.
     this.#usesClock ||= usesClock || 'commands' in content;
     let isReadable = named.length === 0;
-    for (const name of named) {
-      const source = serverSource(settings, monitor, content, name);
+    for (const source of await store.sourcesOf(content, 'named').catch(() => [])) {
+      if (source.isRestricted === true) continue;
       const read: Polled['read'] = () =>
         ('commands' in content
-          ? countItems(monitor, content.database(), name)
+          ? countItems(monitor, content.database(), source.name)
           : source.read()
-        ).then(
-          (rows) => rows.filter((row) => !isFinished(row)),
-          () => null,
-        );
-      const id = `${settings.name} ${name}`;
-      const polled = this.#polled.get(id) ?? {
-        name: source.name,
-        sql: new Set(),
+        ).catch(() => null);
+      const polled = getOrCreate(this.#polled, `${settings.name} ${source.id}`, () => ({
+        source,
+        words: source.isTable ? new Set<string>() : null,
         read,
         rows: read(),
-      };
-      this.#polled.set(id, polled);
-      if ('sql' in content) polled.sql.add(content.sql);
+        versions: new Map(),
+      }));
+      noteWords(polled, message, true);
       if ((await polled.rows) !== null) isReadable = true;
     }
     if (this.#isReadable.get(settings.name) !== false)
@@ -137,20 +173,15 @@ export class BacklogReader {
     for (const polled of this.#polled.values()) await (polled.rows = polled.read());
     this.isReading = true;
     const hasSkippedTime = await fireEveryTimer(world).finally(() => (this.isReading = false));
-    const backlog = new Map<string, string>();
+    const backlog: Leftover[] = [];
     // Each call and each fault may have left a job in a service that cannot be read.
     const cause = `${world.requests.size} ${earlier.some(({ mishap }) => mishap !== null)}`;
     for (const { turn } of world.trace.slice(earlier.length))
       if (turn.kind === 'question' && this.#isReadable.get(turn.of) !== true)
-        backlog.set(`${turn.of} ${cause}`, turn.of);
+        backlog.push(sign(turn.of, `${turn.of} ${cause}`));
     // Workers that ignore the time would keep getting the same responses.
     if (!hasSkippedTime && !world.looked && !this.#usesClock) return backlog;
-    for (const [id, polled] of this.#polled) {
-      const [rows, later] = [(await polled.rows) ?? [], (await polled.read()) ?? []];
-      for (const row of rows) backlog.set(`${id} ${stateOf(row, polled)}`, polled.name);
-      if (subtract(later.map(withoutTimes), rows.map(withoutTimes)).length > 0)
-        backlog.set(`${id} changes`, polled.name);
-    }
+    for (const polled of this.#polled.values()) backlog.push(...(await leftoversOf(polled)));
     return backlog;
   }
 }

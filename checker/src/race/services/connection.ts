@@ -9,6 +9,7 @@ import type { RequestFault } from '../engine/pending-event.ts';
 import { outsideSimulation } from '../engine/world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
+import type { WatchedSession } from './data/store.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
 import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
@@ -16,7 +17,7 @@ import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
 import { Link } from '../../wire/link.ts';
 import { Outbox } from './outbox.ts';
-import type { Codec, Received, Request, Response, Session } from '../../wire/protocol.ts';
+import type { Codec, Query, Received, Request, Response, Session } from '../../wire/protocol.ts';
 import { UnsupportedError } from '../../wire/protocol.ts';
 import { Reader } from '../../wire/reader.ts';
 import { Tap } from './tap.ts';
@@ -322,16 +323,38 @@ export class Connection {
     if (world !== null && (party === 'call' || (party === 'setup' && exchange.origin.instance))) {
       wrapped = expiry?.observe(request, world, link, send);
       if (maySplit && !world.direct && !world.isConcurrent)
-        wrapped ??= codec.deferCommit?.(request, link.query, send, () =>
-          this.#offerCommit(exchange),
+        wrapped ??= codec.deferCommit?.(
+          request,
+          link.query,
+          () => this.#watch(exchange, link.query, send),
+          () => this.#offerCommit(exchange),
         );
     }
-    const response = await (wrapped ? this.#exclusively(() => wrapped) : send());
+    const query: Query = (bytes) => this.#exclusively(() => link.query(bytes));
+    const response = await (wrapped
+      ? this.#exclusively(() => wrapped)
+      : this.#watch(exchange, query, send));
     this.users.noteResponse(exchange, response, this.#isInTransaction);
     const mayDeadlock = party === 'call' && host.world?.direct !== true;
     const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
     if (setting) await this.#exclusively(() => link.query(setting));
     return response;
+  }
+
+  /** Calls `send`, and lets the store ask the server what the request wrote. */
+  #watch(exchange: Exchange, query: Query, send: () => Promise<Reply>): Promise<Reply> {
+    const [{ request, notes }, { host, settings }] = [exchange, this.#context];
+    const watch =
+      isScheduled(exchange) && request.content && host.watchWrites(settings.name, request.content);
+    if (!watch) return send();
+    const state: WatchedSession['state'] = () => {
+      const current = this.#isRestoring ? null : (this.#codec.stateAround?.(request) ?? null);
+      // A pooler keeps a session only for one transaction.
+      return this.session || current === 'transaction' ? current : null;
+    };
+    let response: Reply;
+    const session = { query, state, hasWaited: () => notes.length > 0 };
+    return watch(session, async () => (response = await send())).then(() => response);
   }
 
   /** Returns the bytes to send. The scheduler times the test's blocking commands, if it can end them. */

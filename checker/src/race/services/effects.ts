@@ -1,15 +1,10 @@
-/** Infers from the text of a request what it writes, and whether it depends on the server's clock. */
+/** Predicts from the text of a statement what it uses. The stores in `data` check that with the server. */
 
-import type { Content, Monitor, Protocol } from '../../wire/protocol.ts';
+import type { Content } from '../../wire/protocol.ts';
 
 export interface RequestText {
   readonly label: string;
   readonly content?: Content | undefined;
-}
-
-interface Database {
-  readonly monitor: Monitor | null;
-  readonly settings: { readonly protocol: Protocol };
 }
 
 export interface Effects {
@@ -26,7 +21,7 @@ export interface Effects {
   readonly expiries: readonly (readonly [key: string, ms: number])[];
 }
 
-const NONE: Effects = {
+export const NO_EFFECTS: Effects = {
   isWrite: false,
   written: [],
   inserted: [],
@@ -68,7 +63,7 @@ export function sqlEffects(sql: string): Effects {
   const inserted = find(INSERTED);
   const written = [...inserted, ...find(CHANGED)];
   return {
-    ...NONE,
+    ...NO_EFFECTS,
     isWrite: written.length > 0,
     written,
     inserted,
@@ -79,89 +74,3 @@ export function sqlEffects(sql: string): Effects {
 }
 
 export const REDIS_SCRIPT = /^(eval|fcall)/i;
-const REDIS_KEYLESS =
-  /^(multi|exec|discard|unwatch|time|ping|echo|auth|select|info|client|config|script|keys|scan|flush\w+|\w*publish|\w*subscribe|xread\w*)$/;
-const REDIS_READ =
-  /^(h?m?get|hgetall|hkeys|hvals|h?exists|p?ttl|type|watch|lindex|\w*(len|card|members?|score|rank|count|scan)|[lzx](rev)?range(by\w+)?)$/;
-
-function keysOf([name = '', ...args]: readonly string[]): readonly string[] {
-  if (REDIS_KEYLESS.test(name)) return [];
-  if (REDIS_SCRIPT.test(name)) return args.slice(2, 2 + Number(args[1]));
-  if (/^(del|unlink|mget|exists|watch)$/.test(name)) return args;
-  if (name.startsWith('mset')) return args.filter((_, index) => index % 2 === 0);
-  if (/^b[lrz]pop(min|max)?$/.test(name)) return args.slice(0, -1);
-  return args.slice(0, /^(rename|copy|smove|b?lmove|b?rpoplpush)/.test(name) ? 2 : 1);
-}
-
-function expiriesOf([name = '', key = '', ...args]: readonly string[]): Effects['expiries'] {
-  const text = name === 'set' ? args.slice(1).join(' ') : `${name} ${args[0]}`;
-  const [, unit, amount] = /\b([ep]x|p?expire|p?setex) (\d+)/i.exec(text) ?? [];
-  return unit === undefined ? [] : [[key, Number(amount) * (/^p/i.test(unit) ? 1 : 1000)]];
-}
-
-function redisEffects(list: readonly (readonly string[])[]): Effects {
-  const commands = list.map(([name = '', ...args]) => [name.toLowerCase(), ...args]);
-  const written = commands.filter(([name = '']) => !REDIS_READ.test(name)).flatMap(keysOf);
-  const usesClock = commands.some(
-    ([name = '', script = '']) =>
-      /^(time|xautoclaim|xclaim|xpending)$/.test(name) ||
-      (name === 'eval' && /call\(\s*['"]time['"]/i.test(script)),
-  );
-  return {
-    ...NONE,
-    isWrite: written.length > 0,
-    written,
-    named: commands.flatMap(keysOf),
-    usesClock,
-    expiries: commands.flatMap(expiriesOf),
-  };
-}
-
-const SYSTEM_SCHEMAS = "('pg_catalog', 'information_schema', 'sys', 'mysql')";
-const DEFINITIONS: Readonly<Record<string, string>> = {
-  pg: `select proname, prosrc from pg_proc where oid >= 16384
-    union all select relname, pg_get_viewdef(oid) from pg_class where oid >= 16384 and relkind = 'v'`,
-  mysql: `select routine_name, routine_definition from information_schema.routines
-    where routine_schema not in ${SYSTEM_SCHEMAS}`,
-};
-
-const CACHED_TEXTS_MAX = 1_000;
-
-/** Classifies requests together with the stored routines and views that they name. */
-export class EffectReader {
-  readonly #definitions = new Map<string, string>();
-  readonly #byText = new Map<string, Effects>();
-  #isLoaded = false;
-
-  async load(servers: readonly Database[]): Promise<void> {
-    if (this.#isLoaded) return;
-    this.#isLoaded = true;
-    for (const { monitor, settings } of servers) {
-      const sql = DEFINITIONS[settings.protocol.name];
-      const rows = sql === undefined ? [] : await monitor?.read([sql]).catch(() => []);
-      for (const [name, text] of rows ?? []) {
-        const key = String(name).toLowerCase();
-        this.#definitions.set(key, `${this.#definitions.get(key) ?? ''}\n;${text}`);
-      }
-    }
-  }
-
-  of({ content, label }: RequestText): Effects {
-    if (content === undefined)
-      return { ...NONE, isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label) };
-    if ('commands' in content) return redisEffects(content.commands);
-    if ('collections' in content) {
-      const { collections: named, written, usesClock } = content;
-      return { ...NONE, isWrite: written.length > 0, named, written, usesClock };
-    }
-    const known = this.#byText.get(content.sql);
-    if (known !== undefined) return known;
-    const texts = new Set([content.sql]);
-    for (const text of this.#definitions.size === 0 ? [] : texts)
-      for (const [word] of text.toLowerCase().matchAll(/\w+/g))
-        texts.add(this.#definitions.get(word) ?? '');
-    const effects = sqlEffects([...texts].join(''));
-    if (this.#byText.size < CACHED_TEXTS_MAX) this.#byText.set(content.sql, effects);
-    return effects;
-  }
-}

@@ -6,17 +6,16 @@ import type { Backlog } from '../engine/real-services.ts';
 import type { World } from '../engine/world.ts';
 import { SETUP_OWNER, outsideSimulation } from '../engine/world.ts';
 import { BacklogReader } from './backlog.ts';
-import { EffectReader } from './effects.ts';
 import type { Embedded } from './embedded.ts';
 import type { Message } from './host.ts';
 import { isFenced } from '../../wire/sender.ts';
 import type { ServiceSettings } from './options.ts';
-import { Queues } from '../libraries/queues.ts';
+import { Queues } from './queues.ts';
 import { requestAccess } from './request-access.ts';
 import { RowIds } from './row-ids.ts';
 import type { Server } from './server.ts';
 import type { SharedClock } from './shared-clock.ts';
-import { WrittenData } from './written-data.ts';
+import { WrittenData } from './data/written-data.ts';
 
 export class Gate {
   readonly data: WrittenData;
@@ -25,9 +24,9 @@ export class Gate {
   readonly queues = new Queues();
   readonly #servers: readonly Server[];
   readonly #clock: SharedClock;
-  readonly #effects = new EffectReader();
   readonly #delayed: Promise<unknown>[] = [];
   readonly #backlog = new BacklogReader();
+  #isFirstRun = true;
   hasBegunCalls = false;
 
   constructor(
@@ -46,11 +45,15 @@ export class Gate {
 
   async beginRun(world: World): Promise<void> {
     this.queues.beginRun();
-    await this.#effects.load(this.#servers);
+    this.#backlog.beginRun();
+    if (this.#isFirstRun) await this.data.loadCatalogs(this.#servers);
     await this.#clock.beginRun(world);
   }
 
   async beginCalls(): Promise<void> {
+    // `object` may have run migrations.
+    if (this.#isFirstRun) await this.data.loadCatalogs(this.#servers);
+    this.#isFirstRun = false;
     await this.rowIds.beginCalls();
     await this.data.beginCalls();
     this.hasBegunCalls = true;
@@ -67,7 +70,7 @@ export class Gate {
   }
 
   accessOf(message: Message): Access {
-    return message.access ?? requestAccess(message, this.#effects.of(message));
+    return message.access ?? requestAccess(message, this.data.effectsOf(message));
   }
 
   pass(world: World | null, message: Message, deliver: () => unknown): void {
@@ -98,16 +101,22 @@ export class Gate {
       if (server && this.hasBegunCalls) this.rowIds.noteResponse(world, message, server);
       return null;
     }
-    const effects = this.#effects.of(message);
+    const effects = this.data.effectsOf(message);
+    const store = this.data.stores.get(message.service.name);
     if (server && this.#backlog.isReading)
-      return this.#backlog.beforeRequest(message, effects, server);
+      return this.#backlog.beforePoll(message, effects, server, store);
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
     if (server) this.queues.noteRequest(message, effects, server);
     if (!this.hasBegunCalls) return caughtUp;
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
     this.dataUse.noteRequest(world, message, effects);
     this.rowIds.noteRequest(world, message, effects);
-    const read = server && this.data.beforeRequest(message, effects, server);
-    return read ? Promise.all([caughtUp, read]) : caughtUp;
+    if (server === undefined || !effects.isWrite) return caughtUp;
+    const isJob = world.tracksJobs && message.origin.owner === SETUP_OWNER;
+    return Promise.all([
+      caughtUp,
+      this.data.beforeWrite(message),
+      isJob && this.#backlog.beforeJobWrite(message, store),
+    ]);
   }
 }

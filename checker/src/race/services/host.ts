@@ -4,6 +4,7 @@ import type { Instance } from '../engine/instance.ts';
 import type { Places } from './callers.ts';
 import type { Access } from '../engine/pending-event.ts';
 import type { EventSpec, World } from '../engine/world.ts';
+import type { Watch } from './data/store.ts';
 import type { ServiceSettings } from './options.ts';
 import type { Content, GeneratedId, MonitorLimit } from '../../wire/protocol.ts';
 import type { Sender } from '../../wire/sender.ts';
@@ -65,6 +66,8 @@ export interface Host {
    * Returns a function that withdraws the message.
    */
   offer(message: Message): () => void;
+  /** Returns null unless the server must be asked what a request writes. */
+  watchWrites(service: string, content: Content): Watch | null;
   /** Signals that real I/O has made progress. */
   wake(): void;
   /** Ends the race with `error`. */

@@ -11,7 +11,10 @@ const ROW_LOCK = /\bfor\s+(update|share|no\s+key|key)\b|\block\s+in\s+share\b/i;
 const NAMED_LOCK = /advisory|\b(get|release)_lock\b/i;
 const CONDITIONAL_INSERT = /\b(conflict|duplicate|ignore|select|update|delete|replace|merge)\b/i;
 
-export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(sql)): Access {
+export function sqlAccess(
+  sql: string,
+  { named, written, inserted }: Effects = sqlEffects(sql),
+): Access {
   const namesOf = (tables: readonly string[]): string[] => [
     ...new Set(tables.map((table) => bareName(table).toLowerCase())),
   ];
@@ -21,7 +24,7 @@ export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(
   const ends = TRANSACTION_END.test(sql);
   if (reads.length + writes.length === 0 && !ends && !NO_DATA.test(sql)) return UNKNOWN_ACCESS;
   const isInsert = /^\s*insert\b/i.test(sql) && !CONDITIONAL_INSERT.test(sql);
-  return { reads, writes, inserts: isInsert ? writes : [], ends };
+  return { reads, writes, inserts: isInsert ? namesOf(inserted) : [], ends };
 }
 
 export function requestAccess({ content, label }: RequestText, effects: Effects): Access {

@@ -1,10 +1,7 @@
 /** Tests the classification of requests by their text. */
 
 import { expect, it } from 'vitest';
-import { EffectReader } from '../../../src/race/services/effects.ts';
-import type { Message } from '../../../src/race/services/host.ts';
-
-const effectsOf = (content: Message['content']) => new EffectReader().of({ content } as Message);
+import { sqlEffects } from '../../../src/race/services/effects.ts';
 
 it.each([
   ['select from jobs where due <= now()', true],
@@ -16,7 +13,7 @@ it.each([
   ['insert into jobs values (now(), lower($1), now())', false],
   ["select 'now()' -- now()", false],
 ])('finds whether %j depends on the clock', (sql, usesClock) => {
-  expect(effectsOf({ sql }).usesClock).toBe(usesClock);
+  expect(sqlEffects(sql).usesClock).toBe(usesClock);
 });
 
 it.each([
@@ -28,22 +25,5 @@ it.each([
   ['insert ignore into `a` values (1) on duplicate key update n = 1', ['`a`']],
   ['with gone as (delete from a returning *) update only b set n = 1', ['a', 'b']],
 ])('finds the tables that %j writes', (sql, written) => {
-  expect(effectsOf({ sql }).written).toEqual(written);
-});
-
-it('finds the keys that Redis commands write, and their times to live', () => {
-  const commands = [
-    'MULTI',
-    'GET a',
-    'SET b 1 NX EX 2',
-    'MSET c 1 d 2',
-    'EVALSHA 0f 1 e f',
-    'EXEC',
-  ];
-  expect(
-    effectsOf({ commands: commands.map((each) => each.split(' ')), database: () => '0' }),
-  ).toMatchObject({
-    written: ['b', 'c', 'd', 'e'],
-    expiries: [['b', 2_000]],
-  });
+  expect(sqlEffects(sql).written).toEqual(written);
 });

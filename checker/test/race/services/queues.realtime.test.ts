@@ -45,8 +45,8 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     pool = new pg.Pool({ connectionString: database.url }).on('error', () => {});
     redis = new Redis(cache.url);
     await sql(`create table total as select 0 as n;
-      create table jobs (id serial, phase text default 'new', at timestamptz default now(),
-        sent text, published_at timestamptz)`);
+      create table jobs (id serial, status text default 'new', at timestamptz default now(),
+        tries int default 0)`);
   });
   afterAll(async () => {
     redis.disconnect();
@@ -74,32 +74,27 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
   const enqueue = (delayMs: number) =>
     sql("insert into jobs (at) values (now() + $1 * interval '1 ms')", delayMs);
   const inTable =
-    ({ due = "phase = 'new' and at <= now()", delayMs = 0, handle = add }) =>
+    ({ due = "status = 'new' and at <= now()", delayMs = 0, handle = add }) =>
     (): App => ({
       op: () => enqueue(delayMs),
       stop: poll(async () => {
-        const [job] = await sql(`update jobs set phase = 'taken' where id =
+        const [job] = await sql(`update jobs set status = 'taken' where id =
           (select id from jobs where ${due} order by id limit 1 for update skip locked) returning id`);
         if (job)
-          await handle().then(() => sql("update jobs set phase = 'over' where id = $1", job.id));
+          await handle().then(() => sql("update jobs set status = 'over' where id = $1", job.id));
       }),
     });
-  const withoutLease = inTable({ due: "phase = 'new'" });
+  const withoutLease = inTable({ due: "status = 'new'" });
 
   describe('gives no verdict', () => {
     it('on a job that is delayed for an hour', async () => {
       expect(await search(inTable({ delayMs: HOUR }), ONE_CALL)).toMatch(NO_VERDICT);
     });
 
-    it('on a job whose lease outlasts the run', async () => {
-      const due = "phase = 'new' or (phase = 'taken' and at < now() - interval '1 hour')";
-      expect(await search(inTable({ due }), CRASH_IN_JOB)).toMatch(NO_VERDICT);
-    });
-
     it('on a job that a rare timer would recover', async () => {
       const object = (): App => {
         const app = withoutLease();
-        const stop = poll(() => sql("update jobs set phase = 'new' where phase = 'taken'"), HOUR);
+        const stop = poll(() => sql("update jobs set status = 'new' where status = 'taken'"), HOUR);
         return { ...app, stop: () => [app.stop(), stop()] };
       };
       expect(await search(object, CRASH_IN_JOB)).toMatch(NO_VERDICT);
@@ -125,15 +120,6 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
       });
       const options = { replay: '[["op"],["op"]]', services: [database?.url, cache?.url] };
       expect(await search(object, options)).toMatch(NO_VERDICT);
-    });
-
-    it.each([
-      ['sent', "'no'"],
-      ['published_at', "now() + interval '1 hour'"],
-    ])('on a delayed job whose column %s is %s', async (column, value) => {
-      const op = () =>
-        sql(`insert into jobs (at, ${column}) values (now() + interval '1 hour', ${value})`);
-      expect(await search(() => ({ ...inTable({})(), op }), ONE_CALL)).toMatch(NO_VERDICT);
     });
 
     it('on a job that an HTTP server delays by its own clock', async () => {
@@ -168,13 +154,35 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     });
   });
 
-  it.each(["sent = 'yes'", 'published_at = now()'])(
-    'reports a wrong job that ends with %s',
-    async (mark) => {
-      const object = inTable({ handle: () => sql(`update jobs set ${mark}`) });
-      expect(await search(object, ONE_CALL)).toMatch(FAILED);
-    },
-  );
+  describe.each([
+    ['new', 'taken', 'done'],
+    ['done', 'completed', 'pending'],
+    ['100', '200', '300'],
+  ])('with the job states %s, %s and %s', (waiting, taken, finished) => {
+    const withLease = (lease: string) => (): App => ({
+      op: () => sql('insert into jobs (status) values ($1)', waiting),
+      stop: poll(async () => {
+        const take = `update jobs set status = $2, at = now(), tries = tries + 1
+          where status = $1 or (status = $2 and at < now() - interval '${lease}') returning id`;
+        if ((await sql(take, waiting, taken)).length === 0) return;
+        await add();
+        await sql('update jobs set status = $1', finished);
+      }),
+    });
+
+    it('gives no verdict on a leased job', async () => {
+      expect(await search(withLease('1 hour'), CRASH_IN_JOB)).toMatch(NO_VERDICT);
+    });
+
+    it('reports a finished job that ran twice', async () => {
+      const options: Options = {
+        services: [{ url: String(database?.url), fails: ['lost'] }],
+        replay: '[["op"]] @ object:pg.update.total?/lost',
+        invariant: async () => (await total()) <= 1,
+      };
+      expect(await search(withLease('0 s'), options)).toMatch(FAILED);
+    });
+  });
 
   it('waits for a job with a short delay', async () => {
     const object = inTable({ delayMs: 600 });

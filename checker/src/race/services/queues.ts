@@ -1,16 +1,11 @@
 /** Finds unfinished jobs cheaply enough for every run. Without a look at their queue, such jobs seem lost. */
 
 import { SETUP_OWNER } from '../engine/world.ts';
-import type { Effects } from '../services/effects.ts';
-import { bareName } from '../services/effects.ts';
-import type { Message } from '../services/host.ts';
-import type { Server } from '../services/server.ts';
-
-/** Only a BullMQ worker names this key. A queue without a worker keeps its jobs forever. */
-const WORKER_KEY = /^(.+):stalled$/;
-
-/** For each key that holds unfinished jobs, the command that counts them. */
-const COUNTERS = { wait: 'llen', active: 'llen', delayed: 'zcard', prioritized: 'zcard' } as const;
+import { COUNTERS, WORKER_KEY } from '../libraries/bullmq.ts';
+import type { Effects } from './effects.ts';
+import { bareName } from './effects.ts';
+import type { Message } from './host.ts';
+import type { Server } from './server.ts';
 
 /** A job may use the data of a call once or twice, but only polling returns to it this often. */
 const POLLS_MIN = 5;

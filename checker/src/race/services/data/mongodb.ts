@@ -1,0 +1,61 @@
+/** Asks MongoDB which commands write. It has no triggers, so a command's fields name all its targets. */
+
+import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import type { Collections } from '../../../wire/protocol.ts';
+import type { Row } from '../../engine/changes.ts';
+import type { Effects } from '../effects.ts';
+import { NO_EFFECTS } from '../effects.ts';
+import type { Source, Store } from './store.ts';
+import { ROWS_MAX, unreadableSource } from './store.ts';
+
+const nameOf = (namespace: string): string => namespace.slice(namespace.indexOf('.') + 1);
+
+export class MongoStore implements Store<Collections> {
+  readonly #monitor: MongoMonitor;
+  /** If the server does not list its commands, each may write. */
+  #writeCommands: ReadonlySet<string> | undefined;
+
+  constructor(monitor: MongoMonitor) {
+    this.#monitor = monitor;
+  }
+
+  async load(): Promise<void> {
+    this.#writeCommands ??= await this.#monitor.listWriteCommands();
+  }
+
+  #writes({ command }: Collections): boolean {
+    return this.#writeCommands?.has(command.toLowerCase()) !== false;
+  }
+
+  #written(content: Collections): string[] {
+    return [...(this.#writes(content) ? content.collections.slice(0, 1) : []), ...content.outputs];
+  }
+
+  effectsOf(content: Collections): Effects {
+    const written = this.#written(content).map(nameOf);
+    const { collections, usesClock } = content;
+    const isWrite = written.length > 0 || this.#writes(content);
+    return { ...NO_EFFECTS, isWrite, named: collections.map(nameOf), written, usesClock };
+  }
+
+  async sourcesOf(content: Collections, use: 'named' | 'written'): Promise<Source[]> {
+    const namespaces = use === 'named' ? content.collections : this.#written(content);
+    if (use === 'written' && namespaces.length === 0 && this.#writeCommands)
+      return [unreadableSource(content.command, 'this command names no collection')];
+    return namespaces.map((id) => ({
+      id,
+      name: nameOf(id),
+      isTable: true,
+      read: () => this.#read(id),
+    }));
+  }
+
+  async #read(namespace: string): Promise<Row[]> {
+    const texts = await this.#monitor.read(
+      [nameOf(namespace), `${ROWS_MAX + 1}`],
+      namespace.split('.')[0],
+    );
+    if (texts.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} documents`);
+    return texts.map(([text]) => JSON.parse(String(text)) as Row);
+  }
+}

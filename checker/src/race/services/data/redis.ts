@@ -1,0 +1,222 @@
+/** Asks Redis which keys a command writes. For a script, its MONITOR feed shows the commands that ran. */
+
+import { createHash } from 'node:crypto';
+import type { Commands, Monitor } from '../../../wire/protocol.ts';
+import type { CommandInfo, RedisMonitor } from '../../../wire/redis-monitor.ts';
+import type { Row } from '../../engine/changes.ts';
+import { QUEUE_KEY } from '../../libraries/bullmq.ts';
+import type { Effects } from '../effects.ts';
+import { NO_EFFECTS, REDIS_SCRIPT } from '../effects.ts';
+import type { Recording, Source, Store } from './store.ts';
+import { ROWS_MAX, WATCHES_MAX, getOrCreate, parseCell, unreadableSource } from './store.ts';
+
+type Words = readonly string[];
+
+interface Script {
+  watchCount: number;
+  /** Some of the keys that it has written without declaring them. */
+  readonly undeclared: Set<string>;
+}
+
+const UNDECLARED_KEYS_KEPT = 8;
+
+/** If the server does not describe its commands, each may write its first argument. */
+const UNKNOWN_COMMAND: CommandInfo = { flags: ['write'], first: 1, last: 1, step: 1 };
+
+const REDIS_READS: Readonly<Record<string, readonly [command: string, ...args: string[]]>> = {
+  string: ['get'],
+  hash: ['hgetall'],
+  list: ['lrange', '0', '-1'],
+  set: ['smembers'],
+  zset: ['zrange', '0', '-1', 'withscores'],
+  stream: ['xlen'],
+};
+
+async function readKey(monitor: Monitor, database: string, key: string): Promise<Row[]> {
+  // Most keys are strings, which need no second round trip.
+  const text = await monitor.read(['get', key], database).then(
+    ([row]) => row?.[0],
+    () => undefined,
+  );
+  if (text !== undefined) return text === null ? [] : [{ value: parseCell(text) }];
+  const type = String(await monitor.read(['type', key], database));
+  if (type === 'none') return [];
+  const [command, ...args] = REDIS_READS[type] ?? [];
+  if (command === undefined) throw new Error(`it has the type ${type}`);
+  const cells = ((await monitor.read([command, key, ...args], database))[0] ?? []).map(parseCell);
+  const pairs = cells.flatMap((cell, at) => (at % 2 === 0 ? [[cell, cells[at + 1]]] : []));
+  if (type === 'hash') return [Object.fromEntries(pairs) as Row];
+  if (type === 'zset') return pairs.map(([value, score]) => ({ value, score }));
+  if (type === 'list') return [{ value: cells }];
+  return cells.map((value) => ({ value }));
+}
+
+function expiriesOf([name = '', key = '', ...args]: readonly string[]): Effects['expiries'] {
+  const text = /^set$/i.test(name) ? args.slice(1).join(' ') : `${name} ${args[0]}`;
+  const [, unit, amount] = /\b([ep]x|p?expire|p?setex) (\d+)/i.exec(text) ?? [];
+  return unit === undefined ? [] : [[key, Number(amount) * (/^p/i.test(unit) ? 1 : 1000)]];
+}
+
+const usesClock = ([name = '', script = '']: Words): boolean =>
+  /^(time|xautoclaim|xclaim|xpending)$/i.test(name) ||
+  (/^eval$/i.test(name) && /call\(\s*['"]time['"]/i.test(script));
+
+const isScript = ([name = '']: Words): boolean => REDIS_SCRIPT.test(name);
+
+export class RedisStore implements Store<Commands> {
+  readonly #service: string;
+  readonly #monitor: RedisMonitor;
+  readonly #recording: Recording;
+  #commands: ReadonlyMap<string, CommandInfo> | undefined;
+  /** The keys of commands whose keys have no fixed positions. */
+  readonly #movableKeys = new Map<string, Words>();
+  readonly #scripts = new Map<string, Script>();
+  /** The script calls of this run, by database and text. */
+  readonly #watched = new Map<string, Script>();
+  /** For each database in which scripts write undeclared keys, whether all its keys were read before the calls. */
+  readonly #isListed = new Map<string, boolean>();
+  /** The undeclared keys of databases that are too large for that. */
+  readonly #undeclared = new Map<string, Source>();
+  #feed: ReturnType<RedisMonitor['startFeed']> | undefined;
+
+  constructor(service: string, monitor: RedisMonitor, recording: Recording) {
+    [this.#service, this.#monitor, this.#recording] = [service, monitor, recording];
+  }
+
+  async load(): Promise<void> {
+    this.#commands ??= await this.#monitor.listCommands();
+  }
+
+  #infoOf([name = '', subcommand = '']: Words): CommandInfo {
+    const find = (key: string): CommandInfo | undefined => this.#commands?.get(key.toLowerCase());
+    return (
+      (isScript([name]) ? undefined : find(`${name}|${subcommand}`)) ??
+      find(name) ??
+      UNKNOWN_COMMAND
+    );
+  }
+
+  readonly #mayWrite = (words: Words): boolean =>
+    isScript(words)
+      ? !this.#infoOf(words).flags.includes('readonly')
+      : this.#infoOf(words).flags.includes('write');
+
+  readonly #keysOf = (words: Words): Words => {
+    if (isScript(words)) return words.slice(3, 3 + Number(words[2]));
+    const { first, last, step } = this.#infoOf(words);
+    const range = first === 0 ? [] : words.slice(first, (last < 0 ? words.length : 0) + last + 1);
+    return this.#movableKeys.get(words.join()) ?? range.filter((_, index) => index % step === 0);
+  };
+
+  #scriptOf([name = '', text = '']: Words): Script {
+    const id = /^eval$/i.test(name)
+      ? createHash('sha1').update(text, 'latin1').digest('hex')
+      : text;
+    return getOrCreate(this.#scripts, id, () => ({ watchCount: 0, undeclared: new Set() }));
+  }
+
+  effectsOf({ commands }: Commands): Effects {
+    const writes = commands.filter(this.#mayWrite);
+    const undeclared = writes
+      .filter(isScript)
+      .flatMap((words) => [...this.#scriptOf(words).undeclared]);
+    return {
+      ...NO_EFFECTS,
+      isWrite: writes.length > 0,
+      written: [...writes.flatMap(this.#keysOf), ...undeclared],
+      named: commands.flatMap(this.#keysOf),
+      usesClock: commands.some(usesClock),
+      expiries: commands.flatMap(expiriesOf),
+    };
+  }
+
+  async sourcesOf({ commands, database }: Commands, use: 'named' | 'written'): Promise<Source[]> {
+    const sources: Source[] = [];
+    for (const words of use === 'named' ? commands : commands.filter(this.#mayWrite)) {
+      const { flags, first } = this.#infoOf(words);
+      if (isScript(words)) {
+        if (use === 'written') await this.#watchScript(database(), words);
+      } else if (flags.includes('movablekeys')) {
+        const [keys = []] = await this.#monitor
+          .read(['command', 'getkeys', ...words])
+          .catch(() => []);
+        this.#movableKeys.set(words.join(), keys.map(String));
+      } else if (use === 'written' && first === 0)
+        this.#recording.untraced.set(this.#service, `${words[0]?.toUpperCase()} names no keys`);
+      sources.push(...this.#keysOf(words).map((key) => this.#sourceOf(database(), key)));
+    }
+    return sources;
+  }
+
+  #sourceOf(database: string, name: string): Source {
+    return {
+      id: `${database} ${name}`,
+      name,
+      isTable: false,
+      read: () => readKey(this.#monitor, database, name),
+    };
+  }
+
+  async #watchScript(database: string, words: Words): Promise<void> {
+    if (this.#keysOf(words).some((key) => QUEUE_KEY.test(key))) return;
+    const script = this.#scriptOf(words);
+    if (script.watchCount++ >= WATCHES_MAX && !this.#recording.isRecording) return;
+    this.#watched.set(`${database} ${words.slice(1).join()}`, script);
+    await (this.#feed ??= this.#monitor.startFeed().catch(() => {
+      this.#recording.untraced.set(
+        this.#service,
+        'its user may not run MONITOR, which shows the keys that scripts do not declare',
+      );
+      return async () => [];
+    }));
+  }
+
+  async beginCalls(): Promise<Source[]> {
+    await this.finishCalls();
+    const sources = [...this.#undeclared.values()];
+    for (const database of this.#recording.isRecording ? this.#isListed.keys() : []) {
+      const [[cursor, ...keys] = []] = await this.#monitor
+        .read(['scan', '0', 'count', `${ROWS_MAX}`], database)
+        .catch(() => []);
+      this.#isListed.set(database, cursor === '0');
+      if (cursor === '0') sources.push(...keys.map((key) => this.#sourceOf(database, String(key))));
+    }
+    return sources;
+  }
+
+  async finishCalls(): Promise<Source[]> {
+    const feed = (await (await this.#feed)?.()) ?? [];
+    const sources: Source[] = [];
+    let [script, declared]: [Script | undefined, Words] = [undefined, []];
+    // A script runs alone, so its commands directly follow its call.
+    for (const { database, isScripted, words } of feed) {
+      if (!isScripted) {
+        script = this.#watched.get(`${database} ${words.slice(1).join()}`);
+        declared = this.#keysOf(words).map((key) => this.#sourceOf(database, key).id);
+      } else if (script !== undefined)
+        for (const source of await this.sourcesOf(
+          { commands: [words], database: () => database },
+          'written',
+        ))
+          if (!declared.includes(source.id)) sources.push(this.#learn(script, database, source));
+    }
+    this.#feed = undefined;
+    this.#watched.clear();
+    return sources;
+  }
+
+  #learn({ undeclared }: Script, database: string, source: Source): Source {
+    if (undeclared.size === 0 || !this.#isListed.has(database)) this.#recording.revision++;
+    if (undeclared.size < UNDECLARED_KEYS_KEPT) undeclared.add(source.name);
+    if (getOrCreate(this.#isListed, database, () => true) || this.#undeclared.has(source.id))
+      return source;
+    if (this.#undeclared.size >= UNDECLARED_KEYS_KEPT)
+      return unreadableSource(
+        this.#service,
+        `scripts write undeclared keys among more than ${ROWS_MAX} others`,
+      );
+    this.#undeclared.set(source.id, source);
+    this.#recording.revision++;
+    return source;
+  }
+}

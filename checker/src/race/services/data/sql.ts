@@ -1,0 +1,176 @@
+/**
+ * Learns which tables each SQL statement writes. Its text gives a first prediction. The server is asked
+ * about its first execution, and about later ones if the catalog shows that their writes may differ.
+ */
+
+import type { Sql } from '../../../wire/protocol.ts';
+import type { Row } from '../../engine/changes.ts';
+import type { Effects } from '../effects.ts';
+import { bareName, sqlEffects } from '../effects.ts';
+import type { Recording, Source, Store, Watch } from './store.ts';
+import { ROWS_MAX, WATCHES_MAX, getOrCreate, parseCell } from './store.ts';
+
+export type Cells = readonly (readonly unknown[])[];
+export type Select = (sql: string) => Promise<Cells>;
+
+/** The executions of one text, whatever its values. */
+export interface Statement {
+  effects: Effects;
+  /** The words of its text and of the definitions that it names, in lower case. */
+  readonly words: ReadonlySet<string>;
+  readonly tables: Set<Source>;
+  /** Whether the tables that it writes may depend on the data or on the session. */
+  isIndirect: boolean;
+  watchCount: number;
+  lookup?: Promise<void>;
+}
+
+const COMMENT = /\/\*[^]*?\*\/|--.*/g;
+const VALUE = /\b\d+\b|'[^']*'/g;
+export const WRITE_VERBS = ['insert', 'update', 'delete', 'merge', 'replace', 'truncate'];
+const CALL = /(^|;)\s*(call|do|execute)\b/i;
+
+export const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\d_$]+/gu) ?? [];
+
+export const withoutComments = (sql: string): string => sql.replaceAll(COMMENT, ' ');
+
+export abstract class Table implements Source {
+  readonly isTable = true;
+  readonly id: string;
+  readonly name: string;
+  protected readonly select: Select;
+  /** For each column: its name, its counter or null, and the table that it refers to or null. */
+  protected columns: Cells = [];
+
+  /** `id` is the quoted name with its schema. */
+  constructor(id: string, name: string, select: Select) {
+    [this.id, this.name, this.select] = [id, name, select];
+  }
+
+  get idColumns(): string[] {
+    return this.columns.flatMap(([name, counter]) => (counter ? String(name) : []));
+  }
+
+  get references(): Record<string, string> {
+    return Object.fromEntries(
+      this.columns.flatMap(([name, , table]) => (table ? [[String(name), String(table)]] : [])),
+    );
+  }
+
+  protected abstract describe(): Promise<Cells>;
+
+  protected abstract readCells(isInitial: boolean): Promise<Cells>;
+
+  async read(isInitial = false): Promise<Row[]> {
+    const cells = await this.readCells(isInitial).catch(async (error: unknown) => {
+      // The calls may create the table.
+      if (isInitial && (await this.describe()).length === 0) return [];
+      throw error;
+    });
+    return this.toRows(cells);
+  }
+
+  protected async toRows(rows: Cells): Promise<Row[]> {
+    if (rows.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} rows`);
+    if (rows.some(({ length }) => length !== this.columns.length))
+      this.columns = await this.describe();
+    return rows.map((row) =>
+      Object.fromEntries(this.columns.map(([name], at) => [String(name), parseCell(row[at])])),
+    );
+  }
+}
+
+export abstract class SqlStore implements Store<Sql> {
+  protected readonly service: string;
+  protected readonly select: Select;
+  protected readonly recording: Recording;
+  /**
+   * Lists names, each with a definition and a kind. A `routine` may write anything. A write to a `table`
+   * may reach other tables. Any other kind only reads.
+   */
+  protected abstract readonly catalogQuery: string;
+  readonly #definitions = new Map<string, { readonly text: string; readonly kind: unknown }[]>();
+  readonly #statements = new Map<string, Statement>();
+
+  constructor(service: string, select: Select, recording: Recording) {
+    [this.service, this.select, this.recording] = [service, select, recording];
+  }
+
+  /** Returns the table that a statement calls `name`, or undefined if only its execution can tell. */
+  protected abstract findTable(name: string, content: Sql): Promise<Source | undefined>;
+
+  abstract watch(content: Sql, isConcurrent: boolean): Watch | null;
+
+  async load(): Promise<void> {
+    this.#definitions.clear();
+    this.#statements.clear();
+    for (const [name, text, kind] of await this.select(this.catalogQuery))
+      getOrCreate(this.#definitions, String(name).toLowerCase(), () => []).push({
+        text: String(text),
+        kind,
+      });
+  }
+
+  effectsOf(content: Sql): Effects {
+    return this.statementOf(content).effects;
+  }
+
+  async sourcesOf(content: Sql, use: 'named' | 'written'): Promise<Source[]> {
+    const statement = this.statementOf(content);
+    const find = (): Promise<(Source | undefined)[]> =>
+      Promise.all(statement.effects[use].map((name) => this.findTable(name, content)));
+    if (use === 'named') return (await find()).flatMap((table) => table ?? []);
+    await (statement.lookup ??= find().then((tables) => {
+      for (const table of tables) if (table) statement.tables.add(table);
+      statement.isIndirect ||= tables.includes(undefined);
+    }));
+    return [...statement.tables];
+  }
+
+  protected statementOf({ sql, database }: Sql): Statement {
+    return getOrCreate(this.#statements, `${database?.()} ${sql.replaceAll(VALUE, '?')}`, () => {
+      const [texts, words] = [new Set([sql]), new Set<string>()];
+      let isIndirect = CALL.test(withoutComments(sql));
+      for (const text of texts) {
+        const own = [...wordsOf(text), ...text.toLowerCase().split(/["`]/)];
+        const writes = WRITE_VERBS.some((verb) => own.includes(verb));
+        for (const word of own) words.add(word);
+        for (const { text: body, kind } of own.flatMap(
+          (word) => this.#definitions.get(word) ?? [],
+        )) {
+          isIndirect ||= kind === 'routine' || (kind === 'table' && writes);
+          if (kind !== 'table') texts.add(body);
+        }
+      }
+      const effects = sqlEffects([...texts].join('\n;'));
+      const written = new Set(effects.written);
+      for (const table of written)
+        for (const { text, kind } of this.#definitions.get(bareName(table).toLowerCase()) ?? [])
+          if (kind === 'table') for (const other of sqlEffects(text).written) written.add(other);
+      return {
+        effects: { ...effects, written: [...written] },
+        words,
+        tables: new Set(),
+        isIndirect,
+        watchCount: 0,
+      };
+    });
+  }
+
+  protected needsWatch({ watchCount, isIndirect }: Statement): boolean {
+    return (
+      watchCount === 0 || (isIndirect && (this.recording.isRecording || watchCount < WATCHES_MAX))
+    );
+  }
+
+  /** Records that the server has changed a table for a statement. */
+  protected learn(statement: Statement, table: Source): void {
+    if (statement.tables.has(table)) return;
+    const { effects } = statement;
+    statement.tables.add(table);
+    statement.isIndirect = true;
+    statement.effects = { ...effects, isWrite: true, written: [...effects.written, table.name] };
+    statement.lookup ??= Promise.resolve();
+    this.recording.revision++;
+  }
+}

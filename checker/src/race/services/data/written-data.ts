@@ -1,0 +1,213 @@
+/** Reads the tables, Redis keys and files that a run writes, before and after its calls. */
+
+import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import type { Content } from '../../../wire/protocol.ts';
+import type { RedisMonitor } from '../../../wire/redis-monitor.ts';
+import type { Change, Row } from '../../engine/changes.ts';
+import { subtract } from '../../engine/changes.ts';
+import type { Effects } from '../effects.ts';
+import { NO_EFFECTS } from '../effects.ts';
+import type { Embedded } from '../embedded.ts';
+import type { Message, ServiceLimit } from '../host.ts';
+import type { DirectorySettings } from '../options.ts';
+import type { Server } from '../server.ts';
+import { fileSources } from './directory.ts';
+import { MongoStore } from './mongodb.ts';
+import { MysqlStore } from './mysql.ts';
+import { listTables } from './postgres-table.ts';
+import { PostgresStore } from './postgres.ts';
+import { RedisStore } from './redis.ts';
+import type { Recording, Source, Store, Watch } from './store.ts';
+import { getOrCreate } from './store.ts';
+
+/** Ends the repetitions of an application that writes other tables in each run. */
+const REPEATS_MAX = 20;
+const ID_GAP = 10;
+
+interface Entry {
+  readonly service: string;
+  readonly source: Source;
+  before?: Promise<readonly Row[]> | undefined;
+  isWritten?: boolean;
+}
+
+function createStore(
+  { monitor, settings: { name, protocol } }: Server,
+  recording: Recording,
+): Store | undefined {
+  if (monitor === null) return undefined;
+  if (protocol.name === 'redis') return new RedisStore(name, monitor as RedisMonitor, recording);
+  if (protocol.name === 'mongo') return new MongoStore(monitor as MongoMonitor);
+  const Sql = protocol.name === 'pg' ? PostgresStore : MysqlStore;
+  return new Sql(name, (sql) => monitor.read([sql]), recording);
+}
+
+export class WrittenData implements Recording {
+  /** Whether later runs record their data. */
+  isEnabled = false;
+  isRecording = false;
+  revision = 0;
+  /** For each table, key or service that could not be read, the reason. */
+  readonly unreadable = new Map<string, string>();
+  readonly untraced = new Map<string, string>();
+  readonly stores = new Map<string, Store>();
+  readonly #directories: readonly DirectorySettings[];
+  readonly #embedded: readonly Embedded[];
+  /** Tables outlast a run, so that they can be read before the calls, which may lock them. */
+  readonly #entries = new Map<string, Entry>();
+  #initialRevision = 0;
+  #repeats = 0;
+  #hasRecorded = false;
+
+  constructor(directories: readonly DirectorySettings[], embedded: readonly Embedded[]) {
+    this.#directories = directories;
+    this.#embedded = embedded;
+  }
+
+  get unchecked(): ServiceLimit[] {
+    const unseen = new Map(this.unreadable);
+    for (const { source } of this.#entries.values())
+      if (source.blindSpot !== undefined && !unseen.has(source.name))
+        unseen.set(source.name, source.blindSpot);
+    const list = (
+      code: ServiceLimit['code'],
+      reasons: ReadonlyMap<string, string>,
+    ): ServiceLimit[] => [...reasons].map(([name, detail]) => ({ code, names: [name], detail }));
+    return this.#hasRecorded
+      ? [...list('unseen-writes', unseen), ...list('untraced-writes', this.untraced)]
+      : [];
+  }
+
+  /** Whether the run has written data that was not expected, and so was not read before the calls. */
+  get needsRepeat(): boolean {
+    return this.revision !== this.#initialRevision && this.#repeats < REPEATS_MAX;
+  }
+
+  async loadCatalogs(servers: readonly Server[]): Promise<void> {
+    for (const server of servers) {
+      const { name } = server.settings;
+      const store = this.stores.get(name) ?? createStore(server, this);
+      if (store !== undefined) this.stores.set(name, store);
+      await store?.load().catch((error: Error) => this.untraced.set(name, error.message));
+    }
+  }
+
+  effectsOf({ service, content, label }: Message): Effects {
+    return (
+      (content && this.stores.get(service.name)?.effectsOf(content)) ?? {
+        ...NO_EFFECTS,
+        isWrite: /^(post|put|patch|delete|write|rename|unlink|mkdir)/.test(label),
+      }
+    );
+  }
+
+  async beginCalls(): Promise<void> {
+    this.#repeats = this.revision === this.#initialRevision ? 0 : this.#repeats + 1;
+    this.isRecording = this.isEnabled;
+    this.#hasRecorded ||= this.isEnabled;
+    for (const [key, { service, source }] of this.#entries)
+      if (source.isTable) this.#entries.set(key, { service, source });
+      else this.#entries.delete(key);
+    for (const [service, store] of this.stores)
+      for (const source of (await store.beginCalls?.()) ?? []) this.#entryOf(service, source);
+    this.#initialRevision = this.revision;
+    if (!this.isRecording) return;
+    await this.#addWholeServices();
+    await Promise.all(
+      [...this.#entries.values()].map((entry) => (entry.before = this.#read(entry.source, true))),
+    );
+  }
+
+  /** A request that may write must wait for the result, so that its data is read first. */
+  async beforeWrite({ content, isUncommitted, service: { name } }: Message): Promise<void> {
+    const store = this.stores.get(name);
+    if (store === undefined) this.unreadable.set(name, 'it uses HTTP');
+    if (store === undefined || content === undefined) return;
+    const sources = await this.#read({ name, read: () => store.sourcesOf(content, 'written') });
+    const reads = this.#markWritten(name, sources).map(async (entry) => {
+      if (entry.source.isTable && isUncommitted === true)
+        this.unreadable.set(
+          entry.source.name,
+          'it is written in a transaction that no call commits',
+        );
+      if (this.isRecording) await (entry.before ??= this.#read(entry.source, true));
+    });
+    await Promise.all(reads);
+  }
+
+  watch(service: string, content: Content, isConcurrent: boolean): Watch | null {
+    const watch = this.stores.get(service)?.watch?.(content, isConcurrent);
+    if (!watch) return null;
+    return async (session, send) => {
+      const sources = await watch(session, send);
+      for (const { source, before } of this.#markWritten(service, sources))
+        if (this.isRecording && before === undefined && !this.needsRepeat)
+          this.unreadable.set(source.name, 'the calls write other tables in each run');
+      return sources;
+    };
+  }
+
+  /** Returns what the calls have changed, or null if the run did not record that. */
+  async readChanges(): Promise<Change[] | null> {
+    for (const [service, store] of this.stores)
+      this.#markWritten(service, (await store.finishCalls?.()) ?? []);
+    if (!this.isRecording) return null;
+    await this.#addWholeServices();
+    const changes: Change[] = [];
+    for (const { service, source, before: initial, isWritten } of this.#entries.values()) {
+      if (isWritten !== true) continue;
+      const after = await this.#read(source);
+      const { name, isTable, idColumns = [], references = {}, revealed = [] } = source;
+      const before = [...((await initial) ?? []), ...revealed];
+      const [added, removed] = [subtract(after, before), subtract(before, after)];
+      changes.push({
+        service,
+        name,
+        isTable,
+        idColumns,
+        references,
+        rowCount: after.length,
+        added,
+        removed,
+      });
+    }
+    return changes.filter(({ added, removed }) => added.length + removed.length > 0);
+  }
+
+  /** Advances the ID counter of each written table by a different amount, where the user may do so. */
+  async skipIds(): Promise<void> {
+    await this.#addWholeServices();
+    for (const [index, { source }] of [...this.#entries.values()].entries())
+      await source.skipIds?.(ID_GAP * (index + 1)).catch(() => undefined);
+  }
+
+  #entryOf(service: string, source: Source): Entry {
+    return getOrCreate(this.#entries, `${service} ${source.id}`, () => ({ service, source }));
+  }
+
+  #markWritten(service: string, sources: readonly Source[]): Entry[] {
+    return sources.map((source) =>
+      Object.assign(this.#entryOf(service, source), { isWritten: true }),
+    );
+  }
+
+  /** Directories and embedded databases belong to the test, so all their data is read. */
+  async #addWholeServices(): Promise<void> {
+    for (const { name, path } of this.#directories)
+      this.#markWritten(name, await this.#read({ name, read: async () => fileSources(path) }));
+    for (const { name, query } of this.#embedded)
+      this.#markWritten(name, await this.#read({ name, read: () => listTables(query) }));
+  }
+
+  async #read<T>(
+    source: { name: string; read(isInitial: boolean): Promise<readonly T[]> },
+    isInitial = false,
+  ): Promise<readonly T[]> {
+    try {
+      return this.unreadable.has(source.name) ? [] : await source.read(isInitial);
+    } catch (error) {
+      this.unreadable.set(source.name, (error as Error).message);
+      return [];
+    }
+  }
+}

@@ -1,0 +1,333 @@
+/** Tests that rewriting a counter changes neither the failure of its lost update nor the pass of its fix. */
+
+import { randomUUID } from 'node:crypto';
+import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
+import mysql from 'mysql2/promise';
+import pg from 'pg';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import type { RaceOptions } from '../../../src/race/index.ts';
+import { race } from '../../../src/race/index.ts';
+import { sleep } from './search.ts';
+import { PASSWORD, startMariadb, startMongodb, startPostgres, startRedis } from './servers.ts';
+
+interface Counter {
+  readonly url: string;
+  reset(): unknown;
+  read(): Promise<unknown>;
+  write(n: number): Promise<unknown>;
+  /** Turns the new count into the outcome of the call. Without it, only the data shows a lost update. */
+  readonly finish?: (n: number) => unknown;
+}
+
+type Options = Partial<RaceOptions<{ add(): unknown }>>;
+
+function raceCounter(
+  { url, reset, read, write, finish }: Counter,
+  hasLock: boolean,
+  options: Options = {},
+) {
+  const add = async () => {
+    const n = Number(await read()) + 1;
+    await write(n);
+    return finish?.(n);
+  };
+  const object = () => {
+    let last: Promise<unknown> = Promise.resolve();
+    return { add: hasLock ? () => (last = last.then(add, add)) : add };
+  };
+  return race({
+    services: [url],
+    reset,
+    object,
+    calls: { add: [] },
+    clients: 2,
+    seed: 1,
+    runs: 20,
+    keep: false,
+    compareData: !finish,
+    ...options,
+  });
+}
+
+/** With `compareData`, a pass also shows that data was compared. */
+async function expectVerdicts(counter: Counter, options?: Options) {
+  await expect(raceCounter(counter, false, options)).rejects.toMatchObject({ name: 'RaceError' });
+  return raceCounter(counter, true, options);
+}
+
+/** Repeats `write` outside the race until the test ends. */
+function startBystander(write: () => Promise<unknown>, pauseMs: number) {
+  const state = { isOver: false };
+  const loop = (async () => {
+    while (!state.isOver) await write().then(() => sleep(pauseMs));
+  })();
+  onTestFinished(() => ((state.isOver = true), loop));
+}
+
+describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts', () => {
+  let url: string;
+  let admin: pg.Pool;
+  beforeAll(async () => {
+    const server = await startPostgres();
+    ({ url } = server);
+    admin = new pg.Pool({ connectionString: url });
+    await admin.query(
+      `create role clerk; create user app noinherit in role clerk password '${PASSWORD}'`,
+    );
+    return () => admin.end().then(server.stop);
+  });
+
+  const UPDATE = 'update tally set n = $1';
+  const trigger = (kind = '', timing = '') => `create table inbox (n bigint);
+    create function apply() returns trigger language plpgsql
+      as 'begin update tally set n = new.n; delete from inbox; return null; end';
+    create ${kind} trigger apply after insert on inbox ${timing} for each row execute function apply()`;
+  const DYNAMIC = `create function store(n bigint) returns void language plpgsql
+    as $$ begin execute format('up' || 'date %I set n = %s', reverse('yllat'), n); end $$`;
+  const SECURED = `alter table tally add tenant text, enable row level security; grant all on tally to app;
+    create policy own on tally using (tenant = current_setting('app.tenant'))`;
+
+  /** With `prelude`, each statement runs in a transaction that starts with it. */
+  async function create({
+    schema = '',
+    table = 'tally',
+    column = 'n',
+    start = 0,
+    write = UPDATE,
+    prelude = '',
+    user = 'postgres',
+    reset = '',
+  }): Promise<Counter> {
+    await admin.query(`drop schema if exists public, tenant cascade; create schema public; grant all on schema public to public;
+      create table tally (n bigint unique); insert into tally values (0); ${schema}`);
+    const own = url.replace('//postgres', `//${user}`);
+    const pool = new pg.Pool({ connectionString: own });
+    onTestFinished(() => pool.end());
+    let tenant = '';
+    const query = async (sql: string, ...values: number[]) => {
+      const client = await pool.connect();
+      if (prelude) await client.query(`begin; ${prelude.replace('TENANT', tenant)}`);
+      const { rows } = await client.query(sql, values);
+      if (prelude) await client.query('commit');
+      client.release();
+      return rows[0]?.n;
+    };
+    return {
+      url: own,
+      reset: () =>
+        admin.query(
+          `update ${table} set ${column} = ${start}; ${reset.replace('TENANT', (tenant = randomUUID()))}`,
+        ),
+      read: () => query(`select ${column} as n from ${table}`),
+      write: (n) => query(write, n),
+    };
+  }
+
+  const renamed = (table: string, column: string) => ({
+    schema: `alter table tally rename n to ${column}; alter table tally rename to ${table}`,
+    table,
+    column,
+    write: `update ${table} set ${column} = $1`,
+  });
+  const asTenant = {
+    user: 'app',
+    prelude: "set local app.tenant = 'TENANT'",
+    reset: "update tally set tenant = 'TENANT'",
+  };
+
+  it.each(
+    Object.entries({
+      'as written': {},
+      'with the name of an ID': renamed('attempts', 'id'),
+      'with the name of a timestamp': renamed('"Audit log"', 'updated_at'),
+      'near the Unix time in seconds': { start: Math.round(Date.now() / 1000) },
+      'near the Unix time in milliseconds': { start: Date.now() },
+      'behind a trigger': { schema: trigger(), write: 'insert into inbox values ($1)' },
+      'behind a deferred trigger': {
+        schema: trigger('constraint', 'initially deferred'),
+        write: 'insert into inbox values ($1)',
+        prelude: 'set transaction isolation level read committed',
+      },
+      'behind dynamic SQL': { schema: DYNAMIC, write: 'select store($1)' },
+      'behind a view': {
+        schema: 'create view shown as table tally',
+        write: 'update shown set n = $1',
+      },
+      'in the schema of the session': {
+        schema: 'create schema tenant; create table tenant.tally as table tally',
+        table: 'tenant.tally',
+        prelude: 'set local search_path = tenant',
+      },
+      'under another role': {
+        schema: 'grant all on tally to clerk',
+        user: 'app',
+        prelude: 'set local role clerk',
+      },
+      'under row-level security': { ...asTenant, schema: SECURED },
+      'on a slow database': { write: `${UPDATE} from pg_sleep(0.003)` },
+    }),
+  )('%s', async (_, rewrite) => void (await expectVerdicts(await create(rewrite))));
+
+  it.each([
+    ['returned', (n: number) => ({ n })],
+    ['thrown', (n: number) => n > 1 && Promise.reject(Object.assign(new Error('taken'), { n }))],
+  ])('if the count is %s', async (_, finish) => {
+    await expectVerdicts(
+      { ...(await create({})), finish },
+      { setup: [['add']], allowInconclusive: true },
+    );
+  });
+
+  it('while another program writes a table that the write reads', async () => {
+    const counter = await create({
+      schema: `${DYNAMIC}; create table noise as select 0 k`,
+      write: 'select store($1) from noise',
+    });
+    const other = new pg.Pool({ connectionString: url });
+    onTestFinished(() => other.end());
+    startBystander(() => other.query('update noise set k = k + 1'), 20);
+    expect(String((await expectVerdicts(counter)).limits)).not.toContain('noise');
+  });
+
+  it.each([
+    [
+      'a policy',
+      'grant all on vault to app; alter table vault enable row level security',
+      /row-level security/,
+    ],
+    ['a missing privilege', '', /permission denied/],
+  ])('but is inconclusive if %s hides a second write', async (_, rule, reason) => {
+    const schema = `grant all on tally to app; create table vault as table tally; ${rule};
+      create function copy() returns trigger security definer language plpgsql
+        as 'begin update vault set n = new.n; return null; end';
+      create trigger copy after update on tally for each row execute function copy()`;
+    const counter = await create({ schema, user: 'app' });
+    await expect(raceCounter(counter, true)).rejects.toMatchObject({
+      name: 'InconclusiveError',
+      message: expect.stringMatching(reason),
+    });
+    await raceCounter(counter, true, { ignore: ['vault'] });
+  });
+});
+
+describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', () => {
+  let url: string;
+  let pool: mysql.Pool;
+  beforeAll(async () => {
+    const server = await startMariadb();
+    ({ url } = server);
+    const admin = await mysql.createConnection({ uri: url, multipleStatements: true });
+    // The application's database differs from that of the listed URL.
+    await admin.query(`create table tally as select 0 n; create database shop; use shop;
+      create table tally as select 0 n; create table inbox as select 0 k; create table noise as select 0 k;
+      create trigger apply before update on inbox for each row begin update tally set n = new.k; set new.k = 0; end;
+      create procedure store(n int) execute immediate concat('update ', reverse('yllat'), ' set n = ', n)`);
+    await admin.end();
+    pool = mysql.createPool(url.replace(/app$/, 'shop'));
+    return () => pool.end().then(server.stop);
+  });
+  const counter = (write: string): Counter => ({
+    url,
+    reset: () => pool.query('update tally set n = 0'),
+    read: async () => (await pool.query<mysql.RowDataPacket[]>('select n from tally'))[0][0]?.['n'],
+    write: (n) => pool.query(write, [n]),
+  });
+
+  it.each([
+    ['in a multi-table update', 'update noise, tally t set t.n = ?'],
+    ['behind a trigger', 'update inbox set k = ?'],
+  ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
+
+  it.each([5, 400])(
+    'behind dynamic SQL, while another program writes every %i ms',
+    async (pauseMs) => {
+      const other = await mysql.createConnection(url);
+      onTestFinished(() => other.end());
+      startBystander(() => other.query('update shop.noise set k = k + 1'), pauseMs);
+      await expectVerdicts(counter('call store(?)'));
+    },
+  );
+});
+
+describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () => {
+  let url: string;
+  let redis: Redis;
+  beforeAll(async () => {
+    const server = await startRedis();
+    ({ url } = server);
+    redis = new Redis(url);
+    return () => (redis.disconnect(), server.stop());
+  });
+  const SIZE = 20;
+  const members = Array.from({ length: SIZE }, (_, index) => [index + 1, `m${index}`]).flat();
+  const SCRIPT = 'redis.call("zremrangebyscore", ARGV[1], 0, ARGV[2])\n';
+  /** The count is the number of missing members. */
+  const counter = (write: Counter['write']): Counter => ({
+    url,
+    reset: () =>
+      redis
+        .multi()
+        .zadd('all', ...members)
+        .zadd('übrig', ...members)
+        .exec(),
+    read: async () => SIZE - (await redis.zcard('übrig')),
+    write,
+  });
+  const inScript = (n: number) => redis.eval(SCRIPT, 0, 'übrig', n);
+
+  it.each<[string, Counter['write']]>([
+    ['in a command whose name resembles a read', (n) => redis.zremrangebyscore('übrig', 0, n)],
+    ['in a transaction with a script', (n) => redis.multi().eval(SCRIPT, 0, 'übrig', n).exec()],
+  ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
+
+  it('in a command whose key has no fixed position', async () => {
+    const base = counter((n) => redis.sort('all', 'ALPHA', 'LIMIT', 0, n, 'STORE', 'taken'));
+    await expectVerdicts({
+      ...base,
+      reset: () => redis.del('taken').then(base.reset),
+      read: () => redis.llen('taken'),
+    });
+  });
+
+  it('in an undeclared key, while another program runs scripts', async () => {
+    const other = new Redis(url);
+    onTestFinished(() => other.disconnect());
+    startBystander(() => other.eval('redis.call("incr", "noise")', 0), 5);
+    expect(String((await expectVerdicts(counter(inScript))).limits)).not.toContain('noise');
+  });
+
+  it('in an undeclared key of a large database', async () => {
+    await redis.eval('for n = 1, 6000 do redis.call("set", n, n) end', 0);
+    await expectVerdicts(counter(inScript));
+  });
+
+  it('but is inconclusive if the user may not watch scripts', async () => {
+    await redis.call('acl', 'setuser', 'app', 'on', `>${PASSWORD}`, '~*', '+@all', '-monitor');
+    const limited = { ...counter(inScript), url: url.replace('//', '//app') };
+    await expect(raceCounter(limited, false)).rejects.toThrow(/inconclusive[^]*MONITOR/);
+  });
+});
+
+describe.skipIf(missing('mongodb'))('a counter in MongoDB keeps its verdicts', () => {
+  it('in an update, and in the output of a pipeline in another database', async () => {
+    const { url, stop } = await startMongodb();
+    const client = await new MongoClient(url).connect();
+    onTestFinished(() => client.close().then(stop));
+    const [seeds, tally] = [client.db().collection('seeds'), client.db('shop').collection('tally')];
+    await tally.insertOne({ _id: (await seeds.insertOne({})).insertedId });
+    const update = (n: number) => tally.updateOne({}, { $set: { n } });
+    const merge = (n: number) =>
+      seeds
+        .aggregate([{ $set: { n } }, { $merge: { into: { db: 'shop', coll: 'tally' } } }])
+        .toArray();
+    for (const write of [update, merge])
+      await expectVerdicts({
+        url,
+        write,
+        reset: () => update(0),
+        read: async () => (await tally.findOne())?.['n'],
+      });
+  });
+});
