@@ -101,6 +101,20 @@ describe('the plan', { tags: 'slow' }, () => {
     expect(runs.filter(isInOnePause).map(caseOf)).toContain('open type A:save B:close B:open');
   });
 
+  it('finds the effect of a mode on a method that always sends requests', async () => {
+    const { cases } = await plan((db) => {
+      let isFast = false;
+      return {
+        enable: () => void (isFast = true),
+        disable: () => void (isFast = false),
+        add: () => (isFast ? counter(db).add() : db.incr('n')),
+        log: () => db.put('log', isFast),
+      };
+    });
+    expect(cases).toContain('enable A:add B:add');
+    expect(cases).toContain('A:log B:enable B:disable');
+  });
+
   it('combines independent conditions in one setup', async () => {
     const { cases } = await plan((db) => ({
       join: () => db.put('member', 1),

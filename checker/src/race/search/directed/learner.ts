@@ -30,15 +30,8 @@ const RANKS = {
   variety: 2,
 } as const;
 
-const WALK_RANKS = [
-  RANKS.repetition,
-  RANKS.repetition,
-  RANKS.reverse,
-  RANKS.reverse,
-  RANKS.variety,
-  RANKS.variety,
-];
-const WALK_METHODS = 3;
+/** The number of methods in a random round. */
+const SUBSET_SIZE = 3;
 
 interface Round {
   readonly setup: readonly Call[];
@@ -49,7 +42,10 @@ const keyOfAll = (calls: readonly Call[]): string => calls.map(keyOf).join();
 
 export interface Discoveries {
   onPath(path: Path): void;
-  /** `last` is the last call that takes its path, because it makes `next` take another one. */
+  /**
+   * `last` is the last call that takes its path, because it makes `next` take another one. `isFirst` is
+   * false if that has also happened after another setup.
+   */
   onBoundary(last: Path, next: Path, isFirst: boolean): void;
 }
 
@@ -207,7 +203,7 @@ export class Learner {
     return this.paths.some((path) => path.method === method && usesMemory(path));
   }
 
-  /** Takes a path whose setup is as short as is known. */
+  /** Hands a path to the listener, and plans the rounds that build on it. */
   #publish(path: Path): void {
     this.#listener.onPath(path);
     const { setup, call, writes, hasSucceeded } = path;
@@ -219,8 +215,7 @@ export class Learner {
       this.rounds.add(RANKS.continuation, () => {
         if (!this.isCurrent(path) || !this.#isNew(path.key)) return;
         this.#continueFrom(path);
-        for (const rank of mayChangeMemory ? WALK_RANKS : [])
-          this.rounds.add(rank, () => this.#walkFrom(path));
+        if (mayChangeMemory) this.#probeMemory([...setup, call]);
       });
     for (const other of this.paths) {
       this.#combine(path, other);
@@ -228,15 +223,24 @@ export class Learner {
     }
   }
 
-  /** Calls only a few random methods, twice each, because one such as close() undoes the progress of the others. */
-  #walkFrom({ setup, call }: Path): Round {
-    const state = [...setup, call];
-    const calls = this.#args.methods
-      .map((method) => ({ method, rank: this.#random() - Number(this.#usesMemory(method)) / 2 }))
-      .sort((a, b) => a.rank - b.rank)
-      .slice(0, WALK_METHODS)
-      .map(({ method }) => this.#args.like(method, ...state.toReversed()));
-    return { setup: state, calls: [...calls, ...calls] };
+  /** Looks for the effects of `state` on memory. */
+  #probeMemory(state: readonly Call[]): void {
+    const calls = this.#args.methods.map((method) =>
+      this.#args.like(method, ...state.toReversed()),
+    );
+    const others = calls.filter(([method]) => !this.#usesMemory(method));
+    this.#add(RANKS.combination, state, others);
+    // A call such as close() undoes the progress of the others, so each round has only a few methods.
+    const draw = (): Round => {
+      const subset = calls
+        .map((call) => ({ call, rank: this.#random() - Number(this.#usesMemory(call[0])) / 2 }))
+        .sort((a, b) => a.rank - b.rank)
+        .slice(0, SUBSET_SIZE)
+        .map(({ call }) => call);
+      return { setup: state, calls: [...subset, ...subset] };
+    };
+    const ranks = [RANKS.repetition, RANKS.reverse, RANKS.variety];
+    for (const rank of [...ranks, ...ranks]) this.rounds.add(rank, draw);
   }
 
   /** A path may end at a condition that only an unrelated call fulfills, such as a feature flag. */

@@ -241,6 +241,14 @@ export class Planner {
       // A setup that contains the first call has probably used up its effect.
       const isSpent = merged.slice(x.setup.length).some(([method]) => method === x.method);
       add(merged, isSpent ? COSTS.otherSetup : 0, aligned);
+      const hasRejection = isRejection(x) || isRejection(y);
+      if (!hasRejection && (leavesDataFor(y, x) || usesMemory(y) || (isRelated && usesMemory(x)))) {
+        const pair = { group, setup: isSpent ? x.setup : merged, clients: [[x.call], [aligned]] };
+        const extend = (z: Path): void =>
+          this.#addSecondCall(pair, [x, y, z], rank + COSTS.secondCall);
+        this.#extensions.push(extend);
+        for (const z of this.#paths) extend(z);
+      }
       if (!isRelated) return;
       add(x.setup, isSpent ? 0 : COSTS.otherArguments, aligned);
       if (isSpent)
@@ -250,14 +258,7 @@ export class Planner {
           aligned,
         );
       add(merged, COSTS.otherSetup, y.call);
-      if (isRejection(x) || isRejection(y)) return;
-      if (leavesDataFor(y, x) || usesMemory(x)) {
-        const pair = { group, setup: isSpent ? x.setup : merged, clients: [[x.call], [aligned]] };
-        const extend = (z: Path): void =>
-          this.#addSecondCall(pair, [x, y, z], rank + COSTS.secondCall);
-        this.#extensions.push(extend);
-        for (const z of this.#paths) extend(z);
-      }
+      if (hasRejection) return;
       for (const call of args.variants(aligned)) {
         add(isSpent ? x.setup : merged, COSTS.otherArguments, call);
         if (x !== y) continue;
@@ -279,7 +280,10 @@ export class Planner {
   ): void {
     const { args, isCurrent, isRejection } = this.#context;
     const isLikely = y.method !== z.method && (needs(x, z) || needs(z, y));
-    if (!leavesDataFor(z, x) && !(usesMemory(x) && (isLikely || usesMemory(z)))) return;
+    const mayMatter = usesMemory(x)
+      ? leavesDataFor(z, x) || usesMemory(z) || isLikely
+      : (leavesDataFor(y, x) && leavesDataFor(z, x)) || (y !== z && usesMemory(y) && usesMemory(z));
+    if (!mayMatter) return;
     const pauses = [...findDataPauses(x, [y, z]), ...findMemoryPauses(x, [y, z])]
       .filter(({ isJob }) => !isJob)
       .slice(0, isLikely ? LONG_PAUSES_MAX : 1);
