@@ -28,7 +28,7 @@ export type {
   /** @deprecated Use `CallTiming`. */
   CallTiming as When,
 } from './types.ts';
-export type { Thrown } from './engine/run.ts';
+export type { Thrown } from './engine/thrown.ts';
 
 export { withSimulatedTime } from './engine/install.ts';
 export type { SimulatedTimeSource } from './engine/external.ts';

@@ -6,13 +6,7 @@
 import { performance } from 'node:perf_hooks';
 import { describeEvidence } from '../index.ts';
 import { budgetOf } from './search/budget.ts';
-import {
-  decidesOnData,
-  describeClockGap,
-  serviceGaps,
-  serviceLimits,
-  dataRemarks,
-} from './outcome/conclusion.ts';
+import { describeClockGap, serviceGaps, serviceLimits, dataRemarks } from './outcome/conclusion.ts';
 import { describeServiceLimit } from './report/service-limits.ts';
 import { describeIncompleteSearch } from './report/hints.ts';
 import type { SearchProgress } from './search/search.ts';
@@ -29,7 +23,7 @@ import { assertSupportedRuntime } from './engine/platform.ts';
 import { loadPlan, replayPlan } from './outcome/replay.ts';
 import { Runner } from './runner.ts';
 import { loadReplayString, testName } from './outcome/saved-failures.ts';
-import type { FailedRun, CheckedRun } from './outcome/shrink.ts';
+import type { FailedRun, CheckedRun } from './oracle/check-run.ts';
 import type { Slow } from './engine/slow.ts';
 import type { RaceOptions, RaceResult } from './types.ts';
 import { validateRaceOptions } from './validate.ts';
@@ -119,7 +113,7 @@ class Race {
       const plan = loadPlan(this.#runner, 'replay', replay);
       // The reporter returns if real time refutes the failure, or if the failure does not recur.
       while (this.#runner.evidence.unrepeatedFailure === null) {
-        const { run, fault } = await replayPlan(this.#runner, this.#test, plan, false);
+        const { run, fault } = await replayPlan(this.#runner, plan, false);
         if (fault === null) {
           this.#runner.evidence.addRun(run);
           break;
@@ -187,7 +181,8 @@ class Race {
     const name = this.#name === null ? '' : ` "${this.#name}"`;
     const verdict = gaps.length === 0 ? 'passed' : 'inconclusive (allowed)';
     const runs = `${result.runs} ${result.runs === 1 ? 'run' : 'runs'}`;
-    const paths = this.#runner.generatedValues?.learnedPaths ?? [];
+    const paths =
+      this.#runner.judge.unchecked.find(({ code }) => code === 'generated-values')?.names ?? [];
     const generated = paths.length === 0 ? '' : `; generated values in ${paths.join(', ')}`;
     const limits = [
       ...describeLimits(this.#runner.limits.reached),
@@ -229,7 +224,7 @@ class Race {
     if (fault !== null && run.hasLagged && (await runner.repeat(run.plan, fault.kind)) === null)
       return void runner.limits.reached.add('lag');
     if (isTentative && runNumber !== null)
-      this.#dataFailure = { failure: { run, fault }, runNumber };
+      this.#dataFailure ??= { failure: { run, fault }, runNumber };
     else if (fault !== null) return this.#reporter.report({ run, fault }, runNumber);
     const { varied } = runner.observations;
     runner.addPassedRun(run);
@@ -242,22 +237,14 @@ class Race {
     )
       this.#dataFailure = null;
     this.#variedCount = varied.size;
-    runner.comparesData = this.#needsData && this.#dataFailure === null;
     // If some results vary, the others get the rest of the search to do so too.
     if (runNumber >= this.#budget.minRuns && varied.size === 0) await this.#reportDataFailure();
-  }
-
-  get #needsData(): boolean {
-    return decidesOnData(this.#test)
-      ? !this.#runner.observations.hasVaried || this.#runner.silentWriters.length > 0
-      : this.#test.compareData === true;
   }
 
   async #reportDataFailure(): Promise<void> {
     const found = this.#dataFailure;
     this.#dataFailure = null;
-    if (found === null || !this.#needsData) return;
-    this.#runner.comparesData = true;
+    if (found === null || !this.#runner.comparesData) return;
     await this.#reporter.report(found.failure, found.runNumber);
   }
 
@@ -270,7 +257,7 @@ class Race {
     const replay = file === null ? null : loadReplayString(file);
     if (replay === null) return;
     const plan = loadPlan(this.#runner, String(file), replay);
-    const replayed = await replayPlan(this.#runner, this.#test, plan, true);
+    const replayed = await replayPlan(this.#runner, plan, true);
     await this.#record(replayed, null);
     this.#runner.limitDelays();
     const deadlineMs = replayed.run.isReal ? performance.now() + SAVED_FAILURE_MS : Infinity;

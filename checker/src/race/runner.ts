@@ -1,19 +1,18 @@
 /** Executes plans against the object under test, and checks each run. */
 
-import type { FailureKind, Oracle } from './oracle/check-run.ts';
-import { UndecidedError, checkRun, findHang } from './oracle/check-run.ts';
+import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
+import type { Assessment, Round } from './oracle/judge.ts';
+import { Judge, decidesOnData } from './oracle/judge.ts';
+import { UndecidedError } from './oracle/renaming.ts';
+import { findHang } from './oracle/check-run.ts';
 import { snapshot } from './engine/copy.ts';
 import { MethodCoverage } from './search/coverage.ts';
-import { DataCheck } from './oracle/data-check.ts';
-import { DataComparison } from './oracle/data-comparison.ts';
+import type { DataCheck } from './oracle/data-check.ts';
 import { EvidenceTracker } from './outcome/evidence.ts';
-import { GeneratedValues } from './oracle/generated-values.ts';
-import { Ignored } from './oracle/ignored.ts';
 import type { Limit } from './engine/limits.ts';
 import { DEFAULT_STEP_LIMITS, Limits } from './engine/limits.ts';
-import { Observations } from './oracle/observations.ts';
+import type { Observations } from './oracle/observations.ts';
 import type { AnyRaceOptions } from './options.ts';
-import { ANY_RESULT, createOracle } from './oracle/oracle.ts';
 import type { Schedule } from './engine/pending-event.ts';
 import type { Plan, PlannedCall } from './engine/plan.ts';
 import { createReplaySchedule, hasMode } from './engine/plan.ts';
@@ -22,24 +21,31 @@ import { toComparable } from './engine/results.ts';
 import type { ObjectFactory, Run, Subject } from './engine/run.ts';
 import { execute } from './engine/run.ts';
 import { createRandomSchedule, withDelayLimit, withIdleLimit } from './engine/schedules.ts';
-import { NondeterminismError, SequentialModel } from './oracle/sequential-model.ts';
+import type { SequentialModel } from './oracle/sequential-model.ts';
+import { NondeterminismError } from './oracle/sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
-import type { CheckedRun, FailedRun } from './outcome/shrink.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
 import { planFixedSetup } from './engine/workflow.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
 /** If longer timers could overtake a response, every timeout and expiring lock would fail by default. */
 const SERVICE_MAX_DELAY_MS = 100;
-/** A repeated sequence pauses at least this long, so that results which depend on time differ. */
-const REPETITION_PAUSE_MS = 10;
 /** Real I/O has its own timing, so a failure gets several attempts to repeat. */
 export const REAL_REPEATS = 5;
 /** A failure with real concurrency gets at least `min` attempts, and up to `max` within `ms`. */
 const CONCURRENT_REPEATS = { min: 30, max: 500, ms: 3_000 } as const;
 /** Repetitions end when they have waited this long for timers in real time. */
 const REPEATED_WAIT_MS = 3_000;
+
+/**
+ * A result that depends on chance may be equal in two executions. Before a difference is reported,
+ * the sequential calls are sampled this many more times. A time limit would cause false alarms.
+ */
+export const SAMPLES = 30;
+
+const isMismatch = (fault: CheckedRun['fault']): boolean =>
+  fault?.kind === 'violation' || fault?.kind === 'data';
 
 /** A call to a real dependency timed out. It may still hold locks, so no further run is meaningful. */
 export class TimedOutError extends Error {
@@ -59,16 +65,17 @@ export class Runner {
   readonly limits = new Limits();
   readonly coverage = new MethodCoverage();
   readonly services: Services | null;
-  readonly generatedValues: GeneratedValues | null;
   readonly evidence: EvidenceTracker;
   readonly sequentialModel: SequentialModel | null;
-  readonly oracle: Oracle<unknown, unknown>;
+  readonly judge: Judge;
   readonly dataCheck: DataCheck | null;
   readonly observations: Observations;
   /** With services: the latest run, if one of its calls never returned. */
   lastHang: FailedRun | null = null;
-  /** Whether later runs compare their data. Without `compareData`, only hidden data is compared. */
-  comparesData: boolean;
+  /** Whether the data may be compared by default. A replay does so only if its plan says so. */
+  mayCompareData = false;
+  /** Whether all runs record their data, so that their failures can be ranked. */
+  #recordsData = false;
   readonly #test: AnyRaceOptions;
   readonly #subject: Subject;
   readonly #lateMs: number | undefined;
@@ -84,8 +91,8 @@ export class Runner {
   constructor(test: AnyRaceOptions) {
     const { reference, invariant, reset } = test;
     const hasSpecification = (reference ?? test.model) !== undefined;
-    const model =
-      test.model ?? (invariant === undefined || hasSpecification ? undefined : ANY_RESULT);
+    const comparesResults =
+      test.model === undefined && (invariant === undefined || hasSpecification);
     const services =
       test.services === undefined
         ? null
@@ -108,13 +115,10 @@ export class Runner {
     this.evidence = new EvidenceTracker({
       methods: listedMethods === null ? this.methods : Object.keys(test.then ?? {}),
       acceptsErrors: hasSpecification || test.replay !== undefined || test.runs === 0,
-      comparesResults: model === undefined,
+      comparesResults,
       isExhaustive: Boolean(test.exhaustive),
       unusedServices: services?.unused ?? new Set(),
     });
-    this.generatedValues = services === null || model !== undefined ? null : new GeneratedValues();
-    const ignored = new Ignored(test.ignore);
-    this.observations = new Observations(this.generatedValues, ignored);
     const required = [...this.methods, ...this.setup.map(({ call }) => call[0])];
     const makeOne = requireMethods('object', test.object, required);
     const factory: ObjectFactory = {
@@ -125,8 +129,6 @@ export class Runner {
       make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
-      ignored,
-      generatedValues: this.generatedValues,
     };
     this.#subject = {
       ...factory,
@@ -134,31 +136,26 @@ export class Runner {
       invariant,
       comparesData: () => services?.gate.data.isEnabled === true,
       mayRefuse: test.mayRefuse ?? (() => false),
-      capture: model === undefined ? toComparable : (result) => snapshot(result),
+      capture: comparesResults ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
     };
     const make = reference && requireMethods('reference', reference, required);
-    this.sequentialModel =
-      model === undefined
-        ? new SequentialModel({ ...factory, ...(make && { make }) }, hasSpecification)
-        : null;
-    this.dataCheck = this.#createDataCheck(factory, ignored, hasSpecification);
-    this.comparesData = test.compareData === true;
-    this.oracle = createOracle(this.sequentialModel, model, test.input);
+    this.judge = new Judge(test, {
+      object: factory,
+      reference: make && { ...factory, make },
+      services,
+      execute: (plan) => this.#execute(plan),
+    });
+    this.sequentialModel = this.judge.sequentialModel;
+    this.dataCheck = this.judge.dataCheck;
+    this.observations = this.judge.observations;
   }
 
-  #createDataCheck(
-    factory: ObjectFactory,
-    ignored: Ignored,
-    hasSpecification: boolean,
-  ): DataCheck | null {
-    if (this.services === null) return null;
-    const ownModel = hasSpecification ? null : this.sequentialModel;
-    return new DataCheck(
-      ownModel ?? new SequentialModel({ ...factory, generatedValues: null }, false),
-      new DataComparison(ignored, this.services.gate.data.unreadable, this.services.clock),
-      ownModel !== null,
-    );
+  /** Whether later runs compare their data. Without `compareData`, only hidden data is compared. */
+  get comparesData(): boolean {
+    if (!decidesOnData(this.#test) || this.services === null)
+      return this.#test.compareData === true;
+    return this.mayCompareData && (!this.observations.hasVaried || this.silentWriters.length > 0);
   }
 
   /** Throws if `setup` or `invariant` fails without any client, because it would then fail in every run. */
@@ -205,10 +202,10 @@ export class Runner {
     return services !== null && (services.hasEmbedded || services.gate.dataUse.writes(method));
   }
 
-  #needsData({ calls }: Plan, { gate }: Services): boolean {
+  #needsData({ calls }: Plan): boolean {
     if (!this.comparesData || this.#test.compareData === true) return this.comparesData;
-    const hidden = gate.dataUse.findHidden(calls, this.observations.varied);
-    return hidden === 'all' || hidden.size > 0;
+    const hidden = this.services?.gate.dataUse.findHidden(calls, this.observations.varied);
+    return hidden === 'all' || Boolean(hidden?.size);
   }
 
   /** Makes all later runs, including the sequential ones, wait for their timers. */
@@ -216,8 +213,10 @@ export class Runner {
     if (this.services !== null) this.services.clock.isRealTime = true;
   }
 
-  #clearOutdatedModels(): void {
+  #prepareModels(run: Run): void {
     const { limits, services } = this;
+    // The sequential executions must record their data if the run did.
+    if (services !== null) services.gate.data.isEnabled = run.changes !== null;
     const conditions = [
       limits.steps,
       services?.gate.data.revision,
@@ -226,8 +225,7 @@ export class Runner {
     ];
     if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
     this.#modelConditions = conditions;
-    this.sequentialModel?.clearCache('outdated');
-    this.dataCheck?.model.clearCache('outdated');
+    for (const model of this.judge.models) model.clearCache('outdated');
   }
 
   /** Runs a plan with real I/O until it has a failure of the given kind, or of any kind. */
@@ -262,6 +260,7 @@ export class Runner {
 
   addPassedRun(run: Run): void {
     this.evidence.addRun(run);
+    this.mayCompareData = true;
     this.#observe(run);
   }
 
@@ -354,16 +353,12 @@ export class Runner {
   async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
     const idColumns = this.services?.gate.rowIds.columnCount;
     const run = await this.#execute(plan, schedule);
-    const fault = await this.check(run);
+    const fault = await this.#check(run);
     // The origins of the IDs in a newly discovered column are known only from the next run on.
-    if (fault?.kind === 'violation' && idColumns !== this.services?.gate.rowIds.columnCount)
+    if (isMismatch(fault) && idColumns !== this.services?.gate.rowIds.columnCount)
       return this.attemptOnce(run.plan);
     const model = this.sequentialModel;
-    if (
-      (fault?.kind === 'violation' || fault?.kind === 'data') &&
-      this.services !== null &&
-      model !== null
-    )
+    if (isMismatch(fault) && this.services !== null)
       return { run, fault: await this.recheck(run, 0) };
     const facts = this.knownFacts.size;
     if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
@@ -378,31 +373,38 @@ export class Runner {
    * it. The results may differ only in values that are not yet known to be generated. Each `round`
    * repeats the calls once more.
    */
-  async recheck(run: Run, round: number): Promise<CheckedRun['fault']> {
-    const isWaitedFor = this.services?.clock.isWaitedFor;
-    const pauseMs = Math.max(REPETITION_PAUSE_MS, isWaitedFor ? 0 : (run.trace.at(-1)?.atMs ?? 0));
-    await this.sequentialModel?.withRepetitions({ round, pauseMs }, () => this.check(run));
-    return this.check(run, round);
+  recheck(run: Run, round: Round): Promise<CheckedRun['fault']> {
+    return this.judge.withRepetitions(run, round, () => this.#check(run));
   }
 
-  async check(run: Run, round = 0): Promise<CheckedRun['fault']> {
-    this.#clearOutdatedModels();
-    const gate = this.services?.gate;
-    // The sequential executions must record their data if the run did.
-    if (gate !== undefined) gate.data.isEnabled = run.changes !== null;
+  /** Returns whether a failure that does not recur came from a value that varies only rarely. */
+  async isExplained({ run, fault }: FailedRun): Promise<boolean> {
+    if (!isMismatch(fault) || this.services === null) return false;
+    const hasWaitedLong = this.watchWaiting();
+    for (let round = 0; round <= SAMPLES && !hasWaitedLong(); round++)
+      if ((await this.recheck(run, round)) === null) return true;
+    return (await this.recheck(run, 'after a tick')) === null;
+  }
+
+  async harmOf(failure: FailedRun): Promise<Assessment> {
+    const { run, fault } = failure;
+    if (this.services === null || fault.kind !== 'violation') return this.judge.assess(failure);
+    this.#recordsData = true;
+    const recorded = (run.changes === null && (await this.repeat(run.plan, fault.kind))) || failure;
+    this.#prepareModels(recorded.run);
+    return this.judge.withRepetitions(run, 0, () => this.judge.assess(recorded));
+  }
+
+  /** With services, a difference counts only after its sequential calls have been repeated. */
+  async check(run: Run): Promise<CheckedRun['fault']> {
+    const fault = await this.#check(run);
+    return isMismatch(fault) && this.services !== null ? this.recheck(run, 0) : fault;
+  }
+
+  async #check(run: Run): Promise<CheckedRun['fault']> {
+    this.#prepareModels(run);
     try {
-      const fault = await checkRun(this.oracle, run);
-      if (fault !== null || this.dataCheck === null || gate === undefined) return fault;
-      if (this.#test.compareData === true) return await this.dataCheck.check(run, round);
-      // A call that failed or was refused may leave harmless traces, such as a log entry.
-      const isRegular =
-        run.history.every(({ type }) => type !== 'fail') &&
-        run.trace.every(({ mishap }) => mishap === null);
-      if (!isRegular) return null;
-      return await this.dataCheck.check(run, round, {
-        select: (changes) => gate.dataUse.selectHidden(run, this.observations.varied, changes),
-        hasRetried: () => gate.dataUse.hasRetried(run),
-      });
+      return await this.judge.check(run, this.#needsData(run.plan));
     } catch (error) {
       if (error instanceof UndecidedError) {
         this.evidence.markUndecided(run);
@@ -411,7 +413,7 @@ export class Runner {
       }
       if (!(error instanceof NondeterminismError)) throw error;
       throw new TypeError(
-        `race: the object cannot be its own model, because it is not deterministic: even without concurrency, ${error.message}. Specify the expected behavior with \`model\`, or with \`reference\` (a reference implementation whose clock shows each call's invocation time).`,
+        `race: the object cannot be its own model, because it is not deterministic: even without concurrency, ${error.message}. Specify the expected behavior with \`model\`, or with \`reference\` (a reference implementation whose clock shows each call's invocation time), or list the field in \`ignore\`.`,
         { cause: error },
       );
     }
@@ -422,7 +424,7 @@ export class Runner {
     const limited =
       limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
     if (this.services !== null)
-      this.services.gate.data.isEnabled = this.#needsData(plan, this.services);
+      this.services.gate.data.isEnabled = this.#recordsData || this.#needsData(plan);
     const run = await execute(this.#subject, plan, limited);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };

@@ -13,13 +13,17 @@ export interface IdOrigin {
 }
 
 export class IdOrigins {
-  /** The calls that have sent a request which can create a record. */
+  /** @deprecated This set is always empty. */
   readonly creators = new Set<string>();
-  /** True if requests cannot be inspected, so that any call may create records. */
+  /** Whether a service whose counters are unknown may have issued IDs. */
   isOpaque = false;
-  /** The integers in the arguments of the calls so far. */
+  /** @deprecated This set is always empty. */
   readonly passedIn = new Set<string>();
   readonly #origins = new Map<string, IdOrigin[]>();
+
+  get mayHaveCounters(): boolean {
+    return this.isOpaque || this.#origins.size > 0;
+  }
 
   add(id: string, origin: IdOrigin): void {
     const known = this.of(id);

@@ -5,16 +5,15 @@
 
 import { inspect, types } from 'node:util';
 import type { HistoryEvent } from '../../index.ts';
-import type { GeneratedValues } from '../oracle/generated-values.ts';
 import type { Change } from './changes.ts';
-import type { IdOrigins } from './id-origins.ts';
-import type { Ignored } from '../oracle/ignored.ts';
 import { CrashError } from './instance.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
 import type { Limit, Limits } from './limits.ts';
 import type { Call, Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, clientsOf, formatCall, hasMode, isSetup } from './plan.ts';
+import { Provenance } from './provenance.ts';
+import { textOfError, toThrown } from './thrown.ts';
 import type { RealCall } from './real-calls.ts';
 import type { Backlog } from './real-services.ts';
 import { RecordedPlan } from './recorded-plan.ts';
@@ -29,11 +28,6 @@ import { defaultSchedule } from './pending-event.ts';
 import { isReference, isThenable, unwrap } from './values.ts';
 import { World, currentWorld } from './world.ts';
 
-/** The output recorded for a call that throws. `throws` is the error converted to a string. */
-export interface Thrown {
-  readonly throws: string;
-}
-
 /** A call and its invocation time, as recorded in the history. */
 export interface Invocation {
   readonly plannedCall: PlannedCall;
@@ -42,8 +36,7 @@ export interface Invocation {
   readonly resolved?: Call;
   /** Whether a later call refers to the result. */
   readonly isProducer?: boolean;
-  /** With services: the origins of the IDs in the call's run. */
-  readonly ids?: IdOrigins | undefined;
+  readonly provenance: Provenance;
 }
 
 export type RunEvent = HistoryEvent<Invocation, unknown>;
@@ -55,9 +48,6 @@ export interface ObjectFactory {
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
-  readonly ignored?: Ignored;
-  /** Null unless the test has services. */
-  readonly generatedValues?: GeneratedValues | null;
 }
 
 export interface Subject extends ObjectFactory {
@@ -89,6 +79,7 @@ export interface Run extends Readonly<
   >
 > {
   readonly plan: Plan;
+  readonly provenance: Provenance;
   readonly trace: readonly ExecutedStep[];
   readonly history: readonly RunEvent[];
   /** For each history event, the length of the trace when the event was recorded. */
@@ -150,9 +141,10 @@ async function executeOnce(
   schedule: Schedule,
   world: World,
 ): Promise<Run> {
+  const provenance = new Provenance();
   const object = await createObject(subject, world);
   world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
-  const clients = new Clients(subject, world, object, plan);
+  const clients = new Clients(subject, world, object, plan, provenance);
   let hasFinished = await clients.runSetup();
   const isConcurrent = world.services !== null && hasMode(plan, 'concurrent');
   world.isConcurrent = isConcurrent;
@@ -175,6 +167,7 @@ async function executeOnce(
   const { history, tracePositions } = clients;
   const pendingEvents = [...world.pending];
   const changes = (isDone() && (await world.services?.readChanges())) || null;
+  provenance.update(world);
   const invariantError =
     subject.invariant !== undefined && isDone()
       ? await checkInvariant(subject.invariant, world, object, history)
@@ -183,6 +176,7 @@ async function executeOnce(
     plan: isConcurrent
       ? plan
       : new RecordedPlan(plan, trace.slice(world.setupSteps), pendingEvents),
+    provenance,
     trace,
     history,
     tracePositions,
@@ -258,11 +252,8 @@ export async function invokeMethod(
   onReturn?.(result);
   const world = currentWorld();
   if (!world?.services) return result;
-  const textOf = (list: unknown[]): string =>
-    list.some(isReference) ? inspect(list) : list.map(String).join();
-  for (const [digits] of textOf(results.resolve(args)).matchAll(/\d+/g))
-    world.ids.passedIn.add(digits);
-  world.requests.set(plannedCall.id, { method, argsText: textOf(args), counts: new Map() });
+  const argsText = args.some(isReference) ? inspect(args) : args.map(String).join();
+  world.requests.set(plannedCall.id, { method, argsText, counts: new Map() });
   world.activeCalls++;
   try {
     return await toPlainResult(await result);
@@ -270,8 +261,6 @@ export async function invokeMethod(
     world.activeCalls--;
   }
 }
-
-export const toThrown = (error: unknown): Thrown => ({ throws: String(error) });
 
 /** The concurrent clients of a run. Each client makes its calls sequentially. */
 class Clients {
@@ -286,11 +275,19 @@ class Clients {
   readonly #subject: Subject;
   readonly #world: World;
   readonly #object: object;
+  readonly #provenance: Provenance;
   readonly #setup: readonly PlannedCall[];
   readonly #results = new Results();
   readonly #references: readonly Reference[];
 
-  constructor(subject: Subject, world: World, object: object, { calls, last }: Plan) {
+  constructor(
+    subject: Subject,
+    world: World,
+    object: object,
+    { calls, last }: Plan,
+    provenance: Provenance,
+  ) {
+    this.#provenance = provenance;
     this.#setup = [...subject.setup, ...calls.filter(isSetup)];
     this.#references = [...subject.setup, ...calls, ...last].flatMap(({ call }) =>
       referencesIn(call),
@@ -358,7 +355,6 @@ class Clients {
   async #call(plannedCall: PlannedCall, process: number): Promise<number> {
     const startStep = this.#world.trace.length - 1;
     const atMs = this.#world.nowMs;
-    const ids = this.#world.services === null ? undefined : this.#world.ids;
     const workflow = this.#references.length > 0 && {
       resolved: this.#results.resolve(plannedCall.call),
       isProducer: this.#references.some(({ call }) => call === plannedCall.id),
@@ -367,7 +363,7 @@ class Clients {
       process,
       type: 'invoke',
       time: atMs,
-      input: { plannedCall, atMs, ids, ...workflow },
+      input: { plannedCall, atMs, provenance: this.#provenance, ...workflow },
     });
     // Final calls run without contention, so `mayRefuse` does not apply to them.
     const isRefusal = (outcome: unknown): boolean =>
@@ -391,9 +387,8 @@ class Clients {
     } catch (error) {
       outcome = error;
       output = toThrown(error);
-      note = String(error);
+      note = textOfError(error);
     }
-    this.#subject.generatedValues?.observe(plannedCall.call[0], output, this.#world);
     // A lost connection can also make later calls fail.
     const hadFault = (): boolean =>
       trace.slice(services === null ? startStep : 0).some(({ mishap }) => mishap !== null);

@@ -9,6 +9,7 @@ import { replaceReadings } from './clock/readings.ts';
 import { replaceTimers } from './clock/timers.ts';
 import type { SimulatedTimeSource } from './external.ts';
 import { external } from './external.ts';
+import { VIRTUAL_EPOCH_MS } from './provenance.ts';
 import { realNow } from './real-calls.ts';
 import { Replacements } from './replacements.ts';
 import type { PendingEvent } from './pending-event.ts';
@@ -37,8 +38,7 @@ const chainDurationMs = (length: number): number =>
   Math.floor(Math.max(0, length - INSTANT_LENGTH) / 2 + 2 ** ((length - POLLING_LENGTH) / 4));
 
 class WorldClock implements VirtualClock {
-  /** A fixed date keeps replays exact. */
-  readonly epochMs: number = Date.UTC(2025, 0, 1);
+  readonly epochMs: number = VIRTUAL_EPOCH_MS;
   readonly uptimeMs: number = 60_000;
   readonly timersById: VirtualClock['timersById'] = new Map();
   readonly #world: World;

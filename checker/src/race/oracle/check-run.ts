@@ -5,6 +5,8 @@
 
 import type { Model, Operation } from '../../index.ts';
 import { ILLEGAL, UNKNOWN, checkOperations, operationsOf, verifyWitness } from '../../index.ts';
+import type { Difference } from './comparison.ts';
+import { UndecidedError } from './renaming.ts';
 import { UncachedSequence } from './sequential-model.ts';
 import type { Invocation, Run } from '../engine/run.ts';
 
@@ -20,6 +22,19 @@ export interface Failure {
   /** For a call that never returns, the index of its invocation in the history. */
   readonly eventIndex?: number;
   readonly error?: unknown;
+  /** For wrong data, how it differs from that of the closest sequential order. */
+  readonly differences?: readonly Difference[];
+  /** Whether the data counts only as long as the results of its methods never vary. */
+  readonly isTentative?: boolean;
+}
+
+export interface CheckedRun {
+  readonly run: Run;
+  readonly fault: Failure | null;
+}
+
+export interface FailedRun extends CheckedRun {
+  readonly fault: Failure;
 }
 
 /** A sequential model, with a function that converts calls into its inputs. */
@@ -27,8 +42,6 @@ export interface Oracle<S, I> {
   readonly model: Model<S, I, unknown>;
   /** Returns the model's input for a call. `returnMs` is null if the call's outcome is unknown. */
   readonly inputOf: (invocation: Invocation, returnMs: number | null) => I;
-  /** Returns the result of the call that led to `state`. A user's `model` does not provide this. */
-  readonly outputOf?: ((state: S) => unknown) | undefined;
 }
 
 type Operations<I> = readonly Operation<I, unknown>[];
@@ -49,9 +62,6 @@ export async function checkRun<S, I>(oracle: Oracle<S, I>, run: Run): Promise<Fa
  * need at most 200.
  */
 export const TRIES_MAX = 500;
-
-/** Thrown when too many calls overlap to try all their sequential orders. */
-export class UndecidedError extends Error {}
 
 /**
  * Runs `check`. Whenever the model needs an uncached call sequence, executes that sequence and
@@ -85,12 +95,19 @@ function checkHistory<S, I>(
       kind: hasFinished ? 'stuck' : 'endless',
       eventIndex: operations[hungIndex]?.call ?? 0,
     };
+  return isLinearizable(model, operations) ? null : { kind: 'violation' };
+}
+
+export function isLinearizable<S, I>(
+  model: Oracle<S, I>['model'],
+  operations: Operations<I>,
+): boolean {
   // Most runs need no search, because the order in which the calls returned is a valid
   // linearization.
-  if (verifyWitness(model, operations, sortByReturn(operations)) === undefined) return null;
+  if (verifyWitness(model, operations, sortByReturn(operations)) === undefined) return true;
   const { verdict } = checkOperations(model, operations);
   if (verdict === 'unknown') throw new UndecidedError();
-  return verdict === 'violation' ? { kind: 'violation' } : null;
+  return verdict !== 'violation';
 }
 
 export const sortByReturn = (operations: Operations<unknown>): readonly number[] =>

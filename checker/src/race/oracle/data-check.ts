@@ -1,89 +1,89 @@
 /** Checks that some valid sequential order of a run's calls writes the same data as the run. */
 
 import type { Model } from '../../index.ts';
-import { ILLEGAL, UNKNOWN, checkOperations, operationsOf, verifyWitness } from '../../index.ts';
-import type { Failure } from './check-run.ts';
-import { TRIES_MAX, UndecidedError, retryUntilCached, sortByReturn } from './check-run.ts';
-import type { Change } from '../engine/changes.ts';
-import type { DataComparison } from './data-comparison.ts';
+import { ILLEGAL, UNKNOWN, operationsOf } from '../../index.ts';
 import type { Invocation, Run } from '../engine/run.ts';
+import { TRIES_MAX, isLinearizable, retryUntilCached } from './check-run.ts';
+import type { Comparer, Outcome, Selector } from './comparer.ts';
+import { DATA_METHOD } from './comparer.ts';
+import type { Mismatch } from './comparison.ts';
+import { UndecidedError } from './renaming.ts';
 import type { ModelState } from './sequence-runner.ts';
 import { READ_DATA } from './sequence-runner.ts';
 import type { SequentialModel } from './sequential-model.ts';
-import { UncachedSequence } from './sequential-model.ts';
 
-/** Narrows a comparison that the test has not asked for. */
-interface Scope {
-  select(changes: readonly Change[]): readonly Change[];
-  hasRetried(): boolean;
+export interface DataScope {
+  /** Whether one order must explain the results as well as the data. */
+  readonly withResults: boolean;
+  readonly select: Selector;
+  readonly isExcused?: (mismatch: Mismatch) => boolean;
 }
+
+const dataOf = ({ changes, provenance }: Run): Outcome => ({
+  method: DATA_METHOD,
+  output: changes,
+  provenance,
+});
 
 export class DataCheck {
   readonly model: SequentialModel;
-  readonly comparison: DataComparison;
-  /** Whether a run has written data that was compared. */
-  hasCompared = false;
-  /** Whether a run has changed data in a way that may have been left out. */
-  hasChanged = false;
-  /** The tables and fields that were left out of a run because they seemed to record its retries. */
-  readonly surplus = new Set<string>();
-  readonly #comparesResults: boolean;
-  /** For each sequence, the last round in which it was repeated. */
-  readonly #rounds = new WeakMap<object, number>();
+  readonly #comparer: Comparer;
+  /** One change for each slot that the compared runs have written. */
+  readonly #writes = new Map<string, Mismatch>();
+  #hasSeenChange = false;
 
-  /** If `comparesResults` is true, one order must explain both the results and the data. */
-  constructor(model: SequentialModel, comparison: DataComparison, comparesResults: boolean) {
+  constructor(model: SequentialModel, comparer: Comparer) {
     this.model = model;
-    this.comparison = comparison;
-    this.#comparesResults = comparesResults;
+    this.#comparer = comparer;
   }
 
-  /** In each `round`, a sequence with other data is repeated once, to find generated values. */
-  async check(run: Run, round: number, scope?: Scope): Promise<Failure | null> {
-    const { changes } = run;
-    if (changes === null) return null;
-    const { comparison } = this;
-    const select: Scope['select'] = scope?.select ?? ((all) => all);
-    const failure = await this.#search(run, round, (expected) =>
-      comparison.findDifference(select(expected), select(changes)),
-    );
-    const selected = select(changes);
-    this.hasChanged ||=
-      selected.length > 0 && (comparison.varying.size > 0 || !comparison.hasTimestamp(selected));
-    this.hasCompared ||= comparison.hasComparableData(selected);
-    if (failure === null || scope?.hasRetried() !== true) return failure;
-    return this.#search(run, round, (expected) => {
-      const sides = [select(expected), select(changes)] as const;
-      const surplus = comparison.findSurplus(...sides);
-      const difference = comparison.findDifference(...sides, surplus);
-      if (difference === null) for (const path of surplus) this.surplus.add(path);
-      return difference;
-    });
+  /** Whether a run has written data that was compared. */
+  get hasCompared(): boolean {
+    return [...this.#writes.values()].some(this.isComparable);
   }
 
-  async #search(
-    { history }: Run,
-    round: number,
-    findDifference: (expected: readonly Change[]) => string | null,
-  ): Promise<Failure | null> {
-    const { comparison, model: sequential } = this;
-    let difference: string | null = null;
+  /** Whether a run has done more than renew a timestamp. */
+  get hasChanged(): boolean {
+    const variations = [...this.#comparer.tolerance.variations.values()];
+    const kinds = variations.flatMap(({ place, kind }) => (place.area === 'data' ? kind : []));
+    return this.#hasSeenChange && (kinds.length === 0 || kinds.some((kind) => kind !== 'time'));
+  }
+
+  readonly isComparable = (write: Mismatch): boolean => {
+    const { tolerance } = this.#comparer;
+    if (write.kind !== 'value') return !tolerance.varies('count', write.place);
+    const variation = tolerance.variations.get(write.place.slot);
+    return variation === undefined || (variation.kind === 'time' && !tolerance.bind(write));
+  };
+
+  /** Returns the differences between the data before and after the calls. */
+  writesOf(run: Run, select: Selector): Mismatch[] {
+    const data = dataOf(run);
+    return this.#comparer.compare([{ ...data, output: [] }], [data], 'check', select).mismatches;
+  }
+
+  noteCompared(run: Run, select: Selector): void {
+    this.#hasSeenChange ||= run.changes?.some(select) === true;
+    if (this.hasCompared) return;
+    for (const write of this.writesOf(run, select)) this.#writes.set(write.place.slot, write);
+  }
+
+  /** Returns the differences from the closest order. If an order fits, these are all excused. */
+  async findClosest(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
+    const { withResults, select, isExcused = () => false } = scope;
+    const { model: sequential } = this;
+    const { history } = run;
+    const data = dataOf(run);
+    let closest: { readonly mismatches: readonly Mismatch[]; readonly count: number } | undefined;
     const model: Model<ModelState, Invocation, unknown> = {
       ...sequential.model,
       step: (state, input, output) => {
-        const isCompared = this.#comparesResults && input !== READ_DATA;
-        const next = sequential.model.step(state, input, isCompared ? output : UNKNOWN);
-        if (next === ILLEGAL || input !== READ_DATA) return next;
-        const expected = sequential.outputOf(next) as readonly Change[];
-        const found = findDifference(expected);
-        if (found === null) return next;
-        difference ??= found;
-        if ((this.#rounds.get(expected) ?? -1) >= round) return ILLEGAL;
-        throw new UncachedSequence(async () => {
-          this.#rounds.set(expected, round);
-          const repeated = await sequential.executeAgain(next, round + 2);
-          comparison.learn(expected, (repeated ?? expected) as readonly Change[]);
-        });
+        if (input !== READ_DATA)
+          return sequential.model.step(state, input, withResults ? output : UNKNOWN);
+        const mismatches = sequential.findMismatches(state, input, data, select);
+        const count = mismatches.filter((mismatch) => !isExcused(mismatch)).length;
+        if (count < (closest?.count ?? Infinity)) closest = { mismatches, count };
+        return count === 0 ? state : ILLEGAL;
       },
     };
     const process = history.length;
@@ -93,13 +93,11 @@ export class DataCheck {
       { process, time, type: 'invoke', input: READ_DATA },
       { process, time, type: 'ok', output: null },
     ]);
-    const verdict = await retryUntilCached(() => {
-      difference = null;
-      const isValid = verifyWitness(model, operations, sortByReturn(operations)) === undefined;
-      return isValid ? 'linearizable' : checkOperations(model, operations).verdict;
+    await retryUntilCached(() => {
+      closest = undefined;
+      return isLinearizable(model, operations);
     }, TRIES_MAX);
-    if (verdict === 'linearizable') return null;
-    if (verdict === 'unknown' || difference === null) throw new UndecidedError();
-    return { kind: 'data', error: difference };
+    if (closest === undefined) throw new UndecidedError();
+    return closest.mismatches;
   }
 }

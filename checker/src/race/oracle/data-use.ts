@@ -1,6 +1,6 @@
 /** Learns which data each method uses, to find the writes that no result can reveal. */
 
-import { groupOf } from './data-comparison.ts';
+import { groupOf } from './stored-data.ts';
 import type { Change } from '../engine/changes.ts';
 import type { PlannedCall } from '../engine/plan.ts';
 import { isSetup } from '../engine/plan.ts';
@@ -74,16 +74,15 @@ export class DataUse {
   }
 
   /**
-   * Returns the changes to the hidden sources of a run. A call with varying results is checked through
+   * Selects the changes to the hidden sources of a run. A call with varying results is checked through
    * them. If it overlaps another call, it may correctly write different data, such as a cache entry.
    */
   selectHidden(
     { plan, trace, isConcurrent }: Run,
     varied: ReadonlySet<string>,
-    changes: readonly Change[],
-  ): readonly Change[] {
+  ): (change: Change) => boolean {
     const hidden = this.findHidden(plan.calls, varied);
-    if (hidden === 'all') return changes;
+    if (hidden === 'all') return () => true;
     const owners = trace.map(({ turn }) => turn.owner);
     const startsBeforeEnd = (a: string, b: string): boolean =>
       owners.indexOf(a) < owners.lastIndexOf(b);
@@ -94,10 +93,8 @@ export class DataUse {
     for (const { id, call } of plan.calls)
       if (varied.has(call[0]) && (isConcurrent || overlaps(id)))
         for (const source of this.#useOf(call[0]).written) hidden.delete(source);
-    return changes.filter(
-      ({ service, name, isTable }) =>
-        hidden.has(service) || hidden.has(sourceOf(service, name, isTable)),
-    );
+    return ({ service, name, isTable }) =>
+      hidden.has(service) || hidden.has(sourceOf(service, name, isTable));
   }
 
   #useOf(method: string): Use {

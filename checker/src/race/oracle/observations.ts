@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual, types } from 'node:util';
 import { operationsOf } from '../../index.ts';
-import type { GeneratedValues } from './generated-values.ts';
-import type { Ignored } from './ignored.ts';
 import { FINAL_CLIENT, FIXED_SETUP } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
+import type { Comparer, Outcome } from './comparer.ts';
+import type { Pair } from './comparison.ts';
 import { keyOf } from './sequential-model.ts';
 
 /** Returns the 4xx status of an HTTP response, or null for any other result. */
@@ -31,20 +31,33 @@ function isAcknowledgment(output: unknown, depth = 2): boolean {
   });
 }
 
+/** A method keeps this many pairs of different results, because later evidence may excuse some. */
+const CONTRASTS_MAX = 16;
+
 export class Observations {
   hasWritten = false;
   hasLedServer = false;
-  readonly #values: GeneratedValues | null;
-  readonly #ignored: Ignored;
-  /** The methods for which two calls with the same arguments had different results. */
-  readonly varied = new Set<string>();
-  readonly #firstResults = new Map<string, unknown>();
+  readonly #comparer: Comparer;
+  readonly #firstResults = new Map<string, Outcome>();
+  /** For each method, tests of whether two of its results still count as different. */
+  readonly #contrasts = new Map<string, (() => boolean)[]>();
+  #revision = 0;
   /** For each method of the concurrent clients, its 4xx status, or null if it had any other result. */
   readonly #rejections = new Map<string, number | null>();
 
-  constructor(values: GeneratedValues | null, ignored: Ignored) {
-    this.#values = values;
-    this.#ignored = ignored;
+  constructor(comparer: Comparer) {
+    this.#comparer = comparer;
+  }
+
+  /** The methods for which two calls with the same arguments had different results. */
+  get varied(): ReadonlySet<string> {
+    const { revision } = this.#comparer.tolerance;
+    for (const [method, contrasts] of revision === this.#revision ? [] : this.#contrasts) {
+      while (contrasts[0]?.() === false) contrasts.shift();
+      if (contrasts.length === 0) this.#contrasts.delete(method);
+    }
+    this.#revision = revision;
+    return new Set(this.#contrasts.keys());
   }
 
   get hasVaried(): boolean {
@@ -54,7 +67,7 @@ export class Observations {
   get hasOnlyAcknowledgments(): boolean {
     return (
       !this.hasVaried &&
-      [...this.#firstResults.values()].every((output) => isAcknowledgment(output))
+      [...this.#firstResults.values()].every(({ output }) => isAcknowledgment(output))
     );
   }
 
@@ -63,7 +76,7 @@ export class Observations {
     return [...this.#rejections.keys()].filter((method) => !this.varied.has(method));
   }
 
-  addRun({ history, hasWritten, hasLedServer }: Run): void {
+  addRun({ history, hasWritten, hasLedServer, provenance }: Run): void {
     this.hasLedServer ||= hasLedServer;
     this.hasWritten ||= hasWritten;
     const latest = new Map<string, unknown>();
@@ -72,19 +85,30 @@ export class Observations {
       const { id, call, client } = operation.input.plannedCall;
       if (id.startsWith(FIXED_SETUP)) continue;
       const [[method], key] = [call, keyOf(call)];
-      const output = this.#ignored.omitFrom(method, operation.output);
-      if (!this.#firstResults.has(key)) this.#firstResults.set(key, output);
-      const first = this.#firstResults.get(key);
-      // A generated value reveals a race only if calls can share it, as in a find-or-create method.
+      const output = this.#comparer.ignored.omitFrom(method, operation.output);
+      const outcome = { method, output, provenance };
+      const first = this.#firstResults.get(key) ?? outcome;
+      this.#firstResults.set(key, first);
       const isShared = latest.has(key) && isDeepStrictEqual(latest.get(key), output);
-      const isAlike =
-        isDeepStrictEqual(first, output) ||
-        (!isShared && this.#values?.isAlike(method, first, output));
-      if (!isAlike) this.varied.add(method);
+      const contrasts = this.#contrasts.get(method) ?? [];
+      const differs = (): boolean => this.#differs(first, outcome, isShared);
+      if (contrasts.length < CONTRASTS_MAX && differs())
+        this.#contrasts.set(method, [...contrasts, differs]);
       latest.set(key, output);
       if (client !== FINAL_CLIENT && this.#rejections.get(method) !== null)
         this.#rejections.set(method, rejectionOf(output));
     }
+  }
+
+  /** A generated ID reveals a race only if calls can share it, as in a find-or-create method. */
+  #differs(first: Outcome, second: Outcome, isShared: boolean): boolean {
+    const { tolerance } = this.#comparer;
+    const { mismatches, bindings } = this.#comparer.compare([first], [second]);
+    if (!mismatches.every(tolerance.mayExcuse)) return true;
+    const renamed = bindings.flatMap(({ from, to, pair }) => (from !== to && pair) || []);
+    const isId = ({ place }: Pair): boolean =>
+      (tolerance.variations.get(place.slot)?.kind ?? 'token') === 'token';
+    return isShared && [...mismatches, ...renamed].some(isId);
   }
 
   /** Describes each method that has only been rejected. */

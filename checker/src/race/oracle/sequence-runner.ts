@@ -1,12 +1,16 @@
 /** Executes calls one at a time on a fresh instance, to learn their expected results. */
 
-import type { Outcome } from './generated-values.ts';
+import type { Outcome } from './comparer.ts';
+import { DATA_METHOD } from './comparer.ts';
+import { sleepRealTime } from '../engine/event-loop.ts';
+import { Provenance } from '../engine/provenance.ts';
+import { toThrown } from '../engine/thrown.ts';
 import { defaultSchedule } from '../engine/pending-event.ts';
 import { FINAL_CLIENT } from '../engine/plan.ts';
 import { Results } from '../engine/references.ts';
 import { toComparable } from '../engine/results.ts';
 import type { Invocation, ObjectFactory } from '../engine/run.ts';
-import { invokeMethod, hasNewestObject, createObject, toThrown } from '../engine/run.ts';
+import { invokeMethod, hasNewestObject, createObject } from '../engine/run.ts';
 import { drain, finishBackground, runCalls } from '../engine/settle.ts';
 import { World } from '../engine/world.ts';
 
@@ -19,8 +23,9 @@ export const isFinalCall = (invocation: Invocation | null): boolean =>
 
 /** A final step of a sequence, whose result is the data that the calls wrote. */
 export const READ_DATA: Invocation = {
-  plannedCall: { id: `${FINAL_CLIENT}0`, client: FINAL_CLIENT, call: ['(data)'] },
+  plannedCall: { id: `${FINAL_CLIENT}0`, client: FINAL_CLIENT, call: [DATA_METHOD] },
   atMs: 0,
+  provenance: new Provenance(),
 };
 
 /** The result of a sequential call, or `waits` if the call never returns. */
@@ -34,16 +39,34 @@ export interface ModelState {
   readonly next: Map<string, ModelState>;
   /** The result of the last call, or undefined if the sequence has not been executed yet. */
   result?: CallResult;
-  /** With services: the results of all calls, from the execution that produced `result`. */
+  /** The results of all calls, from the execution that produced `result`. */
   outcomes?: readonly Outcome[];
-  /** With services: the last round in which the sequence was repeated to find its generated values. */
-  repeatedRound?: number;
-  /** With services: the results that the calls had in the run that is being checked. */
-  readonly actual?: readonly Outcome[];
+  /** The rounds in which the sequence has been repeated to find what varies. */
+  rounds?: Set<unknown>;
+  /** The results that the calls had in the run that is being checked. Null stands for any result. */
+  readonly actual?: readonly (Outcome | null)[];
 }
 
 /** Calls start immediately, at their recorded times, or after a pause of this many milliseconds. */
 type Timing = 'immediate' | 'recorded' | number;
+
+/** Changes the circumstances of an execution, to show which values depend on them. */
+export interface Experiment {
+  readonly seed: number;
+  /** How often the servers' ID counters skip ahead before the calls. */
+  readonly idSkips?: number;
+  /** The real time that passes between `reset` and the calls. */
+  readonly delayMs?: number;
+  /** Whether time passes within a call, although its `slow` dependencies answer at once. */
+  readonly hasRunningClock?: boolean;
+}
+
+class WorldWithRunningClock extends World {
+  override look(): number {
+    this.nowMs++;
+    return super.look();
+  }
+}
 
 /**
  * An instance that has executed a sequence of calls. It is reused if the next requested sequence
@@ -53,6 +76,7 @@ interface Sequence {
   readonly state: ModelState;
   readonly object: object;
   readonly world: World;
+  readonly provenance: Provenance;
   readonly results: Results;
   readonly result: CallResult;
   readonly outcomes: readonly Outcome[];
@@ -62,11 +86,11 @@ interface Sequence {
 export class SequenceRunner {
   readonly #subject: ObjectFactory;
   readonly #timing: Timing;
-  readonly #seed: number;
+  readonly #experiment: Experiment;
   #latest: Sequence | null = null;
 
-  constructor(subject: ObjectFactory, timing: Timing, seed = 1) {
-    this.#seed = seed;
+  constructor(subject: ObjectFactory, timing: Timing, experiment: Experiment = { seed: 1 }) {
+    this.#experiment = experiment;
     this.#subject = subject;
     this.#timing = timing;
   }
@@ -90,9 +114,14 @@ export class SequenceRunner {
         state.lastCall === READ_DATA && longer.result !== 'waits' && longer.result.output === null;
       if (!lacksData) return (this.#latest = longer);
     }
-    const world = new World({ direct: true, seed: this.#seed });
+    const { seed, idSkips = 0, delayMs, hasRunningClock } = this.#experiment;
+    const world = new (hasRunningClock ? WorldWithRunningClock : World)({ direct: true, seed });
+    const provenance = new Provenance();
     const object = await createObject(this.#subject, world);
+    for (let count = 0; count < idSkips; count++) await world.services?.skipIds();
+    if (delayMs) await sleepRealTime(delayMs);
     let sequence: Sequence = {
+      provenance,
       state,
       object,
       world,
@@ -107,10 +136,8 @@ export class SequenceRunner {
     return (this.#latest = sequence);
   }
 
-  async #call(
-    { object, world, results, outcomes }: Sequence,
-    state: ModelState,
-  ): Promise<Sequence> {
+  async #call(previous: Sequence, state: ModelState): Promise<Sequence> {
+    const { object, world, results, provenance } = previous;
     const { lastCall, parent } = state;
     if (lastCall === null)
       throw new Error(
@@ -118,16 +145,20 @@ export class SequenceRunner {
       );
     if (isFinalCall(lastCall) && !isFinalCall(parent?.lastCall ?? null))
       await finishBackground(world);
-    if (lastCall === READ_DATA) {
-      await drain(world);
-      const result = { output: await world.services?.readChanges() };
-      return { state, object, world, results, result, outcomes };
-    }
     const {
       id,
       call: [method],
     } = lastCall.plannedCall;
-    const sequence = { state, object, world, results, result: 'waits' as CallResult, outcomes };
+    let sequence: Sequence = { ...previous, state, result: 'waits' };
+    const finish = (output: unknown): Sequence => {
+      provenance.update(world);
+      const outcomes = [...previous.outcomes, { method, output, provenance }];
+      return (sequence = { ...sequence, result: { output }, outcomes });
+    };
+    if (lastCall === READ_DATA) {
+      await drain(world);
+      return finish(await world.services?.readChanges());
+    }
     const call = async (): Promise<void> => {
       await this.#wait(world, lastCall.atMs);
       let output: unknown;
@@ -141,16 +172,11 @@ export class SequenceRunner {
       } catch (error) {
         output = toThrown(error);
       }
-      const { ignored } = this.#subject;
-      if (ignored !== undefined) output = ignored.omitFrom(method, output);
-      sequence.result = { output };
-      if (world.services === null) return;
-      sequence.outcomes = [...outcomes, [method, output, world.ids, id]];
-      this.#subject.generatedValues?.observe(method, output, world);
+      finish(output);
     };
     void world.inside(world.services === null ? '' : id, call);
     await runCalls(world, defaultSchedule, () => sequence.result !== 'waits');
-    return { ...sequence };
+    return sequence;
   }
 
   /**

@@ -7,14 +7,16 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../../index.ts';
 import type { Model } from '../../index.ts';
-import type { GeneratedValues, Outcome } from './generated-values.ts';
+import type { Comparer, Outcome, Outcomes, Selector } from './comparer.ts';
+import type { Mismatch } from './comparison.ts';
+import { thrownFields } from '../engine/thrown.ts';
 import type { Limit } from '../engine/limits.ts';
 import type { Call } from '../engine/plan.ts';
 import { formatCall } from '../engine/plan.ts';
 import type { Invocation, ObjectFactory } from '../engine/run.ts';
 import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
-import type { CallResult, ModelState } from './sequence-runner.ts';
-import { SequenceRunner, isFinalCall } from './sequence-runner.ts';
+import type { CallResult, Experiment, ModelState } from './sequence-runner.ts';
+import { READ_DATA, SequenceRunner, isFinalCall } from './sequence-runner.ts';
 
 /**
  * A pause longer than the default maximum response delay, used to expose time-dependent results.
@@ -58,14 +60,18 @@ export class NondeterminismError extends Error {
   }
 }
 
-/** Thrown when sequential calls to a service differ in a value that is not a generated ID or time. */
-export class UnstableResultError extends TypeError {}
-
 /** A sequence is repeated once in each round, with pauses of `pauseMs` between its calls. */
-interface Repetition {
-  readonly round: number;
+export interface Repetition {
+  readonly round: unknown;
   readonly pauseMs: number;
+  /** Whether the sequence also runs with other IDs, to find the values that are derived from them. */
+  readonly probes?: boolean;
+  /** The real time that each of the first repetitions waits before its calls. */
+  readonly delaysMs?: number[];
 }
+
+/** The repetition of a sequence whose differences all lie in parts that are known to vary. */
+const ROUTINE: Repetition = { round: 'routine', pauseMs: 0 };
 
 /**
  * A model that executes calls sequentially on instances of `subject`. If `isTimed` is true,
@@ -76,6 +82,10 @@ interface Repetition {
 export class SequentialModel {
   /** The limits that the cached sequences have reached. */
   readonly limitsReached = new Set<Limit>();
+  /** If set, every sequence that contradicts the run is repeated. */
+  repetition: Repetition | null = null;
+  readonly #comparer: Comparer;
+  readonly #outcomes = new WeakMap<Invocation, Outcome>();
   readonly #subject: ObjectFactory;
   readonly #isTimed: boolean;
   readonly #runner: SequenceRunner;
@@ -86,9 +96,12 @@ export class SequentialModel {
   #hasCheckedForIo = false;
   /** Most objects never read the clock, so call times join the cache key only after a read. */
   #readsClock = false;
-  #repetition: Repetition | null = null;
+  /** Without services, results are compared exactly until one has had a generated part. */
+  #isExact = true;
+  #nextSeed = 2;
 
-  constructor(subject: ObjectFactory, isTimed: boolean) {
+  constructor(subject: ObjectFactory, comparer: Comparer, isTimed: boolean) {
+    this.#comparer = comparer;
     this.#subject = subject;
     this.#isTimed = isTimed;
     this.#runner = new SequenceRunner(subject, isTimed ? 'recorded' : 'immediate');
@@ -101,30 +114,79 @@ export class SequentialModel {
     equal: (a, b) =>
       a === b ||
       (a.id === b.id &&
-        (a.actual ?? []).every(([, output], index) => output === b.actual?.[index]?.[1])),
-    step: (state, input, returned) => {
-      // A reference names its producer by ID, so equal calls are not interchangeable as producers.
-      const key = (input.isProducer ? input.plannedCall.id : '') + keyOf(input.plannedCall.call);
-      const phasePrefix = isFinalCall(input) ? 'then ' : '';
-      const cacheKey = `${phasePrefix}${this.#readsClock ? `${input.atMs} ` : ''}${key}`;
-      const next = state.next.get(cacheKey) ?? this.#createState(state, input);
-      state.next.set(cacheKey, next);
-      const { result } = next;
-      if (result === undefined) throw new UncachedSequence(() => this.#learn(next));
-      if (result === 'waits') return ILLEGAL;
-      const { generatedValues, ignored } = this.#subject;
-      const { id, call } = input.plannedCall;
-      const output =
-        returned !== UNKNOWN && ignored ? ignored.omitFrom(call[0], returned) : returned;
-      if (generatedValues)
-        return this.#compare(generatedValues, state, next, [call[0], output, input.ids, id]);
-      return output === UNKNOWN || isDeepStrictEqual(result.output, output) ? next : ILLEGAL;
+        (a.actual ?? []).every(
+          (each, index) =>
+            each === b.actual?.[index] ||
+            (each && b.actual?.[index] && each.output === b.actual[index].output),
+        )),
+    step: (state, input, output) => {
+      const next = this.#follow(state, input);
+      if (next.result === 'waits') return ILLEGAL;
+      if (this.#isExact) {
+        if (output === UNKNOWN) return next;
+        if (!this.#isEqual(input, next.result?.output, output)) return ILLEGAL;
+        if (thrownFields(next.result?.output) === undefined) return next;
+      }
+      const outcome = output === UNKNOWN ? null : this.outcomeOf(input, output);
+      if (outcome !== null && this.findMismatches(state, input, outcome).length > 0) return ILLEGAL;
+      return this.#isExact ? next : { ...next, actual: [...(state.actual ?? []), outcome] };
     },
   };
 
-  /** Returns the result of the call that led to `state`. */
-  readonly outputOf = ({ result }: ModelState): unknown =>
-    result === 'waits' ? undefined : result?.output;
+  /** Repeats a whole sequence at once if its tokens would otherwise need a repetition of each prefix. */
+  prepare(calls: readonly Invocation[]): void {
+    const { tolerance } = this.#comparer;
+    if (!calls.some(({ plannedCall }) => tolerance.hasTokens(plannedCall.call[0]))) return;
+    let state = this.#root;
+    for (const call of calls) if ((state = this.#follow(state, call)).result === 'waits') return;
+    if (state.rounds === undefined) throw new UncachedSequence(() => this.#repeat(state, ROUTINE));
+  }
+
+  outcomeOf(call: Invocation, output: unknown): Outcome {
+    const known = this.#outcomes.get(call);
+    if (known !== undefined && known.output === output) return known;
+    const outcome = { method: call.plannedCall.call[0], output, provenance: call.provenance };
+    this.#outcomes.set(call, outcome);
+    return outcome;
+  }
+
+  /** Compares all results so far, because an ID must be renamed in the same way in each of them. */
+  findMismatches(
+    state: ModelState,
+    call: Invocation,
+    outcome: Outcome,
+    select?: Selector,
+  ): Mismatch[] {
+    const next = this.#follow(state, call);
+    const { outcomes: expected = [] } = next;
+    const { serialIds, mayExcuse } = this.#comparer.tolerance;
+    const actual = [...expected.slice(1).map((_, index) => state.actual?.[index] ?? null), outcome];
+    const mode = this.#isTimed ? 'reference' : 'check';
+    const { mismatches } = this.#comparer.compare(expected, actual, mode, select);
+    if (mismatches.length === 0) return mismatches;
+    const doubtfulIds = mismatches.filter((each) => serialIds.needsProbe(each));
+    const isDoubtful = (each: Mismatch): boolean =>
+      mayExcuse(each) ||
+      doubtfulIds.includes(each) ||
+      (this.#isExact && each.place.area === 'error');
+    const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
+    if (repetition !== null && !next.rounds?.has(repetition.round))
+      throw new UncachedSequence(() => this.#repeat(next, repetition));
+    if (repetition !== null && doubtfulIds.length > 0)
+      throw new UncachedSequence(async () => {
+        await this.#probe(next);
+        for (const each of doubtfulIds) serialIds.markProbed(each);
+      });
+    return mismatches;
+  }
+
+  /** Returns the results that `call` has after the given states, apart from generated values. */
+  distinctOutputs(states: readonly ModelState[], call: Invocation): unknown[] {
+    const outcomes = states.flatMap((state) => this.#follow(state, call).outcomes?.at(-1) ?? []);
+    return outcomes
+      .filter((each) => each === outcomes.find((other) => this.#comparer.isAlike(other, each)))
+      .map(({ method, output }) => this.#comparer.ignored.omitFrom(method, output));
+  }
 
   /**
    * Clears the cached sequences. Must not be called during a check. `too many` clears only a full
@@ -138,23 +200,20 @@ export class SequentialModel {
     this.#root = this.#createState(null, null);
   }
 
-  /**
-   * Calls `check`. Meanwhile, a sequence whose result differs from the run's is repeated, to find
-   * the values that a service generates.
-   */
-  async withRepetitions<T>(repetition: Repetition, check: () => Promise<T>): Promise<T> {
-    this.#repetition = repetition;
-    try {
-      return await check();
-    } finally {
-      this.#repetition = null;
-    }
+  #follow(state: ModelState, input: Invocation): ModelState {
+    // A reference names its producer by ID, so equal calls are not interchangeable as producers.
+    const key = (input.isProducer ? input.plannedCall.id : '') + keyOf(input.plannedCall.call);
+    const phasePrefix = isFinalCall(input) ? 'then ' : '';
+    const cacheKey = `${phasePrefix}${this.#readsClock ? `${input.atMs} ` : ''}${key}`;
+    const next = state.next.get(cacheKey) ?? this.#createState(state, input);
+    state.next.set(cacheKey, next);
+    if (next.result === undefined) throw new UncachedSequence(() => this.#learn(next));
+    return next;
   }
 
-  /** Returns the result of the last call in a new execution of the sequence that led to `state`. */
-  async executeAgain(state: ModelState, seed: number): Promise<unknown> {
-    const { result } = await new SequenceRunner(this.#subject, 'immediate', seed).runTo(state);
-    return this.outputOf({ ...state, result });
+  #isEqual({ plannedCall: { call } }: Invocation, first: unknown, second: unknown): boolean {
+    const { ignored } = this.#comparer;
+    return isDeepStrictEqual(ignored.omitFrom(call[0], first), ignored.omitFrom(call[0], second));
   }
 
   #createState(parent: ModelState | null, lastCall: Invocation | null): ModelState {
@@ -166,6 +225,7 @@ export class SequentialModel {
     const { result, world, outcomes } = await this.#runner.runTo(state);
     for (const limit of world.limitsReached) this.limitsReached.add(limit);
     const isSimulated = world.services === null;
+    this.#isExact &&= isSimulated;
     if (result === 'waits' && isSimulated && !this.#hasCheckedForIo) {
       // A call may legitimately block until another call is made. Waiting for real I/O looks the
       // same, so rule that out.
@@ -187,62 +247,72 @@ export class SequentialModel {
       mayBeNondeterministic &&
       (this.#isSuspicious || this.#determinismChecks++ < MAX_DETERMINISM_CHECKS)
     )
-      await assertDeterministic(subject, state, result);
+      await this.#assertDeterministic(state, result, outcomes);
     state.result = result;
     state.outcomes = outcomes;
   }
 
-  /** Compares all results so far, because an ID must be renamed in the same way in each of them. */
-  #compare(
-    values: GeneratedValues,
+  async #execute(
     state: ModelState,
-    next: ModelState,
-    outcome: Outcome,
-  ): ModelState | typeof ILLEGAL {
-    const actual = [...(state.actual ?? []), outcome];
-    const isKnown = (_: unknown, index: number): boolean => actual[index]?.[1] !== UNKNOWN;
-    if (values.matches((next.outcomes ?? []).filter(isKnown), actual.filter(isKnown)))
-      return { ...next, actual };
-    const repetition = this.#repetition;
-    if (repetition === null || (next.repeatedRound ?? -1) >= repetition.round) return ILLEGAL;
-    throw new UncachedSequence(() => this.#repeat(values, next, actual, repetition));
+    pauseMs: number,
+    experiment?: Partial<Experiment>,
+  ): Promise<Outcomes> {
+    const timing = this.#isTimed ? 'recorded' : pauseMs || 'immediate';
+    const seed = this.#nextSeed++;
+    const runner = new SequenceRunner(this.#subject, timing, { seed, ...experiment });
+    return (await runner.runTo(state)).outcomes;
   }
 
   async #repeat(
-    values: GeneratedValues,
     state: ModelState,
-    actual: readonly Outcome[],
-    { round, pauseMs }: Repetition,
+    { round, pauseMs, probes, delaysMs }: Repetition,
   ): Promise<void> {
-    const timing = this.#isTimed ? 'recorded' : pauseMs;
-    const execute = async (seed: number): Promise<readonly Outcome[]> =>
-      (await new SequenceRunner(this.#subject, timing, seed + 2 * round).runTo(state)).outcomes;
-    const difference = await values.learn(state.outcomes ?? [], actual, execute);
-    state.repeatedRound = round;
-    if (difference === null) return;
-    throw new UnstableResultError(
-      `race: the same calls have different results even without concurrency: ${difference}. Check that \`reset\` restores all state, including caches in memory. If the value depends on time or chance, leave it out of the result, or check the data with \`invariant\`.`,
+    const { outcomes = [], lastCall } = state;
+    (state.rounds ??= new Set()).add(round);
+    await this.#comparer.learn(outcomes, () =>
+      this.#execute(state, lastCall === READ_DATA ? 0 : pauseMs, {
+        delayMs: delaysMs?.pop() ?? 0,
+        hasRunningClock: outcomes[0]?.provenance.ids === null,
+      }),
     );
+    if (probes && outcomes[0]?.provenance.ids?.mayHaveCounters) await this.#probe(state);
   }
-}
 
-/**
- * Reruns a sequence with delays and a different seed. Throws NondeterminismError if the result
- * changes.
- */
-async function assertDeterministic(
-  subject: ObjectFactory,
-  state: ModelState,
-  result: CallResult,
-): Promise<void> {
-  const { world, ...rerun } = await new SequenceRunner(subject, LONG_PAUSE_MS, 2).runTo(state);
-  if (state.lastCall === null || isDeepStrictEqual(result, rerun.result)) return;
-  const source = world.looked || !world.drew ? 'time' : 'chance';
-  throw new NondeterminismError(
-    source,
-    state.lastCall.plannedCall.call,
-    [result, rerun.result].map(displayValueOf),
-  );
+  async #probe(state: ModelState): Promise<void> {
+    let idSkips = 0;
+    const repeat = (): Promise<Outcomes> => this.#execute(state, 0, { idSkips: ++idSkips });
+    await this.#comparer.learn(state.outcomes ?? [], repeat, true);
+  }
+
+  /**
+   * Reruns a sequence with delays and a different seed. Throws NondeterminismError if the result changes
+   * in more than its generated parts. A `reference` can check such a result exactly.
+   */
+  async #assertDeterministic(
+    state: ModelState,
+    result: CallResult,
+    outcomes: Outcomes,
+  ): Promise<void> {
+    const { lastCall } = state;
+    const runner = new SequenceRunner(this.#subject, LONG_PAUSE_MS, { seed: 2 });
+    const { world, ...rerun } = await runner.runTo(state);
+    const [first, second] = [result, rerun.result].map(displayValueOf);
+    if (lastCall === null || this.#isEqual(lastCall, first, second)) return;
+    if (result !== 'waits' && rerun.result !== 'waits') {
+      await this.#comparer.learn(outcomes, () => this.#execute(state, LONG_PAUSE_MS));
+      const isGenerated = [...this.#comparer.tolerance.variations.values()].every(
+        ({ kind, place }) =>
+          place.area === 'error' ||
+          kind === 'order' ||
+          (place.field !== '' && (kind === 'token' || kind === 'time')),
+      );
+      this.#isExact = false;
+      if (isGenerated && this.#comparer.compare(outcomes, rerun.outcomes).mismatches.length === 0)
+        return;
+    }
+    const source = world.looked || !world.drew ? 'time' : 'chance';
+    throw new NondeterminismError(source, lastCall.plannedCall.call, [first, second]);
+  }
 }
 
 const displayValueOf = (result: CallResult): unknown =>

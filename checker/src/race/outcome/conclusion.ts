@@ -4,22 +4,21 @@ import { describeLongWait } from '../report/hints.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { describeServiceLimit } from '../report/service-limits.ts';
 import type { Runner } from '../runner.ts';
+import { decidesOnData } from '../oracle/judge.ts';
 
-/** Returns whether the test leaves it to `race` whether to compare the written data. */
-export const decidesOnData = ({
-  compareData,
-  then,
-  invariant,
-  reference,
-  model,
-}: AnyRaceOptions): boolean =>
-  (compareData ?? then ?? invariant ?? reference ?? model) === undefined;
+const namesOf = ({ judge }: Runner, wanted: string): string =>
+  judge.unchecked.find(({ code }) => code === wanted)?.names.join(', ') ?? '';
 
 /** Returns why a pass would be inconclusive, each reason with its remedy. */
 export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
   const { services, observations, dataCheck } = runner;
   if (services === null) return [];
-  const gaps: string[] = [];
+  const gaps = runner.judge.unchecked
+    .filter(({ code }) => code === 'unrepeatable-results')
+    .map(
+      ({ detail }) =>
+        `the same calls have different results even without concurrency: ${detail}. Check that \`reset\` restores all state, including caches in memory. If the value depends on time or chance, list it in \`ignore\`, or check the data with \`invariant\`.`,
+    );
   if (observations.isAllRejected(test.invariant !== undefined || test.compareData === true))
     gaps.push(
       `${observations.rejections.join(', and ')}. Check the URLs, the credentials and the data that \`reset\` creates.`,
@@ -45,10 +44,11 @@ export function serviceGaps(test: AnyRaceOptions, runner: Runner): string[] {
 export const describeClockGap = (waitMsMax: number): string =>
   `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${describeLongWait(waitMsMax)}`;
 
-function dataLimits({ services, dataCheck, comparesData }: Runner): string[] {
+function dataLimits(runner: Runner): string[] {
+  const { services, dataCheck, comparesData } = runner;
   if (!comparesData || services === null || dataCheck === null) return [];
-  const varying = [...dataCheck.comparison.varying].join(', ');
-  const surplus = [...dataCheck.surplus].join(', ');
+  const varying = namesOf(runner, 'varying-data');
+  const surplus = namesOf(runner, 'retry-traces') || namesOf(runner, 'fault-traces');
   return [
     ...[...services.gate.data.unreadable].map(([name, why]) => `${name} was not compared: ${why}`),
     ...(varying === ''
@@ -61,10 +61,12 @@ function dataLimits({ services, dataCheck, comparesData }: Runner): string[] {
 }
 
 export function serviceLimits(test: AnyRaceOptions, runner: Runner): string[] {
-  const { services, observations, generatedValues, dataCheck } = runner;
+  const { services, observations, dataCheck } = runner;
   if (services === null) return [];
   const limits = [...observations.rejections, ...dataLimits(runner)];
-  const untraced = [...(generatedValues?.untracedPaths ?? [])].join(', ');
+  const untraced = namesOf(runner, 'assumed-ids');
+  const unstable = namesOf(runner, 'unstable-results');
+  if (unstable !== '') limits.push(`results vary without concurrency in ${unstable}`);
   if (untraced !== '') limits.push(`IDs of unknown origin were renamed in ${untraced}`);
   if (test.crashes === true) limits.push('crashes did not clear the variables of modules');
   if (observations.hasLedServer)

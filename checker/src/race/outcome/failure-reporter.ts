@@ -18,25 +18,22 @@ import {
   replayHints,
   serviceHints,
 } from '../report/hints.ts';
-import { Ignored } from '../oracle/ignored.ts';
 import { describeLimits } from '../engine/limits.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { withMode } from '../engine/plan.ts';
 import { realNow } from '../engine/real-calls.ts';
 import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
 import { serializePlan } from '../engine/replay-string.ts';
-import type { IsAlike } from '../oracle/result-difference.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
 import type { Run } from '../engine/run.ts';
 import type { Runner } from '../runner.ts';
-import { REAL_REPEATS, TimedOutError } from '../runner.ts';
+import { REAL_REPEATS, SAMPLES, TimedOutError } from '../runner.ts';
 import { failureFilePath, saveFailure } from './saved-failures.ts';
-import { UnstableResultError } from '../oracle/sequential-model.ts';
 import { copyPlaces } from '../services/message-text.ts';
 import type { Services } from '../services/services.ts';
 import { UnrecoverableError } from '../services/unrecoverable-error.ts';
 import { StalledError } from '../../wire/wait.ts';
-import type { FailedRun } from './shrink.ts';
+import type { FailedRun } from '../oracle/check-run.ts';
 import { shrink } from './shrink.ts';
 import { findUnfinishedJobs } from '../search/unfinished-jobs.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
@@ -45,13 +42,6 @@ import { SETUP_OWNER } from '../engine/world.ts';
 const SHRINK_MS = { min: 1_000, max: 3_000, withRuns: 10_000 } as const;
 /** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
 const TEST_MS = 4_000;
-
-/**
- * A result that depends on chance may be equal in two executions. Before a violation is reported,
- * its expected results are sampled this many more times. A time limit here would let a slow machine
- * cause a false alarm.
- */
-const SAMPLES = 30;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
@@ -93,13 +83,13 @@ export class FailureReporter {
 
   /** Throws an error that shows the shrunk failure. It returns only if a run with services does not repeat. */
   async report(original: FailedRun, runNumber: number | null): Promise<void> {
-    const { services, oracle, seed } = this.#runner;
+    const { services, judge, seed } = this.#runner;
     const notes = runNumber === null ? [] : [`Found in run ${runNumber} of seed ${seed}.`];
     if (services === null) {
       await this.#assertDeterministicModel(original);
       await this.#assertReproducible(original);
       const minimal = await this.#shrink(original);
-      throw this.#createError(minimal, await formatHeadline(oracle, minimal), notes, this.file);
+      throw this.#createError(minimal, await formatHeadline(judge, minimal), notes, this.file);
     }
     const minimal = await this.#confirmAndShrink(services, original);
     if (minimal !== null)
@@ -112,9 +102,9 @@ export class FailureReporter {
 
   /** Like `report`, but neither shrinks nor saves the failure. */
   async reportReplay(failure: FailedRun): Promise<void> {
-    const { services, oracle } = this.#runner;
+    const { services, judge } = this.#runner;
     if (services === null)
-      throw this.#createError(failure, await formatHeadline(oracle, failure), []);
+      throw this.#createError(failure, await formatHeadline(judge, failure), []);
     const traced = await this.#trace(services, failure);
     if (traced !== null) await this.#throwIfReal(services, traced, [], true, null);
     else await this.#blameTiming(services, failure);
@@ -128,12 +118,13 @@ export class FailureReporter {
     { clock, hasOtherUsers, hasLateWork }: Services,
     failure: FailedRun,
   ): Promise<boolean> {
-    const { oracle, evidence } = this.#runner;
+    const { judge, evidence } = this.#runner;
     if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && hasOtherUsers))) {
       this.#runner.useRealTime();
       return true;
     }
-    const headline = await formatHeadline({ ...oracle, outputOf: undefined }, failure);
+    if (await this.#runner.isExplained(failure)) return false;
+    const headline = await formatHeadline(judge, failure, false);
     evidence.unrepeatedFailure ??= [headline, ...replayHints(failure.run)].join('\n');
     return false;
   }
@@ -146,9 +137,9 @@ export class FailureReporter {
     isReplay: boolean,
     file: string | null,
   ): Promise<void> {
-    const { oracle, evidence } = this.#runner;
+    const { judge, evidence } = this.#runner;
     // Explaining a violation runs the service again, which may have become unavailable.
-    const headline = await formatHeadline(oracle, failure, this.#isAlike).catch(
+    const headline = await formatHeadline(judge, failure).catch(
       () => 'not linearizable: no valid sequential order of these calls produces these results.',
     );
     const { message } = this.#createError(failure, headline, notes);
@@ -205,11 +196,11 @@ export class FailureReporter {
 
   /** Converts an error that ended the search into the one that the user sees. */
   async explain(error: unknown): Promise<unknown> {
-    const { services, lastHang, oracle, evidence } = this.#runner;
+    const { services, lastHang, judge, evidence } = this.#runner;
     if (error instanceof TimedOutError)
       return this.#createError(error, error.message, [TIMEOUT_HINT]);
     if (error instanceof UnrecoverableError && lastHang !== null) {
-      const headline = await formatHeadline(oracle, lastHang);
+      const headline = await formatHeadline(judge, lastHang);
       if (this.#runner.isPremature(lastHang))
         return this.#withoutVerdict(this.#createError(lastHang, headline, []).message);
       return this.#createError(lastHang, headline, [UNRECOVERABLE_HINT], this.file);
@@ -224,12 +215,6 @@ export class FailureReporter {
     }
     return error;
   }
-
-  readonly #isAlike: IsAlike = (method, expected, actual) => {
-    const ignored = new Ignored(this.#test.ignore);
-    const [a, b] = [expected, actual].map((output) => ignored.omitFrom(method, output));
-    return this.#runner.generatedValues?.isAlike(method, a, b) === true;
-  };
 
   #createError(
     { run, fault }: { readonly run: Run; readonly fault?: FailedRun['fault'] },
@@ -287,15 +272,14 @@ export class FailureReporter {
     try {
       if (realNow() - this.#startMs > TEST_MS / 2) {
         // The test may time out before shrinking ends.
-        const headline = await formatHeadline(this.#runner.oracle, confirmed, this.#isAlike);
+        const headline = await formatHeadline(this.#runner.judge, confirmed);
         console.warn(
           `race: shrinking this failure: ${this.#createError(confirmed, headline, []).message}`,
         );
       }
       const minimal = await this.#shrink(confirmed);
       return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
-    } catch (error) {
-      if (error instanceof UnstableResultError) throw error;
+    } catch {
       // A problem with another schedule must not hide a failure that has been confirmed.
       return confirmed;
     }
@@ -394,8 +378,7 @@ export class FailureReporter {
         `race: the results of ${incomparable.input.plannedCall.call[0]} cannot be compared, because they contain a function, symbol, iterator or stream. ${RETURN_DATA_HINT}`,
       );
     // The sequential results may not be reproducible either, so no expected result is reported.
-    const oracle = { ...runner.oracle, outputOf: undefined };
-    const summary = `non-reproducible failure: ${await formatHeadline(oracle, { run, fault })}`;
+    const summary = `non-reproducible failure: ${await formatHeadline(runner.judge, { run, fault }, false)}`;
     throw this.#createError({ run }, summary, [
       run.hasRealOverlap ? REAL_TIMING_HINT : NOT_REPRODUCIBLE_HINT,
     ]);

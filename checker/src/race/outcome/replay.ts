@@ -1,12 +1,11 @@
 /** Runs a replay string against code that may have changed since the failure. */
 
 import { DEFAULT_STEP_LIMITS } from '../engine/limits.ts';
-import type { AnyRaceOptions } from '../options.ts';
 import type { Plan } from '../engine/plan.ts';
 import { generateRenamedPlans, hasMode } from '../engine/plan.ts';
 import { parsePlan } from '../engine/replay-string.ts';
 import type { Runner } from '../runner.ts';
-import type { CheckedRun } from './shrink.ts';
+import type { CheckedRun } from '../oracle/check-run.ts';
 import { validatePlanMethods, validateReferences } from '../validate.ts';
 
 const RENAMED_PLANS_MAX = 200;
@@ -25,11 +24,10 @@ export function loadPlan({ methods, setup }: Runner, source: string, replay: str
  */
 export async function replayPlan(
   runner: Runner,
-  test: AnyRaceOptions,
   plan: Plan,
   variesAll: boolean,
 ): Promise<CheckedRun> {
-  if (hasMode(plan, 'data')) runner.comparesData = test.compareData !== false;
+  if (hasMode(plan, 'data')) runner.mayCompareData = true;
   const exact = await runner.attemptFully(plan);
   if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
   const { setupSteps, trace } = exact.run;

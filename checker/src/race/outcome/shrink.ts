@@ -4,23 +4,13 @@
  */
 
 import { minimize } from '../../index.ts';
-import type { Failure } from '../oracle/check-run.ts';
+import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import type { Plan, PlannedCall } from '../engine/plan.ts';
 import { FINAL_CLIENT, clientsOf, clientLetter, isSetup } from '../engine/plan.ts';
 import { realNow } from '../engine/real-calls.ts';
 import type { Run } from '../engine/run.ts';
 import type { Schedule, Step } from '../engine/pending-event.ts';
 import { renameReferences, withoutOrphans } from '../engine/workflow.ts';
-
-export interface CheckedRun {
-  readonly run: Run;
-  readonly fault: Failure | null;
-}
-
-export interface FailedRun {
-  readonly run: Run;
-  readonly fault: Failure;
-}
 
 export interface ShrinkContext {
   attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun>;

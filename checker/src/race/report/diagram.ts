@@ -2,7 +2,8 @@
 
 import type { SequenceDiagram, SequenceDiagramRow } from '../../page/race-file.ts';
 import { formatValue } from '../engine/format-value.ts';
-import type { Run, RunEvent, Thrown } from '../engine/run.ts';
+import type { Run, RunEvent } from '../engine/run.ts';
+import type { Thrown } from '../engine/thrown.ts';
 import type { ExecutedStep } from '../engine/pending-event.ts';
 import { clientColumn, columnOf, isAfterCrash } from './statements.ts';
 

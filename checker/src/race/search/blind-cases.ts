@@ -1,6 +1,6 @@
 /** Chooses the random calls of blind runs, which ignore the learned conflicts. */
 
-import { decidesOnData } from '../outcome/conclusion.ts';
+import { decidesOnData } from '../oracle/judge.ts';
 import type { CaseGenerator, CaseSize } from './generate.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { first } from '../engine/pending-event.ts';

@@ -4,7 +4,7 @@ import type { Plan } from '../engine/plan.ts';
 import { clientsOf, isSetup, withMode } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
-import type { CheckedRun } from '../outcome/shrink.ts';
+import type { CheckedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 import type { Budget } from './budget.ts';
 

@@ -6,7 +6,7 @@ import { ExhaustiveScheduler } from './exhaustive.ts';
 import type { CaseGenerator } from './generate.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Runner } from '../runner.ts';
-import type { CheckedRun } from '../outcome/shrink.ts';
+import type { CheckedRun } from '../oracle/check-run.ts';
 
 /** The default run limit for an exhaustive search. */
 const DEFAULT_EXHAUSTIVE_RUNS = 100_000;

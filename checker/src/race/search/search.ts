@@ -6,7 +6,7 @@
 import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
 import type { AnyRaceOptions } from '../options.ts';
-import type { CheckedRun } from '../outcome/shrink.ts';
+import type { CheckedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 import { BlindCases } from './blind-cases.ts';
 import { Budget } from './budget.ts';

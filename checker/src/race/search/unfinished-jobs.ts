@@ -6,7 +6,7 @@ import { SETUP_CLIENT, withMode } from '../engine/plan.ts';
 import type { Backlog, Leftover } from '../engine/real-services.ts';
 import type { Run } from '../engine/run.ts';
 import type { Runner } from '../runner.ts';
-import type { CheckedRun, FailedRun } from '../outcome/shrink.ts';
+import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
 
 const NO_CALLS: Plan = { calls: [], last: [], order: [] };

@@ -23,6 +23,12 @@ export class RowIds {
   /** The effects of the latest request, by call and label. */
   readonly #requests = new Map<string, Effects>();
 
+  /**
+   * For each call, the integers that its writes have returned from a server without a catalog. Such
+   * an integer may be an ID if the call goes on to store it.
+   */
+  readonly #issued = new Map<string, Set<string>>();
+
   /** All IDs of a column count as new in the run that discovers it. */
   get columnCount(): number {
     return this.#columns.size;
@@ -31,14 +37,20 @@ export class RowIds {
   async beginCalls(): Promise<void> {
     this.#inserted.clear();
     this.#requests.clear();
+    this.#issued.clear();
     for (const column of this.#columns.values())
       column.ids = ((await column.read().catch(() => [])) ?? []).map(String);
   }
 
   noteRequest({ ids }: World, message: Message, effects: Effects): void {
-    const isSql = message.content !== undefined && 'sql' in message.content;
-    if (isSql ? effects.inserted.length > 0 : effects.isWrite)
-      ids.creators.add(message.origin.owner);
+    const {
+      content,
+      origin: { owner },
+    } = message;
+    ids.isOpaque ||= effects.isWrite && message.service.kind === 'server' && content === undefined;
+    const issued = effects.isWrite ? this.#issued.get(owner) : undefined;
+    for (const id of issued === undefined ? [] : storedIntegers(message))
+      if (issued?.has(id)) ids.add(id, { source: '', position: 'new', owner });
     for (const table of effects.inserted) this.#inserted.add(bareName(table));
     this.#requests.set(keyOf(message), effects);
     if (message.content !== undefined) this.#requests.set(message.origin.owner, effects);
@@ -49,10 +61,9 @@ export class RowIds {
     const request = this.#requests.get(keyOf(message)) ?? this.#requests.get(owner);
     for (const generated of message.generatedIds ?? [])
       ids.add(generated.id, { ...this.#originOf(generated, request, server), owner });
-    if (!/^h?incr(by)?=/.test(message.label)) return;
-    // A counter is an ID only where a field's name says so, so no call counts as its receiver.
-    const [count = ''] = /\d+/.exec(message.describe().join()) ?? [];
-    ids.add(count, { source: '', position: 'new', owner: '' });
+    if (request?.isWrite !== true || message.generatedIds !== undefined) return;
+    const received = integersIn(message.describe()[0] ?? '');
+    this.#issued.set(owner, new Set([...(this.#issued.get(owner) ?? []), ...received]));
   }
 
   #originOf(
@@ -76,6 +87,19 @@ export class RowIds {
     const isLow = Number(id) < Number(known.ids[IDS_MAX - 1]);
     return { source: bareName(table), position: index >= 0 ? index : isLow ? 'fixed' : 'new' };
   }
+}
+
+const integersIn = (text: string): string[] => text.match(/\d+/g) ?? [];
+
+/** A number that overwrites a whole value is a state, such as a version, and identifies nothing. */
+function storedIntegers(message: Message): string[] {
+  const { content } = message;
+  if (content === undefined || !('commands' in content))
+    return integersIn(message.describe()[0] ?? '');
+  return content.commands.flatMap(([name = '', ...args]) => {
+    const overwrites = /^h?set$/i.test(name) && /^\d+$/.test(args.at(-1) ?? '');
+    return integersIn((overwrites ? args.slice(0, -1) : args).join());
+  });
 }
 
 const keyOf = ({ origin, label }: Message): string => `${origin.owner} ${label.slice(0, -1)}`;

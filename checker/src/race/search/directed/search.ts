@@ -10,7 +10,7 @@ import type { Rng } from '../../engine/rng.ts';
 import { createRng, pick } from '../../engine/rng.ts';
 import type { Run } from '../../engine/run.ts';
 import type { Runner } from '../../runner.ts';
-import type { CheckedRun, FailedRun } from '../../outcome/shrink.ts';
+import type { CheckedRun, FailedRun } from '../../oracle/check-run.ts';
 import type { CallLists } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';

@@ -1,0 +1,29 @@
+/** Records what one execution could have put into its values: clock readings and IDs. */
+
+import type { IdOrigins } from './id-origins.ts';
+import { realNow } from './real-calls.ts';
+import type { World } from './world.ts';
+import { outsideSimulation } from './world.ts';
+
+/** Without services, every run starts at this date, which keeps replays exact. */
+export const VIRTUAL_EPOCH_MS: number = Date.UTC(2025, 0, 1);
+
+export class Provenance {
+  /** Every reading of a clock so far lies between these Unix times. */
+  startMs: number = VIRTUAL_EPOCH_MS;
+  endMs: number = VIRTUAL_EPOCH_MS;
+  /** Null unless the test has services. */
+  ids: IdOrigins | null = null;
+  readonly #createdMs = realNow();
+
+  /** Extends the record to the present. */
+  update(world: World): void {
+    let nowMs = VIRTUAL_EPOCH_MS;
+    if (world.services !== null) {
+      nowMs = outsideSimulation(() => Date.now());
+      this.startMs = nowMs - (realNow() - this.#createdMs);
+      this.ids = world.ids;
+    }
+    this.endMs = nowMs + world.nowMs;
+  }
+}

@@ -1,0 +1,87 @@
+/** Compares everything that two executions of the same calls let a test observe. */
+
+import type { Change } from '../engine/changes.ts';
+import type { Provenance } from '../engine/provenance.ts';
+import type { Mode } from './comparison.ts';
+import { Match, rootOf } from './comparison.ts';
+import type { Ignored } from './ignored.ts';
+import type { DecodedChange } from './stored-data.ts';
+import { addData, decodeChanges } from './stored-data.ts';
+import type { Tolerance } from './tolerance.ts';
+import type { Tree } from './tree.ts';
+import { toTree } from './tree.ts';
+
+/** The output of this pseudo-method is the list of the changes that the calls have made. */
+export const DATA_METHOD = '(data)';
+
+export interface Outcome {
+  readonly method: string;
+  readonly output: unknown;
+  readonly provenance: Provenance;
+}
+
+/** A null entry is not compared. */
+export type Outcomes = readonly (Outcome | null)[];
+
+export type Selector = (change: Change) => boolean;
+
+/** A part that is first seen to vary is sampled this often, to tell a token from a coin flip. */
+const FIRST_SAMPLES = 4;
+
+export class Comparer {
+  readonly tolerance: Tolerance;
+  readonly ignored: Ignored;
+  readonly #trees = new WeakMap<Outcome, Tree>();
+  readonly #data = new WeakMap<Outcome, readonly DecodedChange[]>();
+
+  constructor(tolerance: Tolerance, ignored: Ignored) {
+    this.tolerance = tolerance;
+    this.ignored = ignored;
+  }
+
+  compare(expected: Outcomes, actual: Outcomes, mode?: Mode, select: Selector = () => true): Match {
+    const match = new Match(this.tolerance, mode);
+    const dataOf = (outcome: Outcome): DecodedChange[] =>
+      this.#decodeData(outcome).filter(({ change }) => select(change));
+    for (const [index, found] of actual.entries()) {
+      const wanted = expected[index];
+      if (!wanted || !found) continue;
+      const { method } = found;
+      if (method === DATA_METHOD) addData(match, dataOf(wanted), dataOf(found));
+      else if (!this.ignored.has(method))
+        match.add(rootOf('result', method), this.#decode(wanted), this.#decode(found));
+    }
+    return match.finish();
+  }
+
+  /** Returns whether two results of a method differ at most in parts that hold generated values. */
+  isAlike(first: Outcome, second: Outcome): boolean {
+    return this.compare([first], [second]).mismatches.every(this.tolerance.mayExcuse);
+  }
+
+  /** Learns what varies in `first`. `repeat` executes the same sequential calls again. */
+  async learn(first: Outcomes, repeat: () => Promise<Outcomes>, isProbe = false): Promise<void> {
+    const { tolerance } = this;
+    const probes = isProbe ? new WeakMap<Tree, Tree[]>() : undefined;
+    for (let count = 0, needed = isProbe ? 2 : 1; count < needed; count++) {
+      const known = tolerance.variations.size;
+      tolerance.learn(this.compare(first, await repeat(), 'learn'), probes);
+      if (tolerance.variations.size > known) needed = FIRST_SAMPLES;
+    }
+  }
+
+  #decode(outcome: Outcome): Tree {
+    const { method, output, provenance } = outcome;
+    const tree = this.#trees.get(outcome) ?? toTree(output, provenance, method, this.ignored);
+    this.#trees.set(outcome, tree);
+    return tree;
+  }
+
+  #decodeData(outcome: Outcome): readonly DecodedChange[] {
+    const changes = (outcome.output ?? []) as readonly Change[];
+    const data =
+      this.#data.get(outcome) ?? decodeChanges(changes, outcome.provenance, this.ignored);
+    this.#data.set(outcome, data);
+    return data;
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Holds the evidence that excuses a difference, in results and stored data alike. Two values must
+ * be equal unless the catalog, or a repetition of the sequential calls, has shown that they may differ.
+ */
+
+import type { Match, Pair, Place } from './comparison.ts';
+import type { Binding } from './renaming.ts';
+import { SerialIds } from './serial-ids.ts';
+import type { Tree } from './tree.ts';
+import { Variation, areDistinct, typeOf } from './variation.ts';
+
+/** Shorter tokens in different fields can be equal by chance, so each field has its own renaming. */
+const UNIQUE_LENGTH = 16;
+
+export class Tolerance {
+  readonly serialIds = new SerialIds();
+  /** The parts that differ between sequential executions, by slot. */
+  readonly variations = new Map<string, Variation>();
+  /** The slots and values that were equal in a repetition. */
+  readonly #constants = new Set<string>();
+  /** The slots for which no renaming fits even between sequential executions. */
+  readonly #unbound = new Set<string>();
+  /** For each expected value, its counterparts in the repetitions. */
+  readonly #samples = new WeakMap<Tree, Tree[]>();
+
+  readonly #connectionIds: () => Iterable<string>;
+  readonly #knownConnections = new Set<string>();
+
+  /** `connectionIds` returns the session IDs and ports of the application's connections. */
+  constructor(connectionIds: () => Iterable<string> = () => []) {
+    this.#connectionIds = connectionIds;
+  }
+
+  /** Changes when evidence about a further slot is found. */
+  get revision(): number {
+    return this.variations.size + this.serialIds.revision;
+  }
+
+  hasTokens(method: string): boolean {
+    return [...this.variations.values()].some(
+      ({ kind, place }) => kind === 'token' && place.area === 'result' && place.source === method,
+    );
+  }
+
+  hasEvidence({ slot }: Place): boolean {
+    return this.variations.has(slot) || this.serialIds.has(slot);
+  }
+
+  /** Returns whether the items at `place` have appeared in different orders or numbers. */
+  varies(aspect: 'order' | 'count', { slot }: Place): boolean {
+    return this.variations.has(`${slot} ${aspect}`);
+  }
+
+  /** Returns the renamings that make two generated values equal, or null if there is no such evidence. */
+  bind(pair: Pair): Binding[] | null {
+    const { place, expected, actual } = pair;
+    if (place.area === 'error' && this.#namesConnections(pair)) return [];
+    const serial = this.serialIds.bind(pair);
+    const isUnbound = this.#unbound.has(place.slot);
+    if (serial !== null) return isUnbound ? [] : serial;
+    const variation = this.variations.get(place.slot);
+    if (!variation?.allows(expected, actual, this.#constants.has(`${place.slot} ${actual.text}`)))
+      return null;
+    if (isUnbound || !variation.isIdentifier) return [];
+    const [from, to] = [String(expected.value), String(actual.value)];
+    return [{ scope: from.length >= UNIQUE_LENGTH ? 'tokens' : place.slot, from, to }];
+  }
+
+  /** Returns whether a repetition is likely to excuse a difference. */
+  readonly mayExcuse = (pair: Pair): boolean =>
+    typeOf(pair.expected) === typeOf(pair.actual) &&
+    (this.variations.has(pair.place.slot) || this.serialIds.mayBeId(pair));
+
+  /**
+   * Learns from the comparison of two sequential executions. A probe has moved the ID counters, which
+   * breaks calls with fixed IDs as arguments. Only values that differ in every probe count there.
+   */
+  learn({ pairs, mismatches }: Match, probes?: WeakMap<Tree, Tree[]>): void {
+    const [history, isProbe] = [probes ?? this.#samples, probes !== undefined];
+    for (const pair of pairs) {
+      const { place, expected, actual } = pair;
+      if (this.serialIds.learn(pair)) continue;
+      const samples = [...(history.get(expected) ?? [expected]), actual];
+      history.set(expected, samples);
+      if (samples.every(({ text }) => text === expected.text))
+        this.#constants.add(`${place.slot} ${expected.text}`);
+      else if (!isProbe || (samples.length > 2 && areDistinct(samples)))
+        this.#variationAt(place.slot, pair).add(samples);
+    }
+    for (const mismatch of isProbe ? [] : mismatches) {
+      const { kind, place } = mismatch;
+      if (kind === 'order') this.#variationAt(`${place.slot} order`, mismatch, 'order');
+      else if (kind === 'identity') this.#unbound.add(place.slot);
+      else if (kind !== 'value') this.#variationAt(`${place.slot} count`, mismatch, 'arbitrary');
+    }
+  }
+
+  /** Sequential calls reuse one connection of a pool, so no repetition would show that it varies. */
+  #namesConnections({ expected, actual }: Pair): boolean {
+    for (const id of this.#connectionIds()) this.#knownConnections.add(id);
+    return [expected, actual].every(
+      ({ kind, value }) => kind === 'scalar' && this.#knownConnections.has(String(value)),
+    );
+  }
+
+  #variationAt(key: string, pair: Pair, kind?: Variation['kind']): Variation {
+    const variation =
+      this.variations.get(key) ?? new Variation(pair.place, [pair.expected, pair.actual], kind);
+    this.variations.set(key, variation);
+    return variation;
+  }
+}

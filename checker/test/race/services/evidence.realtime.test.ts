@@ -1,0 +1,101 @@
+/** Tests the experiments that tell generated values and traces of retries from damage. */
+
+import { createHash, randomUUID } from 'node:crypto';
+import pg from 'pg';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import { PASSED } from './search.ts';
+import { startPostgres } from './servers.ts';
+import { WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
+
+describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
+  let pool: pg.Pool;
+  let url: string;
+  const rows = async (text: string, ...values: unknown[]) => (await pool.query(text, values)).rows;
+  const value = async (text: string, ...values: unknown[]) =>
+    Object.values((await rows(text, ...values))[0] ?? {})[0];
+  const log = () => value('insert into log default values returning id');
+  const add = () => value('update tally set n = coalesce(n, 0) + 1 returning n');
+  const reset = () =>
+    pool.query(`update tally set n = null; delete from log; delete from items;
+      select setval('log_id_seq', 1, false)`);
+
+  beforeAll(async () => {
+    const server = await startPostgres();
+    url = server.url;
+    pool = new pg.Pool({ connectionString: url }).on('error', () => {});
+    useService({ services: [url], reset });
+    await pool.query(`create table tally (n int); insert into tally values (null);
+      create table log (id serial); create table items (key text, n int unique, at bigint)`);
+    return () => pool.end().then(() => server.stop());
+  });
+
+  it('tells a count from an ID that has the same values', async () => {
+    const store = async (n: unknown) => void (await rows('update tally set n = $1', n));
+    const count = async () => (await log(), store(Number(await value('table tally')) + 1));
+    expect(await search(count)).toMatch(WRONG_DATA);
+    expect(await search(() => log().then(store))).toBe(PASSED);
+  });
+
+  it('passes a value that is derived from an ID', async () => {
+    const op = async () => [
+      createHash('md5')
+        .update(String(await log()))
+        .digest('hex'),
+      await add(),
+    ];
+    expect(await search(op)).toBe(PASSED);
+  });
+
+  it.each<[string, () => Promise<unknown>, string]>([
+    ['an unordered list', () => rows('select n from items order by key'), 'read (order)'],
+    [
+      'a remaining time',
+      async () => (await rows('table items')).map(({ at }) => ({ left: at - Date.now() })),
+      'read[].left',
+    ],
+  ])('passes and names %s', async (_, read, name) => {
+    const insert = 'insert into items values ($1, $2, $3) on conflict do nothing returning n';
+    const op = (n: number) => value(insert, randomUUID(), n, Date.now() + 60_000);
+    expect(String((await raceOn(op, { read })).limits)).toContain(name);
+  });
+
+  it('passes a stored time in whole seconds that ticks during one run', async () => {
+    const seconds = 'floor(extract(epoch from clock_timestamp()))';
+    let [active, overlaps] = [0, 0];
+    const op = async () => {
+      const isSlow = ++active > 1 && ++overlaps === 3;
+      await rows('select pg_sleep($1)', Number(isSlow));
+      await rows(`update items set at = ${seconds}`).then(add);
+      active--;
+    };
+    const seed = () => reset().then(() => rows(`insert into items (at) values (${seconds})`));
+    expect(await search(op, { reset: seed, compareData: true })).toBe(PASSED);
+  });
+
+  it('passes errors that name their connection', async () => {
+    const op = async () => {
+      const [row] = await rows(
+        'update tally set n = coalesce(n, 0) + 1 returning n, pg_backend_pid()',
+      );
+      if (row.n > 1) throw Object.assign(new Error('taken'), row, { pool });
+    };
+    expect(await search(op)).toBe(PASSED);
+  });
+
+  describe('with faults', () => {
+    const set = () => rows('update tally set n = 1');
+    const retry = (work: () => Promise<unknown>) => work().catch(work);
+    it.each<[string, () => Promise<unknown>, RegExp | string]>([
+      ['finds an increment that a retry applies twice', () => retry(add), WRONG_DATA],
+      ['finds it next to a log of attempts', () => retry(() => log().then(add)), /tally\.n/],
+      ['passes an idempotent retry with such a log', () => retry(() => log().then(set)), PASSED],
+      ['passes a log that may fail', () => add().then(() => log().catch(() => {})), PASSED],
+      ['passes the partial writes of a call that throws', () => add().then(log), PASSED],
+      ['finds a call that succeeds without any write', () => add().catch(() => {}), WRONG_DATA],
+    ])('%s', async (_, work, verdict) => {
+      const options = { services: [{ url, fails: true }], runs: 60 };
+      expect(await search(async () => void (await work()), options)).toMatch(verdict);
+    });
+  });
+});
