@@ -24,6 +24,6 @@ export class Provenance {
       this.startMs = nowMs - (realNow() - this.#createdMs);
       this.ids = world.ids;
     }
-    this.endMs = nowMs + world.nowMs;
+    this.endMs = nowMs + world.lookedAtMs;
   }
 }

@@ -155,6 +155,8 @@ export class World {
   readonly trace: ExecutedStep[] = [];
   /** Whether the code under test has read the clock. */
   looked = false;
+  /** The virtual time of the latest reading. */
+  lookedAtMs = 0;
   /** Whether the code under test has used a random value. */
   drew = false;
   /** Whether the code under test has set a timer. */
@@ -323,7 +325,7 @@ export class World {
   look(): number {
     this.looked = true;
     if (++this.#clockReads > MAX_CLOCK_READS) this.nowMs++;
-    return this.nowMs;
+    return (this.lookedAtMs = this.nowMs);
   }
 
   /** Returns the next random number in [0, 1). The sequence depends only on the seed. */

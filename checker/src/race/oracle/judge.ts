@@ -67,7 +67,7 @@ export class Judge {
 
   constructor(test: AnyRaceOptions, { object, reference, services, execute }: Subjects) {
     const { input = (call: Call) => call } = test;
-    const tolerance = new Tolerance(() => services?.connectionIds() ?? []);
+    const tolerance = new Tolerance(services?.connectionIds());
     const comparer = new Comparer(tolerance, new Ignored(test.ignore));
     const own = new SequentialModel(object, comparer, false);
     const model = test.model ?? (test.invariant && !reference ? ANY_RESULT : undefined);
@@ -124,7 +124,7 @@ export class Judge {
 
   /** Calls `check`. Meanwhile, each sequence that contradicts the run is repeated, to find what varies. */
   async withRepetitions<T>(run: Run, round: Round, check: () => Promise<T>): Promise<T> {
-    const skippedMs = this.#services?.clock.isWaitedFor ? 0 : (run.trace.at(-1)?.atMs ?? 0);
+    const skippedMs = this.#services?.clock.isWaitedFor ? 0 : (run.history.at(-1)?.time ?? 0);
     const awaitsTick = round === 'after a tick';
     const repetition: Repetition = {
       // Round 1 is never reused. If it agrees with an execution before the run, no clock has ticked.

@@ -59,9 +59,9 @@ export class RetryTraces {
     if (fault?.mishap !== 'lost') return this.#learnFromRefusal(run, scope);
     let damage = await this.#findDamage(run, scope);
     const requests = run.trace.flatMap(({ turn }) =>
-      turn.owner === fault.turn.owner && turn.mishaps.length > 0 ? turn.name : [],
+      turn.owner === fault.turn.owner && turn.kind === 'question' ? turn.name : [],
     );
-    for (const name of new Set([fault.turn.name, ...requests])) {
+    for (const name of requests) {
       if (damage.length === 0) break;
       const key = [name, ...calls.map(({ call }) => keyOf(call))].join();
       if (this.#refusals.has(key)) continue;

@@ -8,7 +8,7 @@ import type { Binding } from './renaming.ts';
 import { splitInteger } from './tree.ts';
 
 export class SerialIds {
-  /** The paths at which IDs were renamed although their counter could not be moved. */
+  /** The paths at which IDs were renamed although their counter is unknown or could not be moved. */
   readonly assumedPaths = new Set<string>();
   /** For each slot, the tables whose IDs it has followed. */
   readonly #tables = new Map<string, Set<string>>();
@@ -39,6 +39,7 @@ export class SerialIds {
     }
     const [table, other] = tables.filter((each) => known.has(each));
     if (table === undefined) return null;
+    if (table === '' && from !== to) this.assumedPaths.add(place.path);
     return table === '' || other !== undefined ? [inSlot] : [{ scope: `table ${table}`, from, to }];
   }
 

@@ -23,11 +23,10 @@ export class Tolerance {
   /** For each expected value, its counterparts in the repetitions. */
   readonly #samples = new WeakMap<Tree, Tree[]>();
 
-  readonly #connectionIds: () => Iterable<string>;
-  readonly #knownConnections = new Set<string>();
+  readonly #connectionIds: ReadonlySet<string>;
 
-  /** `connectionIds` returns the session IDs and ports of the application's connections. */
-  constructor(connectionIds: () => Iterable<string> = () => []) {
+  /** `connectionIds` collects the session IDs and ports of the application's connections. */
+  constructor(connectionIds: ReadonlySet<string> = new Set()) {
     this.#connectionIds = connectionIds;
   }
 
@@ -97,9 +96,8 @@ export class Tolerance {
 
   /** Sequential calls reuse one connection of a pool, so no repetition would show that it varies. */
   #namesConnections({ expected, actual }: Pair): boolean {
-    for (const id of this.#connectionIds()) this.#knownConnections.add(id);
     return [expected, actual].every(
-      ({ kind, value }) => kind === 'scalar' && this.#knownConnections.has(String(value)),
+      ({ kind, value }) => kind === 'scalar' && this.#connectionIds.has(String(value)),
     );
   }
 

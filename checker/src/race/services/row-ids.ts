@@ -5,11 +5,18 @@ import type { World } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Message } from './host.ts';
-import type { GeneratedId } from '../../wire/protocol.ts';
+import type { Content, GeneratedId } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
 
 /** Only the highest IDs are read. Lower ones count as fixed. */
 const IDS_MAX = 200;
+
+const ID_GAP = '7';
+
+interface Counter {
+  readonly name: string;
+  readonly advance: () => Promise<unknown>;
+}
 
 interface Column {
   readonly read: () => Promise<readonly (readonly unknown[])[] | undefined>;
@@ -18,6 +25,12 @@ interface Column {
 }
 
 export class RowIds {
+  /** The session IDs and local ports of all connections so far. */
+  readonly connectionIds = new Set<string>();
+  /** For each call, its latest request. */
+  readonly #contents = new Map<string, Content>();
+  /** For each Redis counter that has issued IDs, a function that advances it. */
+  readonly #counters = new Map<string, Counter['advance']>();
   readonly #columns = new Map<string, Column>();
   readonly #inserted = new Set<string>();
   /** The effects of the latest request, by call and label. */
@@ -27,7 +40,7 @@ export class RowIds {
    * For each call, the integers that its writes have returned from a server without a catalog. Such
    * an integer may be an ID if the call goes on to store it.
    */
-  readonly #issued = new Map<string, Set<string>>();
+  readonly #issued = new Map<string, Map<string, readonly Counter[]>>();
 
   /** All IDs of a column count as new in the run that discovers it. */
   get columnCount(): number {
@@ -42,6 +55,10 @@ export class RowIds {
       column.ids = ((await column.read().catch(() => [])) ?? []).map(String);
   }
 
+  async skipIds(): Promise<void> {
+    for (const advance of this.#counters.values()) await advance();
+  }
+
   noteRequest({ ids }: World, message: Message, effects: Effects): void {
     const {
       content,
@@ -49,8 +66,11 @@ export class RowIds {
     } = message;
     ids.isOpaque ||= effects.isWrite && message.service.kind === 'server' && content === undefined;
     const issued = effects.isWrite ? this.#issued.get(owner) : undefined;
-    for (const id of issued === undefined ? [] : storedIntegers(message))
+    for (const id of issued === undefined ? [] : storedIntegers(message)) {
       if (issued?.has(id)) ids.add(id, { source: '', position: 'new', owner });
+      for (const { name, advance } of issued?.get(id) ?? []) this.#counters.set(name, advance);
+    }
+    if (content !== undefined) this.#contents.set(owner, content);
     for (const table of effects.inserted) this.#inserted.add(bareName(table));
     this.#requests.set(keyOf(message), effects);
     if (message.content !== undefined) this.#requests.set(message.origin.owner, effects);
@@ -59,11 +79,16 @@ export class RowIds {
   noteResponse({ ids }: World, message: Message, server: Server): void {
     const { owner } = message.origin;
     const request = this.#requests.get(keyOf(message)) ?? this.#requests.get(owner);
+    for (const { session, socket } of server.connections)
+      for (const id of [session?.id, socket.localPort]) if (id) this.connectionIds.add(String(id));
     for (const generated of message.generatedIds ?? [])
       ids.add(generated.id, { ...this.#originOf(generated, request, server), owner });
     if (request?.isWrite !== true || message.generatedIds !== undefined) return;
-    const received = integersIn(message.describe()[0] ?? '');
-    this.#issued.set(owner, new Set([...(this.#issued.get(owner) ?? []), ...received]));
+    const issued = this.#issued.get(owner) ?? new Map<string, readonly Counter[]>();
+    const counters = countersIn(this.#contents.get(owner), server);
+    for (const id of integersIn(message.describe()[0] ?? ''))
+      issued.set(id, [...(issued.get(id) ?? []), ...counters]);
+    this.#issued.set(owner, issued);
   }
 
   #originOf(
@@ -87,6 +112,17 @@ export class RowIds {
     const isLow = Number(id) < Number(known.ids[IDS_MAX - 1]);
     return { source: bareName(table), position: index >= 0 ? index : isLow ? 'fixed' : 'new' };
   }
+}
+
+function countersIn(content: Content | undefined, { monitor, settings }: Server): Counter[] {
+  if (content === undefined || !('commands' in content) || monitor === null) return [];
+  const database = content.database();
+  return content.commands.flatMap(([name = '', key = '', field = '']) => {
+    if (!/^h?incr(by)?$/i.test(name)) return [];
+    const command = /^h/i.test(name) ? ['hincrby', key, field, ID_GAP] : ['incrby', key, ID_GAP];
+    const advance = (): Promise<unknown> => monitor.read(command, database).catch(() => null);
+    return { name: [settings.name, database, ...command].join(), advance };
+  });
 }
 
 const integersIn = (text: string): string[] => text.match(/\d+/g) ?? [];

@@ -217,18 +217,14 @@ export class Services implements Host, RealServices<World> {
       : null;
   }
 
-  skipIds(): Promise<void> {
-    return this.gate.data.skipIds();
+  async skipIds(): Promise<void> {
+    await this.gate.data.skipIds();
+    await this.gate.rowIds.skipIds();
   }
 
   /** Returns the session IDs and local ports of the application's connections. */
-  connectionIds(): Set<string> {
-    const connections = this.#servers.flatMap((server) => [...server.connections]);
-    return new Set(
-      connections.flatMap(({ session, socket }) =>
-        [session?.id, socket.localPort].filter(Boolean).map(String),
-      ),
-    );
+  connectionIds(): ReadonlySet<string> {
+    return this.gate.rowIds.connectionIds;
   }
 
   /** Lets the remaining work of the current run finish, and releases its locks. */

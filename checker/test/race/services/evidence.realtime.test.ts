@@ -23,7 +23,7 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
   beforeAll(async () => {
     const server = await startPostgres();
     url = server.url;
-    pool = new pg.Pool({ connectionString: url }).on('error', () => {});
+    pool = new pg.Pool({ connectionString: url, idleTimeoutMillis: 0 }).on('error', () => {});
     useService({ services: [url], reset });
     await pool.query(`create table tally (n int); insert into tally values (null);
       create table log (id serial); create table items (key text, n int unique, at bigint)`);
