@@ -63,6 +63,7 @@ const allow = {
   'checker/src/generate': [CHECKER_API],
   'checker/src/page': [CHECKER_API],
   'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts', 'checker/src/wire'],
+  'checker/src/wire': [],
   'checker/src/record': [CHECKER_API],
   'checker/src/transactions': ['checker/src/base', 'checker/src/models/scalar.ts', ...CORE_TYPES],
   'checker/src/async': ['checker/src/base', 'checker/src/check', ...CORE_TYPES],
@@ -163,6 +164,16 @@ const allow = {
   'src/cli': ['checker/src/(|formats/|page/|text/)index.ts', 'src/'],
   'src/index.ts': ['checker/src/index.ts', 'src/'],
 };
+const RACE = 'checker/src/race';
+/** The parts of `race` that each of its layers may not import, not even for their types. */
+const raceLayers = {
+  engine: 'services|search|oracle|outcome|runner',
+  libraries: 'search|oracle|outcome|runner',
+  services: 'search|outcome|runner',
+  oracle: 'search|outcome|runner',
+  search: 'outcome',
+  report: 'runner',
+};
 /** Escapes the dots in a path. A path that contains a group is already a regular expression. */
 const toPattern = (path) => (path.includes('(') ? path : path.replace(/[.]/g, '\\.'));
 
@@ -178,6 +189,30 @@ module.exports = {
         pathNot: [`^${toPattern(from)}(/|$)`, ...to.map((path) => `^${toPattern(path)}`)],
       },
     })),
+    ...Object.entries(raceLayers).map(([from, to]) => ({
+      name: `race-layer:${from}`,
+      severity: 'error',
+      from: { path: `^${RACE}/${from}/` },
+      to: { path: `^${RACE}/(${to})[/.]` },
+    })),
+    {
+      name: 'race-wording-decides-nothing',
+      severity: 'error',
+      from: { pathNot: `^${RACE}/(report/|(race|index)[.]ts)` },
+      to: { path: `^${RACE}/report/` },
+    },
+    {
+      name: 'race-search-reads-no-clock',
+      severity: 'error',
+      from: { path: `^${RACE}/search/` },
+      to: { path: `perf_hooks|^${RACE}/engine/real-calls|^checker/src/wire/wait` },
+    },
+    {
+      name: 'race-decision-is-pure',
+      severity: 'error',
+      from: { path: `^${RACE}/outcome/decide` },
+      to: { pathNot: `^${RACE}/outcome/(signature|unchecked)` },
+    },
     {
       name: 'kvpaxos-is-a-plugin',
       comment: 'Generic code reaches kvpaxos only through src/builtin.',

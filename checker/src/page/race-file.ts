@@ -28,7 +28,7 @@ export interface SequenceDiagram {
   readonly rows: readonly SequenceDiagramRow[];
 }
 
-/** A failure saved by `race()`. */
+/** A failure saved by `race()`. Its `again`, `message` and `scene` describe the worst finding. */
 export interface RaceFile {
   readonly format: typeof FORMAT;
   /** The name of the test. */
@@ -39,6 +39,10 @@ export interface RaceFile {
   readonly message: readonly string[];
   /** The sequence diagram. Absent in older files. */
   readonly scene?: SequenceDiagram;
+  /** One line about the worst finding. Absent in older files. */
+  readonly summary?: string;
+  /** The other findings of the search, worst first. Absent if there are none. */
+  readonly others?: readonly Pick<RaceFile, 'summary' | 'again' | 'message' | 'scene'>[];
 }
 
 /** Returns whether `text` looks like a failure saved by `race()`, without parsing it. */
@@ -56,10 +60,23 @@ export function parseRaceFile(text: string, file: string): RaceFile {
   } catch (error) {
     throw new SyntaxError(`${file} is not valid JSON. Fix or delete the file.`, { cause: error });
   }
-  const { format, name = '', again, message = [], scene } = content ?? {};
-  if (format !== FORMAT || typeof again !== 'string' || !Array.isArray(message))
+  const { format, name = '', again, message = [], scene, summary, others = [] } = content ?? {};
+  const isValid =
+    Array.isArray(others) &&
+    [{ again, message }, ...others].every(
+      (each) => typeof each?.again === 'string' && Array.isArray(each.message),
+    );
+  if (format !== FORMAT || again === undefined || !isValid)
     throw new SyntaxError(`${file} is not in the ${FORMAT} format. Fix or delete the file.`);
-  return { format, name, again, message, ...(scene !== undefined && { scene }) };
+  return {
+    format,
+    name,
+    again,
+    message,
+    ...(scene !== undefined && { scene }),
+    ...(summary !== undefined && { summary }),
+    ...(others.length > 0 && { others }),
+  };
 }
 
 export const serializeRaceFile = (content: Omit<RaceFile, 'format'>): string =>

@@ -16,7 +16,16 @@ const HEADER_HEIGHT = 34;
 /** The width of one label character, in pixels. */
 const CHARACTER_WIDTH = 7.9;
 
+/** All diagrams of a page share this marker. */
+const ARROW_HEAD =
+  '<svg class="shared" width="0" height="0" aria-hidden="true"><marker id="head" viewBox="0 0 8 8" refX="7" refY="4" ' +
+  'markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0 8 4 0 8z"/></marker></svg>';
+
 const DIAGRAM_STYLE = `
+.shared { position: absolute; }
+section { border-top: 1px solid var(--line); margin-top: 2rem; }
+li a { color: inherit; text-decoration-color: var(--bar); }
+li, h2, .verdict { overflow-wrap: anywhere; }
 .scene { overflow-x: auto; }
 .scene svg { font: 13px ui-monospace, monospace; display: block; }
 .scene text { fill: var(--ink); white-space: pre; }
@@ -24,7 +33,7 @@ const DIAGRAM_STYLE = `
 .scene .busy { fill: var(--bar); }
 .scene .way { stroke: var(--soft); stroke-width: 1.5; fill: none; marker-end: url(#head); }
 .scene .answer { stroke-dasharray: 5 3; }
-.scene #head path { fill: var(--soft); }
+#head path { fill: var(--soft); }
 .scene .timer { fill: var(--select); }
 .scene .soft { fill: var(--soft); }
 .again { white-space: pre-wrap; overflow-wrap: anywhere; }
@@ -41,12 +50,8 @@ pre { white-space: pre; overflow-x: auto; font: 13px/1.45 ui-monospace, monospac
  * const html = renderRace(parseRaceFile(readFileSync(file, 'utf8'), file));
  * ```
  */
-export function renderRace({ name, again, message, scene }: RaceFile): string {
-  const [headline = ''] = message;
-  const text = `<pre>${escapeHtml(message.join('\n'))}</pre>`;
-  const start = message.indexOf(CAUSE_TITLE);
-  const lines = start < 0 ? [] : message.slice(start, message.indexOf('', start));
-  const cause = start < 0 ? '' : `<pre>${escapeHtml(lines.join('\n'))}</pre>\n`;
+export function renderRace(file: RaceFile): string {
+  const { name, others = [] } = file;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -57,17 +62,41 @@ export function renderRace({ name, again, message, scene }: RaceFile): string {
 <style>${STYLE}${DIAGRAM_STYLE}</style>
 </head>
 <body>
+${ARROW_HEAD}
 <main>
 <h1>${escapeHtml(name)}</h1>
-<p class="verdict violation">${escapeHtml(headline)}</p>
-${scene === undefined ? text : `${cause}${renderDiagram(scene)}\n<details><summary>Test output</summary>${text}</details>`}
-<h2>Replay</h2>
-<p>To reproduce the failure, pass this string to <code>race()</code> as the <code>replay</code> option:</p>
-<pre class="again">${escapeHtml(again)}</pre>
+${others.length === 0 ? renderFinding(file) : renderFindings([file, ...others])}
 </main>
 </body>
 </html>
 `;
+}
+
+type Finding = NonNullable<RaceFile['others']>[number];
+
+const renderText = (text: string): string =>
+  escapeHtml(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>');
+
+function renderFindings(findings: readonly Finding[]): string {
+  const titles = findings.map(({ summary = '' }) => renderText(summary));
+  const links = titles.map((title, at) => `<li><a href="#finding-${at + 1}">${title}</a></li>`);
+  const sections = findings.map(
+    (finding, at) =>
+      `<section id="finding-${at + 1}">\n<h2>${at + 1}. ${titles[at]}</h2>\n${renderFinding(finding)}\n</section>`,
+  );
+  return `<p>${findings.length} findings, worst first:</p>\n<ol>${links.join('')}</ol>\n${sections.join('\n')}`;
+}
+
+function renderFinding({ again, message, scene }: Finding): string {
+  const [headline = ''] = message;
+  const text = `<pre>${escapeHtml(message.join('\n'))}</pre>`;
+  const start = message.indexOf(CAUSE_TITLE);
+  const lines = start < 0 ? [] : message.slice(start, message.indexOf('', start));
+  const cause = start < 0 ? '' : `<pre>${escapeHtml(lines.join('\n'))}</pre>\n`;
+  return `<p class="verdict violation">${renderText(headline)}</p>
+${scene === undefined ? text : `${cause}${renderDiagram(scene)}\n<details><summary>Test output</summary>${text}</details>`}
+<p>To reproduce the failure, pass this string to <code>race()</code> as the <code>replay</code> option:</p>
+<pre class="again">${escapeHtml(again)}</pre>`;
 }
 
 function renderDiagram({ clients, rows }: SequenceDiagram): string {
@@ -103,12 +132,9 @@ function renderDiagram({ clients, rows }: SequenceDiagram): string {
     );
     return labels.join('') + renderEventMarker(row, rowIndex, x, y);
   });
-  const arrow =
-    '<marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" ' +
-    'orient="auto"><path d="M0 0 8 4 0 8z"/></marker>';
   return (
     `<div class="scene"><svg width="${width}" height="${bottom + 8}" role="img" ` +
-    `aria-label="Sequence diagram of the failure; a text version follows"><defs>${arrow}</defs>` +
+    `aria-label="Sequence diagram of the failure; a text version follows">` +
     `${[...laneHeaders, ...bars, ...lines].join('')}</svg></div>`
   );
 }

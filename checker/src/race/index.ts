@@ -5,8 +5,7 @@
 
 export { race } from './race.ts';
 export { resultOf } from './engine/references.ts';
-export { RaceError } from './report/failure.ts';
-export { InconclusiveError } from './outcome/evidence.ts';
+export { InconclusiveError, RaceError } from './report/errors.ts';
 export type { Arbitrary } from './arbitrary.ts';
 export type { Slow, SlowOptions } from './engine/slow.ts';
 export type {
@@ -18,6 +17,7 @@ export type {
   ReferenceImplementation,
   /** @deprecated Use `ReferenceImplementation`. */
   ReferenceImplementation as Like,
+  RaceFinding,
   RaceOptions,
   /** @deprecated Use `RaceOptions`. */
   RaceOptions as Race,

@@ -34,6 +34,7 @@ const RACE_OPTIONS = [
   'lateMs',
   'name',
   'keep',
+  'accepted',
 ] as const;
 
 type Option = (typeof RACE_OPTIONS)[number];
@@ -86,7 +87,7 @@ export function ignoredOptions(
   if (!has('services')) ignore(['compareData'], 'without `services`');
   if (has('replay')) {
     ignore(
-      ['clients', 'runs', 'thorough', 'seed', 'exhaustive', 'lateMs', 'keep'],
+      ['clients', 'runs', 'thorough', 'seed', 'exhaustive', 'lateMs', 'keep', 'accepted'],
       'with `replay`, which replays one run. Remove `replay` to search',
     );
     return warnings;

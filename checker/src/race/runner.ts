@@ -117,6 +117,7 @@ export class Runner {
       acceptsErrors: hasSpecification || test.replay !== undefined || test.runs === 0,
       comparesResults,
       isExhaustive: Boolean(test.exhaustive),
+      isConcurrent: test.clients !== 1 && listedMethods === null && test.replay === undefined,
       unusedServices: services?.unused ?? new Set(),
     });
     const required = [...this.methods, ...this.setup.map(({ call }) => call[0])];

@@ -262,6 +262,11 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
    */
   readonly keep?: string | false;
   /**
+   * The file that lists the known findings of this test, which do not fail it. The environment variable
+   * `RACE_ACCEPT=1` adds the current findings. Default: `NAME.accepted.json` in the `keep` directory.
+   */
+  readonly accepted?: string;
+  /**
    * Deprecated alias of `replay`.
    * @deprecated
    */
@@ -292,7 +297,24 @@ export interface Coverage {
   readonly neverWrote: readonly string[];
 }
 
-/** The result of a `race()` call that found no failure. */
+/** One distinct failure of a search, confirmed and shrunk. */
+export interface RaceFinding {
+  /**
+   * The worst are a broken `invariant` and stored `data` that no sequential order gives. Next are a `hang`,
+   * an `uncaught` error and a wrong `result`. The mildest is a `rejection` that no sequential order gives.
+   */
+  readonly harm: 'invariant' | 'data' | 'hang' | 'uncaught' | 'result' | 'rejection';
+  /** The methods of the calls that raced. */
+  readonly methods: readonly string[];
+  /** One line that names the harm, the methods and the difference. */
+  readonly summary: string;
+  /** The full report, with the sequence diagram. */
+  readonly message: string;
+  /** The replay string, or null if the call arguments cannot be serialized. */
+  readonly replay: string | null;
+}
+
+/** The result of a `race()` call that found no failure, or only accepted ones. */
 export interface RaceResult {
   /** The number of runs executed. Runs with real concurrency count only as far as they fit in `runs`. */
   readonly runs: number;
@@ -305,6 +327,8 @@ export interface RaceResult {
   readonly evidence?: Evidence;
   /** Describes each internal limit that cut the search short. The property is not enumerable. */
   readonly limits?: readonly string[];
+  /** Everything that the test left unchecked, with a code for each. The property is not enumerable. */
+  readonly unchecked?: readonly { readonly code: string; readonly message: string }[];
   /** The work that the search has finished. A replay has none. The property is not enumerable. */
   readonly coverage?: Coverage;
 }

@@ -107,6 +107,7 @@ const OPTION_TYPES = {
   crashes: 'boolean',
   invariant: 'function',
   mayRefuse: 'function',
+  accepted: 'string',
   thorough: 'boolean',
   inMemory: 'boolean',
   compareData: 'boolean',

@@ -206,9 +206,18 @@ describe('the coverage of a pass', () => {
   it('names the unfinished pairs, and the methods that never succeeded or wrote', async () => {
     vi.stubEnv('RACE_THOROUGH', '');
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    expect((await race(test)).coverage).toMatchObject({ isFinished: false, finishedPairs: [] });
-    expect(write.mock.lastCall?.[0]).toContain(
-      'unfinished: add + add, add + count; never succeeded: admin; never wrote: count, admin; set `thorough: true`',
+    const { coverage, unchecked } = await race(test);
+    expect(coverage).toMatchObject({
+      isFinished: false,
+      finishedPairs: [],
+      neverWrote: ['count', 'admin'],
+    });
+    expect(unchecked).toContainEqual({
+      code: 'unfinished-pairs',
+      message: expect.stringContaining('add + add, add + count'),
+    });
+    expect(write.mock.lastCall?.[0]).toMatch(
+      /^race ".*": partial search.*\n {2}0 of 2 pairs finished.*never-succeeded \(admin\)\n$/,
     );
   });
 

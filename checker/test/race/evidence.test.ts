@@ -94,7 +94,7 @@ describe('race searches that find no failure', () => {
     await search({ name: 'n', object: (slow: Slow) => atomic(slow, { fails: true }) });
     expect(write).toHaveBeenCalledExactlyOnceWith(
       expect.stringMatching(
-        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n {2}coverage: .+\n$/,
+        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n {2}1 of 1 pair finished\n$/,
       ),
     );
   });

@@ -56,13 +56,16 @@ it('warns when too many calls overlap to be checked', { tags: 'slow' }, async ()
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('Reduce `clients`'));
 });
 
-it('warns when the default time limit allows only a few runs', async () => {
+it('calls a search partial when the default time limit allows only a few runs', async () => {
   let now = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 100));
   const { runs: _, ...timeLimited } = shortSearch;
-  await race({ object: (slow) => slow(new Counter()), ...timeLimited });
+  const { unchecked } = await race({ object: (slow) => slow(new Counter()), ...timeLimited });
   clock.mockRestore();
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/allowed only \d\d runs/));
+  expect(unchecked).toContainEqual({
+    code: 'few-runs',
+    message: expect.stringMatching(/allowed only \d\d runs/),
+  });
 });
 
 it('rejects a replay string that calls an unknown method', async () => {

@@ -21,29 +21,17 @@ export type StepLimits = Readonly<Record<StepLimit, number>>;
 
 export const DEFAULT_STEP_LIMITS: StepLimits = LOW_STEPS;
 
-const DESCRIPTIONS = {
-  schedule: 'the late steps of long runs were not reordered',
-  calls: 'a call was still running at the step limit',
-  background: 'background work was still running at the step limit',
-  idle: 'idle workers were stopped before their later timers',
-  jobs: 'a queue seemed to have delayed, locked or waiting jobs when a run ended',
-  orders: 'some runs had too many overlapping calls to check',
-  divergence: 'the same schedule led to different events, so interleavings were left out',
-  'real work': 'the scheduler stopped waiting for real work that never paused',
-  time: 'the default time limit ended the search',
-  concurrency:
-    'fewer than 30 runs had real concurrency, so set `runs` to find races inside one statement',
-  'saved failure': 'the saved failure ran under fewer than 200 schedules',
-  waiting: 'the search ended after it had waited in real time for `timeoutMs`',
-  lag: 'a run was discarded, because it was so slow that a key expired early',
-  samples: 'the sequential calls were repeated fewer than 30 times',
-  shrinking: 'shrinking stopped early',
-} as const;
-
-export type Limit = keyof typeof DESCRIPTIONS;
-
-export const describeLimits = (limits: Iterable<Limit>): string[] =>
-  [...limits].map((limit) => DESCRIPTIONS[limit]);
+export type Limit =
+  | StepLimit
+  | 'jobs'
+  | 'orders'
+  | 'divergence'
+  | 'real-work'
+  | 'time'
+  | 'concurrency'
+  | 'saved-failure'
+  | 'waiting'
+  | 'lag';
 
 const isStepLimit = (limit: Limit): limit is StepLimit => limit in LOW_STEPS;
 

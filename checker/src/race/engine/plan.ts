@@ -72,8 +72,8 @@ export const clientsOf = (calls: readonly PlannedCall[]): readonly string[] => [
   ...new Set(calls.map(({ client }) => client)),
 ];
 
-export const formatCall = ([method, ...args]: Call): string =>
-  `${method}(${args.map((arg) => formatValue(mapReferences(arg, formatReference))).join(', ')})`;
+export const formatCall = ([method, ...args]: Call, format = formatValue): string =>
+  `${method}(${args.map((arg) => format(mapReferences(arg, formatReference))).join(', ')})`;
 
 /**
  * Returns a schedule that follows a recorded event order. The order may be incomplete, because

@@ -479,7 +479,7 @@ export class World {
       }
       await drainMicrotasks();
     }
-    this.limitsReached.add('real work');
+    this.limitsReached.add('real-work');
   }
 }
 

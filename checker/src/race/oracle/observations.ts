@@ -111,12 +111,10 @@ export class Observations {
     return isShared && [...mismatches, ...renamed].some(isId);
   }
 
-  /** Describes each method that has only been rejected. */
-  get rejections(): string[] {
+  /** The methods that have only been rejected. */
+  get rejections(): (readonly [method: string, status: number])[] {
     return [...this.#rejections].flatMap(([method, status]) =>
-      status === null
-        ? []
-        : [`${method} returned only client errors, such as HTTP status ${status}`],
+      status === null ? [] : [[method, status] as const],
     );
   }
 

@@ -38,18 +38,16 @@ export function failureFilePath(directory: string, name: string): string {
   return existsSync(file) ? file : join(directory, `${portableStem(stem)}.json`);
 }
 
-/**
- * Returns the saved replay string, or null if the file cannot be read. Throws if the file is
- * malformed.
- */
-export function loadReplayString(file: string): string | null {
+/** Returns the saved replay strings, or none if the file cannot be read. Throws if it is malformed. */
+export function loadReplayStrings(file: string): string[] {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');
   } catch {
-    return null;
+    return [];
   }
-  return parseRaceFile(text, file).again;
+  const saved = parseRaceFile(text, file);
+  return [saved, ...(saved.others ?? [])].map(({ again }) => again);
 }
 
 /**

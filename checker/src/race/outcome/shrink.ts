@@ -69,7 +69,7 @@ export async function shrink(context: ShrinkContext, original: FailedRun): Promi
  * Scores the complexity of a run. The number of calls weighs most, then context switches, then
  * steps, then faults, delays and overlapping events.
  */
-function sizeOf({ plan, trace }: Run): number {
+export function sizeOf({ plan, trace }: Run): number {
   const calls = plan.calls.length + plan.last.length;
   const switches = trace.filter(
     ({ turn }, index) => index > 0 && turn.owner !== trace[index - 1]?.turn.owner,

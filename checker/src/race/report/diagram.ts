@@ -5,6 +5,8 @@ import { formatValue } from '../engine/format-value.ts';
 import type { Run, RunEvent } from '../engine/run.ts';
 import type { Thrown } from '../engine/thrown.ts';
 import type { ExecutedStep } from '../engine/pending-event.ts';
+import { thrownFields } from '../engine/thrown.ts';
+import { describeValue } from './difference.ts';
 import { clientColumn, columnOf, isAfterCrash } from './statements.ts';
 
 const SECOND_MS = 1000;
@@ -149,9 +151,13 @@ export function callIdOf(history: readonly RunEvent[], eventIndex: number): stri
 export const isThrown = (output: unknown): output is Thrown =>
   typeof output === 'object' && output !== null && Object.keys(output).join() === 'throws';
 
+/** A thrown plain object has no text of its own. */
+export const describeThrown = (output: Thrown): string =>
+  output.throws === String({}) ? describeValue(thrownFields(output)) : output.throws;
+
 /** Formats the outcome of a call as its client saw it. */
 function formatOutcome({ type, output, note }: Pick<RunEvent, 'type' | 'output' | 'note'>): string {
   if (type === 'info') return `${note ?? ''}: may or may not have taken effect`;
-  if (isThrown(output)) return `throws ${output.throws}`;
+  if (isThrown(output)) return `throws ${describeThrown(output)}`;
   return formatValue(output);
 }

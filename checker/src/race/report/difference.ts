@@ -7,8 +7,24 @@ const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'ei
 
 const inWords = (count: unknown): string => COUNTS[Number(count)] ?? String(count);
 
+const KEYS_SHOWN = 3;
+
+/** Formats a short value as JSON, and describes a long one, because cut-off JSON hides more than it shows. */
+export function describeValue(value: unknown): string {
+  const text = formatValue(value);
+  if (!text.endsWith('…')) return text;
+  if (typeof value === 'string') return `${text}"`;
+  if (Array.isArray(value))
+    return `a list of ${inWords(value.length)} ${value.length === 1 ? 'item' : 'items'}`;
+  const keys = Object.keys(Object(value));
+  if (keys.length === 0) return text;
+  const { status } = value as { status?: unknown };
+  if (typeof status === 'number') return `status ${status}`;
+  return `{${keys.slice(0, KEYS_SHOWN).join(', ')}${keys.length > KEYS_SHOWN ? ', …' : ''}}`;
+}
+
 /** A server sends numbers as text. */
-const formatCell = (value: unknown): string => formatValue(value).replace(/^"(-?[\d.]+)"$/, '$1');
+const formatCell = (value: unknown): string => describeValue(value).replace(/^"(-?[\d.]+)"$/, '$1');
 
 export function describeDifference({ kind, source, field, expected, actual }: Difference): string {
   const name = `\`${source}${/^(\[|$)/.test(field) ? '' : '.'}${field}\``;

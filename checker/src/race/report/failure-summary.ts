@@ -45,24 +45,30 @@ function formatCause(cause: readonly Statement[]): string {
       access.writes.length > 0 ? text.split(/\b(?:where|returning)\b/i, 1) : [],
     )
     .join();
-  const lines = cause.flatMap(({ column, text, fault, response, notes, place }, index) => {
-    const remarks = [
-      ...notes,
-      ...(response?.isLost ? [FAULT_LABELS.lost] : []),
-      ...(place === null ? [] : [`at ${place}`]),
-    ];
-    const outcome = [focus(response?.text ?? '', writes), ...remarks.map((remark) => `(${remark})`)]
-      .join(' ')
-      .trim();
-    const request = wrap(
-      `${column}: ${text}${fault === null ? '' : `, ${FAULT_LABELS[fault]}`}`,
-      LINE_WIDTH,
-    );
-    return [
-      `  [${index + 1}] ${request.replaceAll('\n', '\n      ')}`,
-      ...(outcome === '' ? [] : [`      ${outcome}`]),
-    ];
-  });
+  const lines = cause.flatMap(
+    ({ column, text, fault, response, notes, place, libraryPlace }, index) => {
+      const remarks = [
+        ...notes,
+        ...(response?.isLost ? [FAULT_LABELS.lost] : []),
+        ...(place === null ? [] : [`at ${place}`]),
+      ];
+      const outcome = [
+        focus(response?.text ?? '', writes),
+        ...remarks.map((remark) => `(${remark})`),
+      ]
+        .join(' ')
+        .trim();
+      const request = wrap(
+        `${column}: ${text}${fault === null ? '' : `, ${FAULT_LABELS[fault]}`}`,
+        LINE_WIDTH,
+      );
+      return [
+        `  [${index + 1}] ${request.replaceAll('\n', '\n      ')}`,
+        ...(outcome === '' ? [] : [`      ${outcome}`]),
+        ...(libraryPlace === null ? [] : [`      (in ${libraryPlace})`]),
+      ];
+    },
+  );
   return [CAUSE_TITLE, ...lines].join('\n');
 }
 

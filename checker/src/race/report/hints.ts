@@ -1,36 +1,64 @@
-/** Advice for searches that end without a reproducible failure or a pass. */
+/** Advice that accompanies a finding. */
 
 import { CRASH } from '../engine/instance.ts';
 import type { Run } from '../engine/run.ts';
 import { BACKGROUND_MS } from '../services/shared-clock.ts';
 import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { Caveat, Finding } from '../outcome/finding.ts';
+import { describeUnchecked } from './unchecked.ts';
 
-export const NOT_REPRODUCIBLE_HINT =
+const NOT_REPRODUCIBLE_HINT =
   'Replaying the same calls under the same schedule gave a different result. The scheduler controls only calls, `slow()` dependencies and timers. Check for other sources of nondeterminism, such as state shared between runs.';
 
-export const REAL_TIMING_HINT =
+const REAL_TIMING_HINT =
   'Calls overlapped inside a real dependency, whose timing cannot be replayed. Also check that `object` resets its state.';
 
 const CONCURRENT_HINT =
   'The calls ran with real concurrency, so the race may be inside a single request. A replay repeats them many times, and can miss a rare race.';
 
-export const describeLongWait = (waitMsMax: number): string =>
-  `that takes longer than the service's \`timeoutMs\` of ${waitMsMax} ms. Shorten the sleeps, timeouts, expiry times and \`lateMs\` in this test, or raise \`timeoutMs\`.`;
-
-export const TIMEOUT_HINT =
+const TIMEOUT_HINT =
   'This is a deadlock, unless the call is only slow: then raise `timeoutMs` in `slow(target, { real: true, timeoutMs })`. If it may block forever, lower `timeoutMs` and set `allowInconclusive: true`.';
 
-export const describeIncompleteSearch = (runs: number): string =>
-  `race: the exhaustive search is incomplete: no failure was found in ${runs} interleavings, but more remain. Raise \`runs\`, or use fewer calls.`;
-
-export const UNRECOVERABLE_HINT =
+const UNRECOVERABLE_HINT =
   'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
 
-export const describeUnfinishedJobs = (places: readonly string[]): string =>
-  `a run failed while the workers seemed to have unfinished jobs${places.length === 0 ? '' : ` in ${places.join(', ')}`}, which may be the only cause. Shorten the jobs' delays, backoff and rate limit in this test, and leave out repeating jobs and unrelated pollers. After a fault, a job must be recovered within ${BACKGROUND_MS} ms, as with BullMQ's \`lockDuration: 300\` and \`stalledInterval: 150\`.`;
+const RESET_HINT =
+  'This failure needs no concurrency. Check that `reset` restores all state, including caches in memory. If it does, the bug is sequential.';
+
+export function hintsFor(
+  { run, caveats, trigger }: Finding,
+  headline: string,
+  test: AnyRaceOptions,
+): string[] {
+  const hints: Record<Caveat, string> = {
+    'timed-out': TIMEOUT_HINT,
+    unrecoverable: UNRECOVERABLE_HINT,
+    'not-reproducible': run.hasRealOverlap ? REAL_TIMING_HINT : NOT_REPRODUCIBLE_HINT,
+    'virtual-time': `This failure skipped ${run.skippedMs} ms, which were not replayed in real time.`,
+    'too-long':
+      "This failure skipped time, and was not confirmed in real time, because that takes longer than the service's `timeoutMs`.",
+    shrinking: 'Shrinking stopped early.',
+    samples: 'The sequential calls were repeated fewer than 30 times.',
+  };
+  const limits = [...run.limitsReached]
+    .filter((limit) => limit !== 'schedule')
+    .map((limit) => describeUnchecked({ code: `limit:${limit}` }));
+  const hasBackground = run.trace
+    .slice(run.setupSteps)
+    .some(({ turn, lateMs }) => turn.owner === SETUP_OWNER || turn.kind === 'timer' || lateMs > 1);
+  const mayKeepState =
+    run.isReal || test.reset !== undefined || (test.reference ?? test.model) === undefined;
+  return [
+    ...(trigger === 'sequence' && !hasBackground && mayKeepState ? [RESET_HINT] : []),
+    ...(test.services === undefined ? [] : serviceHints(headline, run)),
+    ...caveats.map((caveat) => hints[caveat]),
+    ...(limits.length > 0 ? [`Limits reached: ${limits.join('; ')}.`] : []),
+  ];
+}
 
 /** Returns advice for the failures that are typical of services. */
-export function serviceHints(headline: string, run: Run): string[] {
+function serviceHints(headline: string, run: Run): string[] {
   const hints: string[] = [];
   const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== CRASH)?.turn.kind;
   const crash = run.trace.findIndex(({ mishap }) => mishap === CRASH);
@@ -74,7 +102,7 @@ export function serviceHints(headline: string, run: Run): string[] {
 }
 
 /** Explains why a failure may not recur. */
-export function replayHints({ trace, isConcurrent }: Run): string[] {
+function replayHints({ trace, isConcurrent }: Run): string[] {
   const hints: string[] = [];
   if (
     trace.some(({ turn }) => turn.label === `${turn.of}.eval=` && turn.tell().includes('NOSCRIPT'))

@@ -1,22 +1,26 @@
-/** Records what a search has exercised, and describes it after a pass. */
+/** Records what a search has exercised, and how much of its plan it has finished. */
 
 import { pairEvents } from '../../index.ts';
 import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';
 import { rejectionOf } from '../oracle/observations.ts';
 import type { Plan } from '../engine/plan.ts';
 import { FIXED_SETUP, isSetup } from '../engine/plan.ts';
-import { serializePlan } from '../engine/replay-string.ts';
 import type { Run, RunEvent } from '../engine/run.ts';
 import type { Coverage } from '../types.ts';
-
-const NAMES_SHOWN = 8;
 
 export interface PlanProgress extends Omit<Coverage, 'neverSucceeded' | 'neverWrote'> {
   /** Whether a longer search would cover more. */
   readonly hasWork: boolean;
   /** The number of unfinished pairs that have had no run. */
   readonly untriedPairs: number;
-  readonly remarks: readonly string[];
+  /** The work that is left apart from the unfinished pairs. */
+  readonly unchecked: readonly (
+    | 'unfinished-faults'
+    | 'unlearned-setups'
+    | 'unplanned-paths'
+    | 'unplanned-orders'
+    | 'other-cases'
+  )[];
 }
 
 export const NO_PROGRESS: PlanProgress = {
@@ -25,7 +29,7 @@ export const NO_PROGRESS: PlanProgress = {
   finishedPairs: [],
   unfinishedPairs: [],
   untriedPairs: 0,
-  remarks: [],
+  unchecked: [],
 };
 
 /** Recognizes the usual forms of rejection. A text such as "sold out" counts as a success. */
@@ -38,10 +42,8 @@ export function hasSucceeded(end: RunEvent | undefined): boolean {
 export class MethodCoverage {
   readonly #succeeded = new Set<string>();
   readonly #wrote = new Set<string>();
-  #hasRequests = false;
 
   addRun({ history, trace }: Run): void {
-    this.#hasRequests ||= trace.some(({ turn }) => turn.kind === 'question');
     for (const { input, completeIndex } of pairEvents(history)) {
       const { id, call } = input.plannedCall;
       if (id.startsWith(FIXED_SETUP)) continue;
@@ -54,27 +56,12 @@ export class MethodCoverage {
 
   summarize(
     methods: readonly string[],
-    { hasWork, remarks, untriedPairs: _, ...plan }: PlanProgress,
-  ): { readonly coverage: Coverage; readonly text: string } {
+    { isFinished, finishedPairs, unfinishedPairs }: PlanProgress,
+  ): Coverage {
     const neverSucceeded = methods.filter((method) => !this.#succeeded.has(method));
     const neverWrote = methods.filter((method) => !this.#wrote.has(method));
-    const parts = [
-      ...remarks,
-      ...list(
-        'unfinished',
-        plan.unfinishedPairs.map((pair) => pair.join(' + ')),
-      ),
-      ...list('never succeeded', neverSucceeded),
-      ...list('never wrote', this.#hasRequests ? neverWrote : []),
-      ...(hasWork ? ['set `thorough: true` or RACE_THOROUGH=1 to finish the plan'] : []),
-    ];
-    return { coverage: { ...plan, neverSucceeded, neverWrote }, text: parts.join('; ') };
+    return { isFinished, finishedPairs, unfinishedPairs, neverSucceeded, neverWrote };
   }
-}
-
-function list(title: string, names: readonly string[]): string[] {
-  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
-  return names.length === 0 ? [] : [`${title}: ${names.slice(0, NAMES_SHOWN).join(', ')}${more}`];
 }
 
 export function exhaustiveProgress(
@@ -92,16 +79,12 @@ export function exhaustiveProgress(
         (x) => x.call[0] === a && calls.some((y) => y.call[0] === b && y.client !== x.client),
       ),
     );
-  const count = new Set(plans.map((plan) => serializePlan(plan) ?? plan)).size;
   return {
     isFinished,
     hasWork: false,
     untriedPairs: 0,
     finishedPairs: pairs.filter(isCovered),
     unfinishedPairs: pairs.filter((pair) => !isCovered(pair)),
-    remarks: [
-      `${isFinished ? 'every order' : 'some orders'} of the events of ${count === 1 ? '1 case' : `${count} sampled cases`}`,
-      'not covered: other calls and arguments, faults, delays, calls that start between microtasks, and memory that the object shares with a dependency',
-    ],
+    unchecked: isFinished ? ['other-cases'] : ['unplanned-orders', 'other-cases'],
   };
 }

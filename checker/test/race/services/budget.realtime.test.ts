@@ -49,7 +49,7 @@ it('makes 20 runs in all with a slow service, and says what they left out', asyn
   expect([runs, resets]).toEqual([20, 21]);
   expect(limits?.join()).toMatch(/time limit ended.*fewer than 30 runs had real concurrency/);
   expect(coverage?.isFinished).toBe(false);
-  expect(write.mock.lastCall?.[0]).toMatch(/\d sequential runs for learning; 4 runs with real/);
+  expect(write.mock.lastCall?.[0]).toMatch(/partial search, no failure in 20 runs/);
 });
 
 it('ends with the first run that exceeds 2.5 seconds', async () => {

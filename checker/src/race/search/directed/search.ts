@@ -96,27 +96,21 @@ export class DirectedSearch {
     const pairs = groups.filter(({ methods }) => methods.length === 2);
     const faults = groups.filter(({ methods }) => methods.length === 1);
     const pairOf = ({ methods: [a = '', b = ''] }: Group): [string, string] => [a, b];
-    const orders = pairs.reduce((sum, { runs }) => sum + runs, 0);
     const untried = pairs.filter(({ runs }) => runs === 0).length;
     const { rounds, isCutShort } = this.#learner;
-    const remarks = [
-      pairs.length === 0
-        ? 'no conflicting call pairs were found'
-        : `${pairs.filter(isFinished).length} of ${pairs.length} conflicting call pairs finished${untried > 0 ? ` and ${untried} not started` : ''}, in ${orders} orders with up to ${this.#context.preemptions} preemptions`,
-      faults.length > 0 &&
-        `faults finished for ${faults.filter(isFinished).length} of ${faults.length} methods`,
-      !rounds.isEmpty && 'more setup sequences remain to be learned',
-      isCutShort && 'some methods had too many paths or too long a setup to plan',
-      groups.some((group) => group.isCutShort) &&
-        'some cases had too many orders or did not follow their schedule',
-    ];
+    const unchecked = [
+      !faults.every(isFinished) && 'unfinished-faults',
+      !rounds.isEmpty && 'unlearned-setups',
+      isCutShort && 'unplanned-paths',
+      groups.some((group) => group.isCutShort) && 'unplanned-orders',
+    ] as const;
     return {
       isFinished: rounds.isEmpty && !isCutShort && groups.every(isFinished),
       hasWork: this.hasWork,
       finishedPairs: pairs.filter(isFinished).map(pairOf),
       unfinishedPairs: pairs.filter((group) => !isFinished(group)).map(pairOf),
       untriedPairs: untried,
-      remarks: remarks.filter((remark) => remark !== false),
+      unchecked: unchecked.filter((code) => code !== false),
     };
   }
 

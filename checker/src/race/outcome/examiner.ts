@@ -1,0 +1,345 @@
+/** Confirms and shrinks one failure. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { operationsOf } from '../../index.ts';
+import { realNow } from '../engine/real-calls.ts';
+import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
+import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
+import type { Run } from '../engine/run.ts';
+import { SETUP_OWNER } from '../engine/world.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { FailedRun } from '../oracle/check-run.ts';
+import type { Runner } from '../runner.ts';
+import { REAL_REPEATS, SAMPLES } from '../runner.ts';
+import type { CaseGenerator } from '../search/generate.ts';
+import { findUnfinishedJobs } from '../search/unfinished-jobs.ts';
+import { copyPlaces } from '../services/message-text.ts';
+import type { Services } from '../services/services.ts';
+import type { Caveat, Finding } from './finding.ts';
+import { causesOf } from './finding.ts';
+import { shrink } from './shrink.ts';
+import { isAtLeast, signatureOf } from './signature.ts';
+import type { Unchecked } from './unchecked.ts';
+
+/** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
+const SHRINK_MS = { min: 1_000, max: 3_000, withRuns: 10_000 } as const;
+/** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
+export const TEST_MS = 4_000;
+
+/** The attempts that a smaller case gets to fail with real concurrency. */
+const CONCURRENT_SHRINK_TRIES = 10;
+
+/**
+ * Returns whether the skipped time of a failure also passed for its services. That holds for a Redis
+ * key that expired in virtual time, and for the object's own intervals over files whose times nobody read.
+ */
+function usesOneClock(
+  { run: { trace, hasExpiredKey }, fault }: FailedRun,
+  hasOnlyFiles: boolean,
+): boolean {
+  if (!hasOnlyFiles) return hasExpiredKey;
+  return (
+    fault.kind !== 'invariant' &&
+    trace.every(({ turn: { kind, label, owner } }) =>
+      kind === 'timer' ? owner === SETUP_OWNER : !label.endsWith('stat?'),
+    )
+  );
+}
+
+export interface ExaminerListener {
+  /** Is called before a step during which the test may time out. */
+  onSlowStep(step: 'shrinking' | 'replaying', finding: Finding): void;
+}
+
+export class Examiner {
+  /** The failures that could be neither confirmed nor refuted, and the errors that ended the search. */
+  readonly doubts: Unchecked[] = [];
+  readonly #test: AnyRaceOptions;
+  readonly #runner: Runner;
+  readonly #cases: CaseGenerator;
+  readonly #listener: ExaminerListener;
+  readonly #startMs = realNow();
+  /** The caveats of the failure that is being examined. */
+  readonly #caveats = new Set<Caveat>();
+
+  constructor(
+    test: AnyRaceOptions,
+    runner: Runner,
+    cases: CaseGenerator,
+    listener: ExaminerListener,
+  ) {
+    [this.#test, this.#runner, this.#cases, this.#listener] = [test, runner, cases, listener];
+  }
+
+  get elapsedMs(): number {
+    return realNow() - this.#startMs;
+  }
+
+  /** Returns the shrunk failure, or null if it was refuted or added to `doubts`. */
+  async examine(original: FailedRun, isSaved: boolean): Promise<Finding | null> {
+    const { services } = this.#runner;
+    this.#caveats.clear();
+    if (services === null) {
+      await this.#assertDeterministicModel(original);
+      if (await this.#isReproducible(original)) return this.describe(await this.#shrink(original));
+      this.doubts.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
+      return this.describe(original, 'not-reproducible');
+    }
+    const minimal = await this.#confirmAndShrink(services, original);
+    const result =
+      minimal === null
+        ? await this.#blameTiming(services, original)
+        : await this.#verify(services, minimal, isSaved);
+    if (result !== 'retry') return result;
+    // Shrinking may have turned a true failure into one that only skipped time causes.
+    const { run, fault } = await this.#runner.attempt(original.run.plan);
+    return fault && this.examine({ run, fault }, isSaved);
+  }
+
+  /** Like `examine`, but does not shrink the failure. */
+  async examineReplay(failure: FailedRun): Promise<Finding | null> {
+    const { services } = this.#runner;
+    if (services === null) return this.describe(failure);
+    const traced = await this.#trace(services, failure);
+    const result =
+      traced === null
+        ? await this.#blameTiming(services, failure)
+        : await this.#verify(services, traced, true);
+    return result === 'retry' ? null : result;
+  }
+
+  /** Ranks and explains a failure. A `caveat` says why it could not be examined. */
+  async describe({ run, fault }: FailedRun, caveat?: Caveat): Promise<Finding> {
+    const runner = this.#runner;
+    // Both steps run the application again. An error there must not hide the failure.
+    const { harm, differences } = await runner
+      .harmOf({ run, fault })
+      .catch(() => ({ harm: 'result' as const, differences: [] }));
+    // If a failure is not reproducible, its expected results may not be either.
+    const diagnosis =
+      fault.kind === 'violation'
+        ? await runner.judge.diagnose(run, caveat !== 'not-reproducible').catch(() => null)
+        : null;
+    const signature = signatureOf(run, harm);
+    const causes = causesOf({ run, fault }, signature, differences);
+    const caveats = caveat === undefined ? [...this.#caveats] : [caveat];
+    return {
+      ...signature,
+      run,
+      fault,
+      diagnosis,
+      differences,
+      causes,
+      caveats,
+      endsSearch: caveat !== undefined,
+      runNumber: null,
+    };
+  }
+
+  #doubt(doubt: Unchecked): null {
+    if (!this.doubts.some(({ code }) => code === doubt.code)) this.doubts.push(doubt);
+    return null;
+  }
+
+  /**
+   * Handles a failure that did not recur. If work outside the scheduler's control may explain it, later
+   * runs wait for that work.
+   */
+  async #blameTiming(
+    { clock, hasOtherUsers, hasLateWork }: Services,
+    failure: FailedRun,
+  ): Promise<'retry' | null> {
+    if (await this.#runner.isExplained(failure)) return null;
+    if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && hasOtherUsers))) {
+      this.#runner.useRealTime();
+      return 'retry';
+    }
+    const finding = { ...(await this.describe(failure, 'not-reproducible')), caveats: [] };
+    return this.#doubt({ code: 'unrepeated-failure', finding });
+  }
+
+  /** Rules out that only skipped time or unfinished jobs cause a failure. */
+  async #verify(
+    services: Services,
+    failure: FailedRun,
+    isReplay: boolean,
+  ): Promise<Finding | 'retry' | null> {
+    const [runner, { clock, hasOtherUsers, hasOnlyFiles }] = [this.#runner, services];
+    const finding = await this.describe(failure);
+    const withCaveat = (caveat: Caveat): Finding => ({
+      ...finding,
+      caveats: [...finding.caveats, caveat],
+    });
+    if (runner.isPremature(failure)) return this.#doubt({ code: 'unfinished-jobs', finding });
+    const [{ skippedMs, isConcurrent, limitsReached }, { isRealTime }] = [failure.run, clock];
+    const needsReplay = clock.hasSkipped && !isRealTime;
+    const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
+    const isVirtual = needsReplay && isLong && usesOneClock(failure, hasOnlyFiles);
+    if (needsReplay && !isVirtual) {
+      clock.hasGivenUp = skippedMs >= clock.waitMsMax;
+      if (!clock.hasGivenUp && !(await this.#recursInRealTime(finding))) return 'retry';
+    }
+    const names = await findUnfinishedJobs(runner, failure);
+    if (names.length > 0) {
+      const limits = runner.limits.raisable(limitsReached);
+      runner.limits.raise(limits);
+      const passesLater =
+        limits.length > 0 && !isConcurrent && (await this.#repeat(failure)) === null;
+      return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
+    }
+    // Skipped time has caused no false alarm, so the search may go on skipping it.
+    clock.isRealTime = isRealTime;
+    if (isVirtual) return withCaveat('virtual-time');
+    if (!clock.hasGivenUp) return finding;
+    if (isReplay) return withCaveat('too-long');
+    return this.#doubt({ code: 'unconfirmed-failure', count: clock.waitMsMax, finding });
+  }
+
+  /** Switches to real time, also for later runs. */
+  async #recursInRealTime(finding: Finding): Promise<boolean> {
+    const { run } = finding;
+    if (run.skippedMs > TEST_MS / 2) this.#listener.onSlowStep('replaying', finding);
+    this.#runner.useRealTime();
+    if ((await this.#repeat(finding)) !== null) return true;
+    // A failure with real concurrency may only be too rare to recur.
+    if (run.isConcurrent && (await this.#runner.recheck(run, 0)) !== null)
+      this.#doubt({ code: 'unrepeated-failure', finding });
+    return false;
+  }
+
+  /** Returns null if the failure does not recur, as when a slow machine caused it. */
+  async #confirmAndShrink(services: Services, original: FailedRun): Promise<FailedRun | null> {
+    const { clock } = services;
+    if (clock.isShared && !clock.isRealTime && original.run.skippedMs > TEST_MS) {
+      // Each attempt would take this long, so the replay in real time is the only one.
+      this.#caveats.add('shrinking').add('samples');
+      return original;
+    }
+    services.patience = original.fault.kind === 'stuck' ? 'short' : 'auto';
+    const confirmed = await this.#repeat(original);
+    if (confirmed === null) {
+      services.patience = 'auto';
+      return null;
+    }
+    try {
+      if (this.elapsedMs > TEST_MS / 2)
+        this.#listener.onSlowStep('shrinking', await this.describe(confirmed));
+      const minimal = await this.#shrink(confirmed);
+      return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
+    } catch {
+      // A problem with another schedule must not hide a failure that has been confirmed.
+      return confirmed;
+    }
+  }
+
+  /** Repeats a failure with source lines, and with enough patience to be sure of a hang. */
+  async #trace(services: Services, failure: FailedRun): Promise<FailedRun | null> {
+    services.patience = 'long';
+    // Tracing changes the timing, on which a failure with real concurrency depends.
+    const traced =
+      failure.run.isConcurrent && failure.fault.kind !== 'stuck'
+        ? failure
+        : await services.withSourceLines(() => this.#repeat(failure));
+    services.patience = 'auto';
+    if (traced === null || !(await this.#persists(traced))) return null;
+    if (traced === failure) {
+      const { calls, last } = failure.run.plan;
+      const { run } = await services.withSourceLines(() =>
+        this.#runner.attemptOnce({ calls, last, order: [] }),
+      );
+      copyPlaces(run.trace, failure.run.trace);
+    }
+    return { ...traced, run: { ...traced.run, plan: failure.run.plan } };
+  }
+
+  /** Returns whether a failure remains after its expected results have been sampled again. */
+  async #persists({ run, fault }: FailedRun): Promise<boolean> {
+    if (fault.kind !== 'violation' && fault.kind !== 'data') return true;
+    const hasWaitedLong = this.#runner.watchWaiting();
+    for (let round = 1; round <= SAMPLES; round++) {
+      if ((await this.#runner.recheck(run, round)) === null) return false;
+      if (!hasWaitedLong()) continue;
+      this.#caveats.add('samples');
+      break;
+    }
+    return true;
+  }
+
+  #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
+    return this.#runner.repeat(run.plan, fault.kind);
+  }
+
+  async #shrink(original: FailedRun): Promise<FailedRun> {
+    const runner = this.#runner;
+    const remainingMs =
+      this.#test.runs === undefined
+        ? Math.min(SHRINK_MS.max, TEST_MS - this.elapsedMs)
+        : SHRINK_MS.withRuns;
+    const isCertain = !runner.isPremature(original);
+    const { harm } = await runner.harmOf(original);
+    const isWeaker = async (failure: FailedRun): Promise<boolean> =>
+      (isCertain && runner.isPremature(failure)) ||
+      !isAtLeast((await runner.harmOf(failure)).harm, harm);
+    const minimal = await shrink(
+      {
+        async attempt(plan, schedule) {
+          const hasWaitedLong = runner.watchWaiting();
+          for (let tries = original.run.isConcurrent ? CONCURRENT_SHRINK_TRIES : 1; ;) {
+            const { run, fault } = await runner.attemptOnce(plan, schedule);
+            if (fault !== null)
+              return { run, fault: (await isWeaker({ run, fault })) ? null : fault };
+            if (--tries === 0 || hasWaitedLong()) return { run, fault };
+          }
+        },
+        shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
+        randomSchedule: (seed) => runner.randomSchedule(seed),
+        realMsMax: Math.max(SHRINK_MS.min, remainingMs),
+        onLimit: () => this.#caveats.add('shrinking'),
+      },
+      original,
+    );
+    if (minimal.run.limitsReached.size === 0) return minimal;
+    const { fault } = await runner.attempt(minimal.run.plan);
+    return fault?.kind === minimal.fault.kind ? minimal : original;
+  }
+
+  /** Returns whether a failure recurs under its schedule. Throws if unwrapped I/O or the type of a result causes it. */
+  async #isReproducible({ run, fault }: FailedRun): Promise<boolean> {
+    const runner = this.#runner;
+    const outputsOf = (execution: Run): unknown[] => execution.history.map(({ output }) => output);
+    let isSame = false;
+    for (let repeat = 0; repeat < (run.isReal ? REAL_REPEATS : 1) && !isSame; repeat++) {
+      const rerun = await runner.attemptOnce(run.plan);
+      isSame =
+        rerun.fault?.kind === fault.kind &&
+        (run.hasRealOverlap || isDeepStrictEqual(outputsOf(rerun.run), outputsOf(run)));
+    }
+    if (isSame && fault.kind !== 'stuck') return true;
+    const [work] = await detectRealIo(() => runner.attemptOnce(run.plan));
+    if (work !== undefined) throw new RealWorkError(work);
+    if (isSame) return true;
+    const incomparable = operationsOf(run.history).find(
+      (operation) =>
+        operation.return !== null && (isLazy(operation.output) || hasIdentity(operation.output)),
+    );
+    if (incomparable !== undefined && fault.kind === 'violation' && runner.sequentialModel !== null)
+      throw new TypeError(
+        `race: the results of ${incomparable.input.plannedCall.call[0]} cannot be compared, because they contain a function, symbol, iterator or stream. ${RETURN_DATA_HINT}`,
+      );
+    return false;
+  }
+
+  /**
+   * Verifies that the object is deterministic enough to be its own model before a failure is
+   * reported.
+   */
+  async #assertDeterministicModel({ run }: FailedRun): Promise<void> {
+    if (
+      this.#test.reference !== undefined ||
+      !(run.hasReadClock || run.hasUsedRandomness || run.hasSetTimer)
+    )
+      return;
+    this.#runner.sequentialModel?.clearCache('suspicion');
+    await this.#runner.check(run);
+  }
+}

@@ -1,0 +1,240 @@
+/** Runs the replays and the search of a test, and gathers the facts from which its outcome is decided. */
+
+import { performance } from 'node:perf_hooks';
+import type { Evidence } from '../../index.ts';
+import { StalledError } from '../../wire/wait.ts';
+import type { Schedule } from '../engine/pending-event.ts';
+import type { Plan } from '../engine/plan.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import type { Runner } from '../runner.ts';
+import { TimedOutError } from '../runner.ts';
+import { budgetOf } from '../search/budget.ts';
+import { CaseGenerator } from '../search/generate.ts';
+import type { SearchProgress } from '../search/search.ts';
+import { Search } from '../search/search.ts';
+import { UnrecoverableError } from '../services/unrecoverable-error.ts';
+import type { Coverage } from '../types.ts';
+import type { AcceptedEntry } from './accepted.ts';
+import type { Baseline } from './baseline.ts';
+import type { Facts } from './decide.ts';
+import { distinct } from './decide.ts';
+import type { ExaminerListener } from './examiner.ts';
+import { Examiner, TEST_MS } from './examiner.ts';
+import type { Finding } from './finding.ts';
+import { findGaps, findUnchecked } from './gaps.ts';
+import { loadPlan, replayPlan } from './replay.ts';
+import { loadReplayStrings } from './saved-failures.ts';
+import { Triage } from './triage.ts';
+import { hasEffect } from './unchecked.ts';
+
+/** A saved failure that passes also runs under this many other schedules, within `realMs` if it does real I/O. */
+const SAVED_FAILURE = { schedules: 200, realMs: 1_000 } as const;
+/** Without a budget of its own, a test that has failed ends after this many runs with nothing new. */
+const QUIET_RUNS = 300;
+/** Without `runs`, failures are examined for `TEST_MS`, or until the test has taken this much longer than its search. */
+const OVERTIME_FACTOR = 1.5;
+
+export interface Listener extends ExaminerListener {
+  /** Is called after each run of the search. */
+  onRun(search: Pick<Search, 'progress'>, findings: readonly Finding[]): void;
+}
+
+export interface Observed extends Facts<Finding> {
+  readonly evidence: Evidence;
+  readonly coverage: Coverage | undefined;
+  readonly hasComparedData: boolean;
+  /** Null if the test only replayed failures. */
+  readonly progress: SearchProgress | null;
+}
+
+export class Investigation {
+  readonly #test: AnyRaceOptions;
+  readonly #runner: Runner;
+  readonly #baseline: Baseline;
+  readonly #listener: Listener;
+  readonly #cases: CaseGenerator;
+  readonly #examiner: Examiner;
+  readonly #triage: Triage;
+  #search: Search | null = null;
+
+  constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
+    [this.#test, this.#runner, this.#baseline, this.#listener] = [test, runner, baseline, listener];
+    this.#cases = new CaseGenerator(test.calls, test.then ?? {}, runner.setup);
+    this.#examiner = new Examiner(test, runner, this.#cases, listener);
+    this.#triage = new Triage(runner, this.#examiner, baseline.accepted);
+  }
+
+  /** Throws only for a mistake in the test, such as a `reset` that fails. */
+  async run(): Promise<Observed> {
+    const [test, runner] = [this.#test, this.#runner];
+    try {
+      await runner.services?.open();
+      await runner.checkInitialState();
+      await (test.replay === undefined ? this.#findAll() : this.#replay(test.replay));
+      if (!this.#triage.hasFinding && !this.#isStopped) await runner.services?.finishRun();
+    } catch (error) {
+      await this.#abort(error);
+    }
+    const { findings, recognized, suspects } = this.#triage;
+    const progress = this.#search?.progress ?? null;
+    const unchecked = [...this.#examiner.doubts, ...findUnchecked(test, runner, progress)];
+    const left = distinct([...suspects.values()]).filter((each) => !this.#triage.isKnown(each));
+    if (left.length > 0)
+      unchecked.push({
+        code: 'unexamined-failures',
+        names: left.map(({ methods }) => methods.join(' + ')),
+      });
+    if (test.exhaustive && progress?.plan.hasWork && !this.#isStopped)
+      unchecked.push({ code: 'incomplete-exhaustive', count: progress.runs });
+    return {
+      findings,
+      recognized: [...recognized.values()],
+      unchecked,
+      progress,
+      evidence: runner.evidence.evidence,
+      coverage: progress
+        ? runner.coverage.summarize(Object.keys(test.calls), progress.plan)
+        : undefined,
+      hasComparedData: runner.comparesData && runner.dataCheck?.hasCompared === true,
+    };
+  }
+
+  /** Whether findings will be accepted, so that none may be left out to save time. */
+  get #isAccepting(): boolean {
+    return this.#baseline.harmsToAccept.length > 0;
+  }
+
+  get #isStopped(): boolean {
+    return this.#examiner.doubts.some((doubt) => hasEffect(doubt, 'fatal'));
+  }
+
+  /** Records an error after which no further run is possible. */
+  async #abort(error: unknown): Promise<void> {
+    const [examiner, { findings }, { lastHang }] = [this.#examiner, this.#triage, this.#runner];
+    if (error instanceof TimedOutError) {
+      const fault = { kind: 'stuck', error: error.message } as const;
+      findings.push(await examiner.describe({ run: error.run, fault }, 'timed-out'));
+    } else if (error instanceof UnrecoverableError && lastHang !== null) {
+      const finding = await examiner.describe(lastHang, 'unrecoverable');
+      if (this.#runner.isPremature(lastHang))
+        return void examiner.doubts.push({ code: 'unfinished-jobs', finding });
+      findings.push(finding);
+    } else if (!(
+      error instanceof UnrecoverableError ||
+      error instanceof StalledError ||
+      findings.length > 0
+    ))
+      throw error;
+    examiner.doubts.push({
+      code: 'aborted',
+      detail: error instanceof Error ? error.message : String(error),
+    });
+  }
+
+  async #replay(replay: string): Promise<void> {
+    const plan = loadPlan(this.#runner, 'replay', replay);
+    // Refuting a failure changes the conditions of the next attempt, such as its use of real time.
+    while (this.#examiner.doubts.length === 0) {
+      const { run, fault } = await replayPlan(this.#runner, plan, false);
+      if (fault === null) return this.#runner.evidence.addRun(run);
+      const finding = await this.#examiner.examineReplay({ run, fault });
+      if (finding !== null) return void this.#triage.findings.push(finding);
+    }
+  }
+
+  async #findAll(): Promise<void> {
+    await this.#recheckBaseline();
+    if (this.#test.runs !== 0 || this.#test.exhaustive) await this.#runSearch();
+    const examiner = this.#examiner;
+    const isTimed = this.#test.runs === undefined && !this.#isAccepting;
+    const deadlineMs = isTimed ? Math.max(TEST_MS, examiner.elapsedMs * OVERTIME_FACTOR) : Infinity;
+    if (!this.#isStopped) await this.#triage.examineSuspects(() => examiner.elapsedMs > deadlineMs);
+  }
+
+  async #runSearch(): Promise<void> {
+    const [test, runner, triage, { doubts }] = [
+      this.#test,
+      this.#runner,
+      this.#triage,
+      this.#examiner,
+    ];
+    const [{ minRuns }, isAccepting] = [budgetOf(test), this.#isAccepting];
+    let startMs = performance.now();
+    const search: Search = new Search(test, runner, this.#cases, {
+      record: async (attempt, runNumber) => {
+        const { hasFinding } = triage;
+        await triage.record(attempt, runNumber);
+        // If some results vary, the others get the rest of the search to do so too.
+        if (!triage.hasFinding && runNumber >= minRuns && !runner.observations.hasVaried)
+          await triage.examineSuspects(() => true);
+        // A later search will not examine this finding, and must not get further than this one.
+        if (isAccepting && hasFinding !== triage.hasFinding) startMs = performance.now();
+        this.#listener.onRun(search, triage.findings);
+      },
+      elapsedMs: () => performance.now() - startMs,
+      // Results get `minRuns` to vary before a difference in the data counts, however slow the machine is.
+      needsEvidence: () =>
+        (isAccepting || !triage.hasFinding) &&
+        ((triage.suspects.size > 0 && counts.scheduled < minRuns) ||
+          (test.allowInconclusive !== true &&
+            (doubts.length > 0 || findGaps(test, runner).length > 0))),
+      isOver: () =>
+        this.#isStopped ||
+        (counts.concurrent > 0 && doubts.length > 0) ||
+        (triage.hasFinding && !isAccepting && this.#hasFoundAll(search)),
+    });
+    const { counts } = search.progress;
+    this.#search = search;
+    await search.run();
+  }
+
+  #hasFoundAll(search: Search): boolean {
+    const { runs, exhaustive, invariant, services } = this.#test;
+    const [method = '', other] = Object.keys(this.#test.calls);
+    // With one method, a failure of the worst possible harm leaves nothing to add.
+    const harm = invariant ? 'invariant' : services ? 'data' : 'result';
+    if (
+      other === undefined &&
+      this.#triage.isKnown({ harm, trigger: 'overlap', methods: [method, method] })
+    )
+      return true;
+    return (
+      (runs === undefined || Boolean(exhaustive)) &&
+      this.#triage.quietRuns >= QUIET_RUNS &&
+      search.progress.plan.untriedPairs === 0
+    );
+  }
+
+  /** Replays the saved and the accepted failures. Saved calls that pass also get other schedules, because the code may have changed. */
+  async #recheckBaseline(): Promise<void> {
+    const [runner, { savedFile, accepted }] = [this.#runner, this.#baseline];
+    const saved = (savedFile === null ? [] : loadReplayStrings(savedFile)).map((replay) =>
+      loadPlan(runner, String(savedFile), replay),
+    );
+    const passed: Plan[] = [];
+    let realMs = Infinity;
+    for (const plan of [...saved, ...accepted.flatMap((entry) => this.#planOf(entry))]) {
+      const replayed = await replayPlan(runner, plan, saved.includes(plan));
+      await this.#triage.record(replayed, null);
+      if (replayed.fault === null && saved.includes(plan)) passed.push(plan);
+      if (replayed.run.isReal) realMs = SAVED_FAILURE.realMs;
+    }
+    runner.limitDelays();
+    const deadlineMs = performance.now() + realMs;
+    for (let seed = 0; seed < SAVED_FAILURE.schedules && !this.#isStopped; seed++)
+      for (const plan of passed) {
+        if (performance.now() > deadlineMs) return void runner.limits.reached.add('saved-failure');
+        const createSchedule = (): Schedule => runner.randomSchedule(seed, seed % 3 === 2);
+        await this.#triage.record(await runner.attemptFully(plan, createSchedule), null);
+      }
+  }
+
+  #planOf({ replay }: AcceptedEntry): Plan[] {
+    try {
+      return replay ? [loadPlan(this.#runner, 'accepted', replay)] : [];
+    } catch {
+      // The test no longer has these calls. The outcome names the entry unless the search matches it.
+      return [];
+    }
+  }
+}

@@ -1,0 +1,157 @@
+/** States a finding in one paragraph, or in one line for a list. */
+
+import { inspect } from 'node:util';
+import { operationsOf } from '../../index.ts';
+import { shorten, toOneLine } from '../../wire/text.ts';
+import { formatValue } from '../engine/format-value.ts';
+import { FINAL_CLIENT, formatCall } from '../engine/plan.ts';
+import type { Invocation } from '../engine/run.ts';
+import type { Difference } from '../oracle/comparison.ts';
+import type { Diagnosis } from '../oracle/diagnosis.ts';
+import { rejectionOf } from '../oracle/observations.ts';
+import type { Group } from '../outcome/decide.ts';
+import type { Finding } from '../outcome/finding.ts';
+import type { Harm, Signature } from '../outcome/signature.ts';
+import { describeThrown, isThrown } from './diagram.ts';
+import { describeDifference, describeValue } from './difference.ts';
+
+const HARMS: Record<Harm, string> = {
+  invariant: 'broken invariant',
+  data: 'wrong data',
+  hang: 'hang',
+  uncaught: 'uncaught error',
+  result: 'wrong result',
+  rejection: 'different rejection',
+};
+
+const NO_ORDER = 'no valid sequential order of these calls';
+const DIFFERENCES_SHOWN = 3;
+const SYMPTOM_LENGTH_MAX = 200;
+
+const describeClient = (id: string): string =>
+  /^s\d/.test(id)
+    ? 'the setup'
+    : id.startsWith(FINAL_CLIENT)
+      ? 'the final client'
+      : `client ${id.charAt(0)}`;
+
+const callOf = ({ plannedCall }: Invocation): string => formatCall(plannedCall.call, describeValue);
+
+const describeCall = (invocation: Invocation): string =>
+  `${describeClient(invocation.plannedCall.id)}'s ${callOf(invocation)}`;
+
+const describeOutput = (output: unknown): string =>
+  isThrown(output) ? `throws ${describeThrown(output)}` : `returns ${describeValue(output)}`;
+
+const describeData = (differences: readonly Difference[], count: number): string =>
+  [...new Set(differences.map(describeDifference))].slice(0, count).join('; ');
+
+export function formatHeadline(finding: Finding): string {
+  const prefix = finding.caveats.includes('not-reproducible') ? 'non-reproducible failure: ' : '';
+  return prefix + describeFailure(finding);
+}
+
+function describeFailure({ run, fault, diagnosis, differences }: Finding): string {
+  const data = describeData(differences, DIFFERENCES_SHOWN);
+  switch (fault.kind) {
+    case 'violation':
+      return `not linearizable: ${data && `${data}. Also, `}${describeViolation(diagnosis)}`;
+    case 'stuck':
+    case 'endless': {
+      const invocation = run.history[fault.eventIndex ?? -1]?.input;
+      if (invocation === undefined) return String(fault.error);
+      const reason =
+        fault.kind === 'stuck'
+          ? 'no pending event can unblock it'
+          : 'it was still running at the step limit';
+      return `${describeCall(invocation)} should return but never does: ${reason}.`;
+    }
+    case 'uncaught':
+      return `uncaught error: ${String(fault.error)}`;
+    case 'data':
+      return `not linearizable: ${NO_ORDER} writes this data: ${data}.`;
+    case 'invariant':
+      return `the invariant does not hold: ${String(fault.error)}`;
+  }
+}
+
+/** Returns the part that differs, if the whole results are too long to show it. */
+function findPart({ actual, allowed, differences: [first] }: Diagnosis): Difference | null {
+  const isOpaque = (value: unknown): boolean => isThrown(value) || formatValue(value).endsWith('…');
+  if (
+    first === undefined ||
+    first.field === 'throws' ||
+    (first.field === '' && first.kind === 'value')
+  )
+    return null;
+  if (allowed.every((each) => isThrown(each) !== isThrown(actual))) return null;
+  return [actual, ...allowed].some(isOpaque) ? first : null;
+}
+
+/** Describes the wrong result and, if possible, the earlier call that it contradicts. */
+function describeViolation(diagnosis: Diagnosis | null): string {
+  const general = `${NO_ORDER} produces these results.`;
+  if (!diagnosis?.call) return general;
+  const { call, actual, allowed, earlierCall } = diagnosis;
+  const part = findPart(diagnosis);
+  let expected = formatMismatch(allowed, actual);
+  if (part?.kind === 'value')
+    expected = `${part.field} to be ${formatMismatch([part.expected], part.actual)}`;
+  else if (part) expected = `another result: ${describeDifference(part)}`;
+  if (!diagnosis.isOnlySuspect)
+    return `${general} With the calls in the order they returned, the first mismatch is ${describeCall(call)}: expected ${expected}.`;
+  const conflict =
+    earlierCall === null
+      ? ', which is impossible in any valid sequential order of these calls'
+      : ` although ${callOf(earlierCall)} had already completed`;
+  const outcome =
+    part?.kind === 'value' && !isThrown(actual)
+      ? `returns {${part.field}: ${describeValue(part.actual)}, …}`
+      : describeOutput(actual);
+  return `${describeCall(call)} ${outcome}${conflict}.${allowed.length === 0 ? '' : ` Expected ${expected}.`}`;
+}
+
+const formatOutput = (output: unknown): string =>
+  isThrown(output) ? `an exception (${describeThrown(output)})` : describeValue(output);
+
+const listOutputs = (outputs: readonly unknown[], format = formatOutput): string =>
+  [...new Set(outputs.map(format))].sort().join(' or ');
+
+/** Formats results as "2 or 3, but got 1". Prints them in full if their short forms look the same. */
+function formatMismatch(allowed: readonly unknown[], actual: unknown): string {
+  const isAmbiguous = allowed.map(formatOutput).includes(formatOutput(actual));
+  const format = (output: unknown): string =>
+    isAmbiguous && !isThrown(output)
+      ? inspect(output, { depth: null, compact: true, breakLength: Infinity, maxArrayLength: null })
+      : formatOutput(output);
+  return `${listOutputs(allowed, format)}, but got ${format(actual)}`;
+}
+
+function describeSymptom({ harm, run, fault, diagnosis, differences }: Finding): string {
+  if (harm === 'data') return describeData(differences, 1);
+  if (harm === 'invariant') return String(run.invariantError);
+  const hung = run.history[fault.eventIndex ?? -1]?.input;
+  if (fault.kind !== 'violation')
+    return hung ? `${callOf(hung)} never returns` : String(fault.error);
+  const isRejected = (output: unknown): boolean => isThrown(output) || rejectionOf(output) !== null;
+  if (harm === 'rejection' && !isRejected(diagnosis?.actual))
+    for (const operation of operationsOf(run.history))
+      if (operation.return !== null && isRejected(operation.output))
+        return `${callOf(operation.input)} ${describeOutput(operation.output)}`;
+  if (!diagnosis?.call) return `${NO_ORDER} produces their results`;
+  const { call, actual, allowed } = diagnosis;
+  const part = findPart(diagnosis);
+  if (part !== null) return describeDifference(part);
+  return `${callOf(call)} ${describeOutput(actual)}${allowed.length === 0 ? '' : `, expected ${listOutputs(allowed)}`}`;
+}
+
+export const formatSignature = ({ harm, methods, trigger }: Signature): string =>
+  `${HARMS[harm]} in ${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
+
+export function formatSummary(
+  [finding, ...variants]: Group<Finding>,
+  redact: (text: string) => string,
+): string {
+  const more = variants.length === 0 ? '' : ` (and ${variants.length} similar)`;
+  return `${formatSignature(finding)}${more}: ${shorten(toOneLine(redact(describeSymptom(finding))), SYMPTOM_LENGTH_MAX)}`;
+}

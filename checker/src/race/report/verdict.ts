@@ -1,0 +1,193 @@
+/** Turns an outcome into the error or the summary that the user reads. */
+
+import { describeEvidence } from '../../index.ts';
+import type { Outcome } from '../outcome/decide.ts';
+import type { Finding } from '../outcome/finding.ts';
+import type { Observed } from '../outcome/investigation.ts';
+import type { Unchecked } from '../outcome/unchecked.ts';
+import { hasEffect } from '../outcome/unchecked.ts';
+import type { PlanProgress } from '../search/coverage.ts';
+import type { RaceResult } from '../types.ts';
+import { InconclusiveError, RaceError } from './errors.ts';
+import type { FindingReport, ReportContext } from './finding.ts';
+import { reportFinding } from './finding.ts';
+import { formatSignature, formatSummary } from './headline.ts';
+import { describeUnchecked } from './unchecked.ts';
+
+/** The summary of a pass shows this many codes, and this many names for each. */
+const SHOWN = 3;
+
+export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
+  readonly acceptedFile: string | null;
+}
+
+export const titleOf = ({ name }: ReportContext): string =>
+  name === null ? 'race' : `race "${name}"`;
+
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+const abridge = (items: readonly string[]): string =>
+  items.slice(0, SHOWN).join(', ') +
+  (items.length > SHOWN ? ` and ${items.length - SHOWN} more` : '');
+
+export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress): string {
+  const count = finishedPairs.length + unfinishedPairs.length;
+  return count === 0
+    ? 'no conflicting pairs'
+    : `${finishedPairs.length} of ${plural(count, 'pair')} finished`;
+}
+
+const listUnchecked = ({ unchecked, redact }: Conclusion): RaceResult['unchecked'] =>
+  unchecked.map((each) => ({ code: each.code, message: redact(describeUnchecked(each)) }));
+
+const describeObsolete = ({ obsolete, acceptedFile }: Conclusion): string[] =>
+  obsolete.length === 0
+    ? []
+    : [
+        `No longer found: ${obsolete.map(formatSignature).join('; ')}. If fixed, remove from ${acceptedFile}.`,
+      ];
+
+/** Says why the list of findings may be incomplete. */
+function describeOmissions({ unchecked, findings, progress, test, redact }: Conclusion): string[] {
+  // The hints of such a finding explain why it has ended the search.
+  const isExplained = findings.some(({ endsSearch }) => endsSearch);
+  const lines = unchecked.flatMap((each) => {
+    if (each.finding)
+      return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
+    if (each.code === 'aborted' && !isExplained)
+      return `The search ended early: ${redact(describeUnchecked(each))}`;
+    return each.code === 'unexamined-failures'
+      ? `Also failed, but not examined: ${abridge(each.names ?? [])}.`
+      : [];
+  });
+  const isCutShort = unchecked.some(
+    ({ code }) => code === 'limit:time' || code === 'unexamined-failures',
+  );
+  if (progress !== null && !isExplained && (isCutShort || progress.plan.untriedPairs > 0))
+    lines.push(
+      `The search was partial, with ${describePairs(progress.plan)}. ${test.runs === undefined ? 'Set' : 'Raise'} \`runs\` to look for more findings.`,
+    );
+  return lines;
+}
+
+export interface Saved {
+  readonly file: string;
+  readonly isWritten: boolean;
+}
+
+/** `saved` is null if the test saves no failure. */
+export function createRaceError(
+  conclusion: Conclusion,
+  reports: readonly FindingReport[],
+  saved: Saved | null,
+): RaceError {
+  const [{ message = '', replay = null } = {}, second] = reports;
+  const list = reports.map(({ summary }, index) => `${index + 1}. ${summary}`).join('\n');
+  const lines = [
+    second === undefined
+      ? message
+      : `${list}\n\nThe worst of these ${reports.length} findings:\n${message}`,
+  ];
+  if (saved?.isWritten)
+    lines[0] += `, or commit the saved failure: ${saved.file}\nview: npx porcupine-ts page ${saved.file}`;
+  else if (saved !== null)
+    lines.push(
+      `The failure could not be saved to ${saved.file}. Set \`keep\` to a writable directory.`,
+    );
+  else if (second !== undefined)
+    lines.push(
+      "The error's `findings` property has the other reports. For a page with all of them, set `name` and `keep`.",
+    );
+  lines.push(...describeOmissions(conclusion), ...describeObsolete(conclusion));
+  const hasRejection = reports.some(({ harm }) => harm === 'rejection');
+  if (conclusion.acceptedFile !== null && (second !== undefined || hasRejection))
+    lines.push(
+      `To accept known findings, run once with RACE_ACCEPT=1${hasRejection ? ' or RACE_ACCEPT=rejection' : ''}.`,
+    );
+  return new RaceError(
+    lines.join('\n'),
+    replay,
+    reports.map(({ scene: _, isRepeatable: __, ...finding }) => finding),
+  );
+}
+
+export function createInconclusiveError(conclusion: Conclusion): InconclusiveError {
+  const { gaps, unchecked, evidence, redact } = conclusion;
+  const isFatal = gaps.some((gap) => hasEffect(gap, 'fatal'));
+  // A limit of a service or of the comparison is often the cause of a gap.
+  const causes = unchecked.filter(
+    (each) => hasEffect(each, 'limit') && !each.code.startsWith('limit:'),
+  );
+  const reasons = [...new Set([...gaps, ...(isFatal ? [] : causes)])].map((each) => {
+    const failure = each.finding ? `\n\n${reportFinding([each.finding], conclusion).message}` : '';
+    return redact(describeUnchecked(each)) + failure;
+  });
+  const error = new InconclusiveError(reasons, evidence, !isFatal);
+  return Object.defineProperty(error, 'unchecked', { value: listUnchecked(conclusion) });
+}
+
+export function reportAccepted(
+  entries: readonly { readonly summary: string }[],
+  file: string | null,
+  context: ReportContext,
+): void {
+  if (file === null)
+    return console.warn(
+      'race: RACE_ACCEPT needs a file. Set `accepted`, or set `name` and do not disable `keep`.',
+    );
+  const lines = entries.map(({ summary }) => `  ${summary}\n`).join('');
+  process.stderr.write(`${titleOf(context)}: added to ${file}, which you should commit:\n${lines}`);
+}
+
+const formatCode = ({ code, names = [] }: Unchecked): string =>
+  names.length === 0 ? code : `${code} (${abridge(names)})`;
+
+function formatPass(conclusion: Conclusion, runs: number): string {
+  const { verdict, evidence, progress, unchecked, accepted, hasComparedData, test } = conclusion;
+  const opening =
+    verdict === 'partial'
+      ? 'partial search, no failure in'
+      : verdict === 'allowed'
+        ? 'inconclusive (allowed),'
+        : 'passed,';
+  const codes = unchecked.filter(
+    (each) => !hasEffect(each, 'partial') && !hasEffect(each, 'warning'),
+  );
+  const parts = [
+    progress !== null && !Array.isArray(test.exhaustive) && describePairs(progress.plan),
+    verdict === 'partial' &&
+      !test.thorough &&
+      !test.exhaustive &&
+      `${test.runs === undefined ? 'set' : 'raise'} \`runs\` to search further`,
+    hasComparedData && 'written data compared',
+    accepted.length > 0 && plural(accepted.length, 'accepted finding'),
+    codes.length > 0 && `result.unchecked: ${abridge(codes.map(formatCode))}`,
+  ];
+  const lines = [
+    `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}, ${describeEvidence(evidence)}`,
+    conclusion.redact(parts.filter(Boolean).join('; ')),
+    ...describeObsolete(conclusion),
+  ];
+  return `${lines.filter(Boolean).join('\n  ')}\n`;
+}
+
+/** Prints the summary of a test that does not reject, and returns its result. */
+export function reportPass(conclusion: Conclusion): RaceResult {
+  const { unchecked, evidence, coverage, progress, test, redact } = conclusion;
+  const { runs = test.replay === undefined ? 0 : 1, complete = false } = progress ?? {};
+  for (const each of unchecked)
+    if (hasEffect(each, 'warning')) console.warn(`race: ${describeUnchecked(each)}`);
+  process.stderr.write(formatPass(conclusion, runs));
+  const limits = unchecked
+    .filter((each) => hasEffect(each, 'limit'))
+    .map((each) => redact(describeUnchecked(each)));
+  return Object.defineProperties(
+    { runs, complete },
+    {
+      evidence: { value: evidence },
+      limits: { value: limits },
+      coverage: { value: coverage },
+      unchecked: { value: listUnchecked(conclusion) },
+    },
+  );
+}
