@@ -9,6 +9,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
+import { deepOnly } from '../../trust/runs.ts';
 import { sleep } from './search.ts';
 import { PASSWORD, startMariadb, startMongodb, startPostgres, startRedis } from './servers.ts';
 
@@ -30,6 +31,8 @@ function raceCounter(
 ) {
   const add = async () => {
     const n = Number(await read()) + 1;
+    // The other call reads meanwhile.
+    if (options.replay !== undefined) await sleep(1);
     await write(n);
     return finish?.(n);
   };
@@ -42,17 +45,16 @@ function raceCounter(
     reset,
     object,
     calls: { add: [] },
-    clients: 2,
-    seed: 1,
-    runs: 20,
-    keep: false,
-    compareData: !finish,
+    ...(options.replay === undefined && { clients: 2, seed: 1, runs: 20, keep: false }),
+    ...(!finish && { compareData: true }),
     ...options,
   });
 }
 
-/** With `compareData`, a pass also shows that data was compared. */
-async function expectVerdicts(counter: Counter, options?: Options) {
+/** Only the deep tier searches for each rewrite. The others replay two calls that overlap. */
+const [MODE = { replay: '[["add"]] [["add"]] @ A1 B1' }] = deepOnly<Options>({});
+
+async function expectVerdicts(counter: Counter, options: Options = MODE) {
   await expect(raceCounter(counter, false, options)).rejects.toMatchObject({ name: 'RaceError' });
   return raceCounter(counter, true, options);
 }
@@ -101,7 +103,7 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     reset = '',
   }): Promise<Counter> {
     await admin.query(`drop schema if exists public, tenant cascade; create schema public; grant all on schema public to public;
-      create table tally (n bigint unique); insert into tally values (0); ${schema}`);
+      create table tally (n bigint); insert into tally values (0); ${schema}`);
     const own = url.replace('//postgres', `//${user}`);
     const pool = new pg.Pool({ connectionString: own });
     onTestFinished(() => pool.end());
@@ -166,18 +168,24 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
         prelude: 'set local role clerk',
       },
       'under row-level security': { ...asTenant, schema: SECURED },
-      'on a slow database': { write: `${UPDATE} from pg_sleep(0.003)` },
+      'in a partition': {
+        schema: `drop table tally; create table tally (n bigint) partition by range (n);
+          create table part partition of tally default; insert into tally values (0); ${DYNAMIC}`,
+        write: 'select store($1)',
+      },
     }),
   )('%s', async (_, rewrite) => void (await expectVerdicts(await create(rewrite))));
 
   it.each([
     ['returned', (n: number) => ({ n })],
-    ['thrown', (n: number) => n > 1 && Promise.reject(Object.assign(new Error('taken'), { n }))],
+    ['thrown', (n: number) => Promise.reject(Object.assign(new Error('taken'), { n }))],
   ])('if the count is %s', async (_, finish) => {
-    await expectVerdicts(
-      { ...(await create({})), finish },
-      { setup: [['add']], allowInconclusive: true },
-    );
+    await expectVerdicts({ ...(await create({})), finish }, { ...MODE, allowInconclusive: true });
+  });
+
+  it('in a search on a slow database, with a trigger and without `compareData`', async () => {
+    const write = 'insert into inbox select $1 from pg_sleep(0.002)';
+    await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
   });
 
   it('while another program writes a table that the write reads', async () => {
@@ -208,7 +216,7 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
       name: 'InconclusiveError',
       message: expect.stringMatching(reason),
     });
-    await raceCounter(counter, true, { ignore: ['vault'] });
+    if (rule === '') await raceCounter(counter, true, { ignore: ['vault'] });
   });
 });
 

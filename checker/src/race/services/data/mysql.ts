@@ -167,7 +167,9 @@ export class MysqlStore extends SqlStore {
   async #compare(tables: readonly MysqlTable[]): Promise<() => Promise<MysqlTable[]>> {
     // A checksum would wait for LOCK TABLES.
     const locked =
-      tables.length === 0 ? [] : await this.select('show open tables where in_use > 0');
+      tables.length === 0
+        ? []
+        : await this.select('show open tables where in_use > 0').catch(() => []);
     const free = tables.filter(
       ({ schema, name }) => !locked.some((row) => row[0] === schema && row[1] === name),
     );

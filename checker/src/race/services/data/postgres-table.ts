@@ -28,8 +28,10 @@ const HIDES_WRITES = `row_security_active(c.oid) and (
 export async function findTables(select: Select, condition: string): Promise<PostgresTable[]> {
   const rows = await select(`select ${TABLE_ID} as id, relname, relkind::text,
       case when ${HIDES_WRITES} then 'partial' when ${IS_RESTRICTED} then 'restricted' end
-    from pg_class c where oid in (select coalesce(pg_partition_root(oid), oid) from pg_class c
-      where ${IS_USER_TABLE} and ${condition}) order by 1`);
+    from pg_class c where not relispartition and oid in (
+      with recursive found as (select oid from pg_class c where ${IS_USER_TABLE} and ${condition}
+        union select inhparent from found join pg_class using (oid) join pg_inherits on inhrelid = oid and relispartition)
+      table found) order by 1`);
   return rows.map((row) => new PostgresTable(row, select));
 }
 

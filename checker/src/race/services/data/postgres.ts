@@ -68,11 +68,15 @@ export class PostgresStore extends SqlStore {
     };
   }
 
-  protected async findTable(name: string): Promise<Source | undefined> {
+  protected findTable(name: string): Promise<Source | undefined> {
+    return this.#findOnlyTable(name, 'true');
+  }
+
+  async #findOnlyTable(name: string, condition: string): Promise<Source | undefined> {
     const parts = `parse_ident(${quoteText(name)})::name[]`;
     const [table, namesake] = await findTables(
       this.select,
-      `relname = any(${parts}) and ${parts} in (array[relname], array[(select nspname from pg_namespace where oid = relnamespace), relname])`,
+      `${condition} and relname = any(${parts}) and ${parts} in (array[relname], array[(select nspname from pg_namespace where oid = relnamespace), relname])`,
     );
     return table && !namesake ? getOrCreate(this.#tables, table.id, () => table) : undefined;
   }
@@ -97,6 +101,15 @@ export class PostgresStore extends SqlStore {
       );
       for (const table of restricted) await table.readAs(before?.identity ?? '{}');
       await send();
+      // TRUNCATE is not counted. Without counters, an ambiguous name resolves in our own search path.
+      const isUncounted = before === null || statement.words.has('truncate');
+      if (isUncounted && statement.isIndirect && statement.watchCount === 0)
+        for (const name of statement.effects.written) {
+          const table = await this.#findOnlyTable(name, 'pg_table_is_visible(oid)').catch(
+            () => undefined,
+          );
+          if (table !== undefined) this.learn(statement, table);
+        }
       if (before === null) {
         for (const table of restricted) table.isWritten = true;
         if (statement.isIndirect && statement.watchCount === 0 && this.#queries !== null)
@@ -104,7 +117,7 @@ export class PostgresStore extends SqlStore {
             this.service,
             'a pooler, a cursor or a batch of statements hid the counters of a session',
           );
-        return [];
+        return [...statement.tables];
       }
       const after = await this.#count(session, lastUse > lastEnd);
       if (after !== null) statement.watchCount++;

@@ -89,11 +89,7 @@ export class RedisStore implements Store<Commands> {
 
   #infoOf([name = '', subcommand = '']: Words): CommandInfo {
     const find = (key: string): CommandInfo | undefined => this.#commands?.get(key.toLowerCase());
-    return (
-      (isScript([name]) ? undefined : find(`${name}|${subcommand}`)) ??
-      find(name) ??
-      UNKNOWN_COMMAND
-    );
+    return find(`${name}|${subcommand}`) ?? find(name) ?? UNKNOWN_COMMAND;
   }
 
   readonly #mayWrite = (words: Words): boolean =>
@@ -133,6 +129,7 @@ export class RedisStore implements Store<Commands> {
   async sourcesOf({ commands, database }: Commands, use: 'named' | 'written'): Promise<Source[]> {
     const sources: Source[] = [];
     for (const words of use === 'named' ? commands : commands.filter(this.#mayWrite)) {
+      const name = String(words[0]).toUpperCase();
       const { flags, first } = this.#infoOf(words);
       if (isScript(words)) {
         if (use === 'written') await this.#watchScript(database(), words);
@@ -141,8 +138,8 @@ export class RedisStore implements Store<Commands> {
           .read(['command', 'getkeys', ...words])
           .catch(() => []);
         this.#movableKeys.set(words.join(), keys.map(String));
-      } else if (use === 'written' && first === 0)
-        this.#recording.untraced.set(this.#service, `${words[0]?.toUpperCase()} names no keys`);
+      } else if (use === 'written' && first === 0 && name !== 'FUNCTION')
+        sources.push(unreadableSource(name, 'this command names no keys'));
       sources.push(...this.#keysOf(words).map((key) => this.#sourceOf(database(), key)));
     }
     return sources;

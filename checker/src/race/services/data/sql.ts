@@ -26,7 +26,8 @@ export interface Statement {
 }
 
 const COMMENT = /\/\*[^]*?\*\/|--.*/g;
-const VALUE = /\b\d+\b|'[^']*'/g;
+/** Matches comments and values. The group keeps quoted names, and the name of a setting. */
+const VALUE = /("[^"]*"|`[^`]*`|set_config\('\w+')|\b\d+\b|'[^']*'|\/\*[^]*?\*\/|--.*/g;
 export const WRITE_VERBS = ['insert', 'update', 'delete', 'merge', 'replace', 'truncate'];
 const CALL = /(^|;)\s*(call|do|execute)\b/i;
 
@@ -128,7 +129,7 @@ export abstract class SqlStore implements Store<Sql> {
   }
 
   protected statementOf({ sql, database }: Sql): Statement {
-    return getOrCreate(this.#statements, `${database?.()} ${sql.replaceAll(VALUE, '?')}`, () => {
+    return getOrCreate(this.#statements, `${database?.()} ${sql.replaceAll(VALUE, '$1?')}`, () => {
       const [texts, words] = [new Set([sql]), new Set<string>()];
       let isIndirect = CALL.test(withoutComments(sql));
       for (const text of texts) {
