@@ -13,8 +13,13 @@ export class Agenda<T> {
   }
 
   add(rank: number, item: T): void {
-    const index = this.#entries.findLastIndex((entry) => entry.rank > rank);
-    this.#entries.splice(index + 1, 0, { rank, item });
+    let [low, high] = [0, this.#entries.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#entries[middle]?.rank ?? 0) > rank) low = middle + 1;
+      else high = middle;
+    }
+    this.#entries.splice(low, 0, { rank, item });
   }
 
   take(): T | undefined {

@@ -246,8 +246,10 @@ export class Planner {
         const pair = { group, setup: isSpent ? x.setup : merged, clients: [[x.call], [aligned]] };
         const extend = (z: Path): void =>
           this.#addSecondCall(pair, [x, y, z], rank + COSTS.secondCall);
-        this.#extensions.push(extend);
-        for (const z of this.#paths) extend(z);
+        group.tasks.add(rank + COSTS.secondCall, () => {
+          this.#extensions.push(extend);
+          for (const z of this.#paths.filter(isCurrent)) extend(z);
+        });
       }
       if (!isRelated) return;
       add(x.setup, isSpent ? 0 : COSTS.otherArguments, aligned);
