@@ -185,6 +185,7 @@ export class Match implements Constraints<PairBinding> {
 
   #addScalars(pair: Pair): void {
     const { place, expected, actual } = pair;
+    if (place.area === 'error' && isCauseOrAbsent(expected) && isCauseOrAbsent(actual)) return;
     const { size } = expected.children;
     const hasWords = expected.kind === actual.kind && size > 0 && size === actual.children.size;
     if (hasWords && !this.#tolerance.variations.has(place.slot)) {
@@ -270,6 +271,15 @@ export class Match implements Constraints<PairBinding> {
 const LISTS = ['mismatches', 'pairs', 'bindings', 'choices'] as const;
 
 const errorFieldsOf = (place: Place): Place => ({ ...within(place, '', '', '!'), area: 'error' });
+
+/**
+ * Like a stack, a nested error shows the route to a rejection: a check throws "taken" without a cause,
+ * and a unique index with one. Causes are therefore compared only if both errors have one.
+ */
+const isCauseOrAbsent = ({ kind, value, children }: Tree): boolean =>
+  value === undefined ||
+  kind === 'error' ||
+  (kind === 'record' && children.size > 0 && [...children.values()].every(isCauseOrAbsent));
 
 const childOf = ({ children, provenance }: Tree, key: string): Tree =>
   children.get(key) ?? toTree(undefined, provenance);

@@ -99,6 +99,15 @@ describe.each<[string, (value: unknown) => Output]>([
   });
 });
 
+it('compares nested errors only if both errors have one', async () => {
+  const taken = (cause?: Error) => () => ({
+    method: 'op',
+    output: toThrown(Object.assign(new Error('taken'), cause && { cause, options: { cause } })),
+  });
+  expect(await compare(taken(), taken(new Error('a')))).toEqual([]);
+  expect(await compare(taken(new Error('b')), taken(new Error('a')))).not.toEqual([]);
+});
+
 describe('stored data', () => {
   const orders =
     (...parents: number[]) =>
