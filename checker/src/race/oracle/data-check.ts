@@ -39,17 +39,18 @@ export class DataCheck {
 
   /** Whether a run has written data that was compared. */
   get hasCompared(): boolean {
-    return [...this.#writes.values()].some(this.isComparable);
+    return [...this.#writes.values()].some(this.#isComparable);
   }
 
   /** Whether a run has done more than renew a timestamp. */
   get hasChanged(): boolean {
-    const variations = [...this.#comparer.tolerance.variations.values()];
-    const kinds = variations.flatMap(({ place, kind }) => (place.area === 'data' ? kind : []));
-    return this.#hasSeenChange && (kinds.length === 0 || kinds.some((kind) => kind !== 'time'));
+    const { variations } = this.#comparer.tolerance;
+    const hasTimes = [...variations.values()].some(({ place, kind }) => place.area === 'data' && kind === 'time');
+    const hasOthers = [...this.#writes.keys()].some((slot) => variations.get(slot)?.kind !== 'time');
+    return this.#hasSeenChange && (hasOthers || !hasTimes);
   }
 
-  readonly isComparable = (write: Mismatch): boolean => {
+  readonly #isComparable = (write: Mismatch): boolean => {
     const { tolerance } = this.#comparer;
     if (write.kind !== 'value') return !tolerance.varies('count', write.place);
     const variation = tolerance.variations.get(write.place.slot);

@@ -159,7 +159,8 @@ export class SequentialModel {
   ): Mismatch[] {
     const next = this.#follow(state, call);
     const { outcomes: expected = [] } = next;
-    const { serialIds, mayExcuse } = this.#comparer.tolerance;
+    const { tolerance } = this.#comparer;
+    const { serialIds, mayExcuse } = tolerance;
     const actual = [...expected.slice(1).map((_, index) => state.actual?.[index] ?? null), outcome];
     const mode = this.#isTimed ? 'reference' : 'check';
     const { mismatches } = this.#comparer.compare(expected, actual, mode, select);
@@ -172,7 +173,8 @@ export class SequentialModel {
     const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
     if (repetition !== null && !next.rounds?.has(repetition.round))
       throw new UncachedSequence(() => this.#repeat(next, repetition));
-    if (repetition !== null && doubtfulIds.length > 0)
+    const hasDerived = !next.rounds?.has('probe') && mismatches.some(({ place }) => tolerance.isDerived(place));
+    if (repetition !== null && (doubtfulIds.length > 0 || hasDerived))
       throw new UncachedSequence(async () => {
         await this.#probe(next);
         for (const each of doubtfulIds) serialIds.markProbed(each);
@@ -279,6 +281,7 @@ export class SequentialModel {
   }
 
   async #probe(state: ModelState): Promise<void> {
+    state.rounds?.add('probe');
     let idSkips = 0;
     const repeat = (): Promise<Outcomes> => this.#execute(state, 0, { idSkips: ++idSkips });
     await this.#comparer.learn(state.outcomes ?? [], repeat, true);

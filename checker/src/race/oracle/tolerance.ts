@@ -20,6 +20,7 @@ export class Tolerance {
   readonly #constants = new Set<string>();
   /** The slots for which no renaming fits even between sequential executions. */
   readonly #unbound = new Set<string>();
+  readonly #derived = new Set<string>();
   /** For each expected value, its counterparts in the repetitions. */
   readonly #samples = new WeakMap<Tree, Tree[]>();
 
@@ -41,6 +42,11 @@ export class Tolerance {
     );
   }
 
+  /** Returns whether the values at `place` vary only when the ID counters move, as a hash of an ID does. */
+  isDerived({ slot }: Place): boolean {
+    return this.#derived.has(slot);
+  }
+
   hasEvidence({ slot }: Place): boolean {
     return this.variations.has(slot) || this.serialIds.has(slot);
   }
@@ -58,7 +64,8 @@ export class Tolerance {
     const isUnbound = this.#unbound.has(place.slot);
     if (serial !== null) return isUnbound ? [] : serial;
     const variation = this.variations.get(place.slot);
-    if (!variation?.allows(expected, actual, this.#constants.has(`${place.slot} ${actual.text}`)))
+    const isConstant = !this.isDerived(place) && this.#constants.has(`${place.slot} ${actual.text}`);
+    if (!variation?.allows(expected, actual, isConstant))
       return null;
     if (isUnbound || !variation.isIdentifier) return [];
     const [from, to] = [String(expected.value), String(actual.value)];
@@ -83,8 +90,10 @@ export class Tolerance {
       history.set(expected, samples);
       if (samples.every(({ text }) => text === expected.text))
         this.#constants.add(`${place.slot} ${expected.text}`);
-      else if (!isProbe || (samples.length > 2 && areDistinct(samples)))
+      else if (!isProbe || (samples.length > 2 && areDistinct(samples))) {
+ if (isProbe && !this.variations.has(place.slot)) this.#derived.add(place.slot);
         this.#variationAt(place.slot, pair).add(samples);
+}
     }
     for (const mismatch of isProbe ? [] : mismatches) {
       const { kind, place } = mismatch;

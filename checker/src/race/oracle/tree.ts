@@ -24,6 +24,7 @@ export interface Tree {
 }
 
 const DEPTH_MAX = 32;
+const ID_LENGTH_MAX = 200;
 const WORDS_MAX = 400;
 const NO_CHILDREN: Tree['children'] = new Map();
 
@@ -51,6 +52,7 @@ export function dateOf({ value }: Tree): number {
 /** Splits a scalar such as 17 or "/v1/orders/17" into its last positive integer and the rest. */
 export function splitInteger({ value }: Tree): readonly [integer: string, rest: string] | null {
   const text = isReference(value) ? '' : String(value);
+  if (text.length > ID_LENGTH_MAX) return null;
   const [, before, integer, after] = /^((?:.*\/)?[^\d/]*)0*([1-9]\d*)(\D*)$/.exec(text) ?? [];
   return integer === undefined || before === '-'
     ? null

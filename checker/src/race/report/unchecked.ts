@@ -103,7 +103,7 @@ const MESSAGES: Record<Code, string | readonly [reason: string, remedy: string]>
   'retry-traces':
     'retries added to {names}, so set `compareData` unless that data records attempts',
   'fault-traces':
-    'retries after a fault added to {names}, so set `compareData` unless that data records attempts',
+    '{names} differed after a fault, so set `compareData` unless that data is optional or records attempts',
   'module-state': 'crashes did not clear the variables of modules',
   'skipped-time': 'timers skipped time that did not pass on the servers',
   'unseen-writes': '{names} was not compared: {detail}',
