@@ -114,6 +114,7 @@ export class Match implements Constraints<PairBinding> {
 
   /** Compares items in any order. `total` is the actual count, if further items are known to be equal. */
   addItems(expected: readonly Item[], actual: readonly Item[], total?: number): this {
+    const start = this.mismatches.length;
     const [left, right] = this.addCommonItems(expected, actual, true);
     const surplus = new Map([...left, ...right].map((item) => [item.place.source, item]));
     for (const { place, tree } of surplus.values()) {
@@ -121,7 +122,7 @@ export class Match implements Constraints<PairBinding> {
         items.filter((item) => item.place.source === place.source).length;
       const found = total ?? count(actual);
       const isRow = place.field === '';
-      this.mismatches.push({
+      this.mismatches.splice(start, 0, {
         kind: isRow ? 'rows' : 'length',
         place: { ...place, field: place.field.replace(/\[\d+\]$/, '') },
         expected: toTree(found + count(left) - count(right), tree.provenance),
@@ -206,10 +207,10 @@ export class Match implements Constraints<PairBinding> {
 
   #addLists(pair: Pair): void {
     const { place, expected, actual } = pair;
-    const itemsOf = ({ children }: Tree, isTuple = false): Item[] =>
+    const itemsOf = ({ children }: Tree): Item[] =>
       [...children].map(([index, tree]) => ({
         tree,
-        place: within(place, `[${index}]`, '[]', isTuple ? `[${index}]` : '[]'),
+        place: within(place, `[${index}]`, '[]', tree.kind === 'scalar' ? `[${index}]` : '[]'),
       }));
     const inAnyOrder = (): Match => this.#fork().addItems(itemsOf(expected), itemsOf(actual));
     const { size } = expected.children;
@@ -221,8 +222,7 @@ export class Match implements Constraints<PairBinding> {
     )
       return this.#merge(inAnyOrder());
     const inOrder = this.#fork();
-    const isTuple = [...expected.children.values()].some(({ kind }) => kind === 'scalar');
-    for (const [index, item] of itemsOf(expected, isTuple).entries())
+    for (const [index, item] of itemsOf(expected).entries())
       inOrder.add(item.place, item.tree, childOf(actual, String(index)));
     const reordered = size > 1 && inOrder.mismatches.length > 1 ? inAnyOrder() : inOrder;
     // A swap removes at least two differences.

@@ -87,6 +87,9 @@ function findExpected(
     .map((state) => sequential.findMismatches(state, call, sequential.outcomeOf(call, actual)))
     .sort((a, b) => a.length - b.length);
   const allowed = sequential.distinctOutputs(states, call);
+  // A wrong ID shows only when a later result has to be renamed in the same way.
+  if (closest.length === 0 && suspectIndex >= 0)
+    return { allowed, differences: findExpected(sequential, operations, -1).differences ?? [] };
   return { call, actual, allowed, differences: closest.map(toDifference) };
 }
 

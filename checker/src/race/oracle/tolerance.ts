@@ -12,6 +12,8 @@ import { Variation, areDistinct, typeOf } from './variation.ts';
 /** Shorter tokens in different fields can be equal by chance, so each field has its own renaming. */
 const UNIQUE_LENGTH = 16;
 
+const keyOf = (aspect: 'order' | 'count', { area, path }: Place): string => `${aspect} ${area} ${path}`;
+
 export class Tolerance {
   readonly serialIds = new SerialIds();
   /** The parts that differ between sequential executions, by slot. */
@@ -52,8 +54,8 @@ export class Tolerance {
   }
 
   /** Returns whether the items at `place` have appeared in different orders or numbers. */
-  varies(aspect: 'order' | 'count', { slot }: Place): boolean {
-    return this.variations.has(`${slot} ${aspect}`);
+  varies(aspect: 'order' | 'count', place: Place): boolean {
+    return this.variations.has(keyOf(aspect, place));
   }
 
   /** Returns the renamings that make two generated values equal, or null if there is no such evidence. */
@@ -97,9 +99,9 @@ export class Tolerance {
     }
     for (const mismatch of isProbe ? [] : mismatches) {
       const { kind, place } = mismatch;
-      if (kind === 'order') this.#variationAt(`${place.slot} order`, mismatch, 'order');
+      if (kind === 'order') this.#variationAt(keyOf('order', place), mismatch, 'order');
       else if (kind === 'identity') this.#unbound.add(place.slot);
-      else if (kind !== 'value') this.#variationAt(`${place.slot} count`, mismatch, 'arbitrary');
+      else if (kind !== 'value') this.#variationAt(keyOf('count', place), mismatch, 'arbitrary');
     }
   }
 

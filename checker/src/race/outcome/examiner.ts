@@ -80,7 +80,7 @@ export class Examiner {
     const { services } = this.#runner;
     this.#caveats.clear();
     if (services === null) {
-      await this.#assertDeterministicModel(original);
+      if (await this.#isGenerated(original)) return null;
       if (await this.#isReproducible(original)) return this.describe(await this.#shrink(original));
       this.doubts.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
       return this.describe(original, 'not-reproducible');
@@ -330,16 +330,16 @@ export class Examiner {
   }
 
   /**
-   * Verifies that the object is deterministic enough to be its own model before a failure is
-   * reported.
+   * Returns whether generated values explain a failure. Throws if the object is not deterministic
+   * enough to be its own model.
    */
-  async #assertDeterministicModel({ run }: FailedRun): Promise<void> {
+  async #isGenerated({ run }: FailedRun): Promise<boolean> {
     if (
       this.#test.reference !== undefined ||
       !(run.hasReadClock || run.hasUsedRandomness || run.hasSetTimer)
     )
-      return;
+      return false;
     this.#runner.sequentialModel?.clearCache('suspicion');
-    await this.#runner.check(run);
+    return (await this.#runner.check(run)) === null;
   }
 }

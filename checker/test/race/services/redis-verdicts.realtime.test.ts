@@ -26,7 +26,7 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     };
     const op = async (n: number) =>
       log(n).then(async () => redis.set('user:7', Number(await redis.get('user:7')) + 1));
-    expect(await search(op)).toMatch(/In user:\*, the calls wrote \{value: \d\}/);
+    expect(await search(op)).toMatch(/`user:7\.value` is \d, expected \d/);
     expect(await search(log, { compareData: true })).toBe(PASSED);
   });
 
@@ -42,8 +42,8 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       }
     };
     expect(await search(op(true))).toBe(PASSED);
-    expect(await search(op(true), { compareData: true })).toContain('In attempts,');
-    expect(await search(op(false))).toContain('In n,');
+    expect(await search(op(true), { compareData: true })).toContain('`attempts.value` is');
+    expect(await search(op(false))).toContain('`n.value` is');
   });
 
   it('passes a key that an overlapping call with varying results also writes', async () => {

@@ -36,7 +36,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   beforeAll(async () => {
     const server = await startPostgres();
     const { url } = server;
-    pool = new pg.Pool({ connectionString: url });
+    pool = new pg.Pool({ connectionString: url, idleTimeoutMillis: 0 });
     useService({ services: [url], reset: () => pool.query(clear) });
     await pool.query(`create table tally (n int); insert into tally values (0);
       create table orders (id serial, n int, token uuid default gen_random_uuid(), at timestamptz default now());
@@ -56,7 +56,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it('finds and replays a lost update behind status 204', async () => {
     const op = () => addUnsafely().then(() => new Response(null, { status: 204 }));
     const { message, replay }: RaceError = await raceOn(op).catch((error) => error);
-    expect(message).toMatch(/In tally, the calls wrote \{n: \d\}\. One at a time, they write/);
+    expect(message).toMatch(/`tally\.n` is \d, expected \d/);
     expect(await search(op, { replay: String(replay) })).toMatch(WRONG_DATA);
   });
 
@@ -83,7 +83,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const extend = async (from?: Date) =>
       void (await row("update orders set at = coalesce($1, at) + '2 minutes'", from));
     expect(await search(async () => extend((await row('table orders')).at), { reset })).toMatch(
-      /In orders\.at, the calls wrote a time that is \d+ s earlier/,
+      /`orders\.at` is ".*", expected/,
     );
     expect(await search(() => extend(), { reset })).toBe(PASSED);
   });
@@ -316,7 +316,7 @@ describe.skipIf(missing('mariadb'))('verdicts with MariaDB', () => {
       if (rows.length === 0) await insert(n);
     };
     const replay = `${TWO_CALLS} @ data A1 B1 A1:mysql.insert.seats?`;
-    expect(await search(book, { replay })).toContain('In seats, the calls wrote {n: 1}, {n: 2}.');
+    expect(await search(book, { replay })).toContain('two rows in `seats`, expected one');
     expect(await search(insert, { compareData: true })).toBe(PASSED);
   });
 });
