@@ -59,6 +59,7 @@ class WorldClock implements VirtualClock {
 
   read(): number {
     const virtualMs = this.#world.look();
+    if (this.#world.clockMode === 'stopped') return virtualMs;
     return this.#world.services?.readClock(this.epochMs) ?? virtualMs;
   }
 

@@ -157,6 +157,8 @@ export class World {
   looked = false;
   /** The virtual time of the latest reading. */
   lookedAtMs = 0;
+  /** A `running` clock advances with each reading, and a `stopped` one only with timers. */
+  clockMode: 'normal' | 'running' | 'stopped' = 'normal';
   /** Whether the code under test has used a random value. */
   drew = false;
   /** Whether the code under test has set a timer. */
@@ -324,7 +326,7 @@ export class World {
    */
   look(): number {
     this.looked = true;
-    if (++this.#clockReads > MAX_CLOCK_READS) this.nowMs++;
+    if (++this.#clockReads > MAX_CLOCK_READS || this.clockMode === 'running') this.nowMs++;
     return (this.lookedAtMs = this.nowMs);
   }
 

@@ -45,8 +45,12 @@ export class DataCheck {
   /** Whether a run has done more than renew a timestamp. */
   get hasChanged(): boolean {
     const { variations } = this.#comparer.tolerance;
-    const hasTimes = [...variations.values()].some(({ place, kind }) => place.area === 'data' && kind === 'time');
-    const hasOthers = [...this.#writes.keys()].some((slot) => variations.get(slot)?.kind !== 'time');
+    const hasTimes = [...variations.values()].some(
+      ({ place, kind }) => place.area === 'data' && kind === 'time',
+    );
+    const hasOthers = [...this.#writes.keys()].some(
+      (slot) => variations.get(slot)?.kind !== 'time',
+    );
     return this.#hasSeenChange && (hasOthers || !hasTimes);
   }
 

@@ -57,15 +57,7 @@ export interface Experiment {
   readonly idSkips?: number;
   /** The real time that passes between `reset` and the calls. */
   readonly delayMs?: number;
-  /** Whether time passes within a call, although its `slow` dependencies answer at once. */
-  readonly hasRunningClock?: boolean;
-}
-
-class WorldWithRunningClock extends World {
-  override look(): number {
-    this.nowMs++;
-    return super.look();
-  }
+  readonly clockMode?: World['clockMode'];
 }
 
 /**
@@ -114,8 +106,9 @@ export class SequenceRunner {
         state.lastCall === READ_DATA && longer.result !== 'waits' && longer.result.output === null;
       if (!lacksData) return (this.#latest = longer);
     }
-    const { seed, idSkips = 0, delayMs, hasRunningClock } = this.#experiment;
-    const world = new (hasRunningClock ? WorldWithRunningClock : World)({ direct: true, seed });
+    const { seed, idSkips = 0, delayMs, clockMode = 'normal' } = this.#experiment;
+    const world = new World({ direct: true, seed });
+    world.clockMode = clockMode;
     const provenance = new Provenance();
     const object = await createObject(this.#subject, world);
     for (let count = 0; count < idSkips; count++) await world.services?.skipIds();

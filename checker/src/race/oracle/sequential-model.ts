@@ -159,27 +159,44 @@ export class SequentialModel {
   ): Mismatch[] {
     const next = this.#follow(state, call);
     const { outcomes: expected = [] } = next;
-    const { tolerance } = this.#comparer;
-    const { serialIds, mayExcuse } = tolerance;
     const actual = [...expected.slice(1).map((_, index) => state.actual?.[index] ?? null), outcome];
     const mode = this.#isTimed ? 'reference' : 'check';
     const { mismatches } = this.#comparer.compare(expected, actual, mode, select);
-    if (mismatches.length === 0) return mismatches;
-    const doubtfulIds = mismatches.filter((each) => serialIds.needsProbe(each));
+    const experiment = mismatches.length > 0 && this.#planExperiment(next, mismatches);
+    if (experiment) throw new UncachedSequence(experiment);
+    return mismatches;
+  }
+
+  /** Returns the next experiment that may excuse the differences from a sequence, or null if none is left. */
+  #planExperiment(
+    state: ModelState,
+    mismatches: readonly Mismatch[],
+  ): (() => Promise<void>) | null {
+    const { tolerance } = this.#comparer;
+    const doubtfulIds = mismatches.filter((each) => tolerance.serialIds.needsProbe(each));
     const isDoubtful = (each: Mismatch): boolean =>
-      mayExcuse(each) ||
+      tolerance.mayExcuse(each) ||
       doubtfulIds.includes(each) ||
       (this.#isExact && each.place.area === 'error');
     const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
-    if (repetition !== null && !next.rounds?.has(repetition.round))
-      throw new UncachedSequence(() => this.#repeat(next, repetition));
-    const hasDerived = !next.rounds?.has('probe') && mismatches.some(({ place }) => tolerance.isDerived(place));
-    if (repetition !== null && (doubtfulIds.length > 0 || hasDerived))
-      throw new UncachedSequence(async () => {
-        await this.#probe(next);
-        for (const each of doubtfulIds) serialIds.markProbed(each);
-      });
-    return mismatches;
+    if (repetition === null) return null;
+    const { rounds, outcomes = [] } = state;
+    if (!rounds?.has(repetition.round)) return () => this.#repeat(state, repetition);
+    const hasDerived = mismatches.some(({ place }) => tolerance.isDerived(place));
+    if (doubtfulIds.length > 0 || (hasDerived && !rounds.has('probe')))
+      return async () => {
+        await this.#probe(state);
+        for (const each of doubtfulIds) tolerance.serialIds.markProbed(each);
+      };
+    const slot = mismatches.find(({ kind }) => kind === 'identity')?.place.slot ?? '';
+    if (repetition === ROUTINE || !tolerance.variations.has(slot) || rounds.has(slot)) return null;
+    // A token that is made from the time is the same for calls within one millisecond.
+    return async () => {
+      rounds.add(slot);
+      const instant = await this.#execute(state, 0, { clockMode: 'stopped' });
+      const found = this.#comparer.compare(outcomes, instant).mismatches;
+      tolerance.learn({ pairs: [], mismatches: found.filter(({ kind }) => kind === 'identity') });
+    };
   }
 
   /** Returns the results that `call` has after the given states, apart from generated values. */
@@ -274,7 +291,8 @@ export class SequentialModel {
     await this.#comparer.learn(outcomes, () =>
       this.#execute(state, lastCall === READ_DATA ? 0 : pauseMs, {
         delayMs: delaysMs?.pop() ?? 0,
-        hasRunningClock: outcomes[0]?.provenance.ids === null,
+        // Without services, a sequential call would otherwise take no time.
+        clockMode: outcomes[0]?.provenance.ids ? 'normal' : 'running',
       }),
     );
     if (probes && outcomes[0]?.provenance.ids?.mayHaveCounters) await this.#probe(state);

@@ -12,7 +12,8 @@ import { Variation, areDistinct, typeOf } from './variation.ts';
 /** Shorter tokens in different fields can be equal by chance, so each field has its own renaming. */
 const UNIQUE_LENGTH = 16;
 
-const keyOf = (aspect: 'order' | 'count', { area, path }: Place): string => `${aspect} ${area} ${path}`;
+const keyOf = (aspect: 'order' | 'count', { area, path }: Place): string =>
+  `${aspect} ${area} ${path}`;
 
 export class Tolerance {
   readonly serialIds = new SerialIds();
@@ -66,9 +67,9 @@ export class Tolerance {
     const isUnbound = this.#unbound.has(place.slot);
     if (serial !== null) return isUnbound ? [] : serial;
     const variation = this.variations.get(place.slot);
-    const isConstant = !this.isDerived(place) && this.#constants.has(`${place.slot} ${actual.text}`);
-    if (!variation?.allows(expected, actual, isConstant))
-      return null;
+    const isConstant =
+      !this.isDerived(place) && this.#constants.has(`${place.slot} ${actual.text}`);
+    if (!variation?.allows(expected, actual, isConstant)) return null;
     if (isUnbound || !variation.isIdentifier) return [];
     const [from, to] = [String(expected.value), String(actual.value)];
     return [{ scope: from.length >= UNIQUE_LENGTH ? 'tokens' : place.slot, from, to }];
@@ -83,7 +84,10 @@ export class Tolerance {
    * Learns from the comparison of two sequential executions. A probe has moved the ID counters, which
    * breaks calls with fixed IDs as arguments. Only values that differ in every probe count there.
    */
-  learn({ pairs, mismatches }: Match, probes?: WeakMap<Tree, Tree[]>): void {
+  learn(
+    { pairs, mismatches }: Pick<Match, 'pairs' | 'mismatches'>,
+    probes?: WeakMap<Tree, Tree[]>,
+  ): void {
     const [history, isProbe] = [probes ?? this.#samples, probes !== undefined];
     for (const pair of pairs) {
       const { place, expected, actual } = pair;
@@ -93,9 +97,9 @@ export class Tolerance {
       if (samples.every(({ text }) => text === expected.text))
         this.#constants.add(`${place.slot} ${expected.text}`);
       else if (!isProbe || (samples.length > 2 && areDistinct(samples))) {
- if (isProbe && !this.variations.has(place.slot)) this.#derived.add(place.slot);
+        if (isProbe && !this.variations.has(place.slot)) this.#derived.add(place.slot);
         this.#variationAt(place.slot, pair).add(samples);
-}
+      }
     }
     for (const mismatch of isProbe ? [] : mismatches) {
       const { kind, place } = mismatch;

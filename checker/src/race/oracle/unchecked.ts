@@ -31,7 +31,9 @@ export function listVariations(
   hasComparedData: boolean,
 ): UncheckedValues[] {
   const all = [...variations.values()];
-  const inData = all.filter(({ place, kind, example }) => place.area === 'data' && kind !== 'time' && !example[0].idOf);
+  const inData = all.filter(
+    ({ place, kind, example }) => place.area === 'data' && kind !== 'time' && !example[0].idOf,
+  );
   const inResults = all.filter(({ place }) => place.area !== 'data');
   const generated = inResults.filter(({ kind }) => kind === 'time' || kind === 'token');
   const unstable = inResults.filter((each) => !generated.includes(each));

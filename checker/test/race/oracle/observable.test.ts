@@ -46,6 +46,7 @@ let requests = 0;
 it.each<[string, Deliver]>([
   ['a field of an error', (count) => reject({ count })],
   ['a getter of an error', (count) => Promise.reject(new LimitError(count))],
+  ['a URL in an error', (count) => reject({ url: new URL(`file:///${count}`) })],
   ['an aggregated error', (count) => Promise.any([reject({ count })])],
   ['a thrown object', (count) => Promise.reject({ __proto__: null, count })],
   ['an error with a socket', (count) => reject({ response: { count, socket: new Socket() } })],

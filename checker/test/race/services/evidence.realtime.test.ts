@@ -73,6 +73,15 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     expect(await search(op, { reset: seed, compareData: true })).toBe(PASSED);
   });
 
+  it('passes a tag that is made from the time, although concurrent calls share it', async () => {
+    const op = async () => [
+      Date.now().toString(36),
+      await rows('select pg_sleep(0.002)'),
+      await add(),
+    ];
+    expect(await search(op)).toBe(PASSED);
+  });
+
   it('passes errors that name their connection', async () => {
     const op = async () => {
       const [row] = await rows(
