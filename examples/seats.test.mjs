@@ -19,6 +19,9 @@ const service = {
     await db.query('delete from example_tickets');
   },
   object: () => seats,
+  // A fixed budget and seed give every machine the same search. Raise `runs` as you add methods.
+  runs: 60,
+  seed: 1,
 };
 
 test('book sells a seat once', () =>
