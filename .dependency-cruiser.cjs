@@ -167,7 +167,7 @@ const allow = {
 const RACE = 'checker/src/race';
 /** The parts of `race` that each of its layers may not import, not even for their types. */
 const raceLayers = {
-  engine: 'services|search|oracle|outcome|runner',
+  engine: 'services(?!/request-access)|search|oracle|outcome|runner',
   libraries: 'search|oracle|outcome|runner',
   services: 'search|outcome|runner',
   oracle: 'search|outcome|runner',

@@ -74,6 +74,8 @@ export class Runner {
   lastHang: FailedRun | null = null;
   /** Whether the data may be compared by default. A replay does so only if its plan says so. */
   mayCompareData = false;
+  /** Returns a failure for a run that need not be checked, because it could only repeat a known one. */
+  presume: (run: Run) => CheckedRun['fault'] = () => null;
   /** Whether all runs record their data, so that their failures can be ranked. */
   #recordsData = false;
   readonly #test: AnyRaceOptions;
@@ -354,6 +356,8 @@ export class Runner {
   async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
     const idColumns = this.services?.gate.rowIds.columnCount;
     const run = await this.#execute(plan, schedule);
+    const presumed = this.presume(run);
+    if (presumed !== null) return { run, fault: presumed };
     const fault = await this.#check(run);
     // The origins of the IDs in a newly discovered column are known only from the next run on.
     if (isMismatch(fault) && idColumns !== this.services?.gate.rowIds.columnCount)

@@ -81,7 +81,7 @@ export function distinct<F extends Signature>(findings: readonly F[]): F[] {
   return kept;
 }
 
-function groupByCause<F extends Groupable>(findings: readonly F[]): Group<F>[] {
+export function groupByCause<F extends Groupable>(findings: readonly F[]): Group<F>[] {
   const groups: [F, ...F[]][] = [];
   for (const finding of findings) {
     const group = groups.find(([first]) =>

@@ -15,6 +15,7 @@ import type { CaseGenerator } from '../search/generate.ts';
 import { findUnfinishedJobs } from '../search/unfinished-jobs.ts';
 import { copyPlaces } from '../services/message-text.ts';
 import type { Services } from '../services/services.ts';
+import { distinct, groupByCause } from './decide.ts';
 import type { Caveat, Finding } from './finding.ts';
 import { causesOf } from './finding.ts';
 import { shrink } from './shrink.ts';
@@ -25,6 +26,9 @@ import type { Unchecked } from './unchecked.ts';
 const SHRINK_MS = { min: 1_000, max: 3_000, withRuns: 10_000 } as const;
 /** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
 export const TEST_MS = 4_000;
+
+/** Once a test has failed, a further finding cannot cause a false alarm, and is sampled less. */
+const LATER_SAMPLES = 4;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
@@ -46,6 +50,10 @@ function usesOneClock(
   );
 }
 
+/** Returns whether a scheduled run has no more racing calls than any race needs. */
+const isPair = ({ run }: FailedRun): boolean =>
+  !run.isConcurrent && signatureOf(run, 'result').methods.length <= 2;
+
 export interface ExaminerListener {
   /** Is called before a step during which the test may time out. */
   onSlowStep(step: 'shrinking' | 'replaying', finding: Finding): void;
@@ -61,6 +69,8 @@ export class Examiner {
   readonly #startMs = realNow();
   /** The caveats of the failure that is being examined. */
   readonly #caveats = new Set<Caveat>();
+  /** Whether an earlier finding has already decided the verdict. */
+  #hasFailed = false;
 
   constructor(
     test: AnyRaceOptions,
@@ -76,7 +86,11 @@ export class Examiner {
   }
 
   /** Returns the shrunk failure, or null if it was refuted or added to `doubts`. */
-  async examine(original: FailedRun, isSaved: boolean): Promise<Finding | null> {
+  async examine(
+    original: FailedRun,
+    isSaved: boolean,
+    known: readonly Finding[],
+  ): Promise<Finding | null> {
     const { services } = this.#runner;
     this.#caveats.clear();
     if (services === null) {
@@ -85,6 +99,9 @@ export class Examiner {
       this.doubts.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
       return this.describe(original, 'not-reproducible');
     }
+    this.#hasFailed = known.length > 0;
+    const variant = await this.#asVariant(services, original, known);
+    if (variant !== null) return variant;
     const minimal = await this.#confirmAndShrink(services, original);
     const result =
       minimal === null
@@ -93,7 +110,7 @@ export class Examiner {
     if (result !== 'retry') return result;
     // Shrinking may have turned a true failure into one that only skipped time causes.
     const { run, fault } = await this.#runner.attempt(original.run.plan);
-    return fault && this.examine({ run, fault }, isSaved);
+    return fault && this.examine({ run, fault }, isSaved, known);
   }
 
   /** Like `examine`, but does not shrink the failure. */
@@ -134,6 +151,19 @@ export class Examiner {
       endsSearch: caveat !== undefined,
       runNumber: null,
     };
+  }
+
+  /** Another pair of calls with a known cause gets no report of its own, so it only has to recur. */
+  async #asVariant(
+    services: Services,
+    failure: FailedRun,
+    known: readonly Finding[],
+  ): Promise<Finding | null> {
+    if (known.length === 0 || !isPair(failure) || failure.run.skippedMs > 0) return null;
+    const traced = await services.withSourceLines(() => this.#repeat(failure));
+    const finding = traced && (await this.describe(traced));
+    const groups = finding && groupByCause(distinct([...known, finding]));
+    return groups?.some(([first]) => first === finding) === false ? finding : null;
   }
 
   #doubt(doubt: Unchecked): null {
@@ -256,7 +286,7 @@ export class Examiner {
   async #persists({ run, fault }: FailedRun): Promise<boolean> {
     if (fault.kind !== 'violation' && fault.kind !== 'data') return true;
     const hasWaitedLong = this.#runner.watchWaiting();
-    for (let round = 1; round <= SAMPLES; round++) {
+    for (let round = 1; round <= (this.#hasFailed ? LATER_SAMPLES : SAMPLES); round++) {
       if ((await this.#runner.recheck(run, round)) === null) return false;
       if (!hasWaitedLong()) continue;
       this.#caveats.add('samples');
@@ -293,6 +323,7 @@ export class Examiner {
         },
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
+        isBrief: this.#hasFailed && isPair(original),
         realMsMax: Math.max(SHRINK_MS.min, remainingMs),
         onLimit: () => this.#caveats.add('shrinking'),
       },

@@ -31,8 +31,8 @@ import { hasEffect } from './unchecked.ts';
 const SAVED_FAILURE = { schedules: 200, realMs: 1_000 } as const;
 /** Without a budget of its own, a test that has failed ends after this many runs with nothing new. */
 const QUIET_RUNS = 300;
-/** Without `runs`, failures are examined for `TEST_MS`, or until the test has taken this much longer than its search. */
-const OVERTIME_FACTOR = 1.5;
+/** Without `runs`, a search that has outlasted `TEST_MS` gets this long to examine its other failures. */
+const OVERTIME_MS = 3_000;
 
 export interface Listener extends ExaminerListener {
   /** Is called after each run of the search. */
@@ -147,8 +147,9 @@ export class Investigation {
     if (this.#test.runs !== 0 || this.#test.exhaustive) await this.#runSearch();
     const examiner = this.#examiner;
     const isTimed = this.#test.runs === undefined && !this.#isAccepting;
-    const deadlineMs = isTimed ? Math.max(TEST_MS, examiner.elapsedMs * OVERTIME_FACTOR) : Infinity;
-    if (!this.#isStopped) await this.#triage.examineSuspects(() => examiner.elapsedMs > deadlineMs);
+    const deadlineMs = examiner.elapsedMs > TEST_MS ? examiner.elapsedMs + OVERTIME_MS : TEST_MS;
+    if (!this.#isStopped)
+      await this.#triage.examineSuspects(() => isTimed && examiner.elapsedMs > deadlineMs);
   }
 
   async #runSearch(): Promise<void> {
@@ -181,15 +182,18 @@ export class Investigation {
       isOver: () =>
         this.#isStopped ||
         (counts.concurrent > 0 && doubts.length > 0) ||
-        (triage.hasFinding && !isAccepting && this.#hasFoundAll(search)),
+        (triage.hasFinding && !isAccepting && this.#hasFoundEnough(search)),
     });
     const { counts } = search.progress;
     this.#search = search;
+    runner.presume = triage.presume;
     await search.run();
   }
 
-  #hasFoundAll(search: Search): boolean {
+  #hasFoundEnough(search: Search): boolean {
     const { runs, exhaustive, invariant, services } = this.#test;
+    if (runs === undefined && this.#examiner.elapsedMs > TEST_MS && search.progress.hasMinimum)
+      return true;
     const [method = '', other] = Object.keys(this.#test.calls);
     // With one method, a failure of the worst possible harm leaves nothing to add.
     const harm = invariant ? 'invariant' : services ? 'data' : 'result';

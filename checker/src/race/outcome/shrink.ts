@@ -23,6 +23,8 @@ export interface ShrinkContext {
   ): AsyncIterable<readonly PlannedCall[]>;
   /** Returns the random schedule for a seed. */
   randomSchedule(seed: number): Schedule;
+  /** Whether to skip the steps that take many runs and rarely improve a planned case. */
+  readonly isBrief: boolean;
   /** The time limit for shrinking a run with real I/O, in milliseconds. */
   readonly realMsMax: number;
   /** Is called if shrinking stops at its time or step limit. */
@@ -50,7 +52,7 @@ export async function shrink(context: ShrinkContext, original: FailedRun): Promi
     size = shrinker.size;
     await shrinker.removeCalls();
     // A run with real concurrency has no schedule.
-    if (original.run.isConcurrent) break;
+    if (original.run.isConcurrent || context.isBrief) break;
     // Remove calls first. Simplifying the schedule takes many runs and can make calls harder to
     // remove.
     await shrinker.removeCallWithNewSchedule();
@@ -79,6 +81,8 @@ export function sizeOf({ plan, trace }: Run): number {
   );
   return ((calls * 100 + switches.length) * 1000 + trace.length) * 100 + perturbedSteps.length;
 }
+
+const ownerOf = (step: Step | undefined): string | undefined => step?.name.split(':')[0];
 
 class Shrinker {
   best: FailedRun;
@@ -176,7 +180,7 @@ class Shrinker {
 
   async #removeContextSwitch(stepIndex: number): Promise<void> {
     const { order } = this.#plan;
-    const ownerAt = (index: number): string | undefined => order[index]?.name.split(':')[0];
+    const ownerAt = (index: number): string | undefined => ownerOf(order[index]);
     const previousOwner = ownerAt(stepIndex - 1);
     if (stepIndex === 0 || ownerAt(stepIndex) === previousOwner) return;
     const from = order.findIndex(
@@ -236,14 +240,20 @@ class Shrinker {
     const { trace } = this.best.run;
     const names = trace.map(({ name }) => name).join();
     let { best } = this;
-    const order = await minimize(plan.order, async (subset) => {
-      if (this.#isOutOfTime) return false;
+    const isEnough = async (subset: readonly Step[]): Promise<boolean> => {
       const { run, fault } = await this.#try({ ...plan, order: subset });
       if (fault?.kind !== best.fault.kind || run.trace.map(({ name }) => name).join() !== names)
         return false;
       best = { run, fault };
       return true;
-    });
+    };
+    // Real runs are expensive, and the steps at which a call resumes usually determine the others.
+    const turns = plan.order.filter(
+      (step, index) =>
+        ownerOf(step) !== ownerOf(plan.order[index - 1]) || step.mishap !== null || step.lateMs > 0,
+    );
+    const start = best.run.isReal && (await isEnough(turns)) ? turns : plan.order;
+    const order = await minimize(start, async (subset) => !this.#isOutOfTime && isEnough(subset));
     this.best = { ...best, run: { ...best.run, plan: { ...plan, order } } };
   }
 

@@ -4,7 +4,8 @@
  * smallest are examined first and account for most of the others.
  */
 
-import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
+import type { Run } from '../engine/run.ts';
+import type { CheckedRun, FailedRun, Failure } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 import type { Examiner } from './examiner.ts';
 import type { Finding } from './finding.ts';
@@ -47,10 +48,19 @@ export class Triage {
     return this.findings.some((finding) => covers(finding, signature));
   }
 
+  /** Checking a run takes many sequential executions, which are wasted if its calls are known to damage data. */
+  readonly presume = (run: Run): Failure | null => {
+    if (!this.hasFinding || !run.isReal || run.invariantError !== null) return null;
+    const signature = signatureOf(run, 'data');
+    const suspects = [...this.suspects.values()].filter(({ fault }) => !fault.isTentative);
+    return [...this.findings, ...suspects].find((known) => covers(known, signature))?.fault ?? null;
+  };
+
   async record({ run, fault }: CheckedRun, runNumber: number | null): Promise<void> {
     const runner = this.#runner;
     this.quietRuns++;
     if (fault === null) return runner.addPassedRun(run);
+    if (runner.presume(run) !== null) return runner.evidence.addRun(run);
     if (run.hasLagged && (await runner.repeat(run.plan, fault.kind)) === null)
       return void runner.limits.reached.add('lag');
     // A tentative difference in the data counts only if the results turn out to reveal nothing.
@@ -69,6 +79,8 @@ export class Triage {
 
   /** Examines the waiting failures. Once `isLate`, it leaves those that are no worse than a finding. */
   async examineSuspects(isLate: () => boolean): Promise<void> {
+    const { presume } = this.#runner;
+    this.#runner.presume = () => null;
     for (const suspect of [...this.suspects.values()].sort(byPromise)) {
       const isKnown = this.isKnown(suspect);
       if (
@@ -82,6 +94,7 @@ export class Triage {
         await this.#examine(suspect);
       this.suspects.delete(keyOf(suspect));
     }
+    this.#runner.presume = presume;
   }
 
   #recognize(signature: Signature): boolean {
@@ -99,7 +112,7 @@ export class Triage {
 
   /** Returns whether the failure was confirmed. */
   async #examine({ run, fault, runNumber }: Suspect): Promise<boolean> {
-    const finding = await this.#examiner.examine({ run, fault }, runNumber === null);
+    const finding = await this.#examiner.examine({ run, fault }, runNumber === null, this.findings);
     if (finding === null) return false;
     if (!this.#recognize(finding)) this.findings.push({ ...finding, runNumber });
     this.quietRuns = 0;

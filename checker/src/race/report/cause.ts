@@ -58,7 +58,12 @@ function weigh(first: Statement, second: Statement, headline: string): number {
     [4, hasFailed(second)],
     [isLockFailure ? 4 : 1, second.notes.length > 0],
   ] as const;
-  return signs.reduce((sum, [weight, isPresent]) => sum + (isPresent ? weight : 0), 0);
+  // Among equal conflicts, the write that outdates more of what was read explains more.
+  const outdated = new Set(
+    wordsOf(first.response?.text ?? '').filter((word) => written.includes(word)),
+  );
+  const tieBreak = outdated.size / (outdated.size + 1) / 2;
+  return signs.reduce((sum, [weight, isPresent]) => sum + (isPresent ? weight : 0), tieBreak);
 }
 
 const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z_]{4,}/g) ?? [];

@@ -1,12 +1,11 @@
 /** Builds the sequence diagram of a run and formats it as text. */
 
 import type { SequenceDiagram, SequenceDiagramRow } from '../../page/race-file.ts';
-import { formatValue } from '../engine/format-value.ts';
 import type { Run, RunEvent } from '../engine/run.ts';
 import type { Thrown } from '../engine/thrown.ts';
 import type { ExecutedStep } from '../engine/pending-event.ts';
 import { thrownFields } from '../engine/thrown.ts';
-import { describeValue } from './difference.ts';
+import { previewValue } from './difference.ts';
 import { clientColumn, columnOf, isAfterCrash } from './statements.ts';
 
 const SECOND_MS = 1000;
@@ -153,11 +152,11 @@ export const isThrown = (output: unknown): output is Thrown =>
 
 /** A thrown plain object has no text of its own. */
 export const describeThrown = (output: Thrown): string =>
-  output.throws === String({}) ? describeValue(thrownFields(output)) : output.throws;
+  output.throws === String({}) ? previewValue(thrownFields(output)) : output.throws;
 
 /** Formats the outcome of a call as its client saw it. */
 function formatOutcome({ type, output, note }: Pick<RunEvent, 'type' | 'output' | 'note'>): string {
   if (type === 'info') return `${note ?? ''}: may or may not have taken effect`;
   if (isThrown(output)) return `throws ${describeThrown(output)}`;
-  return formatValue(output);
+  return previewValue(output);
 }

@@ -1,6 +1,7 @@
 /** Puts a difference in results or stored data into words. */
 
 import { formatValue } from '../engine/format-value.ts';
+import { className, isReference } from '../engine/values.ts';
 import type { Difference } from '../oracle/comparison.ts';
 
 const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
@@ -8,11 +9,29 @@ const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'ei
 const inWords = (count: unknown): string => COUNTS[Number(count)] ?? String(count);
 
 const KEYS_SHOWN = 3;
+const PREVIEW_LENGTH = 36;
+
+/** Returns whether `formatValue` shows only the start or the class of a value. */
+export const isOpaque = (value: unknown): boolean =>
+  formatValue(value).endsWith('…') ||
+  (isReference(value) && formatValue(value) === className(value));
+
+/** Like `describeValue`, but shows the first fields of an object with their values. */
+export function previewValue(value: unknown): string {
+  if (!isOpaque(value) || !isReference(value) || Array.isArray(value)) return describeValue(value);
+  const fields = Object.entries(value).map(([key, field]) => `${key}: ${describeValue(field)}`);
+  const shown = fields.filter(
+    (_, at) => at === 0 || fields.slice(0, at + 1).join().length <= PREVIEW_LENGTH,
+  );
+  return fields.length === 0
+    ? describeValue(value)
+    : `{${shown.join(', ')}${shown.length < fields.length ? ', …' : ''}}`;
+}
 
 /** Formats a short value as JSON, and describes a long one, because cut-off JSON hides more than it shows. */
 export function describeValue(value: unknown): string {
   const text = formatValue(value);
-  if (!text.endsWith('…')) return text;
+  if (!isOpaque(value)) return text;
   if (typeof value === 'string') return `${text}"`;
   if (Array.isArray(value))
     return `a list of ${inWords(value.length)} ${value.length === 1 ? 'item' : 'items'}`;

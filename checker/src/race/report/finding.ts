@@ -54,8 +54,7 @@ export function reportFinding(group: Group<Finding>, context: ReportContext): Fi
     isFolded && 'A replay shows the folded requests.',
   ];
   const notes = [
-    variants.length > 0 &&
-      `The same cause also breaks ${variants.map((each) => each.methods.join(' + ')).join(', ')}.`,
+    ...variants.map((each) => `With the same cause: ${formatSummary([each], redact)}`),
     ...hintsFor(finding, headline, test),
     origin.filter(Boolean).join(' '),
   ];

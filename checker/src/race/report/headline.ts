@@ -3,7 +3,6 @@
 import { inspect } from 'node:util';
 import { operationsOf } from '../../index.ts';
 import { shorten, toOneLine } from '../../wire/text.ts';
-import { formatValue } from '../engine/format-value.ts';
 import { FINAL_CLIENT, formatCall } from '../engine/plan.ts';
 import type { Invocation } from '../engine/run.ts';
 import type { Difference } from '../oracle/comparison.ts';
@@ -13,7 +12,7 @@ import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { Harm, Signature } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
-import { describeDifference, describeValue } from './difference.ts';
+import { describeDifference, describeValue, isOpaque } from './difference.ts';
 
 const HARMS: Record<Harm, string> = {
   invariant: 'broken invariant',
@@ -25,8 +24,13 @@ const HARMS: Record<Harm, string> = {
 };
 
 const NO_ORDER = 'no valid sequential order of these calls';
-const DIFFERENCES_SHOWN = 3;
-const SYMPTOM_LENGTH_MAX = 200;
+const ITEMS_SHOWN = 3;
+const SYMPTOM_LENGTH_MAX = 150;
+
+/** Lists the first few items, and counts the others. */
+export const abridge = (items: readonly string[]): string =>
+  items.slice(0, ITEMS_SHOWN).join(', ') +
+  (items.length > ITEMS_SHOWN ? ` and ${items.length - ITEMS_SHOWN} more` : '');
 
 const describeClient = (id: string): string =>
   /^s\d/.test(id)
@@ -52,7 +56,7 @@ export function formatHeadline(finding: Finding): string {
 }
 
 function describeFailure({ run, fault, diagnosis, differences }: Finding): string {
-  const data = describeData(differences, DIFFERENCES_SHOWN);
+  const data = describeData(differences, ITEMS_SHOWN);
   switch (fault.kind) {
     case 'violation':
       return `not linearizable: ${data && `${data}. Also, `}${describeViolation(diagnosis)}`;
@@ -77,7 +81,6 @@ function describeFailure({ run, fault, diagnosis, differences }: Finding): strin
 
 /** Returns the part that differs, if the whole results are too long to show it. */
 function findPart({ actual, allowed, differences: [first] }: Diagnosis): Difference | null {
-  const isOpaque = (value: unknown): boolean => isThrown(value) || formatValue(value).endsWith('…');
   if (
     first === undefined ||
     first.field === 'throws' ||
@@ -85,7 +88,7 @@ function findPart({ actual, allowed, differences: [first] }: Diagnosis): Differe
   )
     return null;
   if (allowed.every((each) => isThrown(each) !== isThrown(actual))) return null;
-  return [actual, ...allowed].some(isOpaque) ? first : null;
+  return [actual, ...allowed].some((each) => isThrown(each) || isOpaque(each)) ? first : null;
 }
 
 /** Describes the wrong result and, if possible, the earlier call that it contradicts. */
@@ -97,7 +100,8 @@ function describeViolation(diagnosis: Diagnosis | null): string {
   let expected = formatMismatch(allowed, actual);
   if (part?.kind === 'value')
     expected = `${part.field} to be ${formatMismatch([part.expected], part.actual)}`;
-  else if (part) expected = `another result: ${describeDifference(part)}`;
+  else if (part)
+    return `${describeCall(call)} has an impossible result: ${describeDifference(part)}.`;
   if (!diagnosis.isOnlySuspect)
     return `${general} With the calls in the order they returned, the first mismatch is ${describeCall(call)}: expected ${expected}.`;
   const conflict =
@@ -142,7 +146,9 @@ function describeSymptom({ harm, run, fault, diagnosis, differences }: Finding):
   const { call, actual, allowed } = diagnosis;
   const part = findPart(diagnosis);
   if (part !== null) return describeDifference(part);
-  return `${callOf(call)} ${describeOutput(actual)}${allowed.length === 0 ? '' : `, expected ${listOutputs(allowed)}`}`;
+  const outcome = `${callOf(call)} ${describeOutput(actual)}`;
+  const full = `${outcome}, expected ${listOutputs(allowed)}`;
+  return allowed.length === 0 || full.length > SYMPTOM_LENGTH_MAX ? outcome : full;
 }
 
 export const formatSignature = ({ harm, methods, trigger }: Signature): string =>
@@ -152,6 +158,7 @@ export function formatSummary(
   [finding, ...variants]: Group<Finding>,
   redact: (text: string) => string,
 ): string {
-  const more = variants.length === 0 ? '' : ` (and ${variants.length} similar)`;
-  return `${formatSignature(finding)}${more}: ${shorten(toOneLine(redact(describeSymptom(finding))), SYMPTOM_LENGTH_MAX)}`;
+  const symptom = shorten(toOneLine(redact(describeSymptom(finding))), SYMPTOM_LENGTH_MAX);
+  const others = abridge(variants.map(({ methods }) => methods.join(' + ')));
+  return `${formatSignature(finding)}: ${symptom}${others && ` (also in ${others})`}`;
 }

@@ -28,7 +28,7 @@ export function createProgressPrinter(context: ReportContext, now = realNow): Li
       const { runs, runsMax, plan } = search.progress;
       const pairs = context.test.exhaustive ? '' : `, ${describePairs(plan)}`;
       print(
-        `${runs}${runs < runsMax ? ` of ${runsMax}` : ''} runs after ${Math.round(elapsedMs / 1000)} s${pairs}`,
+        `${runs}${context.test.runs !== undefined && runs < runsMax ? ` of ${runsMax}` : ''} runs after ${Math.round(elapsedMs / 1000)} s${pairs}`,
       );
     },
     onSlowStep(step, finding) {

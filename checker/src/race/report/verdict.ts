@@ -11,11 +11,8 @@ import type { RaceResult } from '../types.ts';
 import { InconclusiveError, RaceError } from './errors.ts';
 import type { FindingReport, ReportContext } from './finding.ts';
 import { reportFinding } from './finding.ts';
-import { formatSignature, formatSummary } from './headline.ts';
+import { abridge, formatSignature, formatSummary } from './headline.ts';
 import { describeUnchecked } from './unchecked.ts';
-
-/** The summary of a pass shows this many codes, and this many names for each. */
-const SHOWN = 3;
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
   readonly acceptedFile: string | null;
@@ -25,10 +22,6 @@ export const titleOf = ({ name }: ReportContext): string =>
   name === null ? 'race' : `race "${name}"`;
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
-const abridge = (items: readonly string[]): string =>
-  items.slice(0, SHOWN).join(', ') +
-  (items.length > SHOWN ? ` and ${items.length - SHOWN} more` : '');
 
 export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress): string {
   const count = finishedPairs.length + unfinishedPairs.length;
@@ -100,7 +93,7 @@ export function createRaceError(
     );
   lines.push(...describeOmissions(conclusion), ...describeObsolete(conclusion));
   const hasRejection = reports.some(({ harm }) => harm === 'rejection');
-  if (conclusion.acceptedFile !== null && (second !== undefined || hasRejection))
+  if (conclusion.acceptedFile !== null && !conclusion.findings.some(({ endsSearch }) => endsSearch))
     lines.push(
       `To accept known findings, run once with RACE_ACCEPT=1${hasRejection ? ' or RACE_ACCEPT=rejection' : ''}.`,
     );

@@ -78,7 +78,34 @@ describe.skipIf(missing('postgres'))('the report of a failure', () => {
   it('shows only the differing column of a wide row, and every statement in a replay', async () => {
     const replay = `${TWO_CALLS} @ data A1:pg.update.item?`;
     expect(await search(() => take().then(() => {}), { replay })).toMatch(
-      /wrote \{stock: 4, …\}.* write \{stock: 3, …\}[^]*values \(7\)/,
+      /`item.stock` is 4, expected 3[^]*values \(7\)/,
+    );
+  });
+
+  it('ranks damaged data above a rejection, and reports a shared cause once', async () => {
+    const stockOf = async () =>
+      (await pool.query('select stock from item where sku = 1')).rows[0].stock as number;
+    const add = async (amount: number) => {
+      const stock = (await stockOf()) + amount;
+      await pool.query('update item set stock = $1 where sku = 1', [stock]);
+      return stock;
+    };
+    const claim = async () => {
+      if ((await pool.query('select from log')).rowCount) throw new Error('taken');
+      const { rowCount } = await pool
+        .query('lock log; insert into log select 1 where not exists (select from log)')
+        .then((results) => [results].flat()[1]!);
+      if (rowCount === 0) throw new Error('too late');
+      return true;
+    };
+    const object = () => ({ claim, buy: () => add(2), sell: () => add(-1) });
+    const message = await search(claim, {
+      object,
+      calls: { claim: [], buy: [], sell: [] },
+      runs: 20,
+    } as never);
+    expect(message).toMatch(
+      /^1\. wrong data in .*: `item.stock` is \d+, expected \d+ \(also in .*\n2\. different rejection in claim \+ claim: .*too late.*\n\n/,
     );
   });
 
