@@ -67,6 +67,10 @@ export class DataCheck {
     return this.#comparer.compare([{ ...data, output: [] }], [data], 'check', select).mismatches;
   }
 
+  forgetCompared(): void {
+    this.#writes.clear();
+  }
+
   noteCompared(run: Run, select: Selector): void {
     this.#hasSeenChange ||= run.changes?.some(select) === true;
     if (this.hasCompared) return;

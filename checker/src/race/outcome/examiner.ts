@@ -18,6 +18,7 @@ import type { Services } from '../services/services.ts';
 import { distinct, groupByCause } from './decide.ts';
 import type { Caveat, Finding } from './finding.ts';
 import { causesOf } from './finding.ts';
+import { isCausedByOtherWriter } from './other-writers.ts';
 import { shrink } from './shrink.ts';
 import { isAtLeast, signatureOf } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
@@ -102,6 +103,7 @@ export class Examiner {
     this.#hasFailed = known.length > 0;
     const variant = await this.#asVariant(services, original, known);
     if (variant !== null) return variant;
+    if (!this.#hasFailed && (await isCausedByOtherWriter(this.#runner, original))) return null;
     const minimal = await this.#confirmAndShrink(services, original);
     const result =
       minimal === null
@@ -117,6 +119,7 @@ export class Examiner {
   async examineReplay(failure: FailedRun): Promise<Finding | null> {
     const { services } = this.#runner;
     if (services === null) return this.describe(failure);
+    if (await isCausedByOtherWriter(this.#runner, failure)) return null;
     const traced = await this.#trace(services, failure);
     const result =
       traced === null

@@ -107,7 +107,7 @@ const MESSAGES: Record<Code, string | readonly [reason: string, remedy: string]>
   'module-state': 'crashes did not clear the variables of modules',
   'skipped-time': 'timers skipped time that did not pass on the servers',
   'unseen-writes': '{names} was not compared: {detail}',
-  'untraced-writes': 'indirect writes to {names} may have been missed: {detail}',
+  'untraced-writes': 'writes to {names} may have been missed: {detail}',
   pooler:
     'PostgreSQL is behind a connection pooler, so lock waits were estimated. Connect directly for exact replays.',
   'hidden-lock-waits':

@@ -199,6 +199,19 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     expect(String((await expectVerdicts(counter)).limits)).not.toContain('noise');
   });
 
+  it('while another program adds rows to the log that a trigger keeps', async () => {
+    const schema = `create table log (n int);
+      create function note() returns trigger language plpgsql as 'begin insert into log values (1); return null; end';
+      create trigger note after update on tally for each row execute function note()`;
+    const counter = await create({ schema, reset: 'delete from log' });
+    const other = new pg.Pool({ connectionString: url });
+    onTestFinished(() => other.end());
+    startBystander(() => other.query('insert into log values (2)'), 100);
+    expect(String((await raceCounter({ ...counter, finish() {} }, true)).limits)).toMatch(
+      /\blog\b/,
+    );
+  });
+
   it.each([
     [
       'a policy',

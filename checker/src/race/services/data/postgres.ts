@@ -23,7 +23,9 @@ const CATALOG = `select proname, prosrc, case provolatile when 'v' then 'routine
   union all select relname, '', 'table' from pg_class c where oid >= 16384 and relkind in ('r', 'p', 'v')
     and (relhasrules or relhassubclass or ${IS_RESTRICTED}
       or oid in (select tgrelid from pg_trigger where not tgisinternal)
-      or oid in (select confrelid from pg_constraint where concat(confupdtype, confdeltype) ~ '[cnd]'))`;
+      or oid in (select confrelid from pg_constraint where confupdtype in ('c', 'n', 'd')))
+  union all select relname, '', 'parent' from pg_class
+    where oid in (select confrelid from pg_constraint where confdeltype in ('c', 'n', 'd'))`;
 
 /** The server does not list custom settings, so their names come from the code that could read them. */
 const FEATURES = `select current_database(), current_setting('track_counts'), to_regproc('pg_stat_force_next_flush'),

@@ -87,7 +87,7 @@ export abstract class SqlStore implements Store<Sql> {
   protected readonly recording: Recording;
   /**
    * Lists names, each with a definition and a kind. A `routine` may write anything. A write to a `table`
-   * may reach other tables. Any other kind only reads.
+   * may reach other tables, and so may a deletion from a `parent`. Any other kind only reads.
    */
   protected abstract readonly catalogQuery: string;
   readonly #definitions = new Map<string, { readonly text: string; readonly kind: unknown }[]>();
@@ -139,7 +139,10 @@ export abstract class SqlStore implements Store<Sql> {
         for (const { text: body, kind } of own.flatMap(
           (word) => this.#definitions.get(word) ?? [],
         )) {
-          isIndirect ||= kind === 'routine' || (kind === 'table' && writes);
+          isIndirect ||=
+            kind === 'routine' ||
+            (kind === 'table' && writes) ||
+            (kind === 'parent' && own.includes('delete'));
           if (kind !== 'table') texts.add(body);
         }
       }

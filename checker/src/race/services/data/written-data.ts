@@ -5,6 +5,7 @@ import type { Content } from '../../../wire/protocol.ts';
 import type { RedisMonitor } from '../../../wire/redis-monitor.ts';
 import type { Change, Row } from '../../engine/changes.ts';
 import { subtract } from '../../engine/changes.ts';
+import { sleepRealTime } from '../../engine/event-loop.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS } from '../effects.ts';
 import type { Embedded } from '../embedded.ts';
@@ -23,6 +24,9 @@ import { getOrCreate } from './store.ts';
 /** Ends the repetitions of an application that writes other tables in each run. */
 const REPEATS_MAX = 20;
 const ID_GAP = 10;
+const USES_HTTP = 'it uses HTTP';
+/** The number of reads during a pause that looks for other writers. */
+const PAUSE_READS = 10;
 
 interface Entry {
   readonly service: string;
@@ -65,7 +69,10 @@ export class WrittenData implements Recording {
   }
 
   get unchecked(): ServiceLimit[] {
-    const unseen = new Map(this.unreadable);
+    const [unseen, untraced] = [new Map<string, string>(), new Map(this.untraced)];
+    // An HTTP server reports no writes, and the method of a request is no evidence of one.
+    for (const [name, reason] of this.unreadable)
+      (reason === USES_HTTP ? untraced : unseen).set(name, reason);
     for (const { source } of this.#entries.values())
       if (source.blindSpot !== undefined && !unseen.has(source.name))
         unseen.set(source.name, source.blindSpot);
@@ -74,7 +81,7 @@ export class WrittenData implements Recording {
       reasons: ReadonlyMap<string, string>,
     ): ServiceLimit[] => [...reasons].map(([name, detail]) => ({ code, names: [name], detail }));
     return this.#hasRecorded
-      ? [...list('unseen-writes', unseen), ...list('untraced-writes', this.untraced)]
+      ? [...list('unseen-writes', unseen), ...list('untraced-writes', untraced)]
       : [];
   }
 
@@ -121,7 +128,7 @@ export class WrittenData implements Recording {
   /** A request that may write must wait for the result, so that its data is read first. */
   async beforeWrite({ content, isUncommitted, service: { name } }: Message): Promise<void> {
     const store = this.stores.get(name);
-    if (store === undefined) this.unreadable.set(name, 'it uses HTTP');
+    if (store === undefined) this.unreadable.set(name, USES_HTTP);
     if (store === undefined || content === undefined) return;
     const sources = await this.#read({ name, read: () => store.sourcesOf(content, 'written') });
     const reads = this.#markWritten(name, sources).map(async (entry) => {
@@ -172,6 +179,33 @@ export class WrittenData implements Recording {
       });
     }
     return changes.filter(({ added, removed }) => added.length + removed.length > 0);
+  }
+
+  /** Stops comparing the sources that gain data while the test pauses. Returns whether there were any. */
+  async excludeSharedData(pauseMs: number): Promise<boolean> {
+    const sources = [...this.#entries.values()]
+      .filter(({ service }) => this.stores.has(service))
+      .map(({ source }) => source);
+    const readAll = async (): Promise<(readonly Row[])[]> => {
+      await sleepRealTime(pauseMs / PAUSE_READS);
+      return Promise.all(
+        sources.map(async (source) =>
+          this.unreadable.has(source.name) ? [] : source.read().catch(() => []),
+        ),
+      );
+    };
+    if (sources.length === 0) return false;
+    const before = await readAll();
+    for (let count = 1; count < PAUSE_READS; count++) {
+      const after = await readAll();
+      // A key that has only disappeared may have expired.
+      const shared = sources.filter(
+        (_, at) => subtract(after[at] ?? [], before[at] ?? []).length > 0,
+      );
+      for (const { name } of shared) this.unreadable.set(name, 'other code writes it too');
+      if (shared.length > 0) return true;
+    }
+    return false;
   }
 
   /** Advances the ID counter of each written table by a different amount, where the user may do so. */
