@@ -35,6 +35,8 @@ export interface RealServices<World> {
     };
     /** Lets the workers run on, so the run is of no further use. */
     readBacklog(world: World): Promise<Backlog>;
+    /** Advances the ID counters of the tables that calls have written. */
+    skipIds(): Promise<void>;
   };
   /** Records the source lines of events, in the run that is reported. */
   readonly tracer: { note(event: object): void } | null;
@@ -44,8 +46,6 @@ export interface RealServices<World> {
   heal(): void;
   /** Is called when the object has been created. */
   beginCalls(knownFacts: Set<string>): Promise<void>;
-  /** Advances the ID counters of the tables that calls have written. */
-  skipIds(): Promise<void>;
   /** Returns the data that the calls have changed, or null if it is not compared. */
   readChanges(): Promise<readonly Change[] | null>;
   /** Returns the milliseconds since `epochMs` that the application's clock shows. */

@@ -67,7 +67,7 @@ export class Judge {
 
   constructor(test: AnyRaceOptions, { object, reference, services, execute }: Subjects) {
     const { input = (call: Call) => call } = test;
-    const tolerance = new Tolerance(services?.connectionIds());
+    const tolerance = new Tolerance(services?.gate.rowIds.connectionIds);
     const comparer = new Comparer(tolerance, new Ignored(test.ignore));
     const own = new SequentialModel(object, comparer, false);
     const model = test.model ?? (test.invariant && !reference ? ANY_RESULT : undefined);

@@ -9,9 +9,8 @@ import type { RequestFault } from '../engine/pending-event.ts';
 import { outsideSimulation } from '../engine/world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
-import type { WatchedSession } from './data/store.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
-import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
+import { isScheduled, scheduleTimeout, sendWatched, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
 import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
@@ -273,15 +272,12 @@ export class Connection {
     this.users.unanswered.delete(exchange);
     if (response === null || fault === 'lost') {
       const text = `connection lost ${response === null ? 'before' : 'after'} the server executed the request`;
-      return this.#answer(
-        exchange,
-        { describe: () => text },
-        () => void this.socket.destroy(connectionReset()),
-      );
+      const close = (): void => void this.socket.destroy(connectionReset());
+      return this.outbox.answer(exchange, { describe: () => text }, this.users, close);
     }
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)
-      this.#answer(exchange, response, () => this.#tap.deliver(response.bytes));
+      this.outbox.answer(exchange, response, this.users, () => this.#tap.deliver(response.bytes));
     for (const notify of this.#laterNotifications.splice(0)) notify();
     if (this.#link.reader.hasEnded) this.#deliverEnd();
     next();
@@ -341,20 +337,15 @@ export class Connection {
     return response;
   }
 
-  /** Calls `send`, and lets the store ask the server what the request wrote. */
   #watch(exchange: Exchange, query: Query, send: () => Promise<Reply>): Promise<Reply> {
-    const [{ request, notes }, { host, settings }] = [exchange, this.#context];
-    const watch =
-      isScheduled(exchange) && request.content && host.watchWrites(settings.name, request.content);
-    if (!watch) return send();
-    const state: WatchedSession['state'] = () => {
-      const current = this.#isRestoring ? null : (this.#codec.stateAround?.(request) ?? null);
+    const state = (): 'idle' | 'transaction' | null => {
+      const current = this.#isRestoring
+        ? null
+        : (this.#codec.stateAround?.(exchange.request) ?? null);
       // A pooler keeps a session only for one transaction.
       return this.session || current === 'transaction' ? current : null;
     };
-    let response: Reply;
-    const session = { query, state, hasWaited: () => notes.length > 0 };
-    return watch(session, async () => (response = await send())).then(() => response);
+    return sendWatched(this.#context, exchange, { query, state }, send);
   }
 
   /** Returns the bytes to send. The scheduler times the test's blocking commands, if it can end them. */
@@ -419,22 +410,6 @@ export class Connection {
     else notify();
   }
 
-  #answer(exchange: Exchange, { describe, generatedIds }: Response, deliver: () => void): void {
-    const { request, origin } = exchange;
-    const mayFail = this.users.mayFail(exchange);
-    this.outbox.respond(
-      {
-        kind: 'answer',
-        label: `${request.label}=`,
-        origin,
-        generatedIds,
-        mayFail,
-        describe: () => [`⇒ ${describe()}`],
-      },
-      isScheduled(exchange),
-      deliver,
-    );
-  }
   #close(): void {
     this.isClosed = true;
     this.#link.close('the connection was closed');

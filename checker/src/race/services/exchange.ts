@@ -2,6 +2,8 @@
 
 import { realNow } from '../engine/real-calls.ts';
 import type { World } from '../engine/world.ts';
+import type { ConnectionContext } from './connection-context.ts';
+import type { WatchedSession } from './data/store.ts';
 import type { Origin } from './host.ts';
 import type { Party } from '../../wire/sender.ts';
 import type { Received, Request } from '../../wire/protocol.ts';
@@ -32,6 +34,24 @@ export const toSentRequest = (exchange: Exchange, world: World | null): SentRequ
 
 export const isScheduled = ({ request, origin }: Exchange): boolean =>
   request.kind === 'scheduled' && origin.party !== 'other';
+
+/** Calls `send`, and lets the service's store ask the server what the request wrote. */
+export function sendWatched<T>(
+  { host: { gate, world }, settings }: ConnectionContext,
+  exchange: Exchange,
+  session: Omit<WatchedSession, 'hasWaited'>,
+  send: () => Promise<T>,
+): Promise<T> {
+  const { content } = exchange.request;
+  const watch =
+    world && content && isScheduled(exchange) && gate.watchWrites(world, settings.name, content);
+  if (!watch) return send();
+  let response: T;
+  const hasWaited = (): boolean => exchange.notes.length > 0;
+  return watch({ ...session, hasWaited }, async () => (response = await send())).then(
+    () => response,
+  );
+}
 
 /** Adds a timer for the timeout of a blocking command. Returns a function that removes it. */
 export function scheduleTimeout(

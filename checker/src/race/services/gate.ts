@@ -1,6 +1,10 @@
 /** Records each message whose turn has come, and holds a request until the clock and the data are ready. */
 
 import { DataUse } from '../oracle/data-use.ts';
+import type { Content } from '../../wire/protocol.ts';
+import type { Change } from '../engine/changes.ts';
+import { Discoveries } from '../engine/discoveries.ts';
+import type { Watch } from './data/store.ts';
 import type { Access } from '../engine/pending-event.ts';
 import type { Backlog } from '../engine/real-services.ts';
 import type { World } from '../engine/world.ts';
@@ -26,6 +30,7 @@ export class Gate {
   readonly #clock: SharedClock;
   readonly #delayed: Promise<unknown>[] = [];
   readonly #backlog = new BacklogReader();
+  #discoveries: Discoveries | null = null;
   #isFirstRun = true;
   hasBegunCalls = false;
 
@@ -50,13 +55,29 @@ export class Gate {
     await this.#clock.beginRun(world);
   }
 
-  async beginCalls(): Promise<void> {
+  async beginCalls(world: World | null, knownFacts: Set<string>): Promise<void> {
+    this.#discoveries = world && new Discoveries(world, knownFacts);
     // `object` may have run migrations.
     if (this.#isFirstRun) await this.data.loadCatalogs(this.#servers);
     this.#isFirstRun = false;
     await this.rowIds.beginCalls();
     await this.data.beginCalls();
     this.hasBegunCalls = true;
+  }
+
+  watchWrites(world: World, service: string, content: Content): Watch | null {
+    return this.hasBegunCalls ? this.data.watch(service, content, world.isConcurrent) : null;
+  }
+
+  async readChanges(): Promise<readonly Change[] | null> {
+    const changes = await this.data.readChanges();
+    if (this.data.needsRepeat) this.#discoveries?.add('write', String(this.data.revision));
+    return changes;
+  }
+
+  async skipIds(): Promise<void> {
+    await this.data.skipIds();
+    await this.rowIds.skipIds();
   }
 
   finishRun(): void {

@@ -66,8 +66,10 @@ export interface Host {
    * Returns a function that withdraws the message.
    */
   offer(message: Message): () => void;
-  /** Returns null unless the server must be asked what a request writes. */
-  watchWrites(service: string, content: Content): Watch | null;
+  readonly gate: {
+    /** Returns null unless the server must be asked what a request writes. */
+    watchWrites(world: World, service: string, content: Content): Watch | null;
+  };
   /** Signals that real I/O has made progress. */
   wake(): void;
   /** Ends the race with `error`. */

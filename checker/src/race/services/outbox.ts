@@ -1,6 +1,10 @@
 /** Holds the messages of one connection until the scheduler delivers them. Responses keep their order. */
 
 import type { RequestFault } from '../engine/pending-event.ts';
+import type { Response } from '../../wire/protocol.ts';
+import type { ConnectionUsers } from './connection-users.ts';
+import type { Exchange } from './exchange.ts';
+import { isScheduled } from './exchange.ts';
 import type { Host, Message, Origin } from './host.ts';
 import { Lane } from './lane.ts';
 import type { ServerSettings } from './options.ts';
@@ -46,6 +50,21 @@ export class Outbox {
       if (isEvent) this.offer({ fire, ...message });
       else fire(null);
     });
+  }
+
+  answer(
+    exchange: Exchange,
+    { describe, generatedIds }: Response,
+    users: ConnectionUsers,
+    deliver: () => void,
+  ): void {
+    const [{ request, origin }, mayFail] = [exchange, users.mayFail(exchange)];
+    const message = { label: `${request.label}=`, origin, generatedIds, mayFail };
+    this.respond(
+      { kind: 'answer', describe: () => [`⇒ ${describe()}`], ...message },
+      isScheduled(exchange),
+      deliver,
+    );
   }
 
   offer(message: Omit<Message, 'service'>): void {

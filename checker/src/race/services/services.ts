@@ -5,9 +5,6 @@
 
 import type { Socket } from 'node:net';
 import type { Change } from '../engine/changes.ts';
-import type { Content } from '../../wire/protocol.ts';
-import { Discoveries } from '../engine/discoveries.ts';
-import type { Watch } from './data/store.ts';
 import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../engine/event-loop.ts';
 import { CRASH, instanceStorage } from '../engine/instance.ts';
 import type { PendingEvent, RequestFault } from '../engine/pending-event.ts';
@@ -84,7 +81,6 @@ export class Services implements Host, RealServices<World> {
   #timeoutMs: number;
   readonly #offers = new Set<Offer>();
   readonly #faults = new Faults();
-  #discoveries: Discoveries | null = null;
   #firedDriverTimers = 0;
   tracer: SourceTracer | null = null;
   #failure: { readonly error: unknown } | null = null;
@@ -189,8 +185,7 @@ export class Services implements Host, RealServices<World> {
   }
 
   async beginCalls(knownFacts: Set<string>): Promise<void> {
-    this.#discoveries = this.world && new Discoveries(this.world, knownFacts);
-    await this.gate.beginCalls();
+    await this.gate.beginCalls(this.world, knownFacts);
     if (this.world !== null) this.deployment?.beginCalls(this.world);
     this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
   }
@@ -203,28 +198,8 @@ export class Services implements Host, RealServices<World> {
     return this.clock.beginBackground();
   }
 
-  async readChanges(): Promise<readonly Change[] | null> {
-    const { data } = this.gate;
-    const changes = await data.readChanges();
-    if (data.needsRepeat) this.#discoveries?.add('write', String(data.revision));
-    return changes;
-  }
-
-  watchWrites(service: string, content: Content): Watch | null {
-    const { gate, world } = this;
-    return world !== null && gate.hasBegunCalls
-      ? gate.data.watch(service, content, world.isConcurrent)
-      : null;
-  }
-
-  async skipIds(): Promise<void> {
-    await this.gate.data.skipIds();
-    await this.gate.rowIds.skipIds();
-  }
-
-  /** Returns the session IDs and local ports of the application's connections. */
-  connectionIds(): ReadonlySet<string> {
-    return this.gate.rowIds.connectionIds;
+  readChanges(): Promise<readonly Change[] | null> {
+    return this.gate.readChanges();
   }
 
   /** Lets the remaining work of the current run finish, and releases its locks. */
