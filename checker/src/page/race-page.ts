@@ -82,19 +82,19 @@ function renderFindings(findings: readonly Finding[]): string {
   const links = titles.map((title, at) => `<li><a href="#finding-${at + 1}">${title}</a></li>`);
   const sections = findings.map(
     (finding, at) =>
-      `<section id="finding-${at + 1}">\n<h2>${at + 1}. ${titles[at]}</h2>\n${renderFinding(finding)}\n</section>`,
+      `<section id="finding-${at + 1}">\n<h2>${at + 1}. ${titles[at]}</h2>\n${renderFinding(finding, at > 0)}\n</section>`,
   );
   return `<p>${findings.length} findings, worst first:</p>\n<ol>${links.join('')}</ol>\n${sections.join('\n')}`;
 }
 
-function renderFinding({ again, message, scene }: Finding): string {
+function renderFinding({ again, message, scene }: Finding, isFolded = false): string {
   const [headline = ''] = message;
   const text = `<pre>${escapeHtml(message.join('\n'))}</pre>`;
   const start = message.indexOf(CAUSE_TITLE);
   const lines = start < 0 ? [] : message.slice(start, message.indexOf('', start));
   const cause = start < 0 ? '' : `<pre>${escapeHtml(lines.join('\n'))}</pre>\n`;
   return `<p class="verdict violation">${renderText(headline)}</p>
-${scene === undefined ? text : `${cause}${renderDiagram(scene)}\n<details><summary>Test output</summary>${text}</details>`}
+${scene === undefined ? text : `${cause}<details${isFolded ? '' : ' open'}><summary>Sequence diagram</summary>${renderDiagram(scene)}</details>\n<details><summary>Test output</summary>${text}</details>`}
 <p>To reproduce the failure, pass this string to <code>race()</code> as the <code>replay</code> option:</p>
 <pre class="again">${escapeHtml(again)}</pre>`;
 }

@@ -306,7 +306,7 @@ export class Runner {
   /** Executes and checks a plan. A failure at a step limit must also occur with a higher limit. */
   async attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
     const attempt = await this.attemptOnce(plan, schedule);
-    if (attempt.fault === null) return attempt;
+    if (attempt.fault === null || this.presume(attempt.run) !== null) return attempt;
     const { limits } = this;
     const { steps } = limits;
     const reachedBy = ({ run }: CheckedRun): Limit[] => [

@@ -51,6 +51,16 @@ describe('race searches that find no failure', () => {
       'Wrap only its dependencies',
     ],
     [
+      'calls to a real dependency are synchronous',
+      {
+        object: (slow) => {
+          const db = slow({ read: () => 1 }, { real: true });
+          return { op: () => db.read() };
+        },
+      },
+      'never overlapped',
+    ],
+    [
       'asynchronous calls never overlap',
       { object: () => ({ op: () => racyIncrement(new Counter()) }), exhaustive },
       'never overlapped',

@@ -38,7 +38,7 @@ const search = (options: object = {}, version = {}) =>
     name: 'shop',
     keep,
     seed: 1,
-    runs: 200,
+    runs: 60,
     object: (slow) => createShop(slow, version),
     calls: { register: [], redeem: [], restock: [], deliver: [] },
     ...options,

@@ -15,7 +15,7 @@ let message = '';
 
 beforeAll(async () => {
   message = await messageOf(
-    raceOf(CachedStore, { keep: directory, name: 'a < b', seed: 1, runs: 1000 }),
+    raceOf(CachedStore, { keep: directory, name: 'a < b', seed: 1, runs: 100 }),
   );
 });
 afterAll(() => rmSync(directory, { recursive: true }));

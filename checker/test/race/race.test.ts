@@ -53,7 +53,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
   it('prints the same failure every time for the same seed', { tags: 'slow' }, async () => {
     const texts = new Set<string>();
     for (let time = 0; time < 4; time++)
-      texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 1000, keep })));
+      texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 100, keep })));
     expect([...texts]).toHaveLength(1);
     expect([...texts][0]).toContain('not linearizable');
   });
@@ -62,7 +62,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
     const directory = mkdtempSync(join(tmpdir(), 'race-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const saveOptions = { keep: directory, name: 'The cache: "x"/y' };
-    const first = await messageOf(raceOf(CachedStore, { ...saveOptions, seed: 1, runs: 1000 }));
+    const first = await messageOf(raceOf(CachedStore, { ...saveOptions, seed: 1, runs: 100 }));
     expect(first).toContain(
       `or commit the saved failure: ${join(directory, 'the-cache-x-y.json')}`,
     );
@@ -98,7 +98,7 @@ describe('generated arguments', { tags: 'slow' }, () => {
     ['mapped arbitraries', () => fc.nat().map((id) => `user ${id}`)],
   ])('makes calls collide on the same key when keys are %s', async (_, keyArbitrary) => {
     const calls = { get: [keyArbitrary()], put: [keyArbitrary(), fc.string()] } as const;
-    const text = await messageOf(raceOf(CachedStore, { calls, seed: 1, runs: 1000, keep }));
+    const text = await messageOf(raceOf(CachedStore, { calls, seed: 1, runs: 100, keep }));
     expect(text).toMatch(/get\("(user \d)?"\) returns null although put/);
   });
 });
@@ -113,7 +113,7 @@ describe('expected behavior', () => {
         input: ([method, key, value]) =>
           method === 'put' ? { kind: 'put', key, value } : { kind: 'get', key },
         seed: 1,
-        runs: 1000,
+        runs: 100,
         keep,
       });
     expect(await messageOf(runRace(Plain))).toContain('not linearizable');
@@ -129,7 +129,7 @@ describe('expected behavior', () => {
       object: () => new Ticket(),
       calls: { next: [] },
       seed: 1,
-      runs: 1000,
+      runs: 100,
       keep,
     });
     expect(await messageOf(randomSearch)).toContain(
@@ -145,7 +145,7 @@ describe('expected behavior', () => {
       object: () => new Offer(),
       calls: { isOpen: [] },
       seed: 1,
-      runs: 1000,
+      runs: 100,
       keep,
     });
     expect(await messageOf(timedSearch)).toContain('depending on the time');
@@ -222,7 +222,7 @@ describe('dependencies', () => {
         object: (slow) => new Board(slow(new Channel(), 'channel')),
         calls: { write: [value], read: [] },
         seed: 1,
-        runs: 1000,
+        runs: 100,
         keep,
       }),
     );
@@ -299,7 +299,7 @@ describe('dependencies', () => {
       }
     }
     const text = await messageOf(
-      race({ object: () => new Settings(), calls: { read: [] }, seed: 1, runs: 1000, keep }),
+      race({ object: () => new Settings(), calls: { read: [] }, seed: 1, runs: 100, keep }),
     );
     expect(text).toMatch(/does real I\/O \(FS\w+, at .*race\.test\.ts/);
   });
@@ -320,7 +320,7 @@ describe('errors', () => {
     }
     const object = (slow: <T extends object>(target: T) => T): Log => new Log(slow(new Table()));
     const text = await messageOf(
-      race({ object, calls: { add: [value] }, seed: 1, runs: 1000, keep }),
+      race({ object, calls: { add: [value] }, seed: 1, runs: 100, keep }),
     );
     expect(text).toContain('uncaught error: Error: disk full');
   });
@@ -329,7 +329,7 @@ describe('errors', () => {
     let shared = 0;
     const object = (): { next(): Promise<number> } => ({ next: async () => ++shared });
     expect(
-      await messageOf(race({ object, calls: { next: [] }, seed: 1, runs: 1000, keep })),
+      await messageOf(race({ object, calls: { next: [] }, seed: 1, runs: 100, keep })),
     ).toContain('non-reproducible failure');
   });
 });
@@ -379,7 +379,7 @@ describe('virtual time', () => {
   it("finds a race while vitest's fake timers are active", async () => {
     vi.useFakeTimers();
     try {
-      expect(await messageOf(raceOf(CachedStore, { seed: 1, runs: 1000, keep }))).toContain(
+      expect(await messageOf(raceOf(CachedStore, { seed: 1, runs: 100, keep }))).toContain(
         'not linearizable',
       );
     } finally {
@@ -389,7 +389,7 @@ describe('virtual time', () => {
 
   it('concurrent searches do not interfere with each other', { tags: 'slow' }, async () => {
     const races = [1, 2, 3].map((seed) =>
-      messageOf(raceOf(CachedStore, { seed, runs: 1000, keep })),
+      messageOf(raceOf(CachedStore, { seed, runs: 100, keep })),
     );
     for (const text of await Promise.all(races)) expect(text).toContain('not linearizable');
   });

@@ -48,10 +48,14 @@ export class Triage {
     return this.findings.some((finding) => covers(finding, signature));
   }
 
-  /** Checking a run takes many sequential executions, which are wasted if its calls are known to damage data. */
+  /**
+   * Checking a real run takes many sequential executions, and an endless one is repeated with far more
+   * steps. Both are wasted on calls that are known to damage data or to hang.
+   */
   readonly presume = (run: Run): Failure | null => {
-    if (!this.hasFinding || !run.isReal || run.invariantError !== null) return null;
-    const signature = signatureOf(run, 'data');
+    const isExpensive = run.isReal || !run.hasFinished;
+    if (!this.hasFinding || !isExpensive || run.invariantError !== null) return null;
+    const signature = signatureOf(run, run.hasFinished ? 'data' : 'hang');
     const suspects = [...this.suspects.values()].filter(({ fault }) => !fault.isTentative);
     return [...this.findings, ...suspects].find((known) => covers(known, signature))?.fault ?? null;
   };

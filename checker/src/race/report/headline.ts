@@ -105,7 +105,8 @@ function describeViolation(diagnosis: Diagnosis | null): string {
   if (!diagnosis.isOnlySuspect)
     return `${general} With the calls in the order they returned, the first mismatch is ${describeCall(call)}: expected ${expected}.`;
   const conflict =
-    earlierCall === null
+    // An equal call would be mistaken for the rival of this one.
+    earlierCall === null || callOf(earlierCall) === callOf(call)
       ? ', which is impossible in any valid sequential order of these calls'
       : ` although ${callOf(earlierCall)} had already completed`;
   const outcome =

@@ -92,10 +92,9 @@ describe.skipIf(missing('postgres'))('the report of a failure', () => {
     };
     const claim = async () => {
       if ((await pool.query('select from log')).rowCount) throw new Error('taken');
-      const { rowCount } = await pool
-        .query('lock log; insert into log select 1 where not exists (select from log)')
-        .then((results) => [results].flat()[1]!);
-      if (rowCount === 0) throw new Error('too late');
+      const insert = 'lock log; insert into log select 1 where not exists (select from log)';
+      const [, inserted] = [await pool.query(insert)].flat();
+      if (inserted?.rowCount === 0) throw new Error('too late');
       return true;
     };
     const object = () => ({ claim, buy: () => add(2), sell: () => add(-1) });
