@@ -17,6 +17,8 @@ export class IdOrigins {
   readonly creators = new Set<string>();
   /** Whether a service whose counters are unknown may have issued IDs. */
   isOpaque = false;
+  /** Whether a counter was advanced that may count something other than IDs. */
+  hasAlteredData = false;
   /** @deprecated This set is always empty. */
   readonly passedIn = new Set<string>();
   readonly #origins = new Map<string, IdOrigin[]>();

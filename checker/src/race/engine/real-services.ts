@@ -36,7 +36,7 @@ export interface RealServices<World> {
     /** Lets the workers run on, so the run is of no further use. */
     readBacklog(world: World): Promise<Backlog>;
     /** Advances the ID counters of the tables that calls have written. */
-    skipIds(): Promise<void>;
+    skipIds(world: World): Promise<void>;
   };
   /** Records the source lines of events, in the run that is reported. */
   readonly tracer: { note(event: object): void } | null;

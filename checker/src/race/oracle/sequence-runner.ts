@@ -111,7 +111,7 @@ export class SequenceRunner {
     world.clockMode = clockMode;
     const provenance = new Provenance();
     const object = await createObject(this.#subject, world);
-    for (let count = 0; count < idSkips; count++) await world.services?.gate.skipIds();
+    for (let count = 0; count < idSkips; count++) await world.services?.gate.skipIds(world);
     if (delayMs) await sleepRealTime(delayMs);
     let sequence: Sequence = {
       provenance,

@@ -91,7 +91,7 @@ export class Tolerance {
     const [history, isProbe] = [probes ?? this.#samples, probes !== undefined];
     for (const pair of pairs) {
       const { place, expected, actual } = pair;
-      if (this.serialIds.learn(pair)) continue;
+      if (this.serialIds.learn(pair) || actual.provenance.ids?.hasAlteredData) continue;
       const samples = [...(history.get(expected) ?? [expected]), actual];
       history.set(expected, samples);
       if (samples.every(({ text }) => text === expected.text))

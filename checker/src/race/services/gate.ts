@@ -75,9 +75,9 @@ export class Gate {
     return changes;
   }
 
-  async skipIds(): Promise<void> {
+  async skipIds(world: World): Promise<void> {
     await this.data.skipIds();
-    await this.rowIds.skipIds();
+    await this.rowIds.skipIds(world);
   }
 
   finishRun(): void {

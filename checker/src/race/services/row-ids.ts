@@ -55,7 +55,8 @@ export class RowIds {
       column.ids = ((await column.read().catch(() => [])) ?? []).map(String);
   }
 
-  async skipIds(): Promise<void> {
+  async skipIds({ ids }: World): Promise<void> {
+    ids.hasAlteredData = this.#counters.size > 0;
     for (const advance of this.#counters.values()) await advance();
   }
 
