@@ -5,7 +5,7 @@
 
 import type { Model, Operation } from '../../index.ts';
 import { ILLEGAL, UNKNOWN, checkOperations, operationsOf, verifyWitness } from '../../index.ts';
-import type { Difference } from './comparison.ts';
+import type { Difference } from './difference.ts';
 import { UndecidedError } from './renaming.ts';
 import { UncachedSequence } from './sequential-model.ts';
 import type { Invocation, Run } from '../engine/run.ts';

@@ -3,7 +3,8 @@
 import type { Change } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
 import type { Mode } from './comparison.ts';
-import { Match, rootOf } from './comparison.ts';
+import { Match } from './comparison.ts';
+import { rootOf } from './difference.ts';
 import type { Ignored } from './ignored.ts';
 import type { DecodedChange } from './stored-data.ts';
 import { addData, decodeChanges } from './stored-data.ts';

@@ -1,5 +1,7 @@
 /** Walks two trees side by side, and collects the differences that no evidence excuses. */
 
+import type { Mismatch, Pair, Place } from './difference.ts';
+import { within } from './difference.ts';
 import { ITEMS_MAX, pairUp } from './pairing.ts';
 import type { Binding, Constraints } from './renaming.ts';
 import { findConflicts } from './renaming.ts';
@@ -7,69 +9,11 @@ import type { Tolerance } from './tolerance.ts';
 import type { Tree } from './tree.ts';
 import { toTree } from './tree.ts';
 
-export interface Place {
-  /** The method, table, key or file. */
-  readonly source: string;
-  /** The position within the source, such as `.rows[0].id`. */
-  readonly field: string;
-  /** The name for `ignore`, such as `list.rows[].id`. */
-  readonly path: string;
-  /** The values in one slot share their evidence. Unlike a path, it tells words and tuple items apart. */
-  readonly slot: string;
-  readonly area: 'result' | 'error' | 'data';
-}
-
-export interface Pair {
-  readonly place: Place;
-  readonly expected: Tree;
-  readonly actual: Tree;
-}
-
-export interface Difference extends Pick<Place, 'source' | 'field' | 'path'> {
-  /** `length` and `rows` compare counts. With `identity`, no renaming fits the generated IDs. */
-  readonly kind: 'value' | 'length' | 'order' | 'rows' | 'identity';
-  readonly expected: unknown;
-  readonly actual: unknown;
-}
-
-export interface Mismatch extends Pair, Pick<Difference, 'kind'> {
-  /** The whole strings, if the pair consists of two of their words. */
-  whole?: Pair;
-}
-
 /** A member of an unordered collection. */
 export interface Item {
   readonly place: Place;
   readonly tree: Tree;
 }
-
-export function toDifference(mismatch: Mismatch): Difference {
-  const { place, expected, actual } = mismatch.whole ?? mismatch;
-  return {
-    kind: mismatch.kind,
-    source: place.source,
-    path: place.path.replace(/\[\]$/, ''),
-    field: place.field.replace(/^\./, ''),
-    expected: expected.value,
-    actual: actual.value,
-  };
-}
-
-export const rootOf = (area: Place['area'], source: string, path = source): Place => ({
-  area,
-  source,
-  path,
-  field: '',
-  slot: `${area} ${path}`,
-});
-
-const within = (place: Place, field: string, path = field, slot = path): Place => ({
-  area: place.area,
-  source: place.source,
-  field: place.field + field,
-  path: place.path + path,
-  slot: place.slot + slot,
-});
 
 /**
  * `learn` compares two sequential executions. `reference` expects only those fields of an error that

@@ -6,7 +6,7 @@ import type { Invocation, Run } from '../engine/run.ts';
 import { TRIES_MAX, isLinearizable, retryUntilCached } from './check-run.ts';
 import type { Comparer, Outcome, Selector } from './comparer.ts';
 import { DATA_METHOD } from './comparer.ts';
-import type { Mismatch } from './comparison.ts';
+import type { Mismatch } from './difference.ts';
 import { UndecidedError } from './renaming.ts';
 import type { ModelState } from './sequence-runner.ts';
 import { READ_DATA } from './sequence-runner.ts';
@@ -95,7 +95,7 @@ export class DataCheck {
         return count === 0 ? state : ILLEGAL;
       },
     };
-    const process = history.length;
+    const process = Math.max(0, ...history.map((event) => Number(event.process))) + 1;
     const time = history.at(-1)?.time ?? 0;
     const operations = operationsOf<Invocation, unknown>([
       ...history,

@@ -5,8 +5,8 @@ import { ILLEGAL, UNKNOWN, checkOperations } from '../../index.ts';
 import type { Invocation, Run } from '../engine/run.ts';
 import type { Oracle } from './check-run.ts';
 import { TRIES_MAX, operationsFor, retryUntilCached, sortByReturn } from './check-run.ts';
-import type { Difference } from './comparison.ts';
-import { toDifference } from './comparison.ts';
+import type { Difference } from './difference.ts';
+import { toDifference } from './difference.ts';
 import type { ModelState } from './sequence-runner.ts';
 import type { SequentialModel } from './sequential-model.ts';
 

@@ -1,15 +1,16 @@
 /** Decides whether one run is correct, and how harmful it is if it is not. */
 
+import { pairEvents } from '../../index.ts';
 import type { Call, Plan } from '../engine/plan.ts';
-import type { ObjectFactory, Run, RunEvent } from '../engine/run.ts';
+import type { Invocation, ObjectFactory, Run, RunEvent } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
-import { checkRun, operationsFor, retryUntilCached, sortByReturn } from './check-run.ts';
+import { checkRun } from './check-run.ts';
 import type { Selector } from './comparer.ts';
 import { Comparer } from './comparer.ts';
-import type { Difference } from './comparison.ts';
-import { toDifference } from './comparison.ts';
+import type { Difference } from './difference.ts';
+import { toDifference } from './difference.ts';
 import type { DataScope } from './data-check.ts';
 import { DataCheck } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -104,11 +105,6 @@ export class Judge {
 
   async check(run: Run, comparesData: boolean): Promise<Failure | null> {
     const { dataCheck, sequentialModel } = this;
-    if (this.#services !== null && run.uncaughtErrors.length === 0) {
-      const operations = operationsFor((invocation) => invocation, run.history);
-      const likeliest = sortByReturn(operations).flatMap((id) => operations[id]?.input ?? []);
-      await retryUntilCached(() => sequentialModel?.prepare(likeliest));
-    }
     const fault = await checkRun(this.#oracle, run);
     if (fault !== null || !comparesData || !this.#hasUsableData(run)) return fault;
     const isTentative = this.#test.compareData !== true;
@@ -130,6 +126,7 @@ export class Judge {
       // Round 1 is never reused. If it agrees with an execution before the run, no clock has ticked.
       round: round === 1 || awaitsTick ? Symbol('new round') : round,
       pauseMs: Math.max(REPETITION_PAUSE_MS, skippedMs),
+      isQuick: round === 0,
       probes: round === 2,
       delaysMs: awaitsTick ? [CLOCK_TICK_MS, CLOCK_TICK_MS] : [],
     };
@@ -154,7 +151,9 @@ export class Judge {
     const lenient = { ...run, history: withOptionalRejections(run.history) };
     try {
       const scope = { withResults: false, select: this.#isReadable };
-      const damage = this.#hasUsableData(run) ? await this.#compareData(lenient, scope) : [];
+      const damage = this.#hasUsableData(run)
+        ? await this.#compareData(this.#withoutReaders(lenient), scope)
+        : [];
       if (damage.length > 0) return { harm: 'data', differences: damage };
       if ((await checkRun(this.#oracle, lenient)) === null)
         return { harm: 'rejection', differences };
@@ -162,6 +161,19 @@ export class Judge {
       if (!(error instanceof UndecidedError)) throw error;
     }
     return { harm: 'result', differences };
+  }
+
+  /** Calls that only query the services multiply the orders to try, but leave the data as it is. */
+  #withoutReaders(run: Run): Run {
+    const isReader = ({ plannedCall: { id, call }, isProducer }: Invocation): boolean =>
+      !isProducer &&
+      Boolean(run.requests.get(id)?.counts.size) &&
+      !this.#services?.hasEmbedded &&
+      !this.#services?.gate.dataUse.writes(call[0]);
+    const omitted = pairEvents(run.history).flatMap(({ input, invokeIndex, completeIndex }) =>
+      isReader(input) ? [invokeIndex, completeIndex] : [],
+    );
+    return { ...run, history: run.history.filter((_, index) => !omitted.includes(index)) };
   }
 
   /** By default, a call that has reported its failure may leave partial writes. */

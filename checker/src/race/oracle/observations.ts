@@ -5,7 +5,7 @@ import { operationsOf } from '../../index.ts';
 import { FINAL_CLIENT, FIXED_SETUP } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { Comparer, Outcome } from './comparer.ts';
-import type { Pair } from './comparison.ts';
+import type { Pair } from './difference.ts';
 import { keyOf } from './sequential-model.ts';
 
 /** Returns the 4xx status of an HTTP response, or null for any other result. */

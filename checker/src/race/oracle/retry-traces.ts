@@ -5,7 +5,7 @@
 
 import type { Plan } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
-import type { Mismatch } from './comparison.ts';
+import type { Mismatch } from './difference.ts';
 import type { DataCheck, DataScope } from './data-check.ts';
 import { keyOf } from './sequential-model.ts';
 

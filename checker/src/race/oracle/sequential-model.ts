@@ -8,7 +8,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../../index.ts';
 import type { Model } from '../../index.ts';
 import type { Comparer, Outcome, Outcomes, Selector } from './comparer.ts';
-import type { Mismatch } from './comparison.ts';
+import type { Mismatch } from './difference.ts';
 import { thrownFields } from '../engine/thrown.ts';
 import type { Limit } from '../engine/limits.ts';
 import type { Call } from '../engine/plan.ts';
@@ -64,6 +64,7 @@ export class NondeterminismError extends Error {
 export interface Repetition {
   readonly round: unknown;
   readonly pauseMs: number;
+  readonly isQuick: boolean;
   /** Whether the sequence also runs with other IDs, to find the values that are derived from them. */
   readonly probes?: boolean;
   /** The real time that each of the first repetitions waits before its calls. */
@@ -71,7 +72,10 @@ export interface Repetition {
 }
 
 /** The repetition of a sequence whose differences all lie in parts that are known to vary. */
-const ROUTINE: Repetition = { round: 'routine', pauseMs: 0 };
+const ROUTINE: Repetition = { round: 'routine', pauseMs: 0, isQuick: true };
+
+/** After this many repetitions for one difference, only the confirmation of a failure adds more. */
+const QUICK_REPETITIONS = 4;
 
 /**
  * A model that executes calls sequentially on instances of `subject`. If `isTimed` is true,
@@ -86,6 +90,7 @@ export class SequentialModel {
   repetition: Repetition | null = null;
   readonly #comparer: Comparer;
   readonly #outcomes = new WeakMap<Invocation, Outcome>();
+  readonly #repeatedDifferences = new Map<string, number>();
   readonly #subject: ObjectFactory;
   readonly #isTimed: boolean;
   readonly #runner: SequenceRunner;
@@ -133,15 +138,6 @@ export class SequentialModel {
     },
   };
 
-  /** Repeats a whole sequence at once if its tokens would otherwise need a repetition of each prefix. */
-  prepare(calls: readonly Invocation[]): void {
-    const { tolerance } = this.#comparer;
-    if (!calls.some(({ plannedCall }) => tolerance.hasTokens(plannedCall.call[0]))) return;
-    let state = this.#root;
-    for (const call of calls) if ((state = this.#follow(state, call)).result === 'waits') return;
-    if (state.rounds === undefined) throw new UncachedSequence(() => this.#repeat(state, ROUTINE));
-  }
-
   outcomeOf(call: Invocation, output: unknown): Outcome {
     const known = this.#outcomes.get(call);
     if (known !== undefined && known.output === output) return known;
@@ -180,8 +176,24 @@ export class SequentialModel {
       (this.#isExact && each.place.area === 'error');
     const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
     if (repetition === null) return null;
-    const { rounds, outcomes = [] } = state;
-    if (!rounds?.has(repetition.round)) return () => this.#repeat(state, repetition);
+    const { outcomes = [] } = state;
+    const rounds = (state.rounds ??= new Set());
+    const keys = mismatches.map(
+      ({ kind, place, expected }) => `${place.slot} ${kind === 'value' ? expected.text : kind}`,
+    );
+    const countOf = (key: string): number => this.#repeatedDifferences.get(key) ?? 0;
+    if (
+      repetition.isQuick &&
+      !this.#isExact &&
+      keys.some((key) => countOf(key) >= QUICK_REPETITIONS)
+    )
+      return null;
+    if (!rounds.has(repetition.round))
+      return () => {
+        rounds.add(repetition.round);
+        for (const key of new Set(keys)) this.#repeatedDifferences.set(key, countOf(key) + 1);
+        return this.#repeat(state, repetition);
+      };
     const hasDerived = mismatches.some(({ place }) => tolerance.isDerived(place));
     if (doubtfulIds.length > 0 || (hasDerived && !rounds.has('probe')))
       return async () => {
@@ -282,12 +294,8 @@ export class SequentialModel {
     return (await runner.runTo(state)).outcomes;
   }
 
-  async #repeat(
-    state: ModelState,
-    { round, pauseMs, probes, delaysMs }: Repetition,
-  ): Promise<void> {
+  async #repeat(state: ModelState, { pauseMs, probes, delaysMs }: Repetition): Promise<void> {
     const { outcomes = [], lastCall } = state;
-    (state.rounds ??= new Set()).add(round);
     await this.#comparer.learn(outcomes, () =>
       this.#execute(state, lastCall === READ_DATA ? 0 : pauseMs, {
         delayMs: delaysMs?.pop() ?? 0,

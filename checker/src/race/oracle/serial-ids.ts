@@ -3,7 +3,7 @@
  * a field holds IDs only if the catalog says so, or if its values move when the counter does.
  */
 
-import type { Pair } from './comparison.ts';
+import type { Pair } from './difference.ts';
 import type { Binding } from './renaming.ts';
 import { splitInteger } from './tree.ts';
 

@@ -3,7 +3,7 @@
 import type { Change, Row } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
 import type { Item, Match } from './comparison.ts';
-import { rootOf } from './comparison.ts';
+import { rootOf } from './difference.ts';
 import type { Ignored } from './ignored.ts';
 import { toTree } from './tree.ts';
 

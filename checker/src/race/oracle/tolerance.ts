@@ -3,14 +3,11 @@
  * be equal unless the catalog, or a repetition of the sequential calls, has shown that they may differ.
  */
 
-import type { Match, Pair, Place } from './comparison.ts';
+import type { Mismatch, Pair, Place } from './difference.ts';
 import type { Binding } from './renaming.ts';
 import { SerialIds } from './serial-ids.ts';
 import type { Tree } from './tree.ts';
-import { Variation, areDistinct, typeOf } from './variation.ts';
-
-/** Shorter tokens in different fields can be equal by chance, so each field has its own renaming. */
-const UNIQUE_LENGTH = 16;
+import { UNIQUE_LENGTH, Variation, areDistinct, typeOf } from './variation.ts';
 
 const keyOf = (aspect: 'order' | 'count', { area, path }: Place): string =>
   `${aspect} ${area} ${path}`;
@@ -37,12 +34,6 @@ export class Tolerance {
   /** Changes when evidence about a further slot is found. */
   get revision(): number {
     return this.variations.size + this.serialIds.revision;
-  }
-
-  hasTokens(method: string): boolean {
-    return [...this.variations.values()].some(
-      ({ kind, place }) => kind === 'token' && place.area === 'result' && place.source === method,
-    );
   }
 
   /** Returns whether the values at `place` vary only when the ID counters move, as a hash of an ID does. */
@@ -85,7 +76,7 @@ export class Tolerance {
    * breaks calls with fixed IDs as arguments. Only values that differ in every probe count there.
    */
   learn(
-    { pairs, mismatches }: Pick<Match, 'pairs' | 'mismatches'>,
+    { pairs, mismatches }: { pairs: readonly Pair[]; mismatches: readonly Mismatch[] },
     probes?: WeakMap<Tree, Tree[]>,
   ): void {
     const [history, isProbe] = [probes ?? this.#samples, probes !== undefined];

@@ -3,7 +3,7 @@
  * Such a part is still checked against every property that none of those executions has refuted.
  */
 
-import type { Place } from './comparison.ts';
+import type { Place } from './difference.ts';
 import type { Tree } from './tree.ts';
 import { dateOf, isNumeric } from './tree.ts';
 
@@ -11,6 +11,11 @@ import { dateOf, isNumeric } from './tree.ts';
 export const CLOCK_TICK_MS = 1_050;
 /** Seconds, milliseconds, microseconds and nanoseconds. */
 const UNITS_MS = [1e3, 1, 1e-3, 1e-6];
+
+/** Shorter tokens can be equal by chance. */
+export const UNIQUE_LENGTH = 16;
+/** Once a slot has held this many tokens, a new one needs no repetition of its own. */
+const TRUSTED_TOKENS = 12;
 
 type Kind = 'time' | 'token' | 'counter' | 'number' | 'text' | 'arbitrary' | 'order';
 
@@ -27,6 +32,8 @@ export class Variation {
   #isString = true;
   #hasSimilarLengths = true;
   readonly #values = new Set<string>();
+  /** For each value, the only execution in which it has occurred, or null. */
+  readonly #owners = new Map<string, Tree['provenance'] | null>();
   readonly #fixedKind: Kind | undefined;
 
   constructor(place: Place, example: readonly [Tree, Tree], kind?: Kind) {
@@ -73,7 +80,8 @@ export class Variation {
     const { kind } = this;
     if (kind === 'time') return isSameTime(expected, actual);
     if (kind === 'counter' && isCount(expected)) return isCount(actual);
-    if (!this.#values.has(expected.text)) return false;
+    const areNew = kind === 'token' && [expected, actual].filter(this.#isNewToken).length === 2;
+    if (!this.#values.has(expected.text) && !areNew) return false;
     if (this.#values.has(actual.text)) return true;
     if (kind === 'arbitrary') return typeOf(expected) === typeOf(actual);
     if (kind === 'number')
@@ -81,6 +89,16 @@ export class Variation {
     if (typeOf(expected) !== typeOf(actual) || (isConstant && kind === 'token')) return false;
     return !this.#hasSimilarLengths || haveSimilarLengths(expected, actual);
   }
+
+  readonly #isNewToken = ({ value, text, provenance }: Tree): boolean => {
+    const isOwn = !this.#owners.has(text) || this.#owners.get(text) === provenance;
+    this.#owners.set(text, isOwn ? provenance : null);
+    const isLikeOthers =
+      typeof value === 'string' &&
+      value.length >= UNIQUE_LENGTH &&
+      text.length === this.example[0].text.length;
+    return isOwn && isLikeOthers && this.#values.size >= TRUSTED_TOKENS;
+  };
 }
 
 export const areDistinct = (samples: readonly Tree[]): boolean =>

@@ -3,7 +3,7 @@
 import type { Run } from '../engine/run.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
 import type { Diagnosis } from '../oracle/diagnosis.ts';
-import type { Difference } from '../oracle/comparison.ts';
+import type { Difference } from '../oracle/difference.ts';
 import { textOf } from '../services/message-text.ts';
 import type { Signature } from './signature.ts';
 

@@ -2,7 +2,7 @@
 
 import { formatValue } from '../engine/format-value.ts';
 import { className, isReference } from '../engine/values.ts';
-import type { Difference } from '../oracle/comparison.ts';
+import type { Difference } from '../oracle/difference.ts';
 
 const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 
@@ -56,7 +56,7 @@ export function describeDifference({ kind, source, field, expected, actual }: Di
     case 'order':
       return `the items of ${name} are in another order`;
     case 'identity':
-      return `${name} has a duplicate ID, or the ID of another row`;
+      return `${name} has a duplicate ID, or two IDs where there should be one`;
     case 'value':
       return `${name} is ${formatCell(actual)}, expected ${formatCell(expected)}`;
   }

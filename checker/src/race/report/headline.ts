@@ -5,7 +5,7 @@ import { operationsOf } from '../../index.ts';
 import { shorten, toOneLine } from '../../wire/text.ts';
 import { FINAL_CLIENT, formatCall } from '../engine/plan.ts';
 import type { Invocation } from '../engine/run.ts';
-import type { Difference } from '../oracle/comparison.ts';
+import type { Difference } from '../oracle/difference.ts';
 import type { Diagnosis } from '../oracle/diagnosis.ts';
 import { rejectionOf } from '../oracle/observations.ts';
 import type { Group } from '../outcome/decide.ts';
@@ -88,6 +88,7 @@ function findPart({ actual, allowed, differences: [first] }: Diagnosis): Differe
   )
     return null;
   if (allowed.every((each) => isThrown(each) !== isThrown(actual))) return null;
+  if (first.kind === 'identity') return first;
   return [actual, ...allowed].some((each) => isThrown(each) || isOpaque(each)) ? first : null;
 }
 

@@ -8,7 +8,7 @@ import { Provenance } from '../../../src/race/engine/provenance.ts';
 import { toThrown } from '../../../src/race/engine/thrown.ts';
 import type { Outcome } from '../../../src/race/oracle/comparer.ts';
 import { Comparer, DATA_METHOD } from '../../../src/race/oracle/comparer.ts';
-import { toDifference } from '../../../src/race/oracle/comparison.ts';
+import { toDifference } from '../../../src/race/oracle/difference.ts';
 import { Ignored } from '../../../src/race/oracle/ignored.ts';
 import { Tolerance } from '../../../src/race/oracle/tolerance.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { resultOf } from '../../../src/race/index.ts';
 import type { RaceError } from '../../../src/race/index.ts';
@@ -48,7 +48,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it('is inconclusive if every response is 401, unless the test observes their writes', async () => {
     const reject = () => new Response(null, { status: 401 });
     expect(await search(() => row('table tally').then(reject))).toMatch(
-      /^race: inconclusive.* 401/,
+      /^race: inconclusive[^]* 401/,
     );
     expect(await search(() => add().then(reject), { read: () => row('table tally') })).toBe(PASSED);
   });
@@ -94,7 +94,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     onTestFinished(() => client.query('rollback').then(() => client.release()));
     const reset = () => client.query(clear);
     const op = async () => void (await client.query('update tally set n = n + 1'));
-    expect(await search(op, { reset })).toMatch(/^race: inconclusive.*tally.*no call commits/);
+    expect(await search(op, { reset })).toMatch(/^race: inconclusive[^]*tally.*no call commits/);
     expect(await search(op, { reset, compareData: false })).toBe(PASSED);
   });
 
@@ -103,7 +103,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const op = () => row('update orders set token = default returning n');
     expect(await search(op, { reset })).toBe(PASSED);
     expect(await search(async () => void (await op()), { reset })).toMatch(
-      /^race: inconclusive.*orders\.token/,
+      /^race: inconclusive[^]*orders\.token/,
     );
   });
 
@@ -148,12 +148,10 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it.each([
     [{}, true],
     [{ compareData: true }, false],
-  ])('with %o, the summary names writes that only results check: %s', async (options, isNamed) => {
-    const write = vi.spyOn(process.stderr, 'write');
-    onTestFinished(() => write.mockRestore());
-    await raceOn(add, options);
+  ])('with %o, the result names writes that only results check: %s', async (options, isNamed) => {
+    const { unchecked } = await raceOn(add, options);
     expect(
-      write.mock.calls.join().includes('the writes of op were checked only through results'),
+      JSON.stringify(unchecked).includes('the writes of op were checked only through results'),
     ).toBe(isNamed);
   });
 
