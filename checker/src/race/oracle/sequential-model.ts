@@ -64,6 +64,7 @@ export class NondeterminismError extends Error {
 export interface Repetition {
   readonly round: unknown;
   readonly pauseMs: number;
+  /** Whether to skip a sequence whose difference has outlasted several repetitions. */
   readonly isQuick: boolean;
   /** Whether the sequence also runs with other IDs, to find the values that are derived from them. */
   readonly probes?: boolean;
@@ -169,24 +170,22 @@ export class SequentialModel {
     mismatches: readonly Mismatch[],
   ): (() => Promise<void>) | null {
     const { tolerance } = this.#comparer;
+    const { outcomes = [] } = state;
+    // Without services, no confirmation repeats the sequence later.
+    const isSimulated = outcomes[0]?.provenance.ids === null;
     const doubtfulIds = mismatches.filter((each) => tolerance.serialIds.needsProbe(each));
     const isDoubtful = (each: Mismatch): boolean =>
       tolerance.mayExcuse(each) ||
       doubtfulIds.includes(each) ||
-      (this.#isExact && each.place.area === 'error');
+      (isSimulated && each.place.area === 'error');
     const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
     if (repetition === null) return null;
-    const { outcomes = [] } = state;
     const rounds = (state.rounds ??= new Set());
     const keys = mismatches.map(
       ({ kind, place, expected }) => `${place.slot} ${kind === 'value' ? expected.text : kind}`,
     );
     const countOf = (key: string): number => this.#repeatedDifferences.get(key) ?? 0;
-    if (
-      repetition.isQuick &&
-      !this.#isExact &&
-      keys.some((key) => countOf(key) >= QUICK_REPETITIONS)
-    )
+    if (repetition.isQuick && !isSimulated && keys.some((key) => countOf(key) >= QUICK_REPETITIONS))
       return null;
     if (!rounds.has(repetition.round))
       return () => {

@@ -55,6 +55,10 @@ it.each<[string, Deliver]>([
     (count, at) => reject({ count, at, ms: Date.now() - at, key: randomUUID(), nth: ++requests }),
   ],
   ['a result with generated fields', (count, at) => ({ at, [randomUUID()]: count })],
+  [
+    'generated results and errors together',
+    (count) => (count === 1 ? { key: randomUUID() } : reject({ count, nth: ++requests })),
+  ],
 ])('finds a lost update in %s, and passes the fix', async (_, deliver) => {
   expect(await search(deliver, true)).toMatch(/not linearizable/);
   expect(await search(deliver, false)).toBe('nothing was found');
