@@ -57,6 +57,7 @@ describe('race searches that find no failure', () => {
           const db = slow({ read: () => 1 }, { real: true });
           return { op: () => db.read() };
         },
+        exhaustive,
       },
       'never overlapped',
     ],

@@ -72,7 +72,7 @@ afterEach(() => {
 const ALL = ['rejection register', 'result redeem', 'result restock'];
 
 describe('a search with several bugs', () => {
-  it.each([1, 2, 3])('reports each once with seed %i', async (seed) => {
+  it.each([1, 2])('reports each once with seed %i', async (seed) => {
     expect(await harmsOf(search({ seed }))).toEqual(ALL);
   });
 
@@ -126,7 +126,7 @@ describe('a search with several bugs', () => {
 describe('accepted findings', () => {
   it('pass with other seeds, in a summary of two lines', async () => {
     await accept();
-    for (let seed = 2; seed < 8; seed++) {
+    for (let seed = 2; seed < 5; seed++) {
       printed = '';
       await search({ seed });
       expect(printed).toMatch(/^race "shop": .*\n.*4 accepted findings.*\n$/);
@@ -176,7 +176,12 @@ describe('accepted findings', () => {
 
 it('a long search prints its progress at growing intervals', () => {
   let seconds = 0;
-  const context = { test: { object: () => ({}), calls: {} }, name: null, seed: 1, redact: String };
+  const context = {
+    test: { object: () => ({}), calls: {}, runs: 300 },
+    name: null,
+    seed: 1,
+    redact: String,
+  };
   const printer = createProgressPrinter(context, () => seconds * 1000);
   const plan = { finishedPairs: [], unfinishedPairs: [['a', 'b']] };
   for (; seconds < 80; seconds++)

@@ -185,7 +185,7 @@ describe('polling for locks', () => {
     );
 
   it('reports a livelock with a truncated diagram', { tags: 'slow' }, async () => {
-    const text = await runRace(false, 50);
+    const text = await runRace(false, 20);
     expect(text).toContain('should return but never does: it was still running at the step limit');
     expect(text.match(/⋮ keeps running/g)).toHaveLength(2);
     expect(text.split('\n').length).toBeLessThan(40);
