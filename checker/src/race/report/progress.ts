@@ -33,11 +33,8 @@ export function createProgressPrinter(context: ReportContext, now = realNow): Li
     },
     onSlowStep(step, finding) {
       hasNamedFinding = true;
-      const action =
-        step === 'shrinking'
-          ? step
-          : `replaying ${finding.run.skippedMs} ms in real time to confirm`;
-      print(`${action} ${formatSummary([finding], context.redact)}`);
+      const wait = step === 'replaying' ? ` for ${finding.run.skippedMs} ms of real time` : '';
+      print(`checking a possible failure${wait}: ${formatSummary([finding], context.redact)}`);
     },
   };
 }

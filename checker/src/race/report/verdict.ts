@@ -53,10 +53,12 @@ function describeOmissions({ unchecked, findings, progress, test, redact }: Conc
       ? `Also failed, but not examined: ${abridge(each.names ?? [])}.`
       : [];
   });
-  const isCutShort = unchecked.some(
-    ({ code }) => code === 'limit:time' || code === 'unexamined-failures',
-  );
-  if (progress !== null && !isExplained && (isCutShort || progress.plan.untriedPairs > 0))
+  const { unfinishedPairs = [], untriedPairs = 0 } = progress?.plan ?? {};
+  const isCutShort =
+    untriedPairs > 0 ||
+    (test.runs === undefined && unfinishedPairs.length > 1) ||
+    unchecked.some(({ code }) => code === 'limit:time' || code === 'unexamined-failures');
+  if (progress !== null && !isExplained && isCutShort)
     lines.push(
       `The search was partial, with ${describePairs(progress.plan)}. ${test.runs === undefined ? 'Set' : 'Raise'} \`runs\` to look for more findings.`,
     );
