@@ -5,6 +5,7 @@ import { CAUSE_TITLE } from '../../page/race-file.ts';
 import { findCause } from './cause.ts';
 import type { StepView } from './diagram.ts';
 import { FAULT_LABELS, buildDiagram, formatDiagram } from './diagram.ts';
+import { affects } from '../engine/access.ts';
 import type { Run } from '../engine/run.ts';
 import { shorten, wrap } from '../../wire/text.ts';
 import type { Statement } from './statements.ts';
@@ -134,6 +135,11 @@ function foldUnrelated(
     const isBoundary =
       (access.ends === true || beginsTransaction(statement)) &&
       cause.some(({ commitStep }) => commitStep === statement.commitStep);
+    // The cause is an estimate, so the other writes to its data stay visible.
+    const isRivalWrite =
+      isCall &&
+      cause.some(({ column }) => column === statement.column) &&
+      cause.some((each) => each.column !== statement.column && affects(access, each.access));
     if (number > 0) {
       fold(views, statement, { text: `[${number}] ${nameOf(statement)}` });
       const isOvertaken =
@@ -144,7 +150,7 @@ function foldUnrelated(
         views.set(response.step, { text: `[${number}] is answered` });
     } else if (turn.owner === SETUP_OWNER && step < run.setupSteps) fold(views, statement, null);
     else if (views.has(step) || (isCall && isNotable)) continue;
-    else if (fillsRenamedFile(statement, statements, cause))
+    else if (isRivalWrite || fillsRenamedFile(statement, statements, cause))
       fold(views, statement, { text: shorten(statement.text, RESPONSE_LENGTH_MAX) });
     else if (isBoundary) fold(views, statement, { text: statement.text.replace(/;.*/, '') });
     else fold(views, statement);

@@ -44,9 +44,19 @@ const describeObsolete = ({ obsolete, acceptedFile }: Conclusion): string[] =>
 function describeOmissions({ unchecked, findings, progress, test, redact }: Conclusion): string[] {
   // The hints of such a finding explain why it has ended the search.
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
+  const isDamaging = (method: string): boolean =>
+    findings.some(
+      ({ harm, methods }) => harm === 'data' && methods.every((each) => each === method),
+    );
   const lines = unchecked.flatMap((each) => {
     if (each.finding)
       return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
+    if (each.code === 'results-only') {
+      const names = (each.names ?? []).filter((name) => !isDamaging(name));
+      return names.length === 0 || progress === null
+        ? []
+        : `Only the results of ${abridge(names)} were checked. Set \`compareData: true\` to check their writes too.`;
+    }
     if (each.code === 'aborted' && !isExplained)
       return `The search ended early: ${redact(describeUnchecked(each))}`;
     return each.code === 'unexamined-failures'
@@ -56,7 +66,7 @@ function describeOmissions({ unchecked, findings, progress, test, redact }: Conc
   const { unfinishedPairs = [], untriedPairs = 0 } = progress?.plan ?? {};
   const isCutShort =
     untriedPairs > 0 ||
-    (test.runs === undefined && unfinishedPairs.length > 1) ||
+    (unfinishedPairs.length > 0 && Object.keys(test.calls).length > 1) ||
     unchecked.some(({ code }) => code === 'limit:time' || code === 'unexamined-failures');
   if (progress !== null && !isExplained && isCutShort)
     lines.push(
