@@ -481,7 +481,7 @@ export class World {
       }
       await drainMicrotasks();
     }
-    this.limitsReached.add('real-work');
+    this.limitsReached.add('real work');
   }
 }
 

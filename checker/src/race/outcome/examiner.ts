@@ -220,7 +220,7 @@ export class Examiner {
         limits.length > 0 && !isConcurrent && (await this.#repeat(failure)) === null;
       return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
     }
-    // Skipped time has caused no false alarm, so the search may go on skipping it.
+    // Skipped time has caused no false alarm, so the search can continue to skip it.
     clock.isRealTime = isRealTime;
     if (isVirtual) return withCaveat('virtual-time');
     if (!clock.hasGivenUp) return finding;

@@ -7,6 +7,7 @@ import type { Runner } from '../runner.ts';
 import { budgetOf } from '../search/budget.ts';
 import type { SearchProgress } from '../search/search.ts';
 import type { Code, Unchecked } from './unchecked.ts';
+import { fromLimit } from './unchecked.ts';
 
 const when = (
   applies: boolean | undefined,
@@ -60,7 +61,7 @@ export function findUnchecked(
     ...gapsOf(),
     ...(progress === null ? [] : ofSearch(test, runner, progress)),
     ...ofServices(test, runner),
-    ...[...limits.reached].map((limit) => ({ code: `limit:${limit}` as const })),
+    ...[...limits.reached].map(fromLimit),
     ...judge.unchecked,
   ];
 }

@@ -1,5 +1,6 @@
 /** The codes for everything that a test can leave unchecked, and the effect of each on its verdict. */
 
+import type { Limit } from '../engine/limits.ts';
 import type { Finding } from './finding.ts';
 
 export const CODES = {
@@ -101,6 +102,10 @@ export interface Unchecked {
   /** The failure that could be neither confirmed nor refuted. */
   readonly finding?: Finding;
 }
+
+export const fromLimit = (limit: Limit): Unchecked => ({
+  code: `limit:${limit.replace(' ', '-')}` as Code,
+});
 
 export const hasEffect = ({ code }: Unchecked, effect: Effect): boolean =>
   (CODES[effect] as readonly Code[]).includes(code);

@@ -6,6 +6,7 @@ import { BACKGROUND_MS } from '../services/shared-clock.ts';
 import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Caveat, Finding } from '../outcome/finding.ts';
+import { fromLimit } from '../outcome/unchecked.ts';
 import { describeUnchecked } from './unchecked.ts';
 
 const NOT_REPRODUCIBLE_HINT =
@@ -43,7 +44,7 @@ export function hintsFor(
   };
   const limits = [...run.limitsReached]
     .filter((limit) => limit !== 'schedule')
-    .map((limit) => describeUnchecked({ code: `limit:${limit}` }));
+    .map((limit) => describeUnchecked(fromLimit(limit)));
   const hasBackground = run.trace
     .slice(run.setupSteps)
     .some(({ turn, lateMs }) => turn.owner === SETUP_OWNER || turn.kind === 'timer' || lateMs > 1);

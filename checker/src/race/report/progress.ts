@@ -21,7 +21,7 @@ export function createProgressPrinter(context: ReportContext, now = realNow): Li
       const elapsedMs = now() - startMs;
       if (finding !== undefined && !hasNamedFinding && elapsedMs > FINDING_MS) {
         hasNamedFinding = true;
-        print(`searching on after ${formatSummary([finding], context.redact)}`);
+        print(`found: ${formatSummary([finding], context.redact)}`);
       }
       if (elapsedMs < dueMs) return;
       dueMs = elapsedMs + Math.min(elapsedMs, PAUSE_MS.max);

@@ -295,7 +295,7 @@ export class Services implements Host, RealServices<World> {
         isWaiting() && this.#faults.hasOccurred && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
       if (mayFire && this.#background.fireDriverTimer(world.firstTimerMs)) {
         this.clock.advance(true);
-        if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real-work');
+        if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real work');
         continue;
       }
       if (await this.clock.awaitTimer(isWaiting(), sleep)) continue;
