@@ -304,7 +304,7 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
   ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
 
   it('in a command whose key has no fixed position', async () => {
-    const base = counter((n) => redis.sort('all', 'ALPHA', 'LIMIT', 0, n, 'STORE', 'taken'));
+    const base = counter((n) => redis.sort('all', 'LIMIT', 0, n, 'ALPHA', 'STORE', 'taken'));
     await expectVerdicts({
       ...base,
       reset: () => redis.del('taken').then(base.reset),
