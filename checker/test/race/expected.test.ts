@@ -33,7 +33,7 @@ it.each<[string, (count: number) => unknown, string]>([
   [
     'a class instance',
     (value) => Object.assign(new Counter(), { value }),
-    'Expected Counter { value: 2 }, but got Counter { value: 1 }.',
+    'Expected value to be 2, but got 1.',
   ],
 ])('reports the expected result when it is %s', async (_, convert, message) => {
   expect(await raceCounter(convert)).toContain(message);

@@ -99,7 +99,7 @@ if (recordedDir === null) {
       for (let seed = 0; seed < runs(5); seed++) {
         const message = await runRace(name, reproduction, 'wrong', {
           seed: seed * 1000,
-          runs: 400,
+          runs: 1000,
         });
         runsToFailure.push(Number(/Found in run (\d+)/.exec(message)?.[1]));
       }
