@@ -1,5 +1,7 @@
 /** Records where the integer IDs of one run came from, so that only generated ones are renamed. */
 
+import { isReference } from './values.ts';
+
 export interface IdOrigin {
   /** The table or counter that the ID belongs to, or an empty string if that is unknown. */
   readonly source: string;
@@ -10,16 +12,20 @@ export interface IdOrigin {
   readonly position: number | 'new' | 'fixed';
   /** The call that received the ID. */
   readonly owner: string;
+  /** Whether a caller may have chosen the ID. */
+  readonly mayBeArgument?: boolean;
 }
 
+const ID_FIELDS = new Set(['id', '_id', 'insertId']);
+
 export class IdOrigins {
-  /** @deprecated This set is always empty. */
+  /** The calls that have sent a request which can create a record. */
   readonly creators = new Set<string>();
   /** Whether a service whose counters are unknown may have issued IDs. */
   isOpaque = false;
   /** Whether a counter was advanced that may count something other than IDs. */
   hasAlteredData = false;
-  /** @deprecated This set is always empty. */
+  /** The integers in the arguments of the calls so far. */
   readonly passedIn = new Set<string>();
   readonly #origins = new Map<string, IdOrigin[]>();
 
@@ -31,6 +37,34 @@ export class IdOrigins {
     const known = this.of(id);
     if (!known.some(({ source, owner }) => source === origin.source && owner === origin.owner))
       this.#origins.set(id, [...known, origin]);
+  }
+
+  /**
+   * Adds the `id` fields of a result that the calls may have issued from a counter in memory or in a
+   * script. No experiment can move such a counter, and released tests rely on this convention. The
+   * outcome names each field in which it excused a difference.
+   */
+  addDeclared(result: unknown, owner: string): void {
+    const seen = new Set<unknown>();
+    const visit = (value: unknown, mayBeNew: boolean): void => {
+      if (!isReference(value) || ArrayBuffer.isView(value) || seen.has(value)) return;
+      seen.add(value);
+      for (const [field, part] of Object.entries(value)) {
+        const isId = mayBeNew && ID_FIELDS.has(field) && !isReference(part);
+        const id = isId ? /^\D*([1-9]\d*)\D*$/.exec(String(part))?.[1] : undefined;
+        if (id !== undefined && this.of(id).length === 0)
+          this.add(id, {
+            source: '',
+            position: 'new',
+            owner: '',
+            mayBeArgument: this.passedIn.has(id),
+          });
+        // A list may show the records of other calls.
+        visit(part, mayBeNew || Array.isArray(value));
+      }
+    };
+    if (this.isOpaque || this.creators.size > 0)
+      visit(result, this.isOpaque || this.creators.has(owner));
   }
 
   of(id: string): readonly IdOrigin[] {

@@ -252,11 +252,16 @@ export async function invokeMethod(
   onReturn?.(result);
   const world = currentWorld();
   if (!world?.services) return result;
-  const argsText = args.some(isReference) ? inspect(args) : args.map(String).join();
-  world.requests.set(plannedCall.id, { method, argsText, counts: new Map() });
+  const textOf = (list: unknown[]): string =>
+    list.some(isReference) ? inspect(list) : list.map(String).join();
+  world.requests.set(plannedCall.id, { method, argsText: textOf(args), counts: new Map() });
+  for (const [digits] of textOf(results.resolve(args)).matchAll(/\d+/g))
+    world.ids.passedIn.add(digits);
   world.activeCalls++;
   try {
-    return await toPlainResult(await result);
+    const plain = await toPlainResult(await result);
+    world.ids.addDeclared(plain, plannedCall.id);
+    return plain;
   } finally {
     world.activeCalls--;
   }

@@ -15,6 +15,8 @@ export class SerialIds {
   /** The slots in which a sequential execution had an integer that no counter generated. */
   readonly #refuted = new Set<string>();
   readonly #probed = new Set<string>();
+  /** The slots that have held an ID which no caller chose. */
+  readonly #issuing = new Set<string>();
 
   get revision(): number {
     return this.#tables.size + this.#refuted.size;
@@ -26,14 +28,16 @@ export class SerialIds {
 
   /** Returns the renamings under which two IDs name the same row, or null if they cannot. */
   bind(pair: Pair): Binding[] | null {
-    const { place, expected } = pair;
+    const { place, expected, actual } = pair;
     if (isPlainInteger(expected)) this.#refuted.add(place.slot);
     const { from, to, tables } = trace(pair);
     if (tables.length === 0) return null;
+    if (isIssued(expected, from) || isIssued(actual, to)) this.#issuing.add(place.slot);
     const inSlot = { scope: place.slot, from, to };
     const known = expected.idOf ? new Set([expected.idOf]) : this.#tables.get(place.slot);
     if (known === undefined) {
       if (this.#refuted.has(place.slot) || !this.#probed.has(place.slot)) return null;
+      if (!this.#issuing.has(place.slot)) return null;
       if (from !== to) this.assumedPaths.add(place.path);
       return [inSlot];
     }
@@ -66,6 +70,9 @@ export class SerialIds {
     return true;
   }
 }
+
+const isIssued = ({ provenance }: Pair['actual'], id: string): boolean =>
+  provenance.ids?.of(id).some(({ mayBeArgument }) => !mayBeArgument) === true;
 
 function isPlainInteger(tree: Pair['actual']): boolean {
   const [integer] = splitInteger(tree) ?? [];

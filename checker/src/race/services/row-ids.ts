@@ -66,6 +66,8 @@ export class RowIds {
       origin: { owner },
     } = message;
     ids.isOpaque ||= effects.isWrite && message.service.kind === 'server' && content === undefined;
+    const isSql = content !== undefined && 'sql' in content;
+    if (isSql ? effects.inserted.length > 0 : effects.isWrite) ids.creators.add(owner);
     const issued = effects.isWrite ? this.#issued.get(owner) : undefined;
     for (const id of issued === undefined ? [] : storedIntegers(message)) {
       if (issued?.has(id)) ids.add(id, { source: '', position: 'new', owner });

@@ -37,6 +37,19 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     expect(await search(() => log().then(store))).toBe(PASSED);
   });
 
+  it('renames the declared IDs of a counter in memory, and still finds a duplicate', async () => {
+    let last = 0;
+    const options = { reset: () => reset().then(() => void (last = 0)) };
+    const create = async (id: number) => {
+      await rows('insert into items (at) values ($1)', id);
+      return { id, position: `${String(await add())}0` };
+    };
+    const { limits } = await raceOn(() => create(++last), options);
+    expect(String(limits)).toContain('op.id');
+    const stale = () => create(last + 1).finally(() => last++);
+    expect(await search(stale, options)).toMatch(/^not linearizable/);
+  });
+
   it('passes a value that is derived from an ID', async () => {
     const op = async () => [
       createHash('md5')
