@@ -2,7 +2,7 @@
 const KVPAXOS = 'src/systems/kvpaxos';
 /** The store that users deploy. */
 const STORE = `${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|runtime)`;
-const PURE = `^(checker/src/(?!(cli|page/client|race|record|text|vitest)/)|src/base/|${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|testing/(sim|world|mutants))/)`;
+const PURE = `^(checker/src/(?!(cli|page/client|race|record|text|vitest|wire)/)|src/base/|${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|testing/(sim|world|mutants))/)`;
 /** The commands that exist only for kvpaxos. */
 const KVPAXOS_COMMANDS = 'src/cli/(store/|mutants/|kvpaxos[.]ts)';
 /** The checker's core types, which every checker layer may import. */
@@ -62,7 +62,8 @@ const allow = {
   'checker/src/formats': [CHECKER_API, 'checker/src/text/json-(token|parser).ts'],
   'checker/src/generate': [CHECKER_API],
   'checker/src/page': [CHECKER_API],
-  'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts'],
+  'checker/src/race': [CHECKER_API, 'checker/src/page/race-file.ts', 'checker/src/wire'],
+  'checker/src/wire': [],
   'checker/src/record': [CHECKER_API],
   'checker/src/transactions': ['checker/src/base', 'checker/src/models/scalar.ts', ...CORE_TYPES],
   'checker/src/async': ['checker/src/base', 'checker/src/check', ...CORE_TYPES],
@@ -141,12 +142,12 @@ const allow = {
     'src/(base|lab|systems/(shared|definition))',
   ],
   'src/systems/process': [
-    'checker/src/race/services/wire.ts',
+    'checker/src/wire/index.ts',
     CHECKER_API,
     'src/(base|platform|lab|doctor/programs|systems/(shared|eventual|definition))',
   ],
   'src/systems/simulated': [
-    'checker/src/race/(index|services/wire).ts',
+    'checker/src/(race|wire)/index.ts',
     'src/(base|platform|lab|systems/(shared|process|object/watchdog))',
   ],
   'src/systems/maelstrom': [
@@ -163,6 +164,16 @@ const allow = {
   'src/cli': ['checker/src/(|formats/|page/|text/)index.ts', 'src/'],
   'src/index.ts': ['checker/src/index.ts', 'src/'],
 };
+const RACE = 'checker/src/race';
+/** The parts of `race` that each of its layers may not import, not even for their types. */
+const raceLayers = {
+  engine: 'services(?!/request-access)|search|oracle|outcome|runner',
+  libraries: 'search|oracle|outcome|runner',
+  services: 'search|outcome|runner',
+  oracle: 'search|outcome|runner',
+  search: 'outcome',
+  report: 'runner',
+};
 /** Escapes the dots in a path. A path that contains a group is already a regular expression. */
 const toPattern = (path) => (path.includes('(') ? path : path.replace(/[.]/g, '\\.'));
 
@@ -178,6 +189,30 @@ module.exports = {
         pathNot: [`^${toPattern(from)}(/|$)`, ...to.map((path) => `^${toPattern(path)}`)],
       },
     })),
+    ...Object.entries(raceLayers).map(([from, to]) => ({
+      name: `race-layer:${from}`,
+      severity: 'error',
+      from: { path: `^${RACE}/${from}/` },
+      to: { path: `^${RACE}/(${to})[/.]` },
+    })),
+    {
+      name: 'race-wording-decides-nothing',
+      severity: 'error',
+      from: { pathNot: `^${RACE}/(report/|(race|index)[.]ts)` },
+      to: { path: `^${RACE}/report/` },
+    },
+    {
+      name: 'race-search-reads-no-clock',
+      severity: 'error',
+      from: { path: `^${RACE}/search/` },
+      to: { path: `perf_hooks|^${RACE}/engine/real-calls|^checker/src/wire/wait` },
+    },
+    {
+      name: 'race-decision-is-pure',
+      severity: 'error',
+      from: { path: `^${RACE}/outcome/decide` },
+      to: { pathNot: `^${RACE}/outcome/(signature|unchecked)` },
+    },
     {
       name: 'kvpaxos-is-a-plugin',
       comment: 'Generic code reaches kvpaxos only through src/builtin.',

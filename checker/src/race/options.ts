@@ -1,8 +1,8 @@
 /** Resolves deprecated option names and finds options that have no effect. */
 
-import type { MethodArbitraries } from './generate.ts';
-import type { Invariant } from './invariant.ts';
-import type { Call } from './plan.ts';
+import type { MethodArbitraries } from './search/generate.ts';
+import type { Invariant } from './engine/invariant.ts';
+import type { Call } from './engine/plan.ts';
 import type { CallTiming, RaceOptions } from './types.ts';
 import { unknownOptions } from './unknown-options.ts';
 
@@ -34,6 +34,7 @@ const RACE_OPTIONS = [
   'lateMs',
   'name',
   'keep',
+  'accepted',
 ] as const;
 
 type Option = (typeof RACE_OPTIONS)[number];
@@ -86,7 +87,7 @@ export function ignoredOptions(
   if (!has('services')) ignore(['compareData'], 'without `services`');
   if (has('replay')) {
     ignore(
-      ['clients', 'runs', 'thorough', 'seed', 'exhaustive', 'lateMs', 'keep'],
+      ['clients', 'runs', 'thorough', 'seed', 'exhaustive', 'lateMs', 'keep', 'accepted'],
       'with `replay`, which replays one run. Remove `replay` to search',
     );
     return warnings;

@@ -1,16 +1,16 @@
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { accessesOf, conflicts } from '../../src/race/access.ts';
-import { Arguments } from '../../src/race/directed/arguments.ts';
-import { pathsOf } from '../../src/race/directed/paths.ts';
-import { Planner } from '../../src/race/directed/planner.ts';
+import { accessesOf, conflicts } from '../../src/race/engine/access.ts';
+import { Arguments } from '../../src/race/search/directed/arguments.ts';
+import { pathsOf, stepsOf } from '../../src/race/search/directed/paths.ts';
+import { Planner } from '../../src/race/search/directed/planner.ts';
 import type { PendingEvent, Slow } from '../../src/race/index.ts';
 import { race } from '../../src/race/index.ts';
-import { runExclusively } from '../../src/race/install.ts';
-import { methodAccess } from '../../src/race/method-access.ts';
-import { createRng, pick } from '../../src/race/rng.ts';
+import { runExclusively } from '../../src/race/engine/install.ts';
+import { methodAccess } from '../../src/race/engine/method-access.ts';
+import { createRng, pick } from '../../src/race/engine/rng.ts';
 import { Runner } from '../../src/race/runner.ts';
-import { planWorkflow } from '../../src/race/workflow.ts';
+import { planWorkflow } from '../../src/race/engine/workflow.ts';
 import { createStore, readSettings } from './store.ts';
 
 const SEARCH = { seed: 1, runs: 12, keep: false } as const;
@@ -166,15 +166,18 @@ describe('the planned orders of a pair', { tags: 'slow' }, () => {
               schedule,
             );
             missing.delete(await outcome());
-            return schedule;
+            return { schedule, hasFailed: false };
           },
         });
         await runExclusively(async () => {
           const learn = async (method: string) =>
             pathsOf(
-              await runner.executeSequence(
-                planWorkflow([], { setup: [[method]], clients: [] }, () => null),
+              stepsOf(
+                await runner.executeSequence(
+                  planWorkflow([], { setup: [[method]], clients: [] }, () => null),
+                ),
               ),
+              new Set(),
             );
           for (const path of await learn('a')) planner.addPath(path, await learn('b'));
           while (planner.hasWork) await planner.step();
@@ -203,9 +206,18 @@ describe('the coverage of a pass', () => {
   it('names the unfinished pairs, and the methods that never succeeded or wrote', async () => {
     vi.stubEnv('RACE_THOROUGH', '');
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    expect((await race(test)).coverage).toMatchObject({ isFinished: false, finishedPairs: [] });
-    expect(write.mock.lastCall?.[0]).toContain(
-      'unfinished: add + add, add + count; never succeeded: admin; never wrote: count, admin; set `thorough: true`',
+    const { coverage, unchecked } = await race(test);
+    expect(coverage).toMatchObject({
+      isFinished: false,
+      finishedPairs: [],
+      neverWrote: ['count', 'admin'],
+    });
+    expect(unchecked).toContainEqual({
+      code: 'unfinished-pairs',
+      message: expect.stringContaining('add + add, add + count'),
+    });
+    expect(write.mock.lastCall?.[0]).toMatch(
+      /^race ".*": partial search.*\n {2}0 of 2 pairs finished.*never-succeeded \(admin\)\n$/,
     );
   });
 

@@ -51,6 +51,17 @@ describe('race searches that find no failure', () => {
       'Wrap only its dependencies',
     ],
     [
+      'calls to a real dependency are synchronous',
+      {
+        object: (slow) => {
+          const db = slow({ read: () => 1 }, { real: true });
+          return { op: () => db.read() };
+        },
+        exhaustive,
+      },
+      'never overlapped',
+    ],
+    [
       'asynchronous calls never overlap',
       { object: () => ({ op: () => racyIncrement(new Counter()) }), exhaustive },
       'never overlapped',
@@ -94,7 +105,7 @@ describe('race searches that find no failure', () => {
     await search({ name: 'n', object: (slow: Slow) => atomic(slow, { fails: true }) });
     expect(write).toHaveBeenCalledExactlyOnceWith(
       expect.stringMatching(
-        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n {2}coverage: .+\n$/,
+        /^race "n": passed, 30 runs, \d+ of \d+ operations completed, \d+ overlapped, \d+ faults applied\n {2}1 of 1 pair finished\n$/,
       ),
     );
   });

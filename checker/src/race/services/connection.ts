@@ -4,23 +4,22 @@
  */
 
 import type { Socket } from 'node:net';
-import { drainMicrotasks } from '../event-loop.ts';
-import type { RequestFault } from '../pending-event.ts';
-import { outsideSimulation } from '../world.ts';
+import { drainMicrotasks } from '../engine/event-loop.ts';
+import type { RequestFault } from '../engine/pending-event.ts';
+import { outsideSimulation } from '../engine/world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
-import { isScheduled, scheduleTimeout, toSentRequest } from './exchange.ts';
+import { isScheduled, scheduleTimeout, sendWatched, toSentRequest } from './exchange.ts';
 import type { Origin } from './host.ts';
-import { isFenced, isTest } from './sender.ts';
+import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
-import { Link } from './link.ts';
+import { Link } from '../../wire/link.ts';
 import { Outbox } from './outbox.ts';
-import type { Codec, Received, Request, Response, Session } from './protocols/protocol.ts';
-import { UnsupportedError } from './protocols/protocol.ts';
-import { Reader } from './protocols/reader.ts';
+import type { Codec, Query, Received, Request, Response, Session } from '../../wire/protocol.ts';
+import { UnsupportedError } from '../../wire/protocol.ts';
+import { Reader } from '../../wire/reader.ts';
 import { Tap } from './tap.ts';
-import { INTERRUPTED } from './transaction.ts';
 
 type Reply = Received<Response>;
 
@@ -92,7 +91,7 @@ export class Connection {
     });
     const { marker } = protocol;
     if (isNew || marker === undefined) return;
-    void this.#link.exclusively(async () => {
+    void this.#exclusively(async () => {
       await this.#link.synchronize(marker, this.#tap.deliver);
       if (this.users.unanswered.size === 0) await this.#identify(null);
     });
@@ -154,7 +153,7 @@ export class Connection {
     const { marker } = this.#context.settings.protocol;
     if (marker === undefined || !this.#isIdle) return null;
     if (this.#codec.isListening === true && this.#link.ownWork === null)
-      return this.#link.exclusively(() => this.#link.query(marker.bytes));
+      return this.#exclusively(() => this.#link.query(marker.bytes));
     return this.users.unanswered.size === 0 ? this.#link.ownWork : null;
   }
 
@@ -175,7 +174,7 @@ export class Connection {
     }
     if (isWaiting && session) await this.#context.monitor?.unblock(session.id, 'error');
     const release = holdsSession && this.#isIdle && this.#codec.releaseSession?.();
-    if (release) await this.#link.exclusively(() => this.#link.query(release));
+    if (release) await this.#exclusively(() => this.#link.query(release));
   }
 
   /** Rolls back a transaction that the run's calls left open. */
@@ -184,7 +183,7 @@ export class Connection {
     const rollback = this.#codec.rollback?.();
     if (!rollback || !this.#isIdle || this.users.unanswered.size > 0) return;
     if (!this.users.transaction.finishRun(this.#context.otherRequests > 0)) return;
-    await this.#link.exclusively(() => this.#link.query(rollback));
+    await this.#exclusively(() => this.#link.query(rollback));
   }
 
   /** Returns the socket to the application, as soon as no response to a query of our own is outstanding. */
@@ -203,6 +202,10 @@ export class Connection {
     this.socket.uncork();
     const response = this.#link.reader.flush();
     if (response.length > 0 && !this.isClosed) this.#tap.deliver(response);
+  }
+
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return outsideSimulation(() => this.#link.exclusively(work));
   }
 
   async #identify(request: Request | null): Promise<void> {
@@ -250,12 +253,12 @@ export class Connection {
     this.isOpening = false;
     this.#markSent(exchange);
     if (request.kind !== 'handshake' && this.session === undefined)
-      void this.#link.exclusively(() => this.#identify(request)).catch(host.fail);
+      void this.#exclusively(() => this.#identify(request)).catch(host.fail);
     await this.#link.ownWork;
     if (request.cancels !== undefined) await this.#context.prepareCancel(request.cancels, origin);
     const fault = chosenFault !== null && this.users.mayFail(exchange) ? chosenFault : null;
     const isAdmitted = this.users.transaction.admit(exchange);
-    if (!isAdmitted) this.#context.limits.add(INTERRUPTED);
+    if (!isAdmitted) this.#context.limits.add('interrupted-transaction');
     const isSent = isAdmitted && fault !== 'refused';
     let response: Reply | null = null;
     if (isFenced(origin) && isScheduled(exchange)) response = await this.#reject(exchange);
@@ -269,15 +272,12 @@ export class Connection {
     this.users.unanswered.delete(exchange);
     if (response === null || fault === 'lost') {
       const text = `connection lost ${response === null ? 'before' : 'after'} the server executed the request`;
-      return this.#answer(
-        exchange,
-        { describe: () => text },
-        () => void this.socket.destroy(connectionReset()),
-      );
+      const close = (): void => void this.socket.destroy(connectionReset());
+      return this.outbox.answer(exchange, { describe: () => text }, this.users, close);
     }
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)
-      this.#answer(exchange, response, () => this.#tap.deliver(response.bytes));
+      this.outbox.answer(exchange, response, this.users, () => this.#tap.deliver(response.bytes));
     for (const notify of this.#laterNotifications.splice(0)) notify();
     if (this.#link.reader.hasEnded) this.#deliverEnd();
     next();
@@ -287,7 +287,7 @@ export class Connection {
   async #reject(exchange: Exchange): Promise<Reply | null> {
     const { request } = exchange;
     const link = this.#link;
-    const bytes = await link.exclusively(async () => this.#codec.reject?.(request, link.query));
+    const bytes = await this.#exclusively(async () => this.#codec.reject?.(request, link.query));
     this.#unsent.delete(request.bytes);
     if (bytes !== undefined) return { bytes, describe: () => 'not sent' };
     return this.users.mayClose() ? null : this.#send(exchange, false);
@@ -309,22 +309,43 @@ export class Connection {
       this.#markSent(exchange);
       return link.send(request, world ? this.#removeTimeout(exchange) : request.bytes);
     };
-    if (world && expiry) notes.push(...(await expiry.catchUp(request, world.nowMs)));
+    if (world && expiry)
+      for (const key of await expiry.catchUp(request, world.nowMs)) {
+        notes.push(`${key} has expired`);
+        world.hasExpiredKey = true;
+      }
     const wasOpen = this.#isInTransaction;
     let wrapped: Promise<Reply> | null | undefined;
     if (world !== null && (party === 'call' || (party === 'setup' && exchange.origin.instance))) {
       wrapped = expiry?.observe(request, world, link, send);
       if (maySplit && !world.direct && !world.isConcurrent)
-        wrapped ??= codec.deferCommit?.(request, link.query, send, () =>
-          this.#offerCommit(exchange),
+        wrapped ??= codec.deferCommit?.(
+          request,
+          link.query,
+          () => this.#watch(exchange, link.query, send),
+          () => this.#offerCommit(exchange),
         );
     }
-    const response = await (wrapped ? link.exclusively(() => wrapped) : send());
+    const query: Query = (bytes) => this.#exclusively(() => link.query(bytes));
+    const response = await (wrapped
+      ? this.#exclusively(() => wrapped)
+      : this.#watch(exchange, query, send));
     this.users.noteResponse(exchange, response, this.#isInTransaction);
     const mayDeadlock = party === 'call' && host.world?.direct !== true;
     const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
-    if (setting) await this.#link.exclusively(() => link.query(setting));
+    if (setting) await this.#exclusively(() => link.query(setting));
     return response;
+  }
+
+  #watch(exchange: Exchange, query: Query, send: () => Promise<Reply>): Promise<Reply> {
+    const state = (): 'idle' | 'transaction' | null => {
+      const current = this.#isRestoring
+        ? null
+        : (this.#codec.stateAround?.(exchange.request) ?? null);
+      // A pooler keeps a session only for one transaction.
+      return this.session || current === 'transaction' ? current : null;
+    };
+    return sendWatched(this.#context, exchange, { query, state }, send);
   }
 
   /** Returns the bytes to send. The scheduler times the test's blocking commands, if it can end them. */
@@ -389,22 +410,6 @@ export class Connection {
     else notify();
   }
 
-  #answer(exchange: Exchange, { describe, generatedIds }: Response, deliver: () => void): void {
-    const { request, origin } = exchange;
-    const mayFail = this.users.mayFail(exchange);
-    this.outbox.respond(
-      {
-        kind: 'answer',
-        label: `${request.label}=`,
-        origin,
-        generatedIds,
-        mayFail,
-        describe: () => [`⇒ ${describe()}`],
-      },
-      isScheduled(exchange),
-      deliver,
-    );
-  }
   #close(): void {
     this.isClosed = true;
     this.#link.close('the connection was closed');

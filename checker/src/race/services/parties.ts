@@ -6,12 +6,12 @@ import {
   createHook,
   executionAsyncResource,
 } from 'node:async_hooks';
-import { currentInstance, instanceStorage } from '../instance.ts';
-import type { Replacements } from '../replacements.ts';
-import { SETUP_OWNER, currentWorld, outsideSimulation } from '../world.ts';
+import { currentInstance, instanceStorage } from '../engine/instance.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import { SETUP_OWNER, currentWorld, outsideSimulation } from '../engine/world.ts';
 import type { Host, Origin } from './host.ts';
-import type { Party } from './sender.ts';
-import { isTest } from './sender.ts';
+import type { Party } from '../../wire/sender.ts';
+import { isTest } from '../../wire/sender.ts';
 
 /** These operations continue the code that started them. A timer starts independent work. */
 const CONTINUATION = /^(Immediate|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/;
@@ -73,7 +73,7 @@ export class Parties {
     return this.#immediate?._destroyed === false;
   }
 
-  captureOrigin(place: string | null, hasBegunCalls: boolean): Origin {
+  captureOrigin(places: Origin['places'], hasBegunCalls: boolean): Origin {
     const { world } = this.#host;
     const sender = this.#current();
     const instance = isTest({ party: sender }) ? currentInstance() : undefined;
@@ -94,7 +94,7 @@ export class Parties {
       isTest({ party })
         ? run(work)
         : context.runInAsyncScope(() => this.#resumeOutside(party, work));
-    return { owner, party, instance, place, enter, run, resume };
+    return { owner, party, instance, places, enter, run, resume };
   }
 
   #current(): Party {

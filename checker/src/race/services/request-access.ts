@@ -1,7 +1,7 @@
 /** Derives the read and write sets of a request to a service. */
 
-import { UNKNOWN_ACCESS } from '../access.ts';
-import type { Access } from '../pending-event.ts';
+import { UNKNOWN_ACCESS } from '../engine/access.ts';
+import type { Access } from '../engine/pending-event.ts';
 import type { Effects, RequestText } from './effects.ts';
 import { bareName, sqlEffects } from './effects.ts';
 
@@ -11,7 +11,10 @@ const ROW_LOCK = /\bfor\s+(update|share|no\s+key|key)\b|\block\s+in\s+share\b/i;
 const NAMED_LOCK = /advisory|\b(get|release)_lock\b/i;
 const CONDITIONAL_INSERT = /\b(conflict|duplicate|ignore|select|update|delete|replace|merge)\b/i;
 
-export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(sql)): Access {
+export function sqlAccess(
+  sql: string,
+  { named, written, inserted }: Effects = sqlEffects(sql),
+): Access {
   const namesOf = (tables: readonly string[]): string[] => [
     ...new Set(tables.map((table) => bareName(table).toLowerCase())),
   ];
@@ -21,7 +24,7 @@ export function sqlAccess(sql: string, { named, written }: Effects = sqlEffects(
   const ends = TRANSACTION_END.test(sql);
   if (reads.length + writes.length === 0 && !ends && !NO_DATA.test(sql)) return UNKNOWN_ACCESS;
   const isInsert = /^\s*insert\b/i.test(sql) && !CONDITIONAL_INSERT.test(sql);
-  return { reads, writes, inserts: isInsert ? writes : [], ends };
+  return { reads, writes, inserts: isInsert ? namesOf(inserted) : [], ends };
 }
 
 export function requestAccess({ content, label }: RequestText, effects: Effects): Access {

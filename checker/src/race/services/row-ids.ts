@@ -1,15 +1,22 @@
 /** Tells the IDs that a run generated from those of rows that existed before its calls. */
 
-import type { IdOrigin } from '../id-origins.ts';
-import type { World } from '../world.ts';
+import type { IdOrigin } from '../engine/id-origins.ts';
+import type { World } from '../engine/world.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Message } from './host.ts';
-import type { GeneratedId } from './protocols/protocol.ts';
+import type { Content, GeneratedId } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
 
 /** Only the highest IDs are read. Lower ones count as fixed. */
 const IDS_MAX = 200;
+
+const ID_GAP = '7';
+
+interface Counter {
+  readonly name: string;
+  readonly advance: () => Promise<unknown>;
+}
 
 interface Column {
   readonly read: () => Promise<readonly (readonly unknown[])[] | undefined>;
@@ -18,10 +25,22 @@ interface Column {
 }
 
 export class RowIds {
+  /** The session IDs and local ports of all connections so far. */
+  readonly connectionIds = new Set<string>();
+  /** For each call, its latest request. */
+  readonly #contents = new Map<string, Content>();
+  /** For each Redis counter that has issued IDs, a function that advances it. */
+  readonly #counters = new Map<string, Counter['advance']>();
   readonly #columns = new Map<string, Column>();
   readonly #inserted = new Set<string>();
   /** The effects of the latest request, by call and label. */
   readonly #requests = new Map<string, Effects>();
+
+  /**
+   * For each call, the integers that its writes have returned from a server without a catalog. Such
+   * an integer may be an ID if the call goes on to store it.
+   */
+  readonly #issued = new Map<string, Map<string, readonly Counter[]>>();
 
   /** All IDs of a column count as new in the run that discovers it. */
   get columnCount(): number {
@@ -31,14 +50,30 @@ export class RowIds {
   async beginCalls(): Promise<void> {
     this.#inserted.clear();
     this.#requests.clear();
+    this.#issued.clear();
     for (const column of this.#columns.values())
       column.ids = ((await column.read().catch(() => [])) ?? []).map(String);
   }
 
+  async skipIds({ ids }: World): Promise<void> {
+    ids.hasAlteredData = this.#counters.size > 0;
+    for (const advance of this.#counters.values()) await advance();
+  }
+
   noteRequest({ ids }: World, message: Message, effects: Effects): void {
-    const isSql = message.content !== undefined && 'sql' in message.content;
-    if (isSql ? effects.inserted.length > 0 : effects.isWrite)
-      ids.creators.add(message.origin.owner);
+    const {
+      content,
+      origin: { owner },
+    } = message;
+    ids.isOpaque ||= effects.isWrite && message.service.kind === 'server' && content === undefined;
+    const isSql = content !== undefined && 'sql' in content;
+    if (isSql ? effects.inserted.length > 0 : effects.isWrite) ids.creators.add(owner);
+    const issued = effects.isWrite ? this.#issued.get(owner) : undefined;
+    for (const id of issued === undefined ? [] : storedIntegers(message)) {
+      if (issued?.has(id)) ids.add(id, { source: '', position: 'new', owner });
+      for (const { name, advance } of issued?.get(id) ?? []) this.#counters.set(name, advance);
+    }
+    if (content !== undefined) this.#contents.set(owner, content);
     for (const table of effects.inserted) this.#inserted.add(bareName(table));
     this.#requests.set(keyOf(message), effects);
     if (message.content !== undefined) this.#requests.set(message.origin.owner, effects);
@@ -47,12 +82,16 @@ export class RowIds {
   noteResponse({ ids }: World, message: Message, server: Server): void {
     const { owner } = message.origin;
     const request = this.#requests.get(keyOf(message)) ?? this.#requests.get(owner);
+    for (const { session, socket } of server.connections)
+      for (const id of [session?.id, socket.localPort]) if (id) this.connectionIds.add(String(id));
     for (const generated of message.generatedIds ?? [])
       ids.add(generated.id, { ...this.#originOf(generated, request, server), owner });
-    if (!/^h?incr(by)?=/.test(message.label)) return;
-    // A counter is an ID only where a field's name says so, so no call counts as its receiver.
-    const [count = ''] = /\d+/.exec(message.describe().join()) ?? [];
-    ids.add(count, { source: '', position: 'new', owner: '' });
+    if (request?.isWrite !== true || message.generatedIds !== undefined) return;
+    const issued = this.#issued.get(owner) ?? new Map<string, readonly Counter[]>();
+    const counters = countersIn(this.#contents.get(owner), server);
+    for (const id of integersIn(message.describe()[0] ?? ''))
+      issued.set(id, [...(issued.get(id) ?? []), ...counters]);
+    this.#issued.set(owner, issued);
   }
 
   #originOf(
@@ -76,6 +115,30 @@ export class RowIds {
     const isLow = Number(id) < Number(known.ids[IDS_MAX - 1]);
     return { source: bareName(table), position: index >= 0 ? index : isLow ? 'fixed' : 'new' };
   }
+}
+
+function countersIn(content: Content | undefined, { monitor, settings }: Server): Counter[] {
+  if (content === undefined || !('commands' in content) || monitor === null) return [];
+  const database = content.database();
+  return content.commands.flatMap(([name = '', key = '', field = '']) => {
+    if (!/^h?incr(by)?$/i.test(name)) return [];
+    const command = /^h/i.test(name) ? ['hincrby', key, field, ID_GAP] : ['incrby', key, ID_GAP];
+    const advance = (): Promise<unknown> => monitor.read(command, database).catch(() => null);
+    return { name: [settings.name, database, ...command].join(), advance };
+  });
+}
+
+const integersIn = (text: string): string[] => text.match(/\d+/g) ?? [];
+
+/** A number that overwrites a whole value is a state, such as a version, and identifies nothing. */
+function storedIntegers(message: Message): string[] {
+  const { content } = message;
+  if (content === undefined || !('commands' in content))
+    return integersIn(message.describe()[0] ?? '');
+  return content.commands.flatMap(([name = '', ...args]) => {
+    const overwrites = /^h?set$/i.test(name) && /^\d+$/.test(args.at(-1) ?? '');
+    return integersIn((overwrites ? args.slice(0, -1) : args).join());
+  });
 }
 
 const keyOf = ({ origin, label }: Message): string => `${origin.owner} ${label.slice(0, -1)}`;

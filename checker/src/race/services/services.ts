@@ -4,18 +4,18 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Change } from '../changes.ts';
-import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../event-loop.ts';
-import { CRASH, instanceStorage } from '../instance.ts';
-import type { PendingEvent, RequestFault } from '../pending-event.ts';
-import { defaultSchedule } from '../pending-event.ts';
-import { realNow } from '../real-calls.ts';
-import type { RealServices } from '../real-services.ts';
-import { Replacements } from '../replacements.ts';
-import { STEPS_MAX, drain, settle } from '../settle.ts';
-import type { Slow } from '../slow.ts';
-import type { World } from '../world.ts';
-import { SETUP_OWNER, outsideSimulation } from '../world.ts';
+import type { Change } from '../engine/changes.ts';
+import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../engine/event-loop.ts';
+import { CRASH, instanceStorage } from '../engine/instance.ts';
+import type { PendingEvent, RequestFault } from '../engine/pending-event.ts';
+import { defaultSchedule } from '../engine/pending-event.ts';
+import { realNow } from '../engine/real-calls.ts';
+import type { RealServices } from '../engine/real-services.ts';
+import { Replacements } from '../engine/replacements.ts';
+import { STEPS_MAX, drain, settle } from '../engine/settle.ts';
+import type { Slow } from '../engine/slow.ts';
+import type { World } from '../engine/world.ts';
+import { SETUP_OWNER, outsideSimulation } from '../engine/world.ts';
 import { Background } from './background.ts';
 import { SourceTracer, usesRealTimers } from './callers.ts';
 import type { DeploymentOptions } from './deployment.ts';
@@ -24,7 +24,7 @@ import { Embedded } from './embedded.ts';
 import { Faults } from './faults.ts';
 import { Files } from './files.ts';
 import { Gate } from './gate.ts';
-import type { Host, Message, Origin } from './host.ts';
+import type { Host, Message, Origin, ServiceLimit } from './host.ts';
 import { describeMessage, eventMessages } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
@@ -34,7 +34,7 @@ import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
 import { createRedactor } from './redact.ts';
 import { UnrecoverableError } from './unrecoverable-error.ts';
-import { Alarm, StalledError, nextLoopIteration, withinTime } from './wait.ts';
+import { Alarm, StalledError, nextLoopIteration, withinTime } from '../../wire/wait.ts';
 
 interface Offer {
   readonly message: Message;
@@ -121,9 +121,8 @@ export class Services implements Host, RealServices<World> {
     this.gate = new Gate(settings, this.#servers, this.#embedded, this.clock);
   }
 
-  /** Describes the limits that the connections have reached. */
-  get limits(): string[] {
-    return [this.#faults, ...this.#servers].flatMap(({ limits }) => [...limits]);
+  get unchecked(): ServiceLimit[] {
+    return [this.gate.data, this.#faults, ...this.#servers].flatMap(({ unchecked }) => unchecked);
   }
 
   get hasEmbedded(): boolean {
@@ -185,8 +184,8 @@ export class Services implements Host, RealServices<World> {
     for (const embedded of this.#embedded) embedded.beginRun(slow);
   }
 
-  async beginCalls(): Promise<void> {
-    await this.gate.beginCalls();
+  async beginCalls(knownFacts: Set<string>): Promise<void> {
+    await this.gate.beginCalls(this.world, knownFacts);
     if (this.world !== null) this.deployment?.beginCalls(this.world);
     this.#quiet = { realMs: realNow(), virtualMs: this.world?.nowMs ?? 0 };
   }
@@ -200,7 +199,7 @@ export class Services implements Host, RealServices<World> {
   }
 
   readChanges(): Promise<readonly Change[] | null> {
-    return this.gate.data.readChanges();
+    return this.gate.readChanges();
   }
 
   /** Lets the remaining work of the current run finish, and releases its locks. */
@@ -352,7 +351,7 @@ export class Services implements Host, RealServices<World> {
 
   captureOrigin(): Origin {
     return this.#parties.captureOrigin(
-      this.tracer?.currentPlace() ?? null,
+      this.tracer?.currentPlaces() ?? null,
       this.gate.hasBegunCalls,
     );
   }

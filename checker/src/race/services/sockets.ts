@@ -1,12 +1,12 @@
 /** Routes the writes of sockets to the listed services, and refuses other services. */
 
 import net from 'node:net';
-import type { Replacements } from '../replacements.ts';
-import { SETUP_OWNER, currentWorld } from '../world.ts';
+import type { Replacements } from '../engine/replacements.ts';
+import { SETUP_OWNER, currentWorld } from '../engine/world.ts';
 import { isCompiling } from './callers.ts';
 import type { Host, Origin } from './host.ts';
 import { refusal } from './host.ts';
-import { ownSockets } from './link.ts';
+import { ownSockets } from '../../wire/client.ts';
 import { LocalSockets } from './local-sockets.ts';
 import { isLoopback } from './options.ts';
 import type { Server } from './server.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { resultOf } from '../../../src/race/index.ts';
 import type { RaceError } from '../../../src/race/index.ts';
@@ -36,7 +36,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   beforeAll(async () => {
     const server = await startPostgres();
     const { url } = server;
-    pool = new pg.Pool({ connectionString: url });
+    pool = new pg.Pool({ connectionString: url, idleTimeoutMillis: 0 });
     useService({ services: [url], reset: () => pool.query(clear) });
     await pool.query(`create table tally (n int); insert into tally values (0);
       create table orders (id serial, n int, token uuid default gen_random_uuid(), at timestamptz default now());
@@ -48,7 +48,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it('is inconclusive if every response is 401, unless the test observes their writes', async () => {
     const reject = () => new Response(null, { status: 401 });
     expect(await search(() => row('table tally').then(reject))).toMatch(
-      /^race: inconclusive.* 401/,
+      /^race: inconclusive[^]* 401/,
     );
     expect(await search(() => add().then(reject), { read: () => row('table tally') })).toBe(PASSED);
   });
@@ -56,7 +56,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it('finds and replays a lost update behind status 204', async () => {
     const op = () => addUnsafely().then(() => new Response(null, { status: 204 }));
     const { message, replay }: RaceError = await raceOn(op).catch((error) => error);
-    expect(message).toMatch(/In tally, the calls wrote \{n: \d\}\. One at a time, they write/);
+    expect(message).toMatch(/`tally\.n` is \d, expected \d/);
     expect(await search(op, { replay: String(replay) })).toMatch(WRONG_DATA);
   });
 
@@ -83,7 +83,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const extend = async (from?: Date) =>
       void (await row("update orders set at = coalesce($1, at) + '2 minutes'", from));
     expect(await search(async () => extend((await row('table orders')).at), { reset })).toMatch(
-      /In orders\.at, the calls wrote a time that is \d+ s earlier/,
+      /`orders\.at` is ".*", expected/,
     );
     expect(await search(() => extend(), { reset })).toBe(PASSED);
   });
@@ -94,7 +94,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     onTestFinished(() => client.query('rollback').then(() => client.release()));
     const reset = () => client.query(clear);
     const op = async () => void (await client.query('update tally set n = n + 1'));
-    expect(await search(op, { reset })).toMatch(/^race: inconclusive.*tally.*no call commits/);
+    expect(await search(op, { reset })).toMatch(/^race: inconclusive[^]*tally.*no call commits/);
     expect(await search(op, { reset, compareData: false })).toBe(PASSED);
   });
 
@@ -103,7 +103,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const op = () => row('update orders set token = default returning n');
     expect(await search(op, { reset })).toBe(PASSED);
     expect(await search(async () => void (await op()), { reset })).toMatch(
-      /^race: inconclusive.*orders\.token/,
+      /^race: inconclusive[^]*orders\.token/,
     );
   });
 
@@ -148,12 +148,10 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it.each([
     [{}, true],
     [{ compareData: true }, false],
-  ])('with %o, the summary names writes that only results check: %s', async (options, isNamed) => {
-    const write = vi.spyOn(process.stderr, 'write');
-    onTestFinished(() => write.mockRestore());
-    await raceOn(add, options);
+  ])('with %o, the result names writes that only results check: %s', async (options, isNamed) => {
+    const { unchecked } = await raceOn(add, options);
     expect(
-      write.mock.calls.join().includes('the writes of op were checked only through results'),
+      JSON.stringify(unchecked).includes('the writes of op were checked only through results'),
     ).toBe(isNamed);
   });
 
@@ -316,7 +314,7 @@ describe.skipIf(missing('mariadb'))('verdicts with MariaDB', () => {
       if (rows.length === 0) await insert(n);
     };
     const replay = `${TWO_CALLS} @ data A1 B1 A1:mysql.insert.seats?`;
-    expect(await search(book, { replay })).toContain('In seats, the calls wrote {n: 1}, {n: 2}.');
+    expect(await search(book, { replay })).toContain('two rows in `seats`, expected one');
     expect(await search(insert, { compareData: true })).toBe(PASSED);
   });
 });

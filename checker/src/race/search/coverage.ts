@@ -1,0 +1,90 @@
+/** Records what a search has exercised, and how much of its plan it has finished. */
+
+import { pairEvents } from '../../index.ts';
+import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';
+import { rejectionOf } from '../oracle/observations.ts';
+import type { Plan } from '../engine/plan.ts';
+import { FIXED_SETUP, isSetup } from '../engine/plan.ts';
+import type { Run, RunEvent } from '../engine/run.ts';
+import type { Coverage } from '../types.ts';
+
+export interface PlanProgress extends Omit<Coverage, 'neverSucceeded' | 'neverWrote'> {
+  /** Whether a longer search would cover more. */
+  readonly hasWork: boolean;
+  /** The number of unfinished pairs that have had no run. */
+  readonly untriedPairs: number;
+  /** The work that is left apart from the unfinished pairs. */
+  readonly unchecked: readonly (
+    | 'unfinished-faults'
+    | 'unlearned-setups'
+    | 'unplanned-paths'
+    | 'unplanned-orders'
+    | 'other-cases'
+  )[];
+}
+
+export const NO_PROGRESS: PlanProgress = {
+  isFinished: false,
+  hasWork: true,
+  finishedPairs: [],
+  unfinishedPairs: [],
+  untriedPairs: 0,
+  unchecked: [],
+};
+
+/** Recognizes the usual forms of rejection. A text such as "sold out" counts as a success. */
+export function hasSucceeded(end: RunEvent | undefined): boolean {
+  if (end?.type !== 'ok' || end.note !== undefined || end.output === false) return false;
+  const { ok, success, error } = Object(end.output) as Record<string, unknown>;
+  return ok !== false && success !== false && !error && rejectionOf(end.output) === null;
+}
+
+export class MethodCoverage {
+  readonly #succeeded = new Set<string>();
+  readonly #wrote = new Set<string>();
+
+  addRun({ history, trace }: Run): void {
+    for (const { input, completeIndex } of pairEvents(history)) {
+      const { id, call } = input.plannedCall;
+      if (id.startsWith(FIXED_SETUP)) continue;
+      if (hasSucceeded(history[completeIndex ?? -1])) this.#succeeded.add(call[0]);
+      const writes = ({ turn }: Run['trace'][number]): boolean =>
+        turn.owner === id && turn.kind === 'question' && changesData(turn.access ?? UNKNOWN_ACCESS);
+      if (!this.#wrote.has(call[0]) && trace.some(writes)) this.#wrote.add(call[0]);
+    }
+  }
+
+  summarize(
+    methods: readonly string[],
+    { isFinished, finishedPairs, unfinishedPairs }: PlanProgress,
+  ): Coverage {
+    const neverSucceeded = methods.filter((method) => !this.#succeeded.has(method));
+    const neverWrote = methods.filter((method) => !this.#wrote.has(method));
+    return { isFinished, finishedPairs, unfinishedPairs, neverSucceeded, neverWrote };
+  }
+}
+
+export function exhaustiveProgress(
+  methods: readonly string[],
+  plans: readonly Plan[],
+  isFinished: boolean,
+): PlanProgress {
+  const sorted = methods.toSorted();
+  const pairs = sorted.flatMap((a, index) => sorted.slice(index).map((b) => [a, b] as const));
+  const cases = plans.map(({ calls }) => calls.filter((call) => !isSetup(call)));
+  const isCovered = ([a, b]: readonly string[]): boolean =>
+    isFinished &&
+    cases.some((calls) =>
+      calls.some(
+        (x) => x.call[0] === a && calls.some((y) => y.call[0] === b && y.client !== x.client),
+      ),
+    );
+  return {
+    isFinished,
+    hasWork: false,
+    untriedPairs: 0,
+    finishedPairs: pairs.filter(isCovered),
+    unfinishedPairs: pairs.filter((pair) => !isCovered(pair)),
+    unchecked: isFinished ? ['other-cases'] : ['unplanned-orders', 'other-cases'],
+  };
+}

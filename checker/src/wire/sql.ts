@@ -1,0 +1,91 @@
+/** Names and describes SQL statements and their results, for both SQL protocols. */
+
+import type { Cell, GeneratedId, IdSource, Request, Response } from './protocol.ts';
+
+export interface Column {
+  readonly name: string;
+  /** The protocol's code for the column's type. */
+  readonly type: number;
+  readonly idSource: IdSource | undefined;
+}
+
+/** Drivers send these statements once for each connection, or to test a connection. */
+const DRIVER_STATEMENT = /\bpg_type\b|^\s*(select (version\(\)|1)[\s;]*$|show\s)/i;
+
+const SESSION_LOCK = /advisory_lock|\bget_lock\b|\block\s+tables?\b/i;
+
+const ROWS_SHOWN = 3;
+
+/** Recognizes a column of IDs by its name alone. */
+export const guessIdSource = (name: string): IdSource | undefined =>
+  /^(id|nextval)$/.test(name) ? { table: '', column: name === 'id' ? name : '' } : undefined;
+
+export function sqlRequest(text: string, describe: () => string, database?: () => string): Request {
+  const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
+  const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
+  const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
+  const label = (table === undefined ? verb : `${verb}.${table}`).toLowerCase();
+  return {
+    kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled',
+    label,
+    holdsSession: SESSION_LOCK.test(code),
+    describe,
+    content: { sql: text, ...(database && { database }) },
+  };
+}
+
+const formatCell = (cell: Cell): string =>
+  cell === null || /^-?\d+(\.\d+)?$/.test(cell) ? String(cell) : JSON.stringify(cell);
+
+export function formatStatement(text: string, parameters: readonly Cell[]): string {
+  const list = parameters.length === 0 ? '' : ` [${parameters.map(formatCell).join(', ')}]`;
+  return text.replaceAll(/\s+/g, ' ').trim() + list;
+}
+
+/** Collects the results of one request, which may contain several statements. */
+export class SqlResult {
+  readonly #rows: (readonly Cell[])[] = [];
+  readonly #generatedIds: GeneratedId[] = [];
+  readonly #summaries: string[] = [];
+  #shownRows: string[] = [];
+  #rowCount = 0;
+  #error: string | undefined;
+
+  addRow(columns: readonly Column[], cells: readonly Cell[]): void {
+    this.#rows.push(cells);
+    for (const [index, id] of cells.entries()) {
+      const source = columns[index]?.idSource;
+      if (id !== null && source !== undefined) this.addGeneratedId({ ...source, id });
+    }
+    if (this.#rowCount++ >= ROWS_SHOWN) return;
+    const fields = cells.map((cell, index) => `${columns[index]?.name}: ${formatCell(cell)}`);
+    this.#shownRows.push(`{${fields.join(', ')}}`);
+  }
+
+  addGeneratedId(id: GeneratedId): void {
+    this.#generatedIds.push(id);
+  }
+
+  /** Ends a statement. `summary` is shown if the statement returned no rows. */
+  complete(summary: string): void {
+    const hidden = this.#rowCount - this.#shownRows.length;
+    if (hidden > 0) this.#shownRows.push(`and ${hidden} more`);
+    this.#summaries.push(this.#rowCount === 0 ? summary : this.#shownRows.join(', '));
+    this.#shownRows = [];
+    this.#rowCount = 0;
+  }
+
+  fail(message: string): void {
+    this.#error = message;
+    this.#summaries.push(`error: ${message}`);
+  }
+
+  toResponse(): Response {
+    return {
+      rows: this.#rows,
+      error: this.#error,
+      generatedIds: this.#generatedIds,
+      describe: () => this.#summaries.join('; '),
+    };
+  }
+}
