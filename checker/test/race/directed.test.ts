@@ -60,6 +60,30 @@ describe('the default search', () => {
     },
   );
 
+  it(
+    'finds a lost field in the first order of a pair, through a lookup that also writes',
+    { tags: 'slow' },
+    async () => {
+      const object = (slow: Slow) => {
+        const db = slow(createStore());
+        return {
+          set: async (id: string, field: string) =>
+            db.put(`s:${id}`, { ...Object(await db.get(`s:${id}`)), [field]: 1 }),
+          get: (id: string) => db.incr('s:reads').then(() => db.get(`s:${id}`)),
+          role: (user: string) => db.get(`s:${user}`),
+          version: () => db.get('version'),
+        };
+      };
+      const [id, field, user] = [fc.constant('a'), fc.constantFrom('x', 'y'), fc.constant('ann')];
+      const result = race({
+        ...SEARCH,
+        object,
+        calls: { set: [id, field], get: [id], role: [user], version: [] },
+      });
+      await expect(result).rejects.toThrow(/not linearizable[^]*Found in run 1 /);
+    },
+  );
+
   it('passes an invariant that holds only after the final calls', async () => {
     const result = race({
       ...SEARCH,

@@ -6,6 +6,7 @@ import { keyOf } from '../../oracle/sequential-model.ts';
 import { findJobEvents, workersOf } from './actors.ts';
 import { Agenda } from './agenda.ts';
 import type { Arguments } from './arguments.ts';
+import { COSTS } from './costs.ts';
 import type { Path } from './paths.ts';
 import {
   conflictsWith,
@@ -32,38 +33,7 @@ import {
   isFutile,
 } from './preemptions.ts';
 
-/** Work of a lower rank runs first. These are the amounts by which each property raises the rank. */
-const COSTS = {
-  preemption: 1,
-  /** The first call writes nothing after it has read data that the other call changes. */
-  unsuspicious: 1,
-  otherMethod: 0.2,
-  /** The other call makes the first one fail if it runs earlier, so a check may be outdated. */
-  invalidation: -0.15,
-  /** One call repeats the setup of the other, so it may have no effect left. */
-  repeatedSetup: 0.1,
-  rejection: 0.7,
-  otherArguments: 0.4,
-  otherSetup: 0.9,
-  setupCall: 0.01,
-  enumeration: 0.7,
-  heldResponse: 0.8,
-  thirdClient: 1,
-  /** Only one of the calls is known to use memory, and their requests do not conflict. */
-  unrelated: 0.8,
-  secondCall: 0.3,
-  /** The second call in a pause neither restores the setup of the paused call nor needs the first. */
-  unrelatedCall: 0.6,
-  laterPause: 0.3,
-  retry: 0.3,
-  /** The first requests of a handler tend to read only settings. */
-  earlierRequest: 0.03,
-  /** It applies for each doubling of a pair's runs, so that no pair takes the whole budget. */
-  runs: 0.25,
-  /** It applies for each doubling of a pair's failed runs, most of which repeat a finding. */
-  failures: 0.3,
-} as const;
-
+const FEW_METHODS = 3;
 const ORDERS_PER_CASE = 2_000;
 /** The number of places at which a call is paused for two others. */
 const LONG_PAUSES_MAX = 3;
@@ -240,6 +210,7 @@ export class Planner {
       const merged = mergeSetups(x.setup, y.setup);
       // A setup that contains the first call has probably used up its effect.
       const isSpent = merged.slice(x.setup.length).some(([method]) => method === x.method);
+      if (x === y) this.#addOtherPayload(x, group, rank);
       add(merged, isSpent ? COSTS.otherSetup : 0, aligned);
       const hasRejection = isRejection(x) || isRejection(y);
       if (!hasRejection && (leavesDataFor(y, x) || usesMemory(y) || (isRelated && usesMemory(x)))) {
@@ -272,6 +243,19 @@ export class Planner {
       add(x.setup, COSTS.thirdClient, x.call, x.call);
       add(x.setup, COSTS.thirdClient, ...[1, 2].map((by) => args.shift(x.call, () => by)));
     });
+  }
+
+  /** Equal payloads hide a lost update, and among many pairs the second order comes late. */
+  #addOtherPayload(path: Path, group: Group, rank: number): void {
+    const { args } = this.#context;
+    const { call, setup } = path;
+    const write = findStaleWrite(path, path);
+    if (call.length <= 2 || args.methods.length <= FEW_METHODS || write?.previous === undefined)
+      return;
+    const varied = args.shift(call, (at) => Number(at > 0));
+    // On a shared connection, only one call can start during the pause.
+    const clients = [[call], this.#keepsRequestOrder ? [varied] : [call, varied]];
+    this.#addCase({ group, setup, clients, pauses: [write], isGuess: true }, rank);
   }
 
   /** Runs `y` and `z` while `x` is paused. A check in `x` that notices a delete may miss a delete and a create. */
@@ -338,8 +322,10 @@ export class Planner {
     const at = `A1:${isEarly ? responseTo(previous) : name}`;
     const order = (entry.clients[1] ?? []).map((_, index) => ({ at, to: `B${index + 1}` }));
     return this.#start(entry, order, true)?.then(() => {
-      if (!isEarly && this.#keepsRequestOrder)
-        entry.group.tasks.add(entry.rank, () => this.#startGuess(entry, guess));
+      if (isEarly || !this.#keepsRequestOrder) return;
+      // The run reordered nothing, so the pair keeps its turn.
+      entry.group.runs--;
+      entry.group.tasks.add(entry.rank, () => this.#startGuess(entry, guess));
     });
   }
 

@@ -1,5 +1,6 @@
 /** The default search. It divides its work between learning, the planned cases and random cases. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { UNKNOWN_ACCESS } from '../../engine/access.ts';
 import type { PlanProgress } from '../coverage.ts';
 import type { CaseGenerator } from '../generate.ts';
@@ -251,12 +252,21 @@ export class DirectedSearch {
     // Repeating a racing call could repair its lost update before another call has seen the loss.
     const riskOf = (method: string): number =>
       isPure(method) ? -1 : Number(methods.includes(method));
-    return candidates
+    const chosen = candidates
       .filter((method) => !finalArgs.methods.includes(method))
       .map((method) => ({ method, rank: this.#random() + riskOf(method) }))
       .sort((a, b) => a.rank - b.rank)
-      .flatMap(({ method }) => args.forKeysOf(method, calls))
-      .slice(0, READERS_MAX);
+      .flatMap(({ method }) => args.forKeysOf(method, calls));
+    const canSee = (reader: Call): boolean =>
+      reader.length === 1 ||
+      calls.some((call) => call.slice(1).some((arg) => isDeepStrictEqual(arg, reader[1])));
+    // A lookup by key may write too, as when it renews a session, and still be the only way to see the data.
+    const lookup = [...chosen, ...this.#finalCalls(calls)].some(canSee)
+      ? undefined
+      : affected
+          .flatMap((method) => args.forKeysOf(method, calls))
+          .find((call) => call.length === 2 && canSee(call));
+    return (lookup ? [lookup, ...chosen] : chosen).slice(0, READERS_MAX);
   }
 
   /** Runs random calls that conflict with one path, with a few random preemptions and at most one fault. */
