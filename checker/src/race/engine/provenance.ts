@@ -1,4 +1,4 @@
-/** Records what one execution could have put into its values: clock readings and IDs. */
+/** Records the clock readings and IDs that one execution could have put into its values. */
 
 import type { IdOrigins } from './id-origins.ts';
 import { realNow } from './real-calls.ts';

@@ -1,4 +1,4 @@
-/** Captures what a caller can observe of a thrown value. */
+/** Captures the observable parts of a thrown value. */
 
 import { types } from 'node:util';
 import { deepCopy } from './copy.ts';

@@ -60,7 +60,7 @@ export class Comparer {
     return this.compare([first], [second]).mismatches.every(this.tolerance.mayExcuse);
   }
 
-  /** Learns what varies in `first`. `repeat` executes the same sequential calls again. */
+  /** Learns the varying parts of `first`. `repeat` executes the same sequential calls again. */
   async learn(first: Outcomes, repeat: () => Promise<Outcomes>, isProbe = false): Promise<void> {
     const { tolerance } = this;
     const probes = isProbe ? new WeakMap<Tree, Tree[]>() : undefined;

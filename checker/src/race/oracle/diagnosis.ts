@@ -1,4 +1,4 @@
-/** Finds the call whose result makes a run non-linearizable, and what it should have returned. */
+/** Finds the call whose result makes a run non-linearizable, and its expected results. */
 
 import type { Model, Operation } from '../../index.ts';
 import { ILLEGAL, UNKNOWN, checkOperations } from '../../index.ts';

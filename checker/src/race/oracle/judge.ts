@@ -118,7 +118,7 @@ export class Judge {
     return differences.length === 0 ? null : { kind: 'data', differences, isTentative };
   }
 
-  /** Calls `check`. Meanwhile, each sequence that contradicts the run is repeated, to find what varies. */
+  /** Calls `check`. Meanwhile, each sequence that contradicts the run is repeated, to find varying parts. */
   async withRepetitions<T>(run: Run, round: Round, check: () => Promise<T>): Promise<T> {
     const skippedMs = this.#services?.clock.isWaitedFor ? 0 : (run.history.at(-1)?.time ?? 0);
     const awaitsTick = round === 'after a tick';

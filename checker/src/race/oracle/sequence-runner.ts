@@ -41,7 +41,7 @@ export interface ModelState {
   result?: CallResult;
   /** The results of all calls, from the execution that produced `result`. */
   outcomes?: readonly Outcome[];
-  /** The rounds in which the sequence has been repeated to find what varies. */
+  /** The rounds in which the sequence has been repeated to find varying parts. */
   rounds?: Set<unknown>;
   /** The results that the calls had in the run that is being checked. Null stands for any result. */
   readonly actual?: readonly (Outcome | null)[];

@@ -1,4 +1,4 @@
-/** Lists what the runs of a test have left unchecked. */
+/** Lists the checks that the runs of a test have omitted. */
 
 import type { AnyRaceOptions } from '../options.ts';
 import { Ignored } from '../oracle/ignored.ts';

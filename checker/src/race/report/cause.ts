@@ -58,7 +58,7 @@ function weigh(first: Statement, second: Statement, headline: string): number {
     [4, hasFailed(second)],
     [isLockFailure ? 4 : 1, second.notes.length > 0],
   ] as const;
-  // Among equal conflicts, the write that outdates more of what was read explains more.
+  // Among equal conflicts, the write that outdates more of the read data explains more.
   const outdated = new Set(
     wordsOf(first.response?.text ?? '').filter((word) => written.includes(word)),
   );

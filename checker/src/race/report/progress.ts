@@ -1,4 +1,4 @@
-/** Shows the progress of a long test, so that a test runner's timeout does not hide what it has found. */
+/** Shows the progress of a long test, so that a test runner's timeout does not hide its findings. */
 
 import { realNow } from '../engine/real-calls.ts';
 import type { Listener } from '../outcome/investigation.ts';

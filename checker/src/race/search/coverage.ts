@@ -1,4 +1,4 @@
-/** Records what a search has exercised, and how much of its plan it has finished. */
+/** Records the coverage of a search, and how much of its plan it has finished. */
 
 import { pairEvents } from '../../index.ts';
 import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';

@@ -30,7 +30,7 @@ export interface SearchHost {
   elapsedMs(): number;
   /** Returns whether a pass would be inconclusive. The answer steers the search, so it must not depend on time. */
   needsEvidence(): boolean;
-  /** Returns whether the search should end, whatever is left of its budget. */
+  /** Returns whether the search should end, regardless of its remaining budget. */
   isOver(): boolean;
 }
 

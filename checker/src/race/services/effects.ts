@@ -1,4 +1,4 @@
-/** Predicts from the text of a statement what it uses. The stores in `data` check that with the server. */
+/** Predicts a statement's tables from its text. The stores in `data` check that with the server. */
 
 import type { Content } from '../../wire/protocol.ts';
 

@@ -38,7 +38,7 @@ export class RowIds {
 
   /**
    * For each call, the integers that its writes have returned from a server without a catalog. Such
-   * an integer may be an ID if the call goes on to store it.
+   * an integer may be an ID if the call then stores it.
    */
   readonly #issued = new Map<string, Map<string, readonly Counter[]>>();
 

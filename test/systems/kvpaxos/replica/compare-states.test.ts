@@ -68,18 +68,21 @@ it.each([
   [[0], 3],
   [[3, 4], 5],
   [[0, 4], 5],
-])('the minority %j of %i voters neither serves nor leads, and the others go on', (ids, voters) => {
-  const { cluster } = divergedCluster(ids, voters);
-  expect(outOfService(cluster)).toEqual(ids);
-  for (const id of ids) {
-    expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
-    expect(readStray(cluster, id, 'stale')?.kind).toBe('redirect');
-    fireTimer(cluster, id, 'election');
-    expect(replicaOf(cluster, id).role.kind).toBe('follower');
-  }
-  fireTimer(cluster, 1, 'election');
-  expect(readStray(cluster, 1, 'here')).toMatchObject({ kind: 'reply', result: null });
-});
+])(
+  'the minority %j of %i voters neither serves nor leads, and the others continue',
+  (ids, voters) => {
+    const { cluster } = divergedCluster(ids, voters);
+    expect(outOfService(cluster)).toEqual(ids);
+    for (const id of ids) {
+      expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
+      expect(readStray(cluster, id, 'stale')?.kind).toBe('redirect');
+      fireTimer(cluster, id, 'election');
+      expect(replicaOf(cluster, id).role.kind).toBe('follower');
+    }
+    fireTimer(cluster, 1, 'election');
+    expect(readStray(cluster, 1, 'here')).toMatchObject({ kind: 'reply', result: null });
+  },
+);
 
 it('a follower that only the leader contradicts serves no read and gets no transfer', () => {
   const { cluster, runForASecond } = divergedCluster([2], 3, isolate(1));

@@ -1,4 +1,4 @@
-/** Guesses where to pause a call, so that other calls can invalidate what it has read. */
+/** Guesses where to pause a call, so that other calls can invalidate its reads. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { affects } from '../../engine/access.ts';

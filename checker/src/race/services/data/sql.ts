@@ -13,7 +13,7 @@ import { ROWS_MAX, WATCHES_MAX, getOrCreate, parseCell } from './store.ts';
 export type Cells = readonly (readonly unknown[])[];
 export type Select = (sql: string) => Promise<Cells>;
 
-/** The executions of one text, whatever its values. */
+/** The executions of one text, with any values. */
 export interface Statement {
   effects: Effects;
   /** The words of its text and of the definitions that it names, in lower case. */

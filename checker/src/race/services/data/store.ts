@@ -1,4 +1,4 @@
-/** The contract through which `race` learns what the calls write to one database. */
+/** The contract through which `race` learns the calls' writes to one database. */
 
 import type { Content, Query } from '../../../wire/protocol.ts';
 import type { Change, Row } from '../../engine/changes.ts';

@@ -154,7 +154,7 @@ export class WrittenData implements Recording {
     };
   }
 
-  /** Returns what the calls have changed, or null if the run did not record that. */
+  /** Returns the calls' changes, or null if the run did not record them. */
   async readChanges(): Promise<Change[] | null> {
     for (const [service, store] of this.stores)
       this.#markWritten(service, (await store.finishCalls?.()) ?? []);
