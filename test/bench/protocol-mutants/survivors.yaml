@@ -48,7 +48,6 @@ off-by-one:
   'replica/reads.ts: return nowMs <= leaseUntilMs(replica, leader, nowMs, replica.rules);': 'The leader uses its lease at the exact expiry time. This is safe because the followers started their timers later.'
   'paxos/rules.ts: hasCaughtUp: (member, leader) => member + CAUGHT_UP_SLOTS > leader,': 'A new voter must be within 63 slots of the leader instead of 64.'
   'replica/request-order.ts: if (nowMs - sinceMs <= afterMs) return;': 'An out-of-order request stays buffered slightly longer, at most until the client retries it.'
-  'replica/leader.ts: for (const { heardAtMs } of leader.followers.values()) if (nowMs - heardAtMs <= silentMs) count++;': 'An unresponsive voter still counts as reachable at the exact timeout.'
   'kv/expiry.ts: if (expiries.queue.length > Math.max(QUEUE_MIN, 2 * expiries.at.size)) rebuildQueue(expiries);': 'The expiry queue is rebuilt one entry later.'
   'kv/changes.ts: while (changes.slots.length >= changes.slotsMax || changes.units > unitsMax)': 'The change feed discards old entries one slot earlier.'
   'paxos/acceptor.ts: for (let at = fromSlot; at <= acceptor.openFrom && sum <= units; at = nextSlot(at)) {': 'One slot is counted twice, so the acceptor sends decisions instead of a promise at a slightly lower size.'

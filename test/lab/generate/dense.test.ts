@@ -30,7 +30,9 @@ function generate(settings: Settings): Scenario[] {
   return Array.from({ length: CASES }, (_, index) => generateScenario(generator, 1, index));
 }
 
-const isDense = ({ clients }: Scenario): boolean => clients.length > 12;
+/** Follow-up cases also have many clients, but most of those read. */
+const isDense = (scenario: Scenario): boolean =>
+  scenario.clients.length > 12 && clientsOf(scenario, 'get').length < scenario.clients.length / 2;
 const clientsOf = ({ clients }: Scenario, kind: string): ClientPlan[] =>
   clients.filter(({ operations }) => operations.every(({ operation }) => operation.kind === kind));
 
