@@ -6,7 +6,7 @@ import { LOOPBACK, addressOf, networkOf } from './network.ts';
 import { refuse } from './process.ts';
 import { EMPTY, zeromqError } from './zeromq-options.ts';
 import { Pipe } from './zeromq-pipe.ts';
-import type { Routing } from './zeromq-routing.ts';
+import { Routing } from './zeromq-routing.ts';
 
 /** The `inproc` endpoints of one context. */
 export interface InprocRegistry {
@@ -14,6 +14,8 @@ export interface InprocRegistry {
   readonly bound: Map<string, () => Pipe>;
   readonly waiting: Set<Pipe>;
 }
+
+const ZAP_ENDPOINT = 'inproc://zeromq.zap.01';
 
 /** The port of an `ipc` or `inproc` endpoint is the endpoint itself. */
 function parse(address: string): { readonly host: string; readonly port: number | string } {
@@ -95,7 +97,9 @@ export class Endpoints {
     const accept: Accept = (connection) => {
       if (!this.#bound.has(endpoint)) return connection.close();
       routing.report('accept', endpoint);
-      addPipe().open(connection);
+      const pipe = addPipe();
+      if (pipe.settings.zapDomain.length === 0) return pipe.open(connection);
+      pipe.open(connection, (proceed) => this.#askZapHandler(pipe, connection.remoteIp, proceed));
     };
     const stop = networkOf(routing.process).listen(
       routing.process,
@@ -119,6 +123,25 @@ export class Endpoints {
     };
   }
 
+  /** Calls `proceed` once the context's handler has admitted a connection (ZAP, ZeroMQ RFC 27). */
+  #askZapHandler({ settings }: Pipe, ip: string, proceed: () => void): void {
+    if (!this.#inproc.bound.has(ZAP_ENDPOINT))
+      refuse('the ZeroMQ option zapDomain without a handler');
+    const client = new Routing(this.#routing.process, 'dealer');
+    const endpoints = new Endpoints(client, this.#inproc);
+    endpoints.connect(ZAP_ENDPOINT);
+    client.onChange = () => {
+      if (!client.isReadable) return;
+      const [status, , , metadata] = client.receive().slice(3);
+      if (String(status) !== '200' || metadata?.length !== 0)
+        refuse('a ZAP handler that rejects a connection or sets its metadata');
+      endpoints.close();
+      proceed();
+    };
+    const request = ['', '1.0', '1', settings.zapDomain, ip, settings.routingId, 'NULL'];
+    client.send(request.map((frame) => Buffer.from(frame)));
+  }
+
   #pipesTo(address: string): Pipe[] {
     return this.#routing.pipes.filter(
       ({ endpoint, isOutgoing }) => isOutgoing && endpoint === address,
@@ -134,6 +157,7 @@ export class Endpoints {
     const { settings } = routing;
     if (host === '*' || (port === 0 && address.endsWith('*')))
       throw zeromqError('EINVAL', { address });
+    if (settings.zapDomain.length > 0) refuse('the ZeroMQ option zapDomain with `connect`');
     const connectsOnce = !isInproc && ['dealer', 'sub', 'pub', 'req'].includes(routing.type);
     if (connectsOnce && this.#pipesTo(address).length > 0) return;
     const pipe = new Pipe(routing, address, { ...settings }, true);

@@ -76,6 +76,7 @@ const SIMULATED = {
   securityMechanism: [43, 0],
   correlate: [52, 0],
   relaxed: [53, 0],
+  zapDomain: [55, EMPTY],
   handover: [56, 0],
   connectRoutingId: [61, EMPTY],
   handshakeInterval: [66, 30_000],
@@ -88,6 +89,7 @@ const SIMULATED = {
   connectTimeout: [79, 0],
   tcpMaxRetransmitTimeout: [80, 0],
   threadSafe: [81, 0],
+  zapEnforceDomain: [93, 0],
 } satisfies Record<string, Option>;
 
 /** These tune the operating system, or a transport that is refused. */
@@ -116,7 +118,6 @@ const REFUSED: Readonly<Record<string, Option>> = {
   curveServerKey: [50, EMPTY],
   probeRouter: [51, 0],
   conflate: [54, 0],
-  zapDomain: [55, EMPTY],
   socksProxy: [68, EMPTY],
   manual: [71, 0],
   welcomeMessage: [72, EMPTY],
@@ -125,7 +126,6 @@ const REFUSED: Readonly<Record<string, Option>> = {
   vmciBufferMaxSize: [87, 0],
   vmciConnectTimeout: [88, 0],
   interface: [92, EMPTY],
-  zapEnforceDomain: [93, 0],
 };
 
 /** libzmq cannot read these back. */

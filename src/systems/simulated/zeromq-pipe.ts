@@ -228,17 +228,25 @@ export class Pipe {
     process.after(ms, this.#redial);
   }
 
-  /** Exchanges greetings, and then passes on the peer's messages. */
-  open(connection: Connection): void {
+  /** Exchanges greetings, and then passes on the peer's messages. `admit` can delay the answer. */
+  open(connection: Connection, admit?: (proceed: () => void) => void): void {
     const greeting = [this.settings.routingId];
     greeters.set(greeting, this);
     [this.connection, this.#counts.failedDials] = [connection, 0];
     this.#setDeadline(this.settings.handshakeInterval);
-    connection.send(greeting);
+    if (admit === undefined) connection.send(greeting);
     connection.retransmitMsMax =
       this.settings.tcpMaxRetransmitTimeout || connection.retransmitMsMax;
     connection.keepAlive = () => this.#keepAlive();
-    connection.onSegment = (segment) => this.#onSegment(segment);
+    connection.onSegment = (segment) => {
+      if (admit === undefined || typeof segment === 'string' || !greeters.has(segment))
+        return this.#onSegment(segment);
+      admit(() => {
+        if (this.state === 'closed') return;
+        connection.send(greeting);
+        this.#onSegment(segment);
+      });
+    };
   }
 
   #onSegment(segment: Segment): void {

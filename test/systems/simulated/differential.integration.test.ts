@@ -50,8 +50,7 @@ const REFUSED: Readonly<Record<string, RegExp | null>> = {
   Response: /^textStream/,
   'fetch options': null,
   'zeromq.Socket': /^(?:join|leave|unbindSync)/,
-  'zeromq options':
-    /^(?:plain|curve|zap|vmci|socks|tcpAccept|probe|conflate|manual|welcome|interface)/,
+  'zeromq options': /^(?:plain|curve|vmci|socks|tcpAccept|probe|conflate|manual|welcome|interface)/,
 };
 
 it.each(Object.entries(REFUSED))(
@@ -91,6 +90,8 @@ it('a socket receives only the traffic for the address that it is bound to', () 
     ['tcp', 'udp'].flatMap((protocol) => routes.map((route) => ({ protocol, ...route }))),
   );
 });
+
+it('a ZAP handler sees a connection before its first message', () => expectSame('zap', [{}]));
 
 // A small sample of the generated calls misses these.
 it.each([

@@ -24,12 +24,12 @@ export class SyncMonitor {
   }
 
   onWrite(): void {
-    this.#startedMs ??= performance.nodeTiming.idleTime;
+    this.#startedMs ??= performance.eventLoopUtilization().idle;
   }
 
   /** `hasMore` means that further records wait for the next sync. */
   onDurable(hasMore: boolean): void {
-    const { idleTime } = performance.nodeTiming;
+    const idleTime = performance.eventLoopUtilization().idle;
     const syncMs = Math.ceil(idleTime - (this.#startedMs ?? idleTime));
     this.#startedMs = hasMore ? idleTime : null;
     const neededMs = SYNCS_PER_ELECTION * syncMs;
