@@ -80,7 +80,7 @@ function describeProblems(status: ReplicaStatus): string[] {
   });
   if (!hasDiverged(status)) return lines;
   const finding =
-    status.isDiverged === true || comparison === undefined
+    comparison?.matches !== false
       ? `replica ${String(replica)} is out of service, because a majority of the voters has other data`
       : `replicas ${String(replica)} and ${String(comparison.leader)} have different states at log position ${String(comparison.slot)}`;
   return [...lines, `DIVERGED: ${finding}; see "Repair a diverged replica" in the runbook`];
