@@ -111,7 +111,7 @@ it('a connection with an unassigned routing ID gets no response, and recovers by
 it('changeCluster reports an unknown outcome if a denial follows an unanswered attempt', async () => {
   const cluster = await SecuredCluster.start(2, KEYS);
   const connection = await cluster.connect(writer);
-  await cluster.stop(connection.hello.replica);
+  await cluster.stop(0);
   await expect(changeCluster(connection, TRANSFER, 10_000)).rejects.toMatchObject({
     code: 'unknown',
     message: expect.stringMatching(/role read-write; .* an earlier attempt/) as string,

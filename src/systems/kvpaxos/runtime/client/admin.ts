@@ -26,8 +26,9 @@ function nextTarget(
       return null;
     case 'redirect':
       return reply.leader ?? nextReplica;
-    case 'busy':
     case 'unchanged':
+      return isDenial(reply.reason) ? null : target;
+    case 'busy':
       return target;
     case 'registered':
     case 'reply':
@@ -113,7 +114,7 @@ async function waitUntilSettled(
 }
 
 function throwIfRejected(reply: ClientReply | null, isRetry: boolean): void {
-  if (reply?.kind !== 'refused') return;
+  if (reply?.kind !== 'unchanged' && reply?.kind !== 'refused') return;
   // A denial speaks for one replica only. Another replica may give the key a different role.
   if (isRetry && isDenial(reply.reason)) {
     const warning = 'an earlier attempt may have taken effect, so check kvpaxos status';
