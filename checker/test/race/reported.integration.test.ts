@@ -111,7 +111,7 @@ if (recordedDir === null) {
       const options = replay === undefined ? { seed: 1, runs: runs(2000) } : { replay };
       const message = await runRace(name, reproduction, 'right', options);
       if (replay === undefined) expect(message).toBe('nothing was found');
-      else expect(message).toContain('returns "up" although state("a") had already completed');
+      else expect(message).toContain('state("a") returns "up", which is impossible');
     });
   });
 }
