@@ -7,7 +7,7 @@ import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
 import { print } from '../io/io.ts';
 import { writeText } from '../../runner/files.ts';
-import { project } from '../../systems/simulated/typescript.ts';
+import { project } from '../../systems/simulated/loader/typescript.ts';
 
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
 

@@ -14,8 +14,8 @@ import {
 import { OutputLog } from '../process/output-log.ts';
 import type { NodeProgram, NodeSettings } from '../process/platform.ts';
 import { sleep } from '../process/timeouts.ts';
-import type { Connection } from './connection.ts';
-import { networkOf } from './network.ts';
+import type { Connection } from './net/connection.ts';
+import { networkOf } from './net/network.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
 import type { Event } from './world.ts';

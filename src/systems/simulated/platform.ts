@@ -11,8 +11,8 @@ import type { NodeClock, NodeParts, NodeSettings, Platform } from '../process/pl
 import { nodeRolesOf } from '../process/roles.ts';
 import { SimulatedCalls } from './call-sites.ts';
 import { SimulatedDatabase } from './database.ts';
-import { Disk } from './disk.ts';
-import { SimulatedNetwork } from './network.ts';
+import { Disk } from './fs/disk.ts';
+import { SimulatedNetwork } from './net/network.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProgram } from './program.ts';
 import { createRandom } from '../process/power/content.ts';

@@ -7,14 +7,14 @@ import { Endless } from '../object/watchdog.ts';
 import type { NodeLaunch } from '../process/node-program.ts';
 import { OutputLog } from '../process/output-log.ts';
 import type { NodeProgram } from '../process/platform.ts';
-import { convertIfPath } from './host-paths.ts';
+import { convertIfPath } from './fs/host-paths.ts';
 import { mapStack } from './source-maps.ts';
-import { createGlobals } from './globals.ts';
-import { ModuleLoader } from './modules.ts';
+import { createGlobals } from './runtime/globals.ts';
+import { ModuleLoader } from './loader/modules.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
 import { sleep } from '../process/timeouts.ts';
-import { networkOf } from './network.ts';
+import { networkOf } from './net/network.ts';
 
 /** A process takes up to this long to start, so that the nodes' timers are not in step. */
 const STARTUP_MS = 20;

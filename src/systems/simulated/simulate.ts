@@ -5,15 +5,15 @@ import http from 'node:http';
 import { resolve } from 'node:path';
 import { withSimulatedTime } from 'linlab/porcupine/race';
 import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchdog.ts';
-import { noticeEssentialAddons } from './addons.ts';
-import { auditRealWork } from './audit.ts';
-import { Disk, tryOr } from './disk.ts';
-import { hideCallerGlobals } from './global-object.ts';
-import { captureUncaughtErrors, installReplacements } from './install.ts';
-import { loaderOf } from './modules.ts';
+import { noticeEssentialAddons } from './loader/addons.ts';
+import { auditRealWork } from './runtime/audit.ts';
+import { Disk, tryOr } from './fs/disk.ts';
+import { hideCallerGlobals } from './runtime/global-object.ts';
+import { captureUncaughtErrors, installReplacements } from './runtime/install.ts';
+import { loaderOf } from './loader/modules.ts';
 import type { Environment } from './process.ts';
 import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
-import { SharedObjects } from './shared-objects.ts';
+import { SharedObjects } from './runtime/shared-objects.ts';
 import { World } from './world.ts';
 
 export interface SimulationOptions {

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { SimulatedNetwork } from '../../../src/systems/simulated/network.ts';
+import { SimulatedNetwork } from '../../../src/systems/simulated/net/network.ts';
 import type { Step } from './systems.ts';
 import { agents, runAgents, scenarioWith } from './systems.ts';
 

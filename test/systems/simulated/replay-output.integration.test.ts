@@ -1,7 +1,7 @@
 // `replay` shows the logs and the WebSocket messages of simulated nodes.
 
 import { afterAll, expect, it } from 'vitest';
-import { StreamDescriber } from '../../../src/systems/simulated/describe-message.ts';
+import { StreamDescriber } from '../../../src/systems/simulated/net/describe-message.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { scenarioWith } from './systems.ts';
 

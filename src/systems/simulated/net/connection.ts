@@ -1,0 +1,382 @@
+// One end of a simulated TCP connection. Data arrives in order. A partition holds it back or resets
+// the connection, and a dropped packet is retransmitted after a timeout.
+
+import { StreamDescriber, describeMessage } from './describe-message.ts';
+import type { Address, SimulatedNetwork } from './network.ts';
+import { LOOPBACK, networkOf } from './network.ts';
+import type { SimulatedProcess } from '../process.ts';
+import type { Event } from '../world.ts';
+import type { Statement } from '../../process/database/statements.ts';
+
+/** Bytes, the frames of one ZeroMQ message, the end of the stream, or the reason why it broke. */
+export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset' | 'timeout';
+
+/** Probes start after `idleMs`, and the connection breaks if none is answered within `probesMs`. */
+export interface KeepAlive {
+  readonly idleMs: number;
+  readonly probesMs: number;
+  /** Unlike TCP, a heartbeat also probes while data is on its way. */
+  readonly isHeartbeat?: boolean;
+}
+
+export type ConnectError = 'ECONNREFUSED' | 'ETIMEDOUT';
+
+/** The handler of a listening socket. It runs in the process that listens. */
+export type Accept = (connection: Connection) => void;
+
+/** Linux retransmits after this timeout. Its backoff is left out, so that a link recovers with the fault. */
+const RETRANSMIT_MS = 200;
+
+/** The times that follow from Linux's defaults for `tcp_syn_retries` and `tcp_retries2`. */
+const GIVE_UP_MS = { connect: 127_000, data: 924_600 } as const;
+
+/** The shares of writes that are split in two, and that are merged with the previous one. */
+const SPLIT_SHARE = 0.1;
+const MERGE_SHARE = 0.5;
+const SPLIT_GAP_MS = 0.3;
+
+/** About the most that Linux buffers for a connection whose reader has stopped. */
+const BUFFER_BYTES = 4 << 20;
+
+const KEEP_ALIVE_MS_MIN = 100;
+
+/** Linux waits this long before its first keep-alive probe, unless the program sets a time. */
+export const DEFAULT_KEEP_ALIVE_MS = 7_200_000;
+
+const sizeOf = (data: Buffer | readonly Buffer[]): number =>
+  Buffer.isBuffer(data) ? data.length : data.reduce((sum, { length }) => sum + length, 0);
+
+function cancel(event: Event | null): null {
+  if (event !== null) event.run = null;
+  return null;
+}
+
+interface Packet {
+  /** A function is a step of the handshake, which runs when the packet arrives. */
+  content: Segment | (() => void);
+  /** When the packet arrives or, if it was dropped, when it is sent again. */
+  atMs: number;
+  isDropped: boolean;
+  readonly onArrival: (((lost?: 'partition' | 'crash') => void) | null)[];
+}
+
+export class Connection {
+  readonly process: SimulatedProcess;
+  readonly localPort: number | string;
+  readonly remotePort: number | string;
+  readonly remoteMachine: number;
+  /** Called in this end's process. Segments that arrive after `close` are discarded. */
+  onSegment: (segment: Segment) => void = () => undefined;
+  isClosed = false;
+  /** The addresses that a client tries. It connects to the first one that has a listener. */
+  destinations: readonly string[] = [];
+  localIp = LOOPBACK;
+  remoteIp = LOOPBACK;
+  /** Whether the connection keeps its process running. */
+  hasRef = true;
+  /** False while the program has more unread data than it wants. */
+  isReading = true;
+  keepAlive = (): KeepAlive | null => null;
+  /** The connection breaks if its data does not get through for this long. */
+  retransmitMsMax: number = GIVE_UP_MS.data;
+  hasUnread = (): boolean => false;
+  readonly #network: SimulatedNetwork;
+  readonly #describer = new StreamDescriber();
+  readonly #readStatement: ((bytes: Buffer) => Statement) | undefined;
+  #peer: Connection | null = null;
+  /** The packets on their way to the peer, oldest first. */
+  readonly #packets: Packet[] = [];
+  #isHeld = false;
+  #isServer = false;
+  /** During a partition, the event in which the keep-alive probes give up. */
+  #expiry: Event | null = null;
+  /** The event in which the retransmission of the oldest packet gives up. */
+  #lastAttempt: Event | null = null;
+  #connectTimeout: Event | null = null;
+  #hasGivenUp = false;
+  /** Whether this end disappeared without telling its peer. */
+  #hasVanished = false;
+  /** The segments that arrived during a `slow-reader` fault. */
+  readonly #inbox: Segment[] = [];
+  readonly #bytes = { sent: 0, delivered: 0, read: 0 };
+  #onWritable: (() => void) | null = null;
+
+  private constructor(
+    process: SimulatedProcess,
+    localPort: number | string,
+    remoteMachine: number,
+    remotePort: number | string,
+  ) {
+    [this.process, this.#network] = [process, networkOf(process)];
+    [this.localPort, this.remoteMachine, this.remotePort] = [localPort, remoteMachine, remotePort];
+    this.#readStatement = process.environment.machines[remoteMachine]?.readStatements?.();
+    process.resources.add(this);
+    this.#network.watchers.add(this.#onFaultChange);
+  }
+
+  /** Connects to a listening socket. `onResult` is called in `process`, unless the connection was closed. */
+  static dial(
+    process: SimulatedProcess,
+    host: string,
+    address: Address,
+    onResult: (error: ConnectError | null) => void,
+    local: { readonly ip?: string; readonly port?: number } = {},
+  ): Connection {
+    const [network, { world }] = [networkOf(process), process];
+    const machine = network.route(process, host, address);
+    network.count('connect', process.machine.id, machine);
+    const client = new Connection(
+      process,
+      local.port || network.ephemeralPort(),
+      machine,
+      address.port,
+    );
+    const aimAt = (ip: string): void =>
+      void ([client.localIp, client.remoteIp] = [
+        network.sourceOf(process.machine.id, ip, local.ip),
+        ip,
+      ]);
+    aimAt(network.destinationOf(host));
+    client.destinations = [client.remoteIp];
+    const report = (error: ConnectError | null, afterMs: number): Event =>
+      world.schedule(world.nowMs + afterMs, process, () => {
+        if (client.isClosed) return;
+        if (error !== null) client.close();
+        onResult(error);
+      });
+    client.#connectTimeout = report('ETIMEDOUT', GIVE_UP_MS.connect);
+    client.#enqueue(() => {
+      const ip = client.destinations.find((one) => network.listenerFor(machine, address, one));
+      const listener = ip === undefined ? ip : network.listenerAt<Accept>(machine, address);
+      const isReset = [
+        network.cutOf(process.machine.id, machine),
+        network.cutOf(machine, process.machine.id),
+      ].includes('reset');
+      if (client.isClosed) return;
+      if (listener === undefined || isReset)
+        return report('ECONNREFUSED', network.travel(machine, process.machine.id).ms);
+      const server = new Connection(
+        listener.process,
+        address.port,
+        process.machine.id,
+        client.localPort,
+      );
+      aimAt(ip ?? client.remoteIp);
+      [client.#peer, server.#peer, server.#isServer] = [server, client, true];
+      [server.localIp, server.remoteIp] = [client.remoteIp, client.localIp];
+      server.#enqueue(() => (cancel(client.#connectTimeout), report(null, 0)));
+      world.schedule(world.nowMs, listener.process, () => listener.handler(server));
+    });
+    return client;
+  }
+
+  /** `statement` describes the data of a database. */
+  send(segment: Segment, statement?: Statement): void {
+    if (this.isClosed || this.#hasGivenUp || this.#peer === null || this.process.isDead) return;
+    if (typeof segment === 'string') return this.#enqueue(segment);
+    if (Buffer.isBuffer(segment)) statement ??= this.#readStatement?.(segment);
+    this.#sendData(segment, statement);
+    this.process.afterCall('send', statement?.site ? [statement.site] : undefined);
+  }
+
+  /** Whether the buffers are full, so that a write has to wait for the peer to read. */
+  get isBlocked(): boolean {
+    const peer = this.#peer;
+    if (this.isClosed || peer === null || (peer.isClosed && !peer.#hasVanished)) return false;
+    return (
+      this.#network.isSlow(this.remoteMachine) || this.#bytes.sent - peer.#bytes.read > BUFFER_BYTES
+    );
+  }
+
+  /** Calls `action` in this end's process when it is no longer blocked. */
+  whenWritable(action: () => void): void {
+    this.#onWritable = action;
+  }
+
+  #wakeWriter(): void {
+    if (this.#onWritable === null || this.isBlocked) return;
+    this.process.world.schedule(this.process.world.nowMs, this.process, this.#onWritable);
+    this.#onWritable = null;
+  }
+
+  resumeReading(): void {
+    [this.isReading, this.#bytes.read] = [true, this.#bytes.delivered];
+    if (this.#peer !== null) this.#peer.#wakeWriter();
+  }
+
+  #sendData(segment: Buffer | readonly Buffer[], statement?: Statement): void {
+    const isBytes = Buffer.isBuffer(segment);
+    this.#bytes.sent += sizeOf(segment);
+    const parts = isBytes ? [segment] : segment;
+    for (const part of parts) this.process.world.traceBytes(part);
+    const onArrival = this.#network.record(
+      this.process.machine.id,
+      this.remoteMachine,
+      statement?.describe ??
+        (isBytes ? this.#describer.add(segment) : () => describeMessage(parts, 'ZeroMQ')),
+    );
+    if (!isBytes || !this.#network.splitsChunks) return this.#enqueue(segment, onArrival);
+    const random = this.#network.randomOf(this.process.machine.id, this.remoteMachine);
+    const last = this.#packets.at(-1);
+    if (last !== undefined && Buffer.isBuffer(last.content) && random() < MERGE_SHARE) {
+      last.content = Buffer.concat([last.content, segment]);
+      last.onArrival.push(onArrival);
+      return;
+    }
+    const at = random() < SPLIT_SHARE ? Math.floor(random() * segment.length) : 0;
+    if (at > 0) this.#enqueue(segment.subarray(0, at));
+    this.#enqueue(segment.subarray(at), onArrival, at > 0 ? SPLIT_GAP_MS : 0);
+  }
+
+  #enqueue(
+    content: Packet['content'],
+    onArrival: Packet['onArrival'][number] = null,
+    gapMs = 0,
+  ): void {
+    const packet = { content, onArrival: [onArrival], ...this.#transmit() };
+    packet.atMs = Math.max(packet.atMs, (this.#packets.at(-1)?.atMs ?? 0) + gapMs);
+    // The reset with which a vanished end answers may itself be held.
+    if (this.#hasVanished) this.#network.watchers.add(this.#onFaultChange);
+    if (this.#packets.push(packet) === 1) this.#scheduleNext();
+  }
+
+  #transmit(): Pick<Packet, 'atMs' | 'isDropped'> {
+    const { ms, isDropped } = this.#network.travel(this.process.machine.id, this.remoteMachine);
+    return { atMs: this.process.world.nowMs + (isDropped ? RETRANSMIT_MS : ms), isDropped };
+  }
+
+  #scheduleNext(): void {
+    const [next] = this.#packets;
+    if (next !== undefined) this.process.world.schedule(next.atMs, null, () => this.#arrive(next));
+    else if (this.isClosed) this.#network.watchers.delete(this.#onFaultChange);
+  }
+
+  #limitAttempts(): void {
+    const { world } = this.process;
+    this.#lastAttempt ??= world.schedule(world.nowMs + this.retransmitMsMax, null, () => {
+      [this.#packets.length, this.#isHeld, this.#hasGivenUp] = [0, false, true];
+      this.#receive('timeout');
+    });
+  }
+
+  #arrive(packet: Packet): void {
+    if (this.#packets[0] !== packet) return;
+    if (packet.isDropped) {
+      this.#limitAttempts();
+      Object.assign(packet, this.#transmit());
+      return this.#scheduleNext();
+    }
+    const { content, onArrival } = packet;
+    const [from, to, peer] = [this.process.machine.id, this.remoteMachine, this.#peer];
+    const clientCut =
+      typeof content === 'object'
+        ? this.#network.clientCutOf(this, this.#isServer ? 'out' : 'in', from, to)
+        : null;
+    if (clientCut === 'reset') {
+      if (peer !== null) peer.#reset();
+      return this.#reset();
+    }
+    const isCut = this.#network.cutOf(from, to) === 'hold';
+    if (isCut) this.#limitAttempts();
+    else this.#lastAttempt = cancel(this.#lastAttempt);
+    if (isCut || clientCut === 'hold') {
+      this.#isHeld = true;
+      for (const held of this.#packets) for (const record of held.onArrival) record?.('partition');
+      return;
+    }
+    this.#packets.shift();
+    if (typeof content === 'function') content();
+    else if (peer?.isClosed === false) peer.#receive(content);
+    // A closed socket answers data with a reset.
+    else if (
+      peer !== null &&
+      (typeof content !== 'string' || (peer.#hasVanished && content === 'end'))
+    )
+      peer.#enqueue('reset');
+    for (const record of onArrival) record?.(peer?.process.isDead === true ? 'crash' : undefined);
+    this.#scheduleNext();
+  }
+
+  #receive(segment: Segment): void {
+    const { world, machine } = this.process;
+    if (this.#network.isSlow(machine.id)) return void this.#inbox.push(segment);
+    world.schedule(world.nowMs, this.process, () => {
+      if (this.isClosed) return;
+      if (typeof segment !== 'string') this.#bytes.delivered += sizeOf(segment);
+      else if (segment !== 'end') this.close(segment === 'reset' ? null : 'reset');
+      this.onSegment(segment);
+      if (this.isReading) this.resumeReading();
+    });
+  }
+
+  readonly #onFaultChange = (isPause = false): void => {
+    if (isPause && this.keepAlive()?.isHeartbeat !== true) return;
+    const [own, remote] = [this.process.machine.id, this.remoteMachine];
+    const cuts = [this.#network.cutOf(own, remote), this.#network.cutOf(remote, own)];
+    const isReset = cuts.includes('reset');
+    this.#probe(cuts.includes('hold'));
+    for (const segment of this.#inbox.splice(0)) this.#receive(segment);
+    this.#wakeWriter();
+    if (isReset && this.#peer !== null) return this.#reset();
+    if (!this.#isHeld) return;
+    this.#isHeld = false;
+    this.#scheduleNext();
+  };
+
+  #probe(isCut: boolean): void {
+    const [{ world }, keepAlive] = [this.process, this.keepAlive()];
+    // The kernel answers a TCP probe for a paused process, but nothing answers a heartbeat.
+    const isPaused =
+      keepAlive?.isHeartbeat &&
+      !world.isLegacy &&
+      this.#peer?.process.deferred &&
+      !this.process.deferred;
+    if (!(isCut || isPaused) || keepAlive === null || this.isClosed)
+      return void (this.#expiry = cancel(this.#expiry));
+    this.#expiry ??= world.schedule(
+      world.nowMs + keepAlive.idleMs + keepAlive.probesMs,
+      null,
+      () => {
+        if (keepAlive.isHeartbeat === true || this.#packets.length === 0) this.#receive('timeout');
+      },
+    );
+  }
+
+  #reset(): void {
+    for (const { onArrival } of this.#packets.splice(0))
+      for (const record of onArrival) record?.('partition');
+    [this.#peer, this.#isHeld, this.#lastAttempt] = [null, false, cancel(this.#lastAttempt)];
+    this.#receive('reset');
+    this.#scheduleNext();
+  }
+
+  /** Closes this end. `last` is the segment that the peer receives after the pending data. */
+  close(last: 'end' | 'reset' | null = 'end'): void {
+    // The fault that stopped the process decides how its connections end.
+    if (!this.process.isDead) this.#release(last);
+  }
+
+  #release(last: 'end' | 'reset' | null): void {
+    if (last !== null && !this.isClosed && this.#peer !== null) this.#enqueue(last);
+    this.isClosed = true;
+    this.#probe(false);
+    cancel(this.#connectTimeout);
+    this.process.resources.delete(this);
+    if (this.#packets.length === 0) this.#network.watchers.delete(this.#onFaultChange);
+    this.#wakeWriter();
+    if (this.#peer !== null) this.#peer.#wakeWriter();
+  }
+
+  abandon(): void {
+    const [{ world, machine }, peer] = [this.process, this.#peer];
+    this.#hasVanished = this.#network.isSilent(machine.id);
+    this.#release(this.#hasVanished ? null : this.hasUnread() ? 'reset' : 'end');
+    if (!this.#hasVanished || peer === null) return;
+    // A peer that is only just being connected has not set its options yet.
+    world.schedule(world.nowMs + KEEP_ALIVE_MS_MIN, peer.process, () => {
+      const ms = peer.keepAlive()?.idleMs ?? null;
+      if (ms !== null)
+        world.schedule(world.nowMs + ms - KEEP_ALIVE_MS_MIN, null, () => peer.#receive('reset'));
+    });
+  }
+}

@@ -1,0 +1,102 @@
+// Summarizes the bytes of a message for the report.
+
+import type { WebSocketMessage } from '../http/websocket-frames.ts';
+import { OPCODE, WebSocketDecoder } from '../http/websocket-frames.ts';
+
+type Description = readonly [type: string, excerpt: string];
+
+const EXCERPT_BYTES = 400;
+const TYPE_MAX = 60;
+const HEADER_BYTES_MAX = 2 ** 14;
+const BACKLOG_BYTES_MAX = 2 ** 20;
+
+const HTTP_REQUEST = /^([A-Z]+ \S+) HTTP\/1\.\d\r\n/;
+const HTTP_RESPONSE = /^HTTP\/1\.\d (\d+)/;
+const HANDSHAKE_START = /^(?:GET \/|HTTP\/1\.1 101)/;
+const UPGRADE = /^upgrade:\s*websocket/im;
+/** Socket.IO puts the name of an event after the packet type, the namespace and an ID. */
+const SOCKET_IO_EVENT = /^42(?:\/[^,]*,)?\d*\["([\w .:/-]{1,40})"/;
+const TYPE_FIELD = /"(?:type|kind|method|op|cmd)"\s*:\s*"([\w .:/-]{1,40})"/;
+
+/** Returns a short name, such as `POST /append` or the `type` of a JSON message, and an excerpt. */
+export function describeMessage(parts: readonly Buffer[], protocol: string): Description {
+  const text = parts.map((part) => part.toString('utf8', 0, 2 * EXCERPT_BYTES)).join(' ');
+  const httpType = HTTP_REQUEST.exec(text)?.[1] ?? HTTP_RESPONSE.exec(text)?.[0];
+  const body = httpType === undefined ? text : text.replace(/^[^]*?\r\n\r\n/, '');
+  const excerpt = body
+    .replace(/[\p{Cc}\uFFFD]+/gu, ' ')
+    .trim()
+    .slice(0, EXCERPT_BYTES);
+  if (httpType !== undefined) return [httpType.replace(/\/1\.\d/, '').slice(0, TYPE_MAX), excerpt];
+  const isBinary = (text.match(/[\p{Cc}\uFFFD]/gu)?.length ?? 0) > text.length / 4;
+  const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+  const type = (SOCKET_IO_EVENT.exec(text) ?? TYPE_FIELD.exec(text))?.[1];
+  return [type ?? protocol, isBinary ? `${String(bytes)} bytes` : excerpt];
+}
+
+function describeWebSocketMessage({ opcode, payload }: WebSocketMessage): Description {
+  if (payload === null) return ['WebSocket', 'a message that linlab could not decompress'];
+  if (opcode === OPCODE.close) {
+    const code = payload.length < 2 ? '' : String(payload.readUInt16BE());
+    return ['WebSocket close', `${code} ${payload.toString('utf8', 2)}`.trim()];
+  }
+  const kind = opcode === OPCODE.ping ? ' ping' : opcode === OPCODE.pong ? ' pong' : '';
+  return describeMessage([payload], `WebSocket${kind}`);
+}
+
+/** Describes the writes of one end of a TCP connection, which may switch from HTTP to WebSocket. */
+export class StreamDescriber {
+  /** The start of an HTTP header that may turn out to be a handshake. */
+  #header = '';
+  #followsHandshake = false;
+  #decoder: WebSocketDecoder | null = null;
+  /** Most runs record no messages, so writes are decoded only when a later one is described. */
+  readonly #backlog: Buffer[] = [];
+  #backlogBytes = 0;
+
+  /** Must receive every write. The returned function is valid until the next one. */
+  add(bytes: Buffer): () => Description {
+    // A client whose handshake was rejected may continue with HTTP.
+    if (this.#followsHandshake && HTTP_REQUEST.test(bytes.toString('latin1', 0, HEADER_BYTES_MAX)))
+      this.#decoder = null;
+    this.#followsHandshake = false;
+    const decoder = this.#decoder;
+    if (decoder === null) {
+      this.#findHandshake(bytes);
+      return () => describeMessage([bytes], 'TCP');
+    }
+    if (this.#backlogBytes > BACKLOG_BYTES_MAX) this.#decodeBacklog(decoder);
+    // The receiver may unmask the same buffer in place.
+    this.#backlog.push(Buffer.from(bytes));
+    this.#backlogBytes += bytes.length;
+    return () => {
+      const messages = this.#decodeBacklog(decoder).map(describeWebSocketMessage);
+      if (messages.length === 0) return ['WebSocket fragment', `${String(bytes.length)} bytes`];
+      const types = [...new Set(messages.map(([type]) => type))].join(', ');
+      const excerpts = messages.map(([, excerpt]) => excerpt).join(' ');
+      return [types.slice(0, TYPE_MAX), excerpts.trim().slice(0, EXCERPT_BYTES)];
+    };
+  }
+
+  /** Returns the messages that the last write completes. */
+  #decodeBacklog(decoder: WebSocketDecoder): WebSocketMessage[] {
+    this.#backlogBytes = 0;
+    return (
+      this.#backlog
+        .splice(0)
+        .map((bytes) => decoder.decode(bytes))
+        .at(-1) ?? []
+    );
+  }
+
+  #findHandshake(bytes: Buffer): void {
+    const before = this.#header;
+    if (before === '' && !HANDSHAKE_START.test(bytes.toString('latin1', 0, 12))) return;
+    const text = before + bytes.toString('latin1', 0, HEADER_BYTES_MAX);
+    const end = text.indexOf('\r\n\r\n');
+    this.#header = end < 0 && text.length < HEADER_BYTES_MAX ? text : '';
+    if (end < 0 || !UPGRADE.test(text.slice(0, end))) return;
+    [this.#decoder, this.#followsHandshake] = [new WebSocketDecoder(), true];
+    this.#backlog.push(Buffer.from(bytes.subarray(end + 4 - before.length)));
+  }
+}

@@ -1,0 +1,82 @@
+// The environment variables of a simulated process, including those that Node.js itself reads.
+
+import os from 'node:os';
+import process from 'node:process';
+import { tryOr } from '../fs/disk.ts';
+import { toPath } from '../fs/host-paths.ts';
+import { ORIGINAL, patch } from './patch.ts';
+import type { SimulatedProcess } from '../process.ts';
+import { EPOCH_MS, refuse } from '../process.ts';
+
+const environments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
+
+export const realTimeZone = (): string | undefined => process.env['TZ'];
+
+export function setRealTimeZone(zone: string | undefined): void {
+  if (zone === undefined) delete process.env['TZ'];
+  else process.env['TZ'] = zone;
+}
+
+/** `owner` must be running. `SharedObjects` then keeps the zone from other processes. */
+export function applyTimeZone(owner: SimulatedProcess): void {
+  const zone = environments.get(owner.main)?.['TZ'];
+  if (zone === realTimeZone() || owner.world.isLegacy) return;
+  setRealTimeZone(zone);
+  // The variable has no effect in a worker thread or in Jest's sandbox.
+  const timeIn = (timeZone?: string): string =>
+    new Date(EPOCH_MS).toLocaleString('en', { timeZone });
+  if (tryOr(false, () => timeIn(zone) !== timeIn())) refuse('its own TZ under this test runner');
+}
+
+const OPTION = /(?:^|\s)(-[\w-]+)(?:(?:=|\s+(?!-))(?:"(.*?)"|(\S+)))?/g;
+/** These options change only diagnostics and memory limits, or enable features that are always on. */
+const HARMLESS_OPTION =
+  /^--(?:max.(?:old|semi).space|trace|inspect|enable-source-maps|no-warnings|no-deprecation|disable-warning|stack.trace.limit|experimental-(?:sqlite|strip-types|transform-types))/;
+/** linlab compiles TypeScript itself. */
+const COMPILER = /^(?:tsx|ts-node)\b/;
+
+/** Applies or refuses the variables that Node.js reads when it starts. Returns the modules to preload. */
+export function applyStartupVariables(owner: SimulatedProcess): string[] {
+  if (owner.world.isLegacy) return [];
+  applyTimeZone(owner);
+  const [env = {}, inherited] = [environments.get(owner.main), owner.environment.variables];
+  const name = ['LC_ALL', 'LC_MESSAGES', 'LANG'].find((each) => env[each]) ?? 'LANG';
+  const locale = env[name]
+    ?.replace(/[.@].*/, '')
+    .replace('_', '-')
+    .replace(/^(?:C|POSIX|)$/, 'en-US');
+  if (env[name] !== inherited[name] && locale !== new Intl.NumberFormat().resolvedOptions().locale)
+    refuse(`another locale than linlab's own (${name})`);
+  const options = env['NODE_OPTIONS']?.replace(inherited['NODE_OPTIONS'] ?? '', '') ?? '';
+  return [...options.matchAll(OPTION)].flatMap(([, flag = '', quoted, value = quoted ?? '']) => {
+    if (HARMLESS_OPTION.test(flag) || COMPILER.test(value)) return [];
+    return /^(?:-r|--require|--import)$/.test(flag)
+      ? toPath(value)
+      : refuse(`${flag} in NODE_OPTIONS`);
+  });
+}
+
+export function createEnv(owner: SimulatedProcess, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  environments.set(owner, env);
+  const afterChange = (name: PropertyKey): boolean => {
+    if (name === 'TZ') applyTimeZone(owner);
+    return true;
+  };
+  return new Proxy(env, {
+    set: (_, name, value) => Reflect.set(env, name, String(value)) && afterChange(name),
+    deleteProperty: (_, name) => Reflect.deleteProperty(env, name) && afterChange(name),
+  });
+}
+
+export function replaceDirectories(): void {
+  const read = (owner: SimulatedProcess, name: string): string | undefined =>
+    owner.world.isLegacy ? undefined : environments.get(owner)?.[name];
+  patch(os, {
+    homedir: (owner) => read(owner, 'HOME') ?? ORIGINAL,
+    tmpdir: (owner) =>
+      ['TMPDIR', 'TMP', 'TEMP']
+        .map((name) => read(owner, name))
+        .find(Boolean)
+        ?.replace(/(?<=.)\/$/, '') ?? ORIGINAL,
+  });
+}

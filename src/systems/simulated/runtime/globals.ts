@@ -1,0 +1,221 @@
+// The `process`, `console` and `globalThis` of one simulated process.
+
+import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
+import { resolve } from 'node:path/posix';
+import process from 'node:process';
+import { Readable, Writable } from 'node:stream';
+import { noticeEssentialAddons, loadAddon } from '../loader/addons.ts';
+import { refusingExports } from '../loader/builtins.ts';
+import { createEnv } from './environment-variables.ts';
+import { socketError } from './errors.ts';
+import { createGlobalObject } from './global-object.ts';
+import { convertIfPath } from '../fs/host-paths.ts';
+import { LINUX_PROCESS } from './linux.ts';
+import type { SimulatedProcess } from '../process.ts';
+import { refuse } from '../process.ts';
+import fs from 'node:fs';
+import { parseEnv } from 'node:util';
+import { outside } from '../world.ts';
+import { bindingOf } from './bindings.ts';
+import { watchObject } from './watched-objects.ts';
+
+export interface Globals {
+  readonly process: NodeJS.Process;
+  readonly console: Console;
+  readonly global: object;
+}
+
+/** Thrown by `process.exit`, to stop the code that called it. */
+export const EXIT = Symbol('exit');
+
+const MEGABYTE = 2 ** 20;
+
+/** The members that a simulated process shares with the real one. Clocks are virtual in either. */
+const SHARED_MEMBERS =
+  `arch version versions release config features execPath nextTick hrtime uptime
+  getuid geteuid getgid getegid getgroups allowedNodeEnvironmentFlags debugPort ref unref hasUncaughtExceptionCaptureCallback`.split(
+    /\s+/,
+  );
+
+export interface ProgramSettings {
+  readonly argv: string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** Ends the process. */
+  readonly onExit: (code: number) => void;
+  /** Ends the process because of an error that no listener handled. */
+  readonly onFatal: (error: unknown) => void;
+}
+
+function createOutput(owner: SimulatedProcess, fd: number): Writable {
+  const write = (bytes: Buffer, _: string, done: () => void): void => {
+    owner.print(fd, bytes.toString());
+    done();
+  };
+  return Object.assign(new Writable({ write }), { fd });
+}
+
+const memoryUsage = (): object => ({
+  rss: 64 * MEGABYTE,
+  heapTotal: 32 * MEGABYTE,
+  heapUsed: 16 * MEGABYTE,
+  external: 0,
+  arrayBuffers: 0,
+});
+memoryUsage.rss = (): number => 64 * MEGABYTE;
+
+/** A process that `fork` did not start lacks these functions. */
+const ABSENT = /^(?:send|_send|disconnect|_disconnect)$/;
+
+/** Libraries read the report to detect the C library. */
+let report: object | undefined;
+
+/** The members that describe a machine without load. */
+const MEASUREMENTS = {
+  memoryUsage,
+  cpuUsage: () => ({ user: 0, system: 0 }),
+  resourceUsage: () =>
+    Object.fromEntries(Object.keys(process.resourceUsage()).map((name) => [name, 0])),
+  constrainedMemory: () => 0,
+  availableMemory: () => 2 ** 32,
+  getActiveResourcesInfo: () => [],
+  _getActiveHandles: () => [],
+  _getActiveRequests: () => [],
+  setSourceMapsEnabled: () => undefined,
+};
+
+function getReport(): object {
+  const { excludeNetwork } = Object(process.report);
+  // The network section makes reverse DNS queries.
+  Object.assign(process.report, { excludeNetwork: true });
+  report ??= outside(() => process.report.getReport());
+  Object.assign(process.report, { excludeNetwork });
+  return structuredClone(report);
+}
+
+function sharedBinding(name: string): object {
+  const binding = bindingOf<object>(name);
+  watchObject(`process.binding('${name}')`, () => binding);
+  return binding;
+}
+
+/** Returns the members of `process` that do not depend on the program. Any other function is refused. */
+function commonMembers(): object {
+  watchObject('process', () =>
+    Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
+  );
+  watchObject('process measurements', () => MEASUREMENTS);
+  const functions = Object.keys(process).filter(
+    (name) =>
+      typeof Object.getOwnPropertyDescriptor(process, name)?.value === 'function' &&
+      !ABSENT.test(name) &&
+      !(name in EventEmitter.prototype),
+  );
+  return {
+    ...Object.fromEntries(functions.map((name) => [name, () => refuse(`process.${name}`)])),
+    ...Object.fromEntries(SHARED_MEMBERS.map((name) => [name, Reflect.get(process, name)])),
+    ...LINUX_PROCESS,
+    ...MEASUREMENTS,
+    report: { getReport, writeReport: () => refuse('process.report.writeReport') },
+    binding: (name: string): unknown =>
+      /^(?:buffer|config|constants|natives|util|uv)$/.test(name)
+        ? outside(() => sharedBinding(name))
+        : refusingExports((member) => `process.binding('${name}').${member}`),
+  };
+}
+
+function handleUncaught(
+  owner: SimulatedProcess,
+  events: EventEmitter,
+  onFatal: ProgramSettings['onFatal'],
+): void {
+  owner.onUncaught = (error, rejection) => {
+    if (error === EXIT || owner.isDead) return;
+    noticeEssentialAddons(owner.world, error);
+    const origin = rejection === undefined ? 'uncaughtException' : 'unhandledRejection';
+    try {
+      if (rejection !== undefined && events.emit(origin, error, rejection)) return;
+      events.emit('uncaughtExceptionMonitor', error, origin);
+      if (events.emit('uncaughtException', error, origin)) return;
+    } catch (thrown) {
+      return thrown === EXIT ? undefined : onFatal(thrown);
+    }
+    onFatal(error);
+  };
+}
+
+const createEmitWarning =
+  (owner: SimulatedProcess, events: EventEmitter) =>
+  (cause: string | Error, options?: string | NodeJS.EmitWarningOptions, code?: string): void => {
+    const { type: name = 'Warning', ...details } =
+      typeof options === 'string' ? { type: options, code } : { ...options };
+    const warning =
+      typeof cause === 'string' ? Object.assign(new Error(cause), { name }, details) : cause;
+    owner.print(2, `${String(warning)}\n`);
+    process.nextTick(() => events.emit('warning', warning));
+  };
+
+export function createGlobals(
+  owner: SimulatedProcess,
+  { argv, env, onExit, onFatal }: ProgramSettings,
+): Globals {
+  const [stdout, stderr] = [createOutput(owner, 1), createOutput(owner, 2)];
+  const emitter = new EventEmitter();
+  handleUncaught(owner, emitter, onFatal);
+  const exit = (code: unknown = Reflect.get(emitter, 'exitCode')): never => {
+    const listeners = emitter.listeners('exit');
+    emitter.removeAllListeners('exit');
+    owner.isExiting = true;
+    for (const listener of listeners) {
+      try {
+        if (!owner.isDead) listener(Number(code ?? 0));
+      } catch (error) {
+        if (error !== EXIT) throw error;
+      }
+    }
+    onExit(Number(code ?? 0));
+    throw EXIT;
+  };
+  const own: NodeJS.Process = Object.assign(emitter, commonMembers(), {
+    [Symbol.toStringTag]: 'process',
+    title: 'node',
+    argv0: 'node',
+    argv,
+    execArgv: [],
+    env: createEnv(owner, env),
+    pid: owner.main.pid,
+    ppid: 1,
+    stdout,
+    stderr,
+    stdin: Readable.from([]),
+    exit,
+    reallyExit: exit,
+    abort: () => exit(134),
+    umask(mask: number | string = owner.main.umask): number {
+      const previous = owner.main.umask;
+      owner.main.umask = (typeof mask === 'string' ? Number.parseInt(mask, 8) : mask) & 0o777;
+      return previous;
+    },
+    cwd: () => owner.cwd,
+    chdir: (path: string) => void (owner.cwd = resolve(owner.cwd, convertIfPath(path))),
+    loadEnvFile: (path = '.env') =>
+      void Object.assign(own.env, parseEnv(fs.readFileSync(path, 'utf8')), { ...env }),
+    emitWarning: createEmitWarning(owner, emitter),
+    dlopen: (module: { exports: unknown }, file: string) =>
+      void (module.exports = loadAddon(owner, file)),
+    kill(pid: number, signal: string | number = 'SIGTERM'): boolean {
+      if (pid !== owner.main.pid) throw socketError('ESRCH', 'kill');
+      if (signal !== 0) owner.after(0, () => emitter.emit(String(signal), signal) || exit(128));
+      return true;
+    },
+  }) as unknown as NodeJS.Process;
+  const console = Object.assign(
+    new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }),
+    { Console },
+  );
+  return {
+    process: own,
+    console,
+    global: createGlobalObject(owner, { process: own, console }, true),
+  };
+}
