@@ -145,6 +145,17 @@ export interface CrashPoint {
   readonly firstStart?: true;
 }
 
+/** The unsynced data that a power loss destroys. Everything else survives. */
+export interface DiskLoss {
+  /** For `tear`: the number of directory changes and truncations to undo, newest first. Default: `0`. */
+  readonly changes?: number;
+  /**
+   * A range of the unsynced 512-byte sectors, which excludes its end. The sectors are numbered from 0,
+   * by the age of their file and then by their offset. Default: none.
+   */
+  readonly sectors?: readonly [from: number, to: number];
+}
+
 interface CrashFields extends ReplicaFaultFields {
   /**
    * For servers: the fault waits from `atMs` until the target has made this system call. If the call
@@ -164,11 +175,15 @@ export interface Faults {
   readonly crash: CrashFields;
   /**
    * A crash in which each unsynced write may be kept, lost or torn. For servers, `silent` leaves the
-   * connections half open, and `seed` selects the same losses on every host.
+   * connections half open, and `seed` selects the same losses on every host. `lost` overrides `seed`.
    */
-  readonly tear: { readonly silent?: true; readonly seed?: number } & CrashFields;
+  readonly tear: {
+    readonly silent?: true;
+    readonly seed?: number;
+    readonly lost?: DiskLoss;
+  } & CrashFields;
   /** A silent `tear` that keeps renames and all other changes to directories. */
-  readonly 'power-loss': { readonly seed?: number } & CrashFields;
+  readonly 'power-loss': { readonly seed?: number; readonly lost?: DiskLoss } & CrashFields;
   /** A server's machine stops without closing its connections. Its completed writes survive. */
   readonly 'silent-crash': CrashFields;
   /** A server receives SIGTERM, and starts again once it has exited and the fault has ended. */

@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { boundedInt, count } from '../scenario/schema-parts.ts';
 import { COMMON_FAULTS, PAUSE } from './common.ts';
 import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
+import { describeDiskLoss } from './disk-loss.ts';
 import type { CrashPoint } from './fault.ts';
 import { SYSTEM_CALLS } from './fault.ts';
 import { defineReplicaFault } from './replica-faults.ts';
@@ -30,6 +31,16 @@ export const crashPointSchema = z.strictObject({
 });
 
 const seed = z.exactOptional(count('Selects the same losses on every host.'));
+
+const sectors = z
+  .exactOptional(
+    z.tuple([count('The first lost sector.'), count('The next surviving sector.')]).readonly(),
+  )
+  .describe('A range of the unsynced 512-byte sectors, numbered from 0. Default: none.');
+const changes = z.exactOptional(
+  count('How many directory changes to undo, newest first. Default: 0.'),
+);
+const LOST = 'The unsynced data that is lost. Default: the seed decides.';
 
 const point = z
   .exactOptional(crashPointSchema)
@@ -93,11 +104,12 @@ export const SERVER_FAULTS = {
         point,
         silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
         seed,
+        lost: z.exactOptional(z.strictObject({ changes, sectors })).describe(LOST),
       },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
-        `${targetName} loses power${momentOf(fault)}, and each unsynced write may be kept, lost or torn`,
+        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'each unsynced write may be kept, lost or torn'}`,
     },
   ),
   'power-loss': defineReplicaFault(
@@ -105,11 +117,11 @@ export const SERVER_FAULTS = {
     NO_BIT,
     'A silent crash that may lose unsynced file contents, but keeps changes to directories.',
     {
-      fields: { point, seed },
+      fields: { point, seed, lost: z.exactOptional(z.strictObject({ sectors })).describe(LOST) },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
-        `${targetName} loses power${momentOf(fault)}, and unsynced file contents may be lost`,
+        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'unsynced file contents may be lost'}`,
     },
   ),
   'silent-crash': defineReplicaFault(

@@ -82,6 +82,8 @@ export function* crashInLongerWorkload(scenario: Scenario, operations: Operation
   for (const { after: _, ...fault } of scenario.faults) {
     const point = crashPointOf(fault);
     if (point === undefined ? !cutsPower(fault.kind) : point.firstStart) continue;
+    // The saved sectors belong to one write, and would override the seed.
+    Reflect.deleteProperty(fault, 'lost');
     faults.set([fault.kind, targetOf(fault), familyOf(point ?? {})].join(), {
       ...fault,
       atMs: 0,

@@ -11,11 +11,21 @@ export const CALL_TIMES_MAX = 200;
 
 export type CallSite = Required<Pick<CrashPoint, 'call' | 'stack'>>;
 
+/** The data on a node's disk that a power loss could destroy. */
+export interface Unsynced {
+  /** The number of directory changes and truncations. */
+  readonly changes: number;
+  /** The files with unsynced sectors, oldest first. `overwrites` is false if a file has only grown. */
+  readonly files: readonly { readonly sectors: number; readonly overwrites: boolean }[];
+}
+
 export interface SeenCall extends CallSite {
   /** The node's index in the scenario. */
   readonly replica: number;
   /** The times of the first calls. The clients start at 0. Empty on real processes. */
   readonly timesMs: readonly number[];
+  /** For a call on a disk: the disk's state at each of `timesMs`. */
+  readonly unsynced?: readonly Unsynced[];
 }
 
 export interface SeenTimer {

@@ -206,6 +206,11 @@ export interface RunOptions {
    */
   readonly hash?: boolean;
   /**
+   * Lists every call site in `RunOutcome.activity`, which costs the simulator a stack trace for each
+   * system call. The run itself is the same without it. Default: `true`.
+   */
+  readonly callSites?: boolean;
+  /**
    * Records each random disturbance, such as a dropped or delayed message, in
    * `RunOutcome.deviations`. Default: `false`.
    */

@@ -1,5 +1,16 @@
 // The interface for per-node disks that support fault injection.
 
+import type { DiskLoss } from '../../lab/faults/fault.ts';
+
+export interface PowerLossOptions {
+  /** Whether the seed selects the same data on every host. */
+  readonly isPortable?: boolean;
+  /** Whether changes to directories survive. */
+  readonly keepsEntries?: boolean;
+  /** Selects the data in place of the seed. */
+  readonly lost?: DiskLoss | undefined;
+}
+
 export interface Disks {
   /** The ID of the process that mounted the disks. */
   readonly pid: number;
@@ -15,14 +26,9 @@ export interface Disks {
   free(id: number): Promise<void>;
   /**
    * Simulates a power failure that loses some or all unsynced data, as determined by `seed`. The
-   * disk must not be in use. With `isPortable`, the seed selects the same data on every host. With
-   * `keepsEntries`, changes to directories survive.
+   * disk must not be in use.
    */
-  cutPower?(
-    id: number,
-    seed: number,
-    options?: { isPortable?: boolean; keepsEntries?: boolean },
-  ): Promise<void>;
+  cutPower?(id: number, seed: number, options?: PowerLossOptions): Promise<void>;
   /** Unmounts all disks. They must no longer be in use. */
   unmount(): Promise<void>;
 }

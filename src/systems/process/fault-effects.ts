@@ -38,6 +38,7 @@ export const loseUnsyncedWrites = (
     ? disks?.cutPower?.(id, fault.seed ?? seed, {
         isPortable: fault.seed !== undefined,
         keepsEntries: fault.kind === 'power-loss',
+        lost: fault.lost,
       })
     : undefined;
 

@@ -57,7 +57,8 @@ function disksOf({ world, machines }: Environment): Disks {
     fail: (id, call) => change(id, (disk) => (disk.failing = call)),
     free: (id) => change(id, (disk) => Object.assign(disk, { isFull: false, failing: null })),
     wasFullNoticed: (id) => Promise.resolve(machines[id]?.disk.wasFullNoticed === true),
-    cutPower(id, seed, { isPortable, keepsEntries } = {}) {
+    cutPower(id, seed, { isPortable, keepsEntries, lost } = {}) {
+      if (lost) return change(id, ({ tree }) => tree.lose(lost));
       if (isPortable === true)
         return change(id, ({ tree }) => tree.cutPower(createRandom(seed), keepsEntries));
       const random = world.randomFor('power');
@@ -131,6 +132,7 @@ export class SimulatedPlatform implements Platform {
     this.programs.push(program);
     const calls = (machine.calls = new SimulatedCalls(
       environment,
+      machine,
       () => this.network?.startedMs ?? 0,
     ));
     return { dir, program, calls, clock: clockOf(environment, machine) };

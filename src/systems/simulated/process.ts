@@ -33,8 +33,8 @@ export interface CallRecorder {
   readonly unobserved: Set<string>;
   /** Returns the innermost frames of the program's current stack. */
   stack(): string[];
-  /** Returns true if the process must stop after this call. */
-  recordCall(call: SystemCall, stack: readonly string[]): boolean;
+  /** Returns true if the process must stop after this call. `stack` defaults to the current one. */
+  recordCall(call: SystemCall, stack?: readonly string[]): boolean;
   /** Returns the record to update when the timer fires, or null if the timer is not tracked. */
   recordTimer(ms: number): { hasFired: boolean } | null;
 }
@@ -219,7 +219,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
    */
   afterCall(call: SystemCall, stack = this.callerStack): void {
     const { calls } = this.machine;
-    if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack ?? calls.stack()) === true;
+    if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack) === true;
   }
 
   /** Whether Node.js would exit, because the process waits for nothing. */

@@ -160,6 +160,15 @@ describe.skipIf(lacksFuse)('FuseDisks', () => {
     await fc.assert(property, { numRuns: runs(400) });
   });
 
+  it('loses exactly the sectors that a fault names', async () => {
+    const file = join(disks.folderOf(0), 'torn');
+    await disks.cutPower(0, 0, { lost: {} });
+    fs.writeFileSync(file, 'a'.repeat(1500));
+    await disks.cutPower(0, 0, { lost: { sectors: [2, 3] } });
+    expect(fs.readFileSync(file)).toHaveLength(1024);
+    fs.rmSync(file);
+  });
+
   it.skipIf(missing('python'))(
     'preserves preallocated space, holes, extended attributes and exchanged names after power loss',
     async () => {

@@ -39,3 +39,27 @@ it.each(['sim', 'live'] as const)(
     ]);
   },
 );
+
+it('a run that lists no call sites stops at the same crash point', async () => {
+  const point = { call: 'open', stack: ['durable.mjs:12'] } as const;
+  await withSystem(durable('overwrite'), 'sim', async (running) => {
+    const plain = scenarioWith([{ afterMs: 50, kind: 'append', key: 'x', value: 'a' }]);
+    const { activity } = await running.execute(plain);
+    const { stack = [] } =
+      activity?.calls.findLast((site) => site.stack[0] === point.stack[0]) ?? {};
+    const crash = {
+      kind: 'crash',
+      target: 0,
+      atMs: 10,
+      forMs: 10,
+      point: { ...point, stack },
+    } as const;
+    const full = await running.execute({ ...plain, faults: [crash] });
+    const light = await running.execute({ ...plain, faults: [crash] }, { callSites: false });
+    expect(light).toMatchObject({
+      traceHash: full.traceHash,
+      faultPeriods: [{ point: { stack } }],
+    });
+    expect((await running.execute(plain, { callSites: false })).activity?.calls).toEqual([]);
+  });
+});

@@ -128,29 +128,64 @@ export class FileContent {
     this.#syncedSize = this.size;
   }
 
+  /** Returns the offsets of the sectors that a power failure could change, in order. */
+  unsyncedSectors(): number[] {
+    const offsets: number[] = [];
+    for (const [pageIndex, syncedPage] of this.#syncedPages) {
+      const [start, page] = [pageIndex * PAGE, this.#pages.get(pageIndex)];
+      for (let from = 0; from < PAGE && start + from < this.size; from += SECTOR) {
+        const to = Math.min(from + SECTOR, this.size - start);
+        if (
+          this.isAppended(start + from) ||
+          page?.compare(syncedPage ?? RESERVED, from, to, from, to)
+        )
+          offsets.push(start + from);
+      }
+    }
+    return offsets.sort((left, right) => left - right);
+  }
+
+  /** Returns whether the sector at an offset has bytes beyond the synced end of the file. */
+  isAppended(offset: number): boolean {
+    return Math.min(offset + SECTOR, this.size) > this.#syncedSize;
+  }
+
+  /** Simulates a power failure that loses the unsynced sectors at the given offsets. */
+  loseSectors(offsets: readonly number[]): void {
+    for (const offset of offsets) {
+      const [pageIndex, from] = locatePage(offset);
+      const page = this.#pages.get(pageIndex);
+      if (page)
+        (this.#syncedPages.get(pageIndex) ?? RESERVED).copy(page, from, from, from + SECTOR);
+    }
+    this.#persist(() => PAGE, offsets.find((offset) => this.isAppended(offset)) ?? this.size);
+  }
+
   /**
    * Simulates a power failure. Discards a random part of the unsynced data, or all of it if
    * `losesAll` is set.
    */
   cutPower(randomInt: RandomInt, losesAll: boolean): void {
+    if (losesAll) this.#persist(() => 0, this.#syncedSize);
+    else this.#persist(() => choosePersistedBytes(randomInt), this.size);
+  }
+
+  /** Keeps the start of each dirty page, and no appended data beyond `sizeMax`. */
+  #persist(chooseBytes: () => number, sizeMax: number): void {
     // Pages reach the disk in any order, but the file's size never covers appended data that was
     // lost.
-    let end = this.size;
+    let end = sizeMax;
     for (const [pageIndex, syncedPage] of [...this.#syncedPages].sort(
       ([left], [right]) => left - right,
     )) {
       const start = pageIndex * PAGE;
-      const keptBytes =
-        losesAll || this.#abandoned.has(pageIndex) ? 0 : choosePersistedBytes(randomInt);
+      const keptBytes = this.#abandoned.has(pageIndex) ? 0 : chooseBytes();
       if (keptBytes >= PAGE) continue;
       const page = this.#dirtyPage(pageIndex);
       if (syncedPage === null) page.fill(0, keptBytes);
       else syncedPage.copy(page, keptBytes, keptBytes);
       if (start + PAGE > this.#syncedSize) end = Math.min(end, start + keptBytes);
     }
-    // A file that was extended without being written has no dirty pages, so restore its size
-    // explicitly.
-    if (losesAll) end = this.#syncedSize;
     this.size = Math.min(this.size, Math.max(end, this.#syncedSize));
     for (const [pageIndex, page] of this.#pages) {
       if (pageIndex * PAGE < this.size) continue;

@@ -7,7 +7,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Disks } from '../disks.ts';
+import type { Disks, PowerLossOptions } from '../disks.ts';
 import { CONTROL_FILE } from './file-system.ts';
 
 const MODULE_URL = import.meta.url;
@@ -129,7 +129,8 @@ export class FuseDisks implements Disks {
     return this.#sendCommand(id, 'free');
   }
 
-  cutPower(id: number, seed: number, { keepsEntries = false } = {}): Promise<void> {
+  cutPower(id: number, seed: number, { keepsEntries, lost }: PowerLossOptions = {}): Promise<void> {
+    if (lost) return this.#sendCommand(id, `lose ${JSON.stringify(lost)}`);
     return this.#sendCommand(id, `${keepsEntries ? 'cut-contents' : 'cut'} ${String(seed)}`);
   }
 

@@ -371,6 +371,7 @@ export class MemoryFileSystem {
     const [command, argument] = line.split(' ');
     if (command === 'cut' || command === 'cut-contents')
       this.#tree.cutPower(this.#createRandom(Number(argument)), command !== 'cut');
+    else if (command === 'lose') this.#tree.lose(JSON.parse(argument ?? '{}') as object);
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
     else if (command === 'sync') this.#tree.sync(this.#controlFile);

@@ -2,6 +2,8 @@
 // latest when any file is synced. This matches ext4 and XFS, which commit their whole journal at
 // once.
 
+import type { DiskLoss } from '../../../lab/faults/fault.ts';
+import type { Unsynced } from '../../../lab/run/activity.ts';
 import type { RandomInt } from './content.ts';
 import { FileContent } from './content.ts';
 
@@ -126,11 +128,38 @@ export class InodeTree {
     if (links === 0 && lookups <= 0) this.#inodes.delete(id);
   }
 
+  #fileContents(): FileContent[] {
+    return [...this.#inodes.values()]
+      .filter(({ mode, links }) => links > 0 && (mode & FILE_TYPE.mask) === FILE_TYPE.file)
+      .map(({ content }) => content);
+  }
+
+  unsynced(): Unsynced {
+    const files = this.#fileContents().flatMap((content) => {
+      const { 0: first, length: sectors } = content.unsyncedSectors();
+      return first === undefined ? [] : { sectors, overwrites: !content.isAppended(first) };
+    });
+    return { changes: this.#undo.length, files };
+  }
+
+  /** Simulates a power failure with exactly this loss. */
+  lose({ changes = 0, sectors: [from, to] = [0, 0] }: DiskLoss): void {
+    let count = 0;
+    for (const content of this.#fileContents())
+      content.loseSectors(content.unsyncedSectors().filter(() => ++count > from && count <= to));
+    this.#recover(Math.max(0, this.#undo.length - changes), (content) => content.loseSectors([]));
+  }
+
   /** With `keepsEntries`, the journal was committed just in time, so only file contents can be lost. */
   cutPower(randomInt: RandomInt, keepsEntries = false): void {
     if (keepsEntries) this.#undo = [];
     const losesAll = randomInt(2) === 0;
     const kept = losesAll ? 0 : randomInt(this.#undo.length + 1);
+    this.#recover(kept, (content) => content.cutPower(randomInt, losesAll));
+  }
+
+  /** Keeps the oldest `kept` metadata changes, and calls `damage` for each file that then exists. */
+  #recover(kept: number, damage: (content: FileContent) => void): void {
     for (const undo of this.#undo.splice(kept).reverse()) undo();
     this.#undo = [];
     this.#inodes.clear();
@@ -142,7 +171,7 @@ export class InodeTree {
         seen.add(inode);
         inode.id = ++this.#count;
         inode.lookups = 0;
-        inode.content.cutPower(randomInt, losesAll);
+        damage(inode.content);
         this.#inodes.set(inode.id, inode);
         visit(inode);
       }
