@@ -27,3 +27,15 @@ export class Provenance {
     this.endMs = nowMs + world.lookedAtMs;
   }
 }
+
+const SECOND_MS = 1_000;
+
+/** Returns whether some clock, at any offset from ours, began a new second during each execution. */
+export function mayShareTick(spans: readonly Pick<Provenance, 'startMs' | 'endMs'>[]): boolean {
+  return spans.some(({ startMs: tickMs }) =>
+    spans.every(
+      ({ startMs, endMs }) =>
+        tickMs + Math.ceil((startMs - tickMs) / SECOND_MS) * SECOND_MS <= endMs,
+    ),
+  );
+}

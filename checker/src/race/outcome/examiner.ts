@@ -2,6 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../../index.ts';
+import type { Provenance } from '../engine/provenance.ts';
+import { mayShareTick } from '../engine/provenance.ts';
 import { realNow } from '../engine/real-calls.ts';
 import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
@@ -70,6 +72,8 @@ export class Examiner {
   readonly #startMs = realNow();
   /** The caveats of the failure that is being examined. */
   readonly #caveats = new Set<Caveat>();
+  /** The runs in which that failure has occurred. */
+  #occurrences: Provenance[] = [];
   /** Whether an earlier finding has already decided the verdict. */
   #hasFailed = false;
 
@@ -94,6 +98,7 @@ export class Examiner {
   ): Promise<Finding | null> {
     const { services } = this.#runner;
     this.#caveats.clear();
+    this.#occurrences = [original.run.provenance];
     if (services === null) {
       if (await this.#isGenerated(original)) return null;
       if (await this.#isReproducible(original)) return this.describe(await this.#shrink(original));
@@ -119,6 +124,7 @@ export class Examiner {
   async examineReplay(failure: FailedRun): Promise<Finding | null> {
     const { services } = this.#runner;
     if (services === null) return this.describe(failure);
+    this.#occurrences = [failure.run.provenance];
     if (await isCausedByOtherWriter(this.#runner, failure)) return null;
     const traced = await this.#trace(services, failure);
     const result =
@@ -295,11 +301,15 @@ export class Examiner {
       this.#caveats.add('samples');
       break;
     }
-    return true;
+    // A time in whole seconds differs only if it ticks during a run, which enough attempts achieve.
+    if (this.#hasFailed || !mayShareTick(this.#occurrences)) return true;
+    return (await this.#runner.recheck(run, 'after a tick')) !== null;
   }
 
-  #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
-    return this.#runner.repeat(run.plan, fault.kind);
+  async #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
+    const repeated = await this.#runner.repeat(run.plan, fault.kind);
+    if (repeated !== null) this.#occurrences.push(repeated.run.provenance);
+    return repeated;
   }
 
   async #shrink(original: FailedRun): Promise<FailedRun> {

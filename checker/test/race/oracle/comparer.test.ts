@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Row } from '../../../src/race/engine/changes.ts';
 import { IdOrigins } from '../../../src/race/engine/id-origins.ts';
-import { Provenance } from '../../../src/race/engine/provenance.ts';
+import { Provenance, mayShareTick } from '../../../src/race/engine/provenance.ts';
 import { toThrown } from '../../../src/race/engine/thrown.ts';
 import type { Outcome } from '../../../src/race/oracle/comparer.ts';
 import { Comparer, DATA_METHOD } from '../../../src/race/oracle/comparer.ts';
@@ -171,4 +171,13 @@ describe('stored data', () => {
       );
     expect(await compare(rows(99), rows(98))).toMatchObject([{ expected: 99, actual: 98 }]);
   });
+});
+
+it.each([
+  [true, 5_990, 8_005],
+  [true, 5_300, 9_290],
+  [false, 5_990, 6_020],
+  [false, 5_300, 9_400],
+])('says %s to a common tick in runs of 20 ms that start at %i and %i', (verdict, ...starts) => {
+  expect(mayShareTick(starts.map((startMs) => ({ startMs, endMs: startMs + 20 })))).toBe(verdict);
 });

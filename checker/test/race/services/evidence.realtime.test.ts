@@ -4,9 +4,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import { PASSED } from './search.ts';
+import { PASSED, sleep } from './search.ts';
 import { startPostgres } from './servers.ts';
-import { WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
+import { TWO_CALLS, WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
 
 describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
   let pool: pg.Pool;
@@ -84,6 +84,25 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     };
     const seed = () => reset().then(() => rows(`insert into items (at) values (${seconds})`));
     expect(await search(op, { reset: seed, compareData: true })).toBe(PASSED);
+  });
+
+  it('passes such a time even if it ticks in every attempt to confirm the difference', async () => {
+    let [active, start] = [0, 0];
+    const now = 'extract(epoch from now())';
+    const op = async () => {
+      const isSlow = ++active > 1;
+      await sleep(1);
+      await rows('select pg_sleep($1)', Number(isSlow));
+      await rows(`update items set at = floor($1::numeric) + floor(${now} - $1)`, start).then(add);
+      active--;
+    };
+    // This clock starts with `reset`, so that no quick sequential run sees it tick by chance.
+    const seed = () => value(`insert into items (at) values (floor(${now})) returning ${now}`);
+    const options = {
+      reset: async () => void (start = Number(await reset().then(seed))),
+      compareData: true,
+    };
+    expect(await search(op, { ...options, replay: `${TWO_CALLS} @ A1 B1` })).toBe(PASSED);
   });
 
   it('passes a tag that is made from the time, although concurrent calls share it', async () => {
