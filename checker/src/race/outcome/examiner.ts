@@ -1,5 +1,6 @@
 /** Confirms and shrinks one failure. */
 
+import { performance } from 'node:perf_hooks';
 import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../../index.ts';
 import type { Provenance } from '../engine/provenance.ts';
@@ -21,12 +22,15 @@ import { distinct, groupByCause } from './decide.ts';
 import type { Caveat, Finding } from './finding.ts';
 import { causesOf } from './finding.ts';
 import { isCausedByOtherWriter } from './other-writers.ts';
+import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import { isAtLeast, signatureOf } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
 const SHRINK_MS = { min: 1_000, max: 3_000, withRuns: 10_000 } as const;
+/** Replaces that limit where scheduled runs follow, because they depend on the shrunk failure. */
+const SHRINK_STEPS = 2_500;
 /** Unless `runs` is set, shrinking tries to end this long after the start, before a test times out. */
 export const TEST_MS = 4_000;
 
@@ -65,6 +69,10 @@ export interface ExaminerListener {
 export class Examiner {
   /** The failures that could be neither confirmed nor refuted, and the errors that ended the search. */
   readonly doubts: Unchecked[] = [];
+  /** Whether a time limit may end the search. */
+  readonly isTimed: boolean;
+  /** Whether the time limit has stopped the shrinking of a failure. */
+  isOutOfTime = false;
   readonly #test: AnyRaceOptions;
   readonly #runner: Runner;
   readonly #cases: CaseGenerator;
@@ -82,7 +90,9 @@ export class Examiner {
     runner: Runner,
     cases: CaseGenerator,
     listener: ExaminerListener,
+    isTimed: boolean,
   ) {
+    this.isTimed = isTimed;
     [this.#test, this.#runner, this.#cases, this.#listener] = [test, runner, cases, listener];
   }
 
@@ -312,12 +322,25 @@ export class Examiner {
     return repeated;
   }
 
-  async #shrink(original: FailedRun): Promise<FailedRun> {
-    const runner = this.#runner;
+  #startShrinkBudget({ run }: FailedRun): ShrinkContext['isSpent'] {
+    if (!this.isTimed && !this.#hasFailed && !run.isConcurrent) {
+      const hasWaitedLong = this.#runner.watchWaiting(SHRINK_MS.withRuns);
+      return (steps) => steps > SHRINK_STEPS || hasWaitedLong();
+    }
     const remainingMs =
       this.#test.runs === undefined
         ? Math.min(SHRINK_MS.max, TEST_MS - this.elapsedMs)
         : SHRINK_MS.withRuns;
+    const deadlineMs = performance.now() + Math.max(SHRINK_MS.min, remainingMs);
+    return () => {
+      const isLate = performance.now() > deadlineMs;
+      this.isOutOfTime ||= isLate && this.isTimed;
+      return isLate;
+    };
+  }
+
+  async #shrink(original: FailedRun): Promise<FailedRun> {
+    const runner = this.#runner;
     const isCertain = !runner.isPremature(original);
     const { harm } = await runner.harmOf(original);
     const isWeaker = async (failure: FailedRun): Promise<boolean> =>
@@ -337,7 +360,7 @@ export class Examiner {
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
         isBrief: this.#hasFailed && isPair(original),
-        realMsMax: Math.max(SHRINK_MS.min, remainingMs),
+        isSpent: this.#startShrinkBudget(original),
         onLimit: () => this.#caveats.add('shrinking'),
       },
       original,

@@ -60,7 +60,8 @@ export class Investigation {
   constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
     [this.#test, this.#runner, this.#baseline, this.#listener] = [test, runner, baseline, listener];
     this.#cases = new CaseGenerator(test.calls, test.then ?? {}, runner.setup);
-    this.#examiner = new Examiner(test, runner, this.#cases, listener);
+    const isTimed = test.runs === undefined && !this.#isAccepting;
+    this.#examiner = new Examiner(test, runner, this.#cases, listener, isTimed);
     this.#triage = new Triage(runner, this.#examiner, baseline.accepted);
   }
 
@@ -146,10 +147,9 @@ export class Investigation {
     await this.#recheckBaseline();
     if (this.#test.runs !== 0 || this.#test.exhaustive) await this.#runSearch();
     const examiner = this.#examiner;
-    const isTimed = this.#test.runs === undefined && !this.#isAccepting;
     const deadlineMs = examiner.elapsedMs > TEST_MS ? examiner.elapsedMs + OVERTIME_MS : TEST_MS;
     if (!this.#isStopped)
-      await this.#triage.examineSuspects(() => isTimed && examiner.elapsedMs > deadlineMs);
+      await this.#triage.examineSuspects(() => examiner.isTimed && examiner.elapsedMs > deadlineMs);
   }
 
   async #runSearch(): Promise<void> {
@@ -192,6 +192,8 @@ export class Investigation {
 
   #hasFoundEnough(search: Search): boolean {
     const { runs, exhaustive, invariant, services } = this.#test;
+    // Further runs would depend on how far the shrinking got.
+    if (this.#examiner.isOutOfTime) return true;
     if (runs === undefined && this.#examiner.elapsedMs > TEST_MS && search.progress.hasMinimum)
       return true;
     const [method = '', other] = Object.keys(this.#test.calls);

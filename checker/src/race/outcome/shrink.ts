@@ -7,7 +7,6 @@ import { minimize } from '../../index.ts';
 import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import type { Plan, PlannedCall } from '../engine/plan.ts';
 import { FINAL_CLIENT, clientsOf, clientLetter, isSetup } from '../engine/plan.ts';
-import { realNow } from '../engine/real-calls.ts';
 import type { Run } from '../engine/run.ts';
 import type { Schedule, Step } from '../engine/pending-event.ts';
 import { renameReferences, withoutOrphans } from '../engine/workflow.ts';
@@ -25,9 +24,9 @@ export interface ShrinkContext {
   randomSchedule(seed: number): Schedule;
   /** Whether to skip the steps that take many runs and rarely improve a planned case. */
   readonly isBrief: boolean;
-  /** The time limit for shrinking a run with real I/O, in milliseconds. */
-  readonly realMsMax: number;
-  /** Is called if shrinking stops at its time or step limit. */
+  /** Returns whether the budget for runs with real I/O is spent, after this many scheduling steps. */
+  isSpent(steps: number): boolean;
+  /** Is called if shrinking stops at a limit. */
   onLimit(): void;
 }
 
@@ -87,7 +86,6 @@ const ownerOf = (step: Step | undefined): string | undefined => step?.name.split
 class Shrinker {
   best: FailedRun;
   #steps = 0;
-  readonly #startMs = realNow();
   readonly #context: ShrinkContext;
 
   constructor(context: ShrinkContext, original: FailedRun) {
@@ -96,11 +94,11 @@ class Shrinker {
   }
 
   get isBudgetExhausted(): boolean {
-    return this.#steps >= STEPS_MAX || this.#isOutOfTime;
+    return this.#steps >= STEPS_MAX || this.#isSpent;
   }
 
-  get #isOutOfTime(): boolean {
-    return this.best.run.isReal && realNow() - this.#startMs > this.#context.realMsMax;
+  get #isSpent(): boolean {
+    return this.best.run.isReal && this.#context.isSpent(this.#steps);
   }
 
   get size(): number {
@@ -253,7 +251,7 @@ class Shrinker {
         ownerOf(step) !== ownerOf(plan.order[index - 1]) || step.mishap !== null || step.lateMs > 0,
     );
     const start = best.run.isReal && (await isEnough(turns)) ? turns : plan.order;
-    const order = await minimize(start, async (subset) => !this.#isOutOfTime && isEnough(subset));
+    const order = await minimize(start, async (subset) => !this.#isSpent && isEnough(subset));
     this.best = { ...best, run: { ...best.run, plan: { ...plan, order } } };
   }
 

@@ -93,6 +93,21 @@ it('only shortens the sequence of scheduled runs with a slower service', async (
   }
 });
 
+it('makes the same runs after a finding, however long its shrinking takes', async () => {
+  const attempt = vi.spyOn(Runner.prototype, 'attemptOnce');
+  const op = async (text: string) => writeFile(file, (await readFile(file, 'utf8')) + text);
+  async function sequence(resetMs: number) {
+    attempt.mockClear();
+    const result = search(resetMs, op, {
+      runs: 20,
+      invariant: async (_, calls) => (await readFile(file)).length === calls.length,
+    });
+    await expect(result).rejects.toThrow('invariant does not hold');
+    return attempt.mock.calls.map(([plan]) => serializePlan(plan));
+  }
+  expect(await sequence(3_000)).toEqual(await sequence(0));
+});
+
 it('is inconclusive without evidence, however little time there was', async () => {
   const result = search(1_000, () => readFile(join(directory, 'missing')));
   await expect(result).rejects.toThrow(/^race: inconclusive[^]*ENOENT/);
