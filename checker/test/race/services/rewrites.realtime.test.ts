@@ -188,6 +188,21 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
   });
 
+  it('if a cascade of TRUNCATE is its only write', async () => {
+    const counter = await create({
+      schema: `create table a (k int unique); create table b (k int unique references a (k));
+        create table c (k int references b (k))`,
+      reset: 'delete from c; insert into c values (null)',
+    });
+    let count = 0;
+    await expectVerdicts({
+      ...counter,
+      reset: () => ((count = 0), counter.reset()),
+      read: () => counter.read().then(() => count),
+      write: (n) => ((count = n), admin.query(n === 2 ? 'truncate a cascade' : 'select')),
+    });
+  });
+
   it('while another program writes a table that the write reads', async () => {
     const counter = await create({
       schema: `${DYNAMIC}; create table noise as select 0 k`,
@@ -317,6 +332,11 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
     onTestFinished(() => other.disconnect());
     startBystander(() => other.eval('redis.call("incr", "noise")', 0), 5);
     expect(String((await expectVerdicts(counter(inScript))).limits)).not.toContain('noise');
+  });
+
+  it('but is inconclusive if its script looks like that of a queue', async () => {
+    const queued = counter((n) => redis.eval(SCRIPT, 1, 'bull:marker', 'übrig', n));
+    await expect(raceCounter(queued, false)).rejects.toThrow(/inconclusive[^]*scripts of a queue/);
   });
 
   it('in an undeclared key of a large database', async () => {

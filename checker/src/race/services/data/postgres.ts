@@ -133,6 +133,24 @@ export class PostgresStore extends SqlStore {
     };
   }
 
+  /** TRUNCATE also empties the tables that refer to its tables, or inherit from them. */
+  override async sourcesOf(content: Sql, use: 'named' | 'written'): Promise<Source[]> {
+    const [sources, statement] = [await super.sourcesOf(content, use), this.statementOf(content)];
+    if (use === 'named' || !statement.words.has('truncate')) return sources;
+    // The loop reaches the tables that it adds.
+    for (const { id } of statement.tables) {
+      const own = `(select oid from pg_class c where ${TABLE_ID} = ${quoteText(id)})`;
+      const condition = `oid in (select conrelid from pg_constraint where confrelid = ${own}
+        union select inhrelid from pg_inherits where inhparent = ${own})`;
+      for (const table of await findTables(this.select, condition))
+        this.learn(
+          statement,
+          getOrCreate(this.#tables, table.id, () => table),
+        );
+    }
+    return [...statement.tables];
+  }
+
   async #writtenTable(id: string, database: unknown): Promise<Source> {
     const isListed = database === this.#database;
     const key = isListed ? id : `${String(database)}.${id}`;

@@ -155,7 +155,10 @@ export class RedisStore implements Store<Commands> {
   }
 
   async #watchScript(database: string, words: Words): Promise<void> {
-    if (this.#keysOf(words).some((key) => QUEUE_KEY.test(key))) return;
+    if (this.#keysOf(words).some((key) => QUEUE_KEY.test(key))) {
+      const reason = 'the keys that the scripts of a queue do not declare are not compared';
+      return void this.#recording.untraced.set(this.#service, reason);
+    }
     const script = this.#scriptOf(words);
     if (script.watchCount++ >= WATCHES_MAX && !this.#recording.isRecording) return;
     this.#watched.set(`${database} ${words.slice(1).join()}`, script);
