@@ -4,6 +4,8 @@ import { describeCrashPoint } from '../faults/server-faults.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Counts } from './counts.ts';
+import type { Fault } from '../faults/fault.ts';
+import { crashPointOf } from '../faults/fault.ts';
 
 export interface Reach {
   /** For each system call that the programs made, 1 if a node has crashed there and 0 otherwise. */
@@ -26,7 +28,9 @@ export function reachOf(
     crashPoints: Object.fromEntries([
       ...activity.calls.map((site) => [describeCrashPoint(site), 0] as const),
       ...faultPeriods.flatMap(({ fault, point }) =>
-        point && faults[fault]?.kind !== 'pause' ? [[describeCrashPoint(point), 1] as const] : [],
+        point && crashPointOf(faults[fault] as Fault)
+          ? [[describeCrashPoint(point), 1] as const]
+          : [],
       ),
     ]),
     timers: Object.fromEntries(

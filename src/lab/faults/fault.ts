@@ -143,6 +143,10 @@ export interface CrashPoint {
   readonly distinct?: true;
   /** Count the calls of the node's first start, before the run. The node restarts at once. */
   readonly firstStart?: true;
+  /** Select the arrival of a reply to the `send`, before the program has seen it. */
+  readonly reply?: true;
+  /** The node that makes the call, for a fault of the network. Default: the fault's target. */
+  readonly node?: number;
 }
 
 /** The unsynced data that a power loss destroys. Everything else survives. */
@@ -156,7 +160,7 @@ export interface DiskLoss {
   readonly sectors?: readonly [from: number, to: number];
 }
 
-interface CrashFields extends ReplicaFaultFields {
+interface PointField {
   /**
    * For servers: the fault waits from `atMs` until the target has made this system call. If the call
    * never occurs, the fault never starts.
@@ -164,13 +168,16 @@ interface CrashFields extends ReplicaFaultFields {
   readonly point?: CrashPoint;
 }
 
+interface CrashFields extends ReplicaFaultFields, PointField {}
+
 /** The fields of each fault kind. A system adds its own kinds through declaration merging. */
 export interface Faults {
   /** `connections` applies to hosts with real sockets. If it is absent, the seed decides. */
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;
-  } & FaultTiming;
+  } & FaultTiming &
+    PointField;
   /** Volatile state and unsynced writes are lost; the replica restarts from its disk. */
   readonly crash: CrashFields;
   /**
@@ -198,7 +205,8 @@ export interface Faults {
     readonly direction: 'in' | 'out';
     readonly connections: ConnectionMode;
     readonly most?: number;
-  } & ReplicaFaultFields;
+  } & ReplicaFaultFields &
+    PointField;
   /** A server stops reading from its connections, and the senders' buffers are full. */
   readonly 'slow-reader': ReplicaFaultFields;
   /** Clients start no operation, while the servers keep running. */
@@ -222,10 +230,11 @@ export interface Faults {
    */
   readonly 'disk-full': { readonly io?: true } & ReplicaFaultFields;
   /** The replica is paused. Incoming messages are queued until it resumes. */
-  readonly pause: ReplicaFaultFields & {
-    /** For servers: the fault waits from `atMs` until the target has sent this statement to a database. */
-    readonly statement?: string;
-  };
+  readonly pause: ReplicaFaultFields &
+    PointField & {
+      /** For servers: the fault waits from `atMs` until the target has sent this statement to a database. */
+      readonly statement?: string;
+    };
   /**
    * The replica's wall clock jumps ahead by `byMs`, or back if `byMs` is negative. With `drifts`,
    * the offset builds up gradually over the duration of the fault.
@@ -285,19 +294,22 @@ export const CRASH_KINDS: readonly FaultKind[] = [
 /** Returns whether a fault of this kind may discard a server's unsynced writes. */
 export const cutsPower = (kind: string): boolean => kind === 'tear' || kind === 'power-loss';
 
+/** Returns the call that a fault waits for. */
+export function stopPointOf(fault: Fault): CrashPoint | undefined {
+  if ('point' in fault) return fault.point;
+  return 'statement' in fault ? { call: 'send', stack: [fault.statement] } : undefined;
+}
+
 export const crashPointOf = (fault: Fault): CrashPoint | undefined =>
-  'point' in fault ? fault.point : undefined;
+  CRASH_KINDS.includes(fault.kind) ? stopPointOf(fault) : undefined;
 
-/** Returns the call that a crash or a pause waits for. */
-export const stopPointOf = (fault: Fault): CrashPoint | undefined =>
-  fault.kind === 'pause' && fault.statement !== undefined
-    ? { call: 'send', stack: [fault.statement] }
-    : crashPointOf(fault);
-
-/** Replaces or removes the call that a crash or a pause waits for. A pause keeps only the statement. */
+/** Replaces or removes the call that a fault waits for. The same node makes the new call. */
 export function withStopPoint(fault: Fault, point: CrashPoint | undefined): Fault {
+  const { node } = stopPointOf(fault) ?? {};
   const [field, value] =
-    fault.kind === 'pause' ? ['statement', point?.stack?.[0]] : ['point', point];
+    'statement' in fault
+      ? ['statement', point?.stack?.[0]]
+      : ['point', point && { ...(node !== undefined && { node }), ...point }];
   const others = Object.entries(fault).filter(([name]) => name !== field);
   return Object.fromEntries(value === undefined ? others : [...others, [field, value]]) as Fault;
 }

@@ -2,7 +2,7 @@
 // have. The latter occur in directed cases, and are never drawn from the `faultKinds` mask.
 
 import * as z from 'zod';
-import { boundedInt, count } from '../scenario/schema-parts.ts';
+import { boundedInt, count, replica } from '../scenario/schema-parts.ts';
 import { COMMON_FAULTS, PAUSE } from './common.ts';
 import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
 import { describeDiskLoss } from './disk-loss.ts';
@@ -10,6 +10,7 @@ import type { CrashPoint } from './fault.ts';
 import { SYSTEM_CALLS } from './fault.ts';
 import { defineReplicaFault } from './replica-faults.ts';
 import { timingFields } from './schema-parts.ts';
+import { replicaName } from './describe.ts';
 
 const NO_BIT = 0;
 
@@ -28,6 +29,7 @@ export const crashPointSchema = z.strictObject({
   firstStart: z
     .exactOptional(z.literal(true))
     .describe("Count the calls of the node's first start, before the run."),
+  reply: z.exactOptional(z.literal(true)).describe('Select the arrival of a reply to the send.'),
 });
 
 const seed = z.exactOptional(count('Selects the same losses on every host.'));
@@ -46,8 +48,20 @@ const point = z
   .exactOptional(crashPointSchema)
   .describe('For servers: wait from `atMs` until the target has made this system call.');
 
+const laterPointSchema = crashPointSchema.omit({ firstStart: true });
+
+const networkPoint = z
+  .exactOptional(
+    laterPointSchema.extend({
+      node: z.exactOptional(replica('The node that makes the call. Default: the target.')),
+    }),
+  )
+  .describe('For servers: wait from `atMs` until a node has made this system call.');
+
 /** Returns a phrase such as `the rename at store.js:12, called from server.js:40`. */
-export function describeCrashPoint({ call, stack = [] }: CrashPoint): string {
+export function describeCrashPoint({ reply, ...site }: CrashPoint): string {
+  if (reply) return `the reply to ${describeCrashPoint(site)}`;
+  const { call, stack = [] } = site;
   const [place, ...callers] = stack;
   if (place === undefined)
     return `${/^[ouf]/.test(call ?? '') ? 'an' : 'a'} ${call ?? 'system'} call`;
@@ -59,7 +73,25 @@ export function describeCrashPoint({ call, stack = [] }: CrashPoint): string {
 const momentOf = ({ point: at }: { readonly point?: CrashPoint }): string =>
   at === undefined
     ? ''
-    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}`;
+    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}${at.node === undefined ? '' : ` on ${replicaName(at.node)}`}`;
+
+/** Lets a fault of the network wait for a call of any node. */
+const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(
+  base: FaultDescriptor<Kind>,
+): FaultDescriptor<Kind> => ({
+  ...base,
+  schema: base.schema
+    .extend({ point: networkPoint })
+    .describe(
+      base.schema.description ?? 'Links between nodes are cut.',
+    ) as unknown as typeof base.schema,
+  check(fault, validator) {
+    base.check(fault, validator);
+    validator.replica(fault.point?.node ?? 0, 'point', 'node');
+  },
+  tell: (fault, ...names) =>
+    base.tell(fault, ...names) + (fault.point ? `, starting${momentOf(fault)}` : ''),
+});
 
 const idle: FaultDescriptor<'idle'> = {
   bit: NO_BIT,
@@ -75,6 +107,7 @@ const idle: FaultDescriptor<'idle'> = {
 
 export const SERVER_FAULTS = {
   ...COMMON_FAULTS,
+  partition: withNetworkPoint(COMMON_FAULTS.partition),
   crash: defineReplicaFault('crash', COMMON_FAULTS.crash.bit, 'The node is killed and restarts.', {
     fields: { point },
     state: 'down',
@@ -87,12 +120,13 @@ export const SERVER_FAULTS = {
     {
       ...PAUSE,
       fields: {
+        point: z.exactOptional(laterPointSchema).describe(point.description ?? ''),
         statement: z
           .exactOptional(z.string().endsWith('`'))
           .describe('Wait from `atMs` until the target has sent this statement to a database.'),
       },
-      tell: ({ statement }, targetName) =>
-        `${targetName} is paused${statement ? ` just after ${statement}` : ''}`,
+      tell: (fault, targetName) =>
+        `${targetName} is paused${fault.statement ? ` just after ${fault.statement}` : momentOf(fault)}`,
     },
   ),
   tear: defineReplicaFault(
@@ -145,24 +179,26 @@ export const SERVER_FAULTS = {
     state: 'failing',
     tell: ({ call }, targetName) => `every ${call} on the disk of ${targetName} fails with EIO`,
   }),
-  'client-link': defineReplicaFault(
-    'client-link',
-    NO_BIT,
-    'Data between a node and its clients is held or lost.',
-    {
-      fields: {
-        direction: z.enum(['in', 'out']).describe('Whether to affect requests or responses.'),
-        connections: z
-          .enum(['hold', 'reset'])
-          .describe('Hold the data until the fault ends, or lose it and reset the connection.'),
-        most: optionalCount('Maximum number of connections to affect. Default: no limit.'),
+  'client-link': withNetworkPoint(
+    defineReplicaFault(
+      'client-link',
+      NO_BIT,
+      'Data between a node and its clients is held or lost.',
+      {
+        fields: {
+          direction: z.enum(['in', 'out']).describe('Whether to affect requests or responses.'),
+          connections: z
+            .enum(['hold', 'reset'])
+            .describe('Hold the data until the fault ends, or lose it and reset the connection.'),
+          most: optionalCount('Maximum number of connections to affect. Default: no limit.'),
+        },
+        tell({ direction, connections, most }, targetName) {
+          const data = `${most === 1 ? 'the next' : 'each'} ${direction === 'in' ? 'request to' : 'response from'} ${targetName}`;
+          const limit = (most ?? 1) > 1 ? ` on up to ${String(most)} connections` : '';
+          return `${data}${limit} is ${connections === 'hold' ? 'held back' : 'lost, and its connection is reset'}`;
+        },
       },
-      tell({ direction, connections, most }, targetName) {
-        const data = `${most === 1 ? 'the next' : 'each'} ${direction === 'in' ? 'request to' : 'response from'} ${targetName}`;
-        const limit = (most ?? 1) > 1 ? ` on up to ${String(most)} connections` : '';
-        return `${data}${limit} is ${connections === 'hold' ? 'held back' : 'lost, and its connection is reset'}`;
-      },
-    },
+    ),
   ),
   'slow-reader': defineReplicaFault(
     'slow-reader',

@@ -64,9 +64,9 @@ function* crashAtEachSite(scenario: Scenario, client: ClientPlan, fault: Fault):
   const probe = yield disarm(crashAt(saved), [0]);
   if (probe === null) return;
   const sites = callsOfTarget(fault, probe).filter((site) => familyOf(site) === familyOf(saved));
-  for (const { call, stack, timesMs } of sites.slice(0, SITES_MAX)) {
+  for (const { call, stack, reply, timesMs } of sites.slice(0, SITES_MAX)) {
     for (const [nth, writes] of timedOccurrences(timesMs, probe))
-      yield crashAt({ call, stack, nth }, writes);
+      yield crashAt({ call, stack, nth, ...(reply && { reply }) }, writes);
     if (timesMs.length > 0) continue;
     // Real processes record no times, so it takes a run to find the interrupted write.
     const point = { call, stack, nth: 2 };

@@ -32,10 +32,11 @@ export const isDisarmed = (fault: Fault): boolean => stopPointOf(fault)?.nth ===
 const hasStruck = ({ faultPeriods }: RunOutcome, index: number): boolean =>
   faultPeriods.some(({ fault }) => fault === index);
 
-const siteKey = ({ call, stack }: CrashPoint): string => JSON.stringify([call, stack]);
+const siteKey = ({ call, stack, reply }: CrashPoint): string =>
+  JSON.stringify([call, stack, reply]);
 
-export const familyOf = ({ call, stack }: CrashPoint): string =>
-  call !== 'send' ? 'file' : stack?.[0]?.endsWith('`') ? 'statement' : 'socket';
+export const familyOf = ({ call, stack, reply }: CrashPoint): string =>
+  call !== 'send' ? 'file' : reply ? 'reply' : stack?.[0]?.endsWith('`') ? 'statement' : 'socket';
 
 /** Counts the frames that have the same file, and those that also have the same line. */
 function similarity({ stack = [] }: CrashPoint, site: CallSite): number {
@@ -75,7 +76,7 @@ export const disarm = (scenario: Scenario, indices: readonly number[]): Scenario
   mapPoints(scenario, indices, (fault, point) => withStopPoint(fault, { ...point, nth: NEVER }));
 
 export function callsOfTarget(fault: Fault, { activity, nodeNames }: RunOutcome): SeenCall[] {
-  const target = targetOf(fault);
+  const target = stopPointOf(fault)?.node ?? targetOf(fault);
   return (activity?.calls ?? []).filter(
     ({ replica }) =>
       typeof target !== 'number' || replica === target % (nodeNames?.length ?? Infinity),
@@ -171,10 +172,14 @@ class PointSearch {
   #sites(): CallSite[] {
     const saved = this.#saved;
     const related = this.#calls.filter(
-      (site) => familyOf(site) === familyOf(saved) || (!saved.stack && this.#isSameCall(site)),
+      (site) =>
+        familyOf(site) === familyOf(saved) ||
+        (!saved.stack && !site.reply && this.#isSameCall(site)),
     );
     const sites = new Map(
-      related.map(({ call, stack }) => [siteKey({ call, stack }), { call, stack }]),
+      related
+        .map(({ call, stack, reply }) => ({ call, stack, ...(reply && { reply }) }))
+        .map((site) => [siteKey(site), site]),
     );
     return [...sites.values()].sort((a, b) => similarity(saved, b) - similarity(saved, a));
   }

@@ -9,7 +9,15 @@ export const SITE_FRAMES = 3;
 /** A host records the times of this many calls from each site. */
 export const CALL_TIMES_MAX = 200;
 
-export type CallSite = Required<Pick<CrashPoint, 'call' | 'stack'>>;
+export type CallSite = Required<Pick<CrashPoint, 'call' | 'stack'>> & Pick<CrashPoint, 'reply'>;
+
+/** Data that a node sends on a connection which it has opened to another node. */
+export interface SeenRequest {
+  /** The receiver's index in the scenario. */
+  readonly peer: number;
+  /** The method and path of an HTTP request, without IDs. Empty for other protocols. */
+  readonly label: string;
+}
 
 /** The data on a node's disk that a power loss could destroy. */
 export interface Unsynced {
@@ -24,6 +32,8 @@ export interface SeenCall extends CallSite {
   readonly replica: number;
   /** The times of the first calls. The clients start at 0. Empty on real processes. */
   readonly timesMs: readonly number[];
+  /** For a send or its reply: the request at each of `timesMs`, or null if it was none. */
+  readonly requests?: readonly (SeenRequest | null)[];
   /** For a call on a disk: the disk's state at each of `timesMs`. */
   readonly unsynced?: readonly Unsynced[];
 }

@@ -203,6 +203,12 @@ export interface Scenario {
    * run. Default: those of the system.
    */
   readonly guarantees?: readonly Guarantee[];
+  /**
+   * For servers: faults keep their schedule after the clients have finished, and wait this many more
+   * milliseconds for their points. By default, pending crashes then start at once, other pending
+   * faults are dropped, and active faults end within 3 seconds.
+   */
+  readonly backgroundMs?: number;
   /** The result that `linlab replay --expected` compares with. Default: none. */
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */

@@ -105,5 +105,10 @@ export const SHARED_FIELDS = {
     guarantees: z
       .exactOptional(guaranteesSchema)
       .describe('Guarantees to check. Default: those of the system.'),
+    backgroundMs: z.exactOptional(
+      ms(
+        'For servers: faults keep their schedule after the clients have finished, and wait this much longer for their points.',
+      ),
+    ),
   },
 };

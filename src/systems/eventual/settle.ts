@@ -48,6 +48,8 @@ export interface SettlingHost {
   readonly nowMs: () => number;
   /** Returns the durations of the timers that the programs have set, if the host can see them. */
   readonly timersMs: () => readonly number[];
+  /** Wrong results get at least this long to change, because a retry may still be pending. */
+  readonly backoffMs?: number;
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
   readonly findObstacle: () => string | null;
 }
@@ -146,7 +148,9 @@ export class SettlingPhase {
       const isCorrect = statuses.every((status) => status === null);
       const gap = this.#findMissingEvidence(view);
       const isComplete = isCorrect && (gap === null || !view.writes.some(isAcknowledged));
-      const neededMs = isComplete ? this.#stableMs : this.#settleMs;
+      const neededMs = isComplete
+        ? this.#stableMs
+        : Math.max(this.#settleMs, this.#host.backoffMs ?? 0);
       if (quietMs >= neededMs) {
         this.#decide(
           statuses.map((status) => status ?? gap),

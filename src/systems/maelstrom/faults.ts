@@ -1,7 +1,7 @@
 // Injects a scenario's faults into Maelstrom nodes, in virtual time.
 
 import type { Fault, FaultKind } from '../../lab/faults/fault.ts';
-import { targetOf, resolveTarget, crashPointOf } from '../../lab/faults/fault.ts';
+import { targetOf, resolveTarget } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
 import type { FaultPeriod, IneffectiveFault } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -33,7 +33,7 @@ function requireSupported(fault: Fault): SupportedFault {
   }
   const missing = missingSignalFor(fault.kind);
   if (missing !== null) throw new HostError('unsupported', missing);
-  if (crashPointOf(fault) !== undefined)
+  if ('point' in fault)
     throw new HostError(
       'unsupported',
       'Maelstrom nodes have no crash points. Remove `point` from the fault',

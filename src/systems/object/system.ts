@@ -1,7 +1,6 @@
 // Adapts an in-process object to the `SystemUnderTest` interface. The object runs in virtual time.
 
 import { COMMON_FAULTS } from '../../lab/faults/common.ts';
-import { crashPointOf } from '../../lab/faults/fault.ts';
 import { SERVER_FAULTS } from '../../lab/faults/server-faults.ts';
 import type { AnyModel, Operations } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
@@ -39,9 +38,7 @@ function checkOperations({ name, operations }: SystemDescription, { clients }: S
 /** Rejects the faults of servers, which would otherwise act as ordinary outages of the dependencies. */
 function checkFaults({ name }: SystemDescription, { faults }: Scenario): void {
   const fault = faults.find(
-    (each) =>
-      crashPointOf(each) !== undefined ||
-      (each.kind in SERVER_FAULTS && !(each.kind in COMMON_FAULTS)),
+    (each) => 'point' in each || (each.kind in SERVER_FAULTS && !(each.kind in COMMON_FAULTS)),
   );
   if (fault !== undefined)
     throw new HostError(

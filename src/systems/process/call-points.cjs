@@ -23,14 +23,16 @@ function addLine(file, line) {
  * Counts a system call. If a fault waits for it, runs `beforeReport`, tells linlab and returns true.
  * Throws if linlab withdraws a fault at the same moment.
  */
-exports.countCall = function (folder, { call, stack }, beforeReport) {
-  const line = `${JSON.stringify({ call, stack })}\n`;
-  if (!seen.has(folder + line)) fs.appendFileSync(join(folder, 'seen'), line);
+exports.countCall = function (folder, { call, stack, reply }, beforeReport) {
+  const line = `${JSON.stringify({ call, stack, reply })}\n`;
+  if (!reply && !seen.has(folder + line)) fs.appendFileSync(join(folder, 'seen'), line);
   seen.add(folder + line);
   const armed = join(folder, 'armed');
   const [due] = fs.readdirSync(armed).flatMap((name) => {
     const [id, left] = name.split('.');
     const wanted = JSON.parse(fs.readFileSync(join(armed, name), 'utf8'));
+    // Only the replies of databases are visible. For other replies, the send stands in.
+    if (stack[0]?.endsWith('`') && wanted.reply !== reply) return [];
     if ((wanted.call ?? call) !== call || !isSameStack(wanted.stack ?? stack, stack)) return [];
     if (wanted.distinct && !addLine(join(folder, `counted.${id}`), line)) return [];
     if (left === '1') return id;

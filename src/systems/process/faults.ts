@@ -17,6 +17,8 @@ import { FaultEffects } from './fault-effects.ts';
 import type { Sequencer } from './sequencer.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { sleep } from './timeouts.ts';
 
 const isSupported = (fault: Fault): fault is SupportedFault =>
   (PROCESS_FAULTS as readonly FaultKind[]).includes(fault.kind);
@@ -71,6 +73,7 @@ export class FaultInjector {
   readonly #nowMs: () => number;
   readonly #sequencer: Sequencer;
   readonly #triggers: Triggers;
+  readonly #backgroundMs: number | undefined;
   /** The number of faults that have started and not yet begun to heal. */
   #activeCount = 0;
   /** The number of faults that have not ended, except those that wait for a crash point. */
@@ -83,12 +86,13 @@ export class FaultInjector {
 
   constructor(
     cluster: Cluster,
-    seed: number,
+    { seed, backgroundMs }: Pick<Scenario, 'seed' | 'backgroundMs'>,
     nowMs: () => number,
     sequencer: Sequencer,
     triggers: Triggers,
   ) {
     this.#triggers = triggers;
+    this.#backgroundMs = backgroundMs;
     this.#sequencer = sequencer;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
@@ -118,9 +122,9 @@ export class FaultInjector {
   }
 
   /**
-   * Signals that the clients have finished. Active faults keep their scheduled end, up to a few
-   * seconds from now, so that their effect does not depend on how long the clients ran. Pending
-   * crashes are injected immediately, because acknowledged operations must survive those too.
+   * Signals that the clients have finished. With `backgroundMs`, every fault keeps its schedule.
+   * Otherwise, active faults end within a few seconds, and of the pending faults only the crashes
+   * occur, at once. Saved scenarios depend on both rules.
    */
   windDown(): void {
     this.#triggers.close();
@@ -140,10 +144,10 @@ export class FaultInjector {
     const release = (): void => [atMs, atMs + forMs].forEach((ms) => sequencer?.markDone(ms));
     if (point.firstStart) return release();
     const target = await this.#recordError(this.#resolveTarget(targetOf(fault) ?? 0));
-    const { calls } = this.#cluster.nodeAt(target ?? 0);
-    // A node whose calls cannot be observed crashes at once.
-    if (target === null || !calls.isWatching) return this.#apply(fault, index, sequencer);
-    const stopped = calls.stopAt(point, this.#signalFor(point), fault.kind === 'pause');
+    const { calls } = this.#cluster.nodeAt(point.node ?? target ?? 0);
+    if (target === null || !calls.isWatching || !this.#canWait(fault, point))
+      return this.#apply(fault, index, sequencer);
+    const stopped = calls.stopAt(point, this.#signalFor(point), !CRASH_KINDS.includes(fault.kind));
     release();
     this.#countUnfinished(-1);
     const site = await stopped;
@@ -151,14 +155,20 @@ export class FaultInjector {
     if (site !== null) await this.#apply({ ...fault, target } as SupportedFault, index, null, site);
   }
 
+  /** A real process that has stopped can only be killed or, after a statement, paused. */
+  #canWait({ kind }: Fault, { stack = [] }: CrashPoint): boolean {
+    if (this.#cluster.isSimulated || CRASH_KINDS.includes(kind)) return true;
+    return kind === 'pause' && stack[0]?.endsWith('`') === true;
+  }
+
   /** Returns the signal that ends the wait for a point. */
   #signalFor({ stack = [] }: CrashPoint): AbortSignal {
     const { signal } = this.#pointsClosed;
-    if (!isStatementSite(stack[0] ?? '')) return signal;
+    const graceMs =
+      this.#backgroundMs ?? (isStatementSite(stack[0] ?? '') ? STATEMENT_GRACE_MS : 0);
+    if (graceMs === 0) return signal;
     const later = new AbortController();
-    signal.addEventListener('abort', () =>
-      setTimeout(() => later.abort(), STATEMENT_GRACE_MS).unref(),
-    );
+    signal.addEventListener('abort', () => setTimeout(() => later.abort(), graceMs).unref());
     return later.signal;
   }
 
@@ -172,6 +182,7 @@ export class FaultInjector {
     const { kind, atMs, forMs } = fault;
     const isTooLate =
       site === undefined &&
+      this.#backgroundMs === undefined &&
       this.#clientsDone.signal.aborted &&
       ![...CRASH_KINDS, 'restart'].includes(kind);
     const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index, site));
@@ -233,8 +244,9 @@ export class FaultInjector {
     };
   }
 
-  /** Waits for `ms`, but no longer than `graceMs` after the clients have finished. */
+  /** Waits for `ms`. Without `backgroundMs`, the wait ends `graceMs` after the clients have finished. */
   async #wait(ms: number, graceMs = 0): Promise<void> {
+    if (this.#backgroundMs !== undefined) return sleep(ms);
     const { signal } = this.#clientsDone;
     const dueMs = performance.now() + ms;
     await new Promise<void>((resolve) => {

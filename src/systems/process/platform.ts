@@ -23,8 +23,8 @@ export interface CallWatcher {
   readonly isWatching: boolean;
   /**
    * Stops the program just after a system call. The caller must then kill it. Resolves to that call, or
-   * to null if `signal` aborts first. With `survives`, the call is a database statement, and the caller pauses
-   * the program instead.
+   * to null if `signal` aborts first. With `survives`, a simulated program continues, and the
+   * caller pauses a real one.
    */
   stopAt(point: CrashPoint, signal: AbortSignal, survives?: boolean): Promise<CallSite | null>;
   /** Makes the program's writes to these peers wait, until the returned function is called. */

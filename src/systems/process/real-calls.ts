@@ -66,10 +66,10 @@ export class RealCalls implements CallWatcher {
   }
 
   /** Counts a statement or its result, and calls `stop` if a fault waits for it. */
-  countStatement(site: string, stop: () => void): void {
+  countStatement(site: string, stop: () => void, reply?: true): void {
     const { countCall } = createRequire(HOOKS)('./call-points.cjs') as { countCall: CountCall };
     try {
-      countCall(this.#folder, { call: 'send', stack: [site] }, stop);
+      countCall(this.#folder, { call: 'send', stack: [site], ...(reply && { reply }) }, stop);
     } catch {
       // The server has counted a call of its own at the same moment.
     }

@@ -64,19 +64,27 @@ async function connectClients(
   await Promise.all(opened.filter((promise) => promise !== undefined));
 }
 
+/** A program that backs off exponentially may retry this long after an outage has ended. */
+const backoffMsOf = ({ faults, backgroundMs }: Scenario): number =>
+  backgroundMs === undefined
+    ? 0
+    : 2 * Math.max(0, ...faults.map(({ kind, forMs }) => (kind === 'idle' ? 0 : forMs)));
+
 /** Returns null unless the run has a convergence or delivery guarantee. */
 function settlingPhaseFor(
   definition: ProcessDefinition,
-  { guarantees = definition.guarantees ?? [] }: Scenario,
+  scenario: Scenario,
   cluster: Cluster,
   clients: Pick<SettlingHost, 'driver' | 'nowMs'>,
 ): SettlingPhase | null {
+  const { guarantees = definition.guarantees ?? [] } = scenario;
   if (!guarantees.some(isEventual)) return null;
   return new SettlingPhase(definition, guarantees, {
     ...clients,
     kind: cluster.isSimulated ? 'sim' : 'live',
     nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
+    backoffMs: backoffMsOf(scenario),
     findObstacle: () => cluster.describeUnexpectedExit(),
   });
 }
@@ -95,7 +103,8 @@ async function checkRecovery(
     return null;
   }
   let untilMs =
-    clients.nowMs() + (progressWithinMs ?? Math.max(FINAL_READ_RETRY_MS, 3 * failoverMs));
+    clients.nowMs() +
+    (progressWithinMs ?? Math.max(FINAL_READ_RETRY_MS, 3 * failoverMs, backoffMsOf(scenario)));
   const shouldRetry = (): boolean =>
     clients.nowMs() < untilMs && cluster.describeUnexpectedExit() === null;
   const options = { nodes: cluster.mainCount, shouldRetry };
@@ -184,7 +193,7 @@ export async function runScenario(
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
-  const faults = new FaultInjector(cluster, scenario.seed, clock.nowMs, sequencer, triggers);
+  const faults = new FaultInjector(cluster, scenario, clock.nowMs, sequencer, triggers);
   const clients = new ProcessClients({
     definition,
     cluster,

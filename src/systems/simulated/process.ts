@@ -10,6 +10,7 @@ import { toSimulatedPath } from './fs/host-paths.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
 import type { Statement } from '../process/database/statements.ts';
+import type { SeenRequest } from '../../lab/run/activity.ts';
 
 /** A fixed date keeps replays exact. */
 export const EPOCH_MS = Date.UTC(2025, 0, 1);
@@ -28,13 +29,19 @@ const READ_MS = 0.01;
 /** The node ID of the machine on which the clients and the adapter's callbacks run. */
 export const CLIENT_MACHINE = -1;
 
+/** The request that a `send` carries. With `reply`, data has arrived in answer to it. */
+export interface Exchange {
+  readonly request?: SeenRequest;
+  readonly reply?: true;
+}
+
 export interface CallRecorder {
   /** What the faults cannot reach in this program. A pass lists it. */
   readonly unobserved: Set<string>;
   /** Returns the innermost frames of the program's current stack. */
   stack(): string[];
   /** Returns true if the process must stop after this call. `stack` defaults to the current one. */
-  recordCall(call: SystemCall, stack?: readonly string[]): boolean;
+  recordCall(call: SystemCall, stack?: readonly string[], exchange?: Exchange): boolean;
   /** Returns the record to update when the timer fires, or null if the timer is not tracked. */
   recordTimer(ms: number): { hasFired: boolean } | null;
 }
@@ -217,9 +224,9 @@ export class SimulatedProcess implements Actor, VirtualClock {
    * Reports a completed system call. At a crash point, the process dies here. Its current callback may
    * continue, but can no longer affect a disk or the network.
    */
-  afterCall(call: SystemCall, stack = this.callerStack): void {
+  afterCall(call: SystemCall, stack = this.callerStack, exchange?: Exchange): void {
     const { calls } = this.machine;
-    if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack) === true;
+    if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack, exchange) === true;
   }
 
   /** Whether Node.js would exit, because the process waits for nothing. */

@@ -12,7 +12,7 @@ import { createStatementReader } from './statements.ts';
 
 export class RealDatabases {
   readonly #files = new Map<number, DatabaseFiles>();
-  readonly #counters = new Map<number | null, (site: string) => void>();
+  readonly #counters = new Map<number | null, (site: string, reply?: true) => void>();
 
   /** Copies the state after `setup` for each database node. */
   static async create(definition: ProcessDefinition): Promise<RealDatabases> {
@@ -34,7 +34,9 @@ export class RealDatabases {
   /** Lets a node stop just after it has sent a statement or a result. */
   watch(id: number, calls: RealCalls, program: Program): void {
     if (this.#files.has(id)) calls.startWatching();
-    this.#counters.set(id, (site) => calls.countStatement(site, () => program.tree?.stop()));
+    this.#counters.set(id, (site, reply) =>
+      calls.countStatement(site, () => program.tree?.stop(), reply),
+    );
   }
 
   readonly tapFor = (node: number): Tap | undefined => {
@@ -42,7 +44,10 @@ export class RealDatabases {
     if (kind === undefined) return undefined;
     const read = createStatementReader(kind);
     let unanswered: string | null = null;
+    let client: number | null = null;
     return (sender, bytes, isRequest) => {
+      if (isRequest) client = sender;
+      else if (unanswered !== null) this.#counters.get(client)?.(unanswered, true);
       const site = isRequest ? read(bytes).site : resultSiteOf(unanswered);
       unanswered = isRequest ? (site ?? unanswered) : null;
       if (site !== null) this.#counters.get(sender)?.(site);

@@ -7,6 +7,7 @@ import { LOOPBACK, networkOf } from './network.ts';
 import type { SimulatedProcess } from '../process.ts';
 import type { Event } from '../world.ts';
 import type { Statement } from '../../process/database/statements.ts';
+import type { SeenRequest } from '../../../lab/run/activity.ts';
 
 /** Bytes, the frames of one ZeroMQ message, the end of the stream, or the reason why it broke. */
 export type Segment = Buffer | readonly Buffer[] | 'end' | 'reset' | 'timeout';
@@ -51,6 +52,17 @@ function cancel(event: Event | null): null {
   return null;
 }
 
+interface SentRequest {
+  readonly stack: readonly string[];
+  readonly request: SeenRequest;
+}
+
+/** Returns a label such as `POST /orders/?`, if the data starts an HTTP request. */
+function requestLabelOf(data: Buffer | readonly Buffer[]): string | undefined {
+  const start = Buffer.isBuffer(data) ? data.toString('latin1', 0, 80) : '';
+  return /^[A-Z]+ \/[^\s?]*/.exec(start)?.[0].replaceAll(/\/(?!v\d\/)[^/]*\d[^/]*/g, '/?');
+}
+
 interface Packet {
   /** A function is a step of the handshake, which runs when the packet arrives. */
   content: Segment | (() => void);
@@ -88,6 +100,7 @@ export class Connection {
   readonly #packets: Packet[] = [];
   #isHeld = false;
   #isServer = false;
+  #lastRequest: SentRequest | null = null;
   /** During a partition, the event in which the keep-alive probes give up. */
   #expiry: Event | null = null;
   /** The event in which the retransmission of the oldest packet gives up. */
@@ -176,7 +189,20 @@ export class Connection {
     if (typeof segment === 'string') return this.#enqueue(segment);
     if (Buffer.isBuffer(segment)) statement ??= this.#readStatement?.(segment);
     this.#sendData(segment, statement);
-    this.process.afterCall('send', statement?.site ? [statement.site] : undefined);
+    const site = statement?.site ? [statement.site] : undefined;
+    // The login to a database is no request of the program.
+    const sent = statement && !site ? null : this.#requestOf(segment, site);
+    this.#lastRequest = sent;
+    this.process.afterCall('send', sent?.stack ?? site, sent ?? {});
+  }
+
+  #requestOf(data: Buffer | readonly Buffer[], site?: readonly string[]): SentRequest | null {
+    const { machine, world } = this.process;
+    if (this.#isServer || machine.calls === undefined || world.callSites === 'none') return null;
+    const peer = this.#network.peerIndexOf(machine.id, this.remoteMachine);
+    if (peer === null) return null;
+    const label = requestLabelOf(data) ?? this.#lastRequest?.request.label ?? '';
+    return { stack: site ?? machine.calls.stack(), request: { peer, label } };
   }
 
   /** Whether the buffers are full, so that a write has to wait for the peer to read. */
@@ -300,6 +326,8 @@ export class Connection {
   #receive(segment: Segment): void {
     const { world, machine } = this.process;
     if (this.#network.isSlow(machine.id)) return void this.#inbox.push(segment);
+    const sent = typeof segment === 'string' || this.isClosed ? null : this.#lastRequest;
+    if (sent) this.process.afterCall('send', sent.stack, { request: sent.request, reply: true });
     world.schedule(world.nowMs, this.process, () => {
       if (this.isClosed) return;
       if (typeof segment !== 'string') this.#bytes.delivered += sizeOf(segment);

@@ -296,6 +296,11 @@ export class SimulatedNetwork implements Network {
     }
   }
 
+  /** Returns the scenario index of `to`, or null unless the machines are two different nodes. */
+  peerIndexOf(from: number, to: number): number | null {
+    return this.#isBetweenNodes(from, to) ? this.#layout.scenarioIndexOf(to) : null;
+  }
+
   #isBetweenNodes(from: number, to: number): boolean {
     return from !== to && from !== CLIENT_MACHINE && to !== CLIENT_MACHINE;
   }
