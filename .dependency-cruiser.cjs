@@ -162,7 +162,7 @@ const allow = {
     'src/(base|platform|lab|report|schemas|builtin|systems/(maelstrom|process))',
   ],
   'src/cli': ['checker/src/(|formats/|page/|text/)index.ts', 'src/'],
-  'src/index.ts': ['checker/src/index.ts', 'src/'],
+  'src/index.ts': ['checker/src/(|race/)index.ts', 'src/'],
 };
 const RACE = 'checker/src/race';
 /** The parts of `race` that each of its layers may not import, not even for their types. */

@@ -1,6 +1,7 @@
 // Turns verdicts and anomaly names into readable sentences.
 
 import type { Verdict } from '../lab/run/check-run.ts';
+import { RULE_PREFIX } from '../lab/run/custom-violation.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { escapeInvisible } from './view/format.ts';
 import { ISOLATION_PREFIX } from '../lab/narrative/transactions.ts';
@@ -115,11 +116,15 @@ const PHRASES_BY_PATTERN: readonly (readonly [pattern: RegExp, description: stri
   [/^value-never-\w+$/, 'returned a value that was never added'],
 ];
 
-const findAnomalyPhrase = (anomaly: string): string | undefined =>
-  anomaly.startsWith(ISOLATION_PREFIX)
-    ? `allowed the anomaly ${escapeInvisible(anomaly.slice(ISOLATION_PREFIX.length))}`
-    : (ANOMALY_PHRASES[anomaly] ??
-      PHRASES_BY_PATTERN.find(([pattern]) => pattern.test(anomaly))?.[1]);
+function findAnomalyPhrase(anomaly: string): string | undefined {
+  if (anomaly.startsWith(RULE_PREFIX))
+    return `violated the rule "${escapeInvisible(anomaly.slice(RULE_PREFIX.length))}"`;
+  if (anomaly.startsWith(ISOLATION_PREFIX))
+    return `allowed the anomaly ${escapeInvisible(anomaly.slice(ISOLATION_PREFIX.length))}`;
+  return (
+    ANOMALY_PHRASES[anomaly] ?? PHRASES_BY_PATTERN.find(([pattern]) => pattern.test(anomaly))?.[1]
+  );
+}
 
 /** Descriptions of replica invariant violations, by invariant ID. */
 const INVARIANT_PHRASES: Readonly<Record<string, string>> = {

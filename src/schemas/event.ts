@@ -18,7 +18,9 @@ export function eventSchema<I extends z.ZodType, O extends z.ZodType>(input: I, 
     output: z
       .exactOptional(output)
       .describe('The result, or null for a write. Required for ok events.'),
-    note: z.exactOptional(z.string()).describe('Reason for a fail or info outcome.'),
+    note: z
+      .exactOptional(z.string())
+      .describe('Reason for a fail or info outcome, or for a retry.'),
   });
 }
 

@@ -42,7 +42,7 @@ export const findingSchema = z.strictObject({
   anomaly: z
     .string()
     .describe(
-      'Type of failure: invariant:ID, crash, liveness, guarantee:NAME, isolation:NAME, or the name of a history anomaly.',
+      'Type of failure: invariant:ID, crash, liveness, guarantee:NAME, isolation:NAME, rule:NAME, or the name of a history anomaly.',
     ),
   firstCase: count('First case that hit this failure.'),
   cases: count(

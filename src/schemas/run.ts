@@ -67,7 +67,7 @@ export const checkResultSchema = z.strictObject({
     .string()
     .nullable()
     .describe(
-      'Type of failure: invariant:ID, crash, liveness, guarantee:NAME, isolation:NAME, or the name of a history anomaly.',
+      'Type of failure: invariant:ID, crash, liveness, guarantee:NAME, isolation:NAME, rule:NAME, or the name of a history anomaly.',
     ),
   signature: z.string().nullable().describe('Failure signature, or null if the run did not fail.'),
   explanation: z.string(),

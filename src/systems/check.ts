@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { HistoryEvent } from 'linlab/porcupine';
 import { checkOperations, operationsOf, pairEvents } from 'linlab/porcupine';
+import { RULE_PREFIX } from '../lab/run/custom-violation.ts';
 import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
 import type { PlannedOperation, Scenario } from '../lab/scenario/scenario.ts';
@@ -94,17 +95,27 @@ interface RunSummary {
   readonly traceHash: string | null;
   /** Whether the run was checked for convergence or delivery, which allow results that the model does not. */
   readonly isEventual: boolean;
+  readonly undecided: string | undefined;
 }
 
 async function run(running: RunningSystem, scenario: Scenario): Promise<RunSummary> {
   const before = JSON.stringify(scenario);
-  const { history, traceHash, failures, eventual = [] } = await running.execute(scenario);
+  const {
+    history,
+    traceHash,
+    failures,
+    eventual = [],
+    complaint,
+    undecided,
+  } = await running.execute(scenario);
   const [failure] = failures;
   if (failure !== undefined) throw new Error(failure.detail);
   const unmet =
     eventual.find(({ verdict }) => verdict === 'violation') ??
     eventual.find(({ verdict }) => verdict === 'unknown');
   if (unmet !== undefined && scenario.clients.length === 1) throw new Error(unmet.explanation);
+  if (complaint?.anomaly.startsWith(RULE_PREFIX) === true && scenario.clients.length === 1)
+    throw new Error(complaint.sentence);
   if (JSON.stringify(scenario) !== before) {
     throw new Error(
       'the system modifies the operations passed to it. Copy an operation before changing it',
@@ -114,6 +125,7 @@ async function run(running: RunningSystem, scenario: Scenario): Promise<RunSumma
     history: history as unknown as readonly ClientEvent[],
     traceHash,
     isEventual: eventual.length > 0,
+    undecided,
   };
 }
 
@@ -121,12 +133,14 @@ async function findAdapterProblem(
   running: RunningSystem,
   operations: Operations,
   model: AnyModel,
+  hasRules: boolean,
 ): Promise<string | null> {
   const sequential = withExpectedValues(scenarioFor(operations, 1), operations);
   const summary = await run(running, sequential);
   const problem =
     findWrongResult(summary, model) ?? findFailingKind(summary.history, operations.kinds);
   if (problem !== null) return problem;
+  if (hasRules && summary.undecided !== undefined) return summary.undecided;
   const rerunProblem = findWrongResult(await run(running, sequential), model);
   if (rerunProblem !== null) return `in the second run, ${rerunProblem}. ${SHARED_STATE_HINT}`;
   const concurrent = scenarioFor(operations, 3);
@@ -159,7 +173,12 @@ export async function checkSystem(
   }
   const running = await system.start(host);
   try {
-    const problem = await findAdapterProblem(running, operations, model);
+    const problem = await findAdapterProblem(
+      running,
+      operations,
+      model,
+      system.eventual?.hasRules === true,
+    );
     if (problem !== null) throw new Error(problem);
   } catch (error) {
     throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, {

@@ -5,10 +5,11 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import type { OperationGenerators, Definition, OperationOf } from './definition.ts';
+import { NO_MODEL } from './definition.ts';
 import type { AnyObject, ObjectDefinition, ObjectFault } from './object/definition.ts';
 import { OBJECT_FAULTS } from './object/definition.ts';
 import { createObjectSystem } from './object/system.ts';
-import { createOperations } from './operations.ts';
+import { createOperations, withPrototypes } from './operations.ts';
 import type { ProcessDefinition, ProcessNode, TargetNode } from './process/definition.ts';
 import { serverSystem } from './node-system.ts';
 import { warnUnknownOptions } from '../lab/run/warnings.ts';
@@ -17,32 +18,54 @@ import { declareChecks } from './shared/checks.ts';
 import { withIsolationCheck } from './transactions/system.ts';
 import { withTurns } from './transactions/turns.ts';
 import { isolationOf, withUniqueElements } from './transactions/list-append.ts';
+import { withWorkflows } from './workflows.ts';
 
 const NAME_PATTERN = /^[\w:-]+$/;
 
 const formatValue = (value: unknown): string => inspect(value, { depth: 0, breakLength: Infinity });
 
+type OptionalModel<D extends { readonly model: unknown }> = Omit<D, 'model'> &
+  Partial<Pick<D, 'model'>>;
+
+/** Calls `fail` unless the definition has something to check, and everything that those checks need. */
+function validateChecks(
+  definition: Definition<OperationGenerators>,
+  fail: (text: string) => never,
+): void {
+  const { model, rules, invariants, guarantees } = definition as Partial<
+    ServerDefinition<OperationGenerators>
+  >;
+  if (rules !== undefined && !isProgram(definition)) fail(needsServer('rules'));
+  if (typeof model?.step === 'function') return;
+  if (model !== undefined || guarantees !== undefined || !isProgram(definition))
+    fail(
+      `\`model\` must be a model, but is ${formatValue(model)}. Import one from linlab/porcupine, such as kvModel, or pass an object with \`init\` and \`step\`${guarantees && rules ? '. To check only the rules, remove `guarantees`' : ''}`,
+    );
+  // `declareChecks` reports rules that are not an object.
+  if (typeof rules !== 'function' && Object.keys({ ...rules, ...invariants }).length === 0)
+    fail(
+      'there is nothing to check. Add `rules` that must hold once the system has settled, or a `model` such as kvModel from linlab/porcupine',
+    );
+}
+
+const needsServer = (feature: string): string =>
+  `\`${feature}\` needs a system with \`node\` or \`command\`. For an in-process object, use \`race\` from linlab/porcupine/race`;
+
 /**
- * Throws a TypeError if the definition is invalid. JavaScript users have no compiler to catch these
+ * Calls `fail` if the definition is invalid. JavaScript users have no compiler to catch these
  * mistakes.
  */
-function validateDefinition(definition: Definition<OperationGenerators>): void {
-  const { name, model, operations } = definition;
-  const fail = (text: string): never => {
-    throw new TypeError(
-      `defineSystem(${JSON.stringify(name)}): ${text}${misspellingHints(definition)}`,
-    );
-  };
+function validateDefinition(
+  definition: Definition<OperationGenerators>,
+  fail: (text: string) => never,
+): void {
+  const { name, operations } = definition;
   if (typeof name !== 'string' || !NAME_PATTERN.test(name)) {
     fail(
       '`name` must contain only letters, digits, `_`, `-` and `:`, so that it can be passed to --system',
     );
   }
-  if (typeof model?.step !== 'function') {
-    fail(
-      `\`model\` must be a model, but is ${formatValue(model)}. Import one from linlab/porcupine, such as kvModel, or pass an object with \`init\` and \`step\``,
-    );
-  }
+  validateChecks(definition, fail);
   const { open } = definition as Partial<Record<'open', unknown>>;
   const isServer: boolean = isProgram(definition);
   if (typeof open !== 'function' && !isServer) {
@@ -76,7 +99,7 @@ function validateDefinition(definition: Definition<OperationGenerators>): void {
           `${optionPath} must be a fast-check arbitrary, but is ${formatValue(arbitrary)}. ${remedy}`,
         );
       }
-      const [value] = fc.sample(arbitrary, { seed: 1, numRuns: 1 });
+      const [value] = withPrototypes(fc.sample(arbitrary, { seed: 1, numRuns: 1 }));
       if (!isDeepStrictEqual(JSON.parse(JSON.stringify({ value })), { value })) {
         fail(
           `${optionPath} must generate JSON-serializable values, because operations are saved in scenario files, but it generated ${formatValue(value)}`,
@@ -191,23 +214,30 @@ export function defineSystem<
  * Defines a system under test for a server or cluster. `command` starts each node as a process, and
  * `perform` sends an operation to a node. The nodes run in real time, so failures may not replay
  * exactly. With `node` in place of `command`, Node.js programs run in the simulator and replay exactly.
+ * A definition with `rules` or `invariants` needs no `model`.
  */
 export function defineSystem<
   const A extends OperationGenerators,
   Client = unknown,
   Context = unknown,
   State = unknown,
->(definition: ServerDefinition<A, Client, Context, State>): SystemUnderTest;
+>(definition: OptionalModel<ServerDefinition<A, Client, Context, State>>): SystemUnderTest;
 export function defineSystem(
-  given: Definition<OperationGenerators> & { readonly object?: unknown },
+  given: OptionalModel<Definition<OperationGenerators>> & { readonly object?: unknown },
 ): SystemUnderTest {
   const { object: open, ...rest } = given;
   const definition = (
     open === undefined || 'open' in given ? given : { ...rest, open }
   ) as Parameters<typeof createSystem>[0];
-  validateDefinition(definition);
-  const model = definition.model as unknown as AnyModel;
-  const operations = createOperations(definition.operations, model);
+  const fail = (text: string): never => {
+    throw new TypeError(
+      `defineSystem(${JSON.stringify(definition.name)}): ${text}${misspellingHints(definition)}`,
+    );
+  };
+  validateDefinition(definition, fail);
+  const model = (definition.model ?? NO_MODEL) as unknown as AnyModel;
+  const operations = withWorkflows(createOperations(definition.operations, model), fail);
+  if (operations.hasWorkflows === true && !isProgram(definition)) fail(needsServer('resultOf'));
   const isolation = isolationOf(model);
   if (isolation === undefined) return createSystem(definition, model, operations);
   const unique = withUniqueElements(operations);

@@ -1,7 +1,7 @@
 // Types and helpers shared by the definitions of in-process objects and of servers.
 
 import type { Arbitrary } from 'linlab/porcupine/race';
-import type { Operation } from '../lab/run/operations.ts';
+import type { AnyModel, Operation } from '../lab/run/operations.ts';
 
 /** Maps each argument name to the fast-check arbitrary that generates its values. */
 export type Arguments = Readonly<Record<string, Arbitrary<unknown>>>;
@@ -33,6 +33,9 @@ export interface ModelOf<Operation> {
   init(): unknown;
   step(state: never, operation: Operation, result: never): unknown;
 }
+
+/** Stands in for the model of a definition that has none. It accepts every result. */
+export const NO_MODEL: AnyModel = { name: 'none', init: () => null, step: () => null };
 
 /** Options common to all system definitions. */
 export interface Definition<A extends OperationGenerators> {

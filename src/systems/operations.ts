@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 import { casRegisterModel, kvModel, registerModel } from 'linlab/porcupine';
 import type { AnyModel, Operation, Operations, ValueArguments } from '../lab/run/operations.ts';
+import { mapObjects, referencesIn } from '../lab/run/references.ts';
 import type { Arguments, OperationGenerators } from './definition.ts';
 
 const freshArbitraries = new WeakSet<object>();
@@ -57,6 +58,10 @@ function valueArgumentsOf(arbitraries: Arguments): ValueArguments {
 const randomArguments = (arbitraries: Arguments): [string, Arbitrary<unknown>][] =>
   Object.entries(arbitraries).filter(([, arbitrary]) => !freshArbitraries.has(arbitrary));
 
+/** `fc.record` and `fc.dictionary` also generate objects without a prototype, which a file cannot store. */
+export const withPrototypes = <T>(value: T): T =>
+  mapObjects(value, (object) => (Reflect.getPrototypeOf(object) === null ? { ...object } : object));
+
 const recordOf = (arbitraries: Arguments): Arbitrary<Record<string, unknown>> =>
   fc.noBias(fc.record(Object.fromEntries(randomArguments(arbitraries))));
 
@@ -100,18 +105,23 @@ export function createOperations(generators: OperationGenerators, model: AnyMode
       const unique = freshNames(argumentsOf(kind));
       const entries = Object.keys(argumentsOf(kind)).map((name) => {
         const index = unique.indexOf(name);
-        return [name, index < 0 ? generated[name] : uniqueValue(nth + index * ARGUMENT_STRIDE)];
+        return [
+          name,
+          index < 0 ? withPrototypes(generated[name]) : uniqueValue(nth + index * ARGUMENT_STRIDE),
+        ];
       });
       return { kind, ...(Object.fromEntries(entries) as object) };
     },
     valueArguments: (kind) => valueArgumentsOf(argumentsOf(kind)),
     *simpler({ kind, ...args }) {
-      const record = records.get(kind);
-      const names = randomArguments(argumentsOf(kind)).map(([name]) => name);
-      const generated = Object.fromEntries(names.map((name) => [name, args[name]]));
-      if (record?.canShrinkWithoutContext(generated) !== true) return;
+      const shrinkable = randomArguments(argumentsOf(kind)).filter(
+        ([name]) => referencesIn(args[name]).length === 0,
+      );
+      const record = recordOf(Object.fromEntries(shrinkable));
+      const generated = Object.fromEntries(shrinkable.map(([name]) => [name, args[name]]));
+      if (!record.canShrinkWithoutContext(generated)) return;
       for (const { value } of record.shrink(generated, undefined))
-        yield { kind, ...args, ...value };
+        yield { kind, ...args, ...withPrototypes(value) };
     },
     problemWith(operation) {
       if (kinds.includes(operation.kind)) {

@@ -46,6 +46,8 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   reset: true,
   guarantees: true,
   settleMs: true,
+  rules: true,
+  retries: true,
   role: true,
   roles: true,
   setup: true,

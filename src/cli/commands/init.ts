@@ -69,6 +69,12 @@ export const TEMPLATES = {
       'two servers and a worker that loses messages from its outbox (needs PostgreSQL and Redis)',
     flags: '--findings 1',
   },
+  orders: {
+    file: 'orders.ts',
+    extraFiles: ['orders-server.mjs', 'orders-provider.mjs'],
+    description: 'a shop that keeps the payment for a canceled order',
+    flags: '--findings 1',
+  },
   sync: {
     file: 'sync.ts',
     extraFiles: ['sync-server.mjs'],

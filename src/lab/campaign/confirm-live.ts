@@ -3,11 +3,11 @@
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError } from '../run/system.ts';
+import { HostError, waitsToSettle } from '../run/system.ts';
 import { withRecordedOrder } from '../shrink/order.ts';
 import type { TargetFailure } from '../shrink/state.ts';
 import type { Finding } from './finding-types.ts';
-import { isEventual, SETTLE_MS } from '../scenario/guarantee.ts';
+import { SETTLE_MS } from '../scenario/guarantee.ts';
 
 /** The runs alternate between the scenario's delays and the order of events in the simulator. */
 const LIVE_RUNS = 4;
@@ -22,7 +22,7 @@ export async function confirmLive(
   { guarantees, statesMax }: Omit<TargetFailure, 'signature'>,
   signal: AbortSignal,
 ): Promise<Omit<Finding['confirmed'], 'zeromq'>> {
-  if (guarantees.some(isEventual) && (system.eventual?.settleMs ?? Infinity) > SETTLE_MS.live)
+  if (waitsToSettle(system, guarantees) && (system.eventual?.settleMs ?? Infinity) > SETTLE_MS.live)
     return {
       live: null,
       liveError: `a confirmation needs a \`settleMs\` of at most ${String(SETTLE_MS.live)}`,

@@ -170,10 +170,10 @@ async function chooseStrategies(
 
 function checkGuaranteeSupport({ system, guarantees }: CampaignRequest, frontEnd: FrontEnd): void {
   const guarantee = guarantees.find(isEventual);
-  if (guarantee === undefined) return;
+  if (guarantee === undefined && system.eventual === undefined) return;
   const why =
     system.eventual === undefined
-      ? `the guarantee ${guarantee} needs a system that is defined with \`node\` or \`command\`, which ${system.name} is not`
+      ? `the guarantee ${String(guarantee)} needs a system that is defined with \`node\` or \`command\`, which ${system.name} is not`
       : system.eventual.findProblem(guarantees);
   if (why !== null) refuse(frontEnd, 'guarantees', why);
 }

@@ -4,6 +4,7 @@
 import { hashToUnitInterval } from '../../base/hash.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import { withProducers } from './producers.ts';
 
 /**
  * The fraction of conditional writes that expect the key's second-latest value. Such a write
@@ -27,9 +28,10 @@ export function inPlannedOrder({ clients }: Scenario): PlannedOperation[] {
 
 /**
  * Sets the expected value of each conditional write to one of the last two values that earlier
- * operations write to the same key.
+ * operations write to the same key. Also adds the operations whose results others need.
  */
-export function withExpectedValues(scenario: Scenario, operations: Operations): Scenario {
+export function withExpectedValues(drawn: Scenario, operations: Operations): Scenario {
+  const scenario = withProducers(drawn, operations);
   const valuesByKey = new Map<string | undefined, unknown[]>();
   const replacements = new Map<PlannedOperation, PlannedOperation>();
   for (const [index, step] of inPlannedOrder(scenario).entries()) {

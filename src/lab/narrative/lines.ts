@@ -50,7 +50,10 @@ export function describeOperationOutcome(
   const event = completeIndex === null ? undefined : record.history[completeIndex];
   switch (outcome) {
     case 'ok':
-      return describeOperationResult(record.plugin, input, (event?.output ?? null) as KvOutput);
+      return (
+        describeOperationResult(record.plugin, input, (event?.output ?? null) as KvOutput) +
+        (event?.note === undefined ? '' : ` (${event.note})`)
+      );
     case 'fail':
       return `failed with no effect: ${event?.note ?? 'no reason given'}`;
     case 'info':

@@ -8,12 +8,11 @@ import type { Rate } from '../run/rate.ts';
 import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
-import { capabilitiesOf, HostError } from '../run/system.ts';
+import { capabilitiesOf, HostError, waitsToSettle } from '../run/system.ts';
 import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
 import { mayStrikeElsewhere } from './substitutes.ts';
-import { isEventual } from '../scenario/guarantee.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
@@ -188,9 +187,10 @@ export async function searchNearby(
   if (found === null || (isAborted() && found.failure === null))
     found = { variations: 0, passed: 0, failure: null };
   const { variations, passed, failure, undecided, warning } = found;
-  // A run without a verdict on convergence or delivery may be the saved failure with too short a wait.
+  // A run without a verdict after its final wait may be the saved failure with too short a wait.
   const { guarantees = guaranteesFor(request.scenario, request.system) } = request;
-  const isFixed = passed > 0 && (passed === variations || !guarantees.some(isEventual));
+  const isFixed =
+    passed > 0 && (passed === variations || !waitsToSettle(request.system, guarantees));
   const verdict = failure !== null ? 'violation' : isFixed ? 'holds' : 'unknown';
   const nearby: NearbyResult = {
     verdict,

@@ -9,3 +9,6 @@ export interface CustomViolation {
   /** The indices in `operationsOf(history)` of the operations that demonstrate the violation. */
   readonly core: readonly number[];
 }
+
+/** Precedes the name of a violated rule in its anomaly. */
+export const RULE_PREFIX = 'rule:';

@@ -34,6 +34,8 @@ export interface Operations {
    * operations, so the model must check them efficiently. Default: none.
    */
   readonly overwritingKinds?: readonly string[];
+  /** Whether an argument may stand for the result of an earlier operation. Default: `false`. */
+  readonly hasWorkflows?: boolean;
   /**
    * Generates an operation deterministically from the arguments. `nth` is its index in the
    * scenario.

@@ -54,7 +54,7 @@ function describeOutcome(
     case 'ok': {
       const { operation } = paired;
       return operation !== null && operation.return !== null
-        ? showResult(wording, paired.input, operation.output)
+        ? showResult(wording, paired.input, operation.output) + reasonSuffix
         : 'succeeded';
     }
     case 'fail':

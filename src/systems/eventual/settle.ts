@@ -6,11 +6,12 @@ import type { Operation } from '../../lab/run/operations.ts';
 import type { EventualOutcome } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { EventualGuarantee, Guarantee } from '../../lab/scenario/guarantee.ts';
-import { isEventual, SETTLE_MS } from '../../lab/scenario/guarantee.ts';
+import { isEventual } from '../../lab/scenario/guarantee.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import { formatOperationCall } from '../definition.ts';
-import type { ClientDriver } from '../shared/clients.ts';
 import { hasKey, runProbes } from '../shared/probes.ts';
+import type { SettlingHost } from './final-wait.ts';
+import { ADDED_WRITES_MAX, describeQuiet, FinalWait } from './final-wait.ts';
 import { hasDelivery } from './items.ts';
 import type { Call, Check, Problem, RunView } from './run-view.ts';
 import { isAcknowledged } from './run-view.ts';
@@ -27,40 +28,11 @@ import {
 /** Correct results must last this long, because updates may still be in flight. */
 const STABLE_MS = { sim: 5000, live: 300 } as const;
 
-/** The pause between rounds of reads is a multiple of the time since the last change. */
-const PAUSE = { minMs: 100, factor: 3 } as const;
-
-/** Results that change more often than this are assumed never to settle. */
-const CHANGES_MAX = { base: 100, perOperation: 10 } as const;
-
 /** Numbers the `fresh()` values of added writes, apart from those of scenarios and liveness probes. */
 const FIRST_VALUE = 80_000;
-/** A timer of more than a day usually just keeps a process alive. */
-const TIMER = { maxMs: 86_400_000, periods: 2.5 } as const;
-
-const ADDED_WRITES_MAX = 3;
-
-export interface SettlingHost {
-  readonly driver: ClientDriver;
-  readonly kind: keyof typeof SETTLE_MS;
-  /** The names of the nodes that serve clients, by scenario index. */
-  readonly nodeNames: readonly string[];
-  readonly nowMs: () => number;
-  /** Returns the durations of the timers that the programs have set, if the host can see them. */
-  readonly timersMs: () => readonly number[];
-  /** Wrong results get at least this long to change, because a retry may still be pending. */
-  readonly backoffMs?: number;
-  /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
-  readonly findObstacle: () => string | null;
-}
 
 /** The state of one guarantee: a problem, the reason why there is no verdict, or null if it holds. */
 type Status = Problem | string | null;
-
-const formatDuration = (ms: number): string =>
-  ms >= 120_000
-    ? `${String(Math.floor(ms / 60_000))} minutes`
-    : `${String(Math.floor(ms / 100) / 10)} s`;
 
 const isPermanent = (status: Status): boolean =>
   typeof status === 'object' && status?.isPermanent === true;
@@ -68,7 +40,8 @@ const isPermanent = (status: Status): boolean =>
 export class SettlingPhase {
   /** The verdicts if the run ends now. */
   results: readonly EventualOutcome[] = [];
-  readonly #workload: Workload & { readonly settleMs?: number };
+  readonly #workload: Workload;
+  readonly #finalWait: FinalWait;
   readonly #host: SettlingHost;
   readonly #checks = new Map<EventualGuarantee, Check>();
 
@@ -79,6 +52,7 @@ export class SettlingPhase {
     host: SettlingHost,
   ) {
     [this.#workload, this.#host] = [workload, host];
+    this.#finalWait = new FinalWait(host, workload.settleMs);
     for (const guarantee of guarantees.filter(isEventual)) {
       const check = checkFor(workload, guarantee, guarantees);
       if (typeof check === 'string')
@@ -105,28 +79,22 @@ export class SettlingPhase {
     }
   }
 
-  /** By default, the wait outlasts the programs' timers, because any of them may start a retry. */
-  get #settleMs(): number {
-    const { kind, timersMs } = this.#host;
-    const waits = timersMs().flatMap((ms) => (ms <= TIMER.maxMs ? TIMER.periods * ms : []));
-    return this.#workload.settleMs ?? Math.ceil(Math.max(SETTLE_MS[kind], ...waits));
-  }
-
   /** A duplicate or a late item can arrive at any time, so only the full wait can exclude it. */
   get #stableMs(): number {
     const has = (guarantee: EventualGuarantee): boolean => this.#checks.has(guarantee);
     const needsFullWait =
       has('at-most-once') || has('exactly-once') || (has('in-order') && !has('at-least-once'));
-    return needsFullWait ? this.#settleMs : Math.min(this.#settleMs, STABLE_MS[this.#host.kind]);
+    const { settleMs } = this.#finalWait;
+    return needsFullWait ? settleMs : Math.min(settleMs, STABLE_MS[this.#host.kind]);
   }
 
   async #wait(sent: readonly Operation[]): Promise<'no-evidence' | void> {
     const { nowMs, findObstacle } = this.#host;
     const reads = this.#finalReadsFor(sent);
-    const seen = new Set<string>();
-    let changesLeft = CHANGES_MAX.base + CHANGES_MAX.perOperation * sent.length;
-    let [changedMs, pauseMs] = [nowMs(), 0];
-    while (changesLeft > 0) {
+    const wait = this.#finalWait;
+    let pauseMs = 0;
+    wait.start(sent.length);
+    while (wait.maySettle) {
       const startMs = nowMs() + pauseMs;
       const { view, failure, outputs } = await this.#readAll(reads, pauseMs);
       const statuses = this.#examine(view, failure);
@@ -141,17 +109,12 @@ export class SettlingPhase {
       const obstacle = findObstacle();
       if (obstacle !== null) return this.#leaveUndecided(obstacle);
       const isDraining = isQueue(this.#workload) && outputs.some((output) => output !== null);
-      if (isDraining || !seen.has(JSON.stringify(outputs)))
-        [changedMs, changesLeft] = [nowMs(), changesLeft - 1];
-      seen.add(JSON.stringify(outputs));
-      const quietMs = Math.max(0, startMs - changedMs);
+      wait.record(startMs, outputs, isDraining);
       const isCorrect = statuses.every((status) => status === null);
       const gap = this.#findMissingEvidence(view);
       const isComplete = isCorrect && (gap === null || !view.writes.some(isAcknowledged));
-      const neededMs = isComplete
-        ? this.#stableMs
-        : Math.max(this.#settleMs, this.#host.backoffMs ?? 0);
-      if (quietMs >= neededMs) {
+      const neededMs = isComplete ? this.#stableMs : wait.fullMs();
+      if (wait.quietMs >= neededMs) {
         this.#decide(
           statuses.map((status) => status ?? gap),
           neededMs,
@@ -161,13 +124,8 @@ export class SettlingPhase {
       const suspicion = statuses.find(
         (status): status is Problem => typeof status === 'object' && status !== null,
       );
-      this.#leaveUndecided(
-        `the run was stopped after ${formatDuration(quietMs)} of a final wait of ${formatDuration(neededMs)}. Lower \`settleMs\`, or make the system poll less often${suspicion ? `. The suspicion: ${suspicion.sentence}` : ''}`,
-      );
-      const leftMs = Math.ceil(changedMs + neededMs - nowMs()) + 1;
-      pauseMs = isDraining
-        ? 0
-        : Math.max(0, Math.min(leftMs, Math.max(PAUSE.minMs, Math.ceil(PAUSE.factor * quietMs))));
+      this.#leaveUndecided(wait.describeStop(neededMs, suspicion?.sentence));
+      pauseMs = isDraining ? 0 : wait.pauseMs(neededMs);
     }
     this.#leaveUndecided(
       isQueue(this.#workload)
@@ -265,8 +223,6 @@ export class SettlingPhase {
   }
 
   #decide(statuses: readonly Status[], quietMs: number): void {
-    const wait = `After all faults had ended, nothing changed for ${formatDuration(quietMs)}`;
-    const isDefault = this.#workload.settleMs === undefined;
     this.results = [...this.#checks.keys()].map((guarantee, index): EventualOutcome => {
       const status = statuses[index] ?? null;
       const unknown = { guarantee, verdict: 'unknown', core: [] } as const;
@@ -275,22 +231,14 @@ export class SettlingPhase {
           guarantee,
           verdict: 'holds',
           core: [],
-          explanation: `The final reads were correct. ${wait}.`,
+          explanation: `The final reads were correct. ${describeQuiet(quietMs)}.`,
         };
       if (typeof status === 'string') return { ...unknown, explanation: status };
       const { anomaly, sentence, core } = status;
       const violation = { guarantee, verdict: 'violation', anomaly, core } as const;
       if (status.isPermanent) return { ...violation, explanation: sentence };
-      // The default wait in real time is shorter than common retry and visibility timeouts.
-      if (isDefault && this.#host.kind === 'live')
-        return {
-          ...unknown,
-          explanation: `the system may need more than ${formatDuration(quietMs)} to catch up. Set \`settleMs\` above its longest timeout to get a verdict on this suspicion: ${sentence}`,
-        };
-      return {
-        ...violation,
-        explanation: `${sentence} ${wait}${isDefault ? '. If the system has a longer timeout, raise `settleMs`' : ' (`settleMs`)'}.`,
-      };
+      const { isViolation, explanation } = this.#finalWait.judge(sentence, quietMs);
+      return { ...(isViolation ? violation : unknown), explanation };
     });
   }
 }

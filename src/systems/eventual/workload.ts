@@ -3,6 +3,8 @@
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import type { EventualGuarantee, Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isEventual } from '../../lab/scenario/guarantee.ts';
+import { referencesIn } from '../../lab/run/references.ts';
+import { NO_MODEL } from '../definition.ts';
 import * as items from './items.ts';
 import type { Check } from './run-view.ts';
 import { allOf, show } from './run-view.ts';
@@ -93,6 +95,7 @@ export function checkFor(
   const { reads, writes } = samplesOf(workload);
   if (reads.length === 0 || writes.length === 0)
     return 'needs an operation that writes and one that reads. A custom model marks its reads with `isReadOnly`';
+  if (referencesIn(reads).length > 0) return 'needs reads that do not use `resultOf`';
   const unsupported = findUnsupportedOperation(model, [...writes, ...reads]);
   if (unsupported !== null && guarantee !== 'same-state') return unsupported;
   if (guarantee === 'eventual')
@@ -123,6 +126,9 @@ export function findGuaranteeProblem(
   workload: Workload,
   guarantees: readonly Guarantee[],
 ): string | null {
+  const requested = guarantees.find((guarantee) => guarantee !== 'linearizable');
+  if (workload.model === NO_MODEL && requested !== undefined)
+    return `the guarantee ${requested} needs a \`model\``;
   for (const guarantee of guarantees.filter(isEventual)) {
     const check = checkFor(workload, guarantee, guarantees);
     if (typeof check === 'string') return `the guarantee ${guarantee} ${check}`;

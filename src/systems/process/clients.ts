@@ -13,6 +13,7 @@ import { setMaxListeners } from 'node:events';
 import type { PlannedSpan } from '../../lab/scenario/span.ts';
 import type { Call, CallOutcome, ClientHost, RunClock } from '../shared/clients.ts';
 import { toJsonValue } from '../shared/clients.ts';
+import { Results } from '../shared/results.ts';
 import type { Connections } from './connections.ts';
 import { formatError } from './connections.ts';
 import { types } from 'node:util';
@@ -25,6 +26,9 @@ const FINAL_READ_TIMEOUT_MS = 10_000;
 
 /** The delay before a client retries grows by `step` each time that every node rejects its operation. */
 const RETRY_DELAY_MS = { step: 10, max: 50 } as const;
+
+/** The delay before an operation with an unknown outcome is sent again doubles each time. */
+const RESEND_DELAY_MS = { first: 100, max: 5000 } as const;
 
 /**
  * Returns whether the connection was refused, which means that no part of the operation was sent.
@@ -54,6 +58,7 @@ export class ProcessClients implements ClientHost {
   /** The timeout for an operation after all faults have ended. */
   probeTimeoutMs: number;
   readonly #settings: ClientSettings;
+  readonly #results = new Results();
 
   constructor(settings: ClientSettings) {
     this.#settings = settings;
@@ -68,7 +73,16 @@ export class ProcessClients implements ClientHost {
     return this.#settings.definition.operations.isReadOnly(operation);
   }
 
-  schedule({ planned }: Call, start: () => void): void {
+  resolve(operation: Operation): Operation {
+    return this.#results.resolve(operation).operation;
+  }
+
+  schedule({ planned, operation }: Call, invoke: () => void): void {
+    const start = (): void => {
+      const producers = this.#results.pendingFor(operation);
+      if (producers.length === 0) invoke();
+      else void Promise.race(producers).then(start);
+    };
     const span = spanOf(planned);
     const begin = (): void => {
       const [idle] = this.#settings.idlePeriods;
@@ -91,12 +105,38 @@ export class ProcessClients implements ClientHost {
   }
 
   perform(call: Call, complete: (outcome: CallOutcome) => void): void {
-    void this.#send(call).then((outcome) => {
+    const { operation, skip } = this.#results.resolve(call.operation);
+    const ended = skip ? Promise.resolve(skip) : this.#deliver({ ...call, operation });
+    this.#results.track(operation.kind, ended);
+    void ended.then((outcome) => {
       complete(outcome);
       this.#settings.onResponse();
       const toMs = spanOf(call.planned)?.toMs;
       if (toMs !== undefined) this.#settings.sequencer.markDone(toMs);
     });
+  }
+
+  #deliver(call: Call): Promise<CallOutcome> {
+    const { retries = 0 } = this.#settings.definition;
+    const limit = typeof retries === 'number' ? retries : (retries[call.operation.kind] ?? 0);
+    // Probes have deadlines of their own.
+    const mayRetry = limit > 0 && call.lane.client < FIRST_PROBE_PROCESS;
+    return mayRetry ? this.#sendWithRetries(call, limit) : this.#send(call);
+  }
+
+  /** All attempts form one operation in the history, which must therefore take effect at most once. */
+  async #sendWithRetries(call: Call, retries: number): Promise<CallOutcome> {
+    const first = await this.#send(call);
+    if (first.type !== 'info') return first;
+    for (let retry = 1; ; retry++) {
+      await sleep(Math.min(RESEND_DELAY_MS.first * 2 ** (retry - 1), RESEND_DELAY_MS.max));
+      const lane = { ...call.lane, node: call.lane.node + retry };
+      const outcome = await this.#send({ ...call, lane });
+      const note = `sent ${String(retry + 1)} times, first with ${first.note}`;
+      if (outcome.type === 'ok') return { ...outcome, note };
+      // A retry that is refused says nothing about the earlier attempts.
+      if (retry === retries) return { type: 'info', note };
+    }
   }
 
   /** Sends an operation to the lane's node, then tries the nodes round-robin until one accepts it. */

@@ -64,6 +64,47 @@ export interface NodeState<State> {
   readonly previous: State | undefined;
 }
 
+// Results are JSON whose shape only the application knows.
+// oxlint-disable-next-line typescript/no-explicit-any
+type Json = any;
+
+/** An operation that a client sent. All its retries count as one operation. */
+export type CompletedOperation<I extends Operation = Operation> = I extends unknown
+  ? {
+      readonly kind: I['kind'];
+      /** The arguments, with the value of each `resultOf`. */
+      readonly args: Omit<I, 'kind'>;
+      /** A `failed` operation must have no effect. An `unknown` one may or may not have taken effect. */
+      readonly status: 'acknowledged' | 'failed' | 'unknown';
+      /** The result of `perform`, if the operation was acknowledged. */
+      readonly result?: Json;
+      /** The error as a string, if the operation was not acknowledged. */
+      readonly error?: string;
+    }
+  : never;
+
+/** The argument of each function in the `rules` of a definition. */
+export interface SettledSystem<
+  I extends Operation = Operation,
+  Client = unknown,
+  Context = unknown,
+> {
+  /** The operations that the clients sent, in the order in which they started. */
+  readonly operations: readonly CompletedOperation<I>[];
+  /** Returns the acknowledged operations of one kind. */
+  readonly acknowledged: <Kind extends I['kind']>(
+    kind: Kind,
+  ) => CompletedOperation<I & { readonly kind: Kind }>[];
+  /** The nodes that serve clients, by ID, as `perform` receives them. */
+  readonly nodes: readonly [ConnectedNode<Client, Context>, ...ConnectedNode<Client, Context>[]];
+  /** The nodes of each role. The `url` of a database is its connection string. */
+  readonly roles: Readonly<Record<string, readonly [NodeAddress, ...NodeAddress[]]>>;
+  /** The result of `setup`. */
+  readonly context: Context;
+  /** Aborts when the rule has taken too long. */
+  readonly signal: AbortSignal;
+}
+
 /** A Node.js program that runs unchanged both in the simulator and as a real process. */
 export interface NodeProgramOptions {
   /** The main file: CommonJS, an ES module or TypeScript. A path is relative to `cwd`. */
@@ -107,6 +148,11 @@ export interface Role extends Pick<ProcessDefinition, 'command' | 'node' | 'read
    * `ready` decides when it is ready. Default: `true`.
    */
   readonly listens?: boolean;
+  /**
+   * The only faults that may target these nodes. With `['partition', 'client-link']`, a stand-in for an
+   * outside service can be unreachable or lose a response, but keeps its memory. Default: all faults.
+   */
+  readonly faults?: readonly ProcessFault[];
 }
 
 /** The argument of the `failover` callback. */
@@ -193,7 +239,18 @@ export interface ProcessDefinition<
    */
   readonly guarantees?: readonly Guarantee[];
   /**
-   * For convergence and delivery: the milliseconds without any change after which the final reads
+   * Named rules that must hold after all faults have ended and the system has settled. Each fails an
+   * assertion or returns false to report a violation. Any other error leaves the run without a verdict.
+   * A rule is called repeatedly, so it must not change the system. Default: none.
+   */
+  readonly rules?: Readonly<Record<string, (system: SettledSystem<I, Client, Context>) => unknown>>;
+  /**
+   * How many times a client sends an operation again, with the same arguments, while its outcome is
+   * unknown. Give one number for all operations, or one for each kind, as in `{ place: 2 }`. Default: `0`.
+   */
+  readonly retries?: number | Readonly<Partial<Record<I['kind'], number>>>;
+  /**
+   * For rules, convergence and delivery: the milliseconds without any change after which the final results
    * count. It must exceed the system's longest retry, sync or visibility timeout. Default: 20 minutes
    * in the simulator, or more if the program has long timers. Real processes get 10 seconds, after which a missing item gives `unknown`.
    */
@@ -282,7 +339,7 @@ export interface ProcessDefinition<
   readonly failover?: (failover: Failover) => unknown;
   /**
    * Clears the system's data between runs. Without `reset`, each run uses a unique key prefix if
-   * all operations have a string `key`, and starts new processes otherwise.
+   * all operations have a string `key` and there are no `rules`, and starts new processes otherwise.
    */
   readonly reset?: (nodes: readonly NodeWithContext<Context>[]) => unknown;
   /**

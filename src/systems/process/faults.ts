@@ -14,6 +14,7 @@ import type { Cluster } from './cluster.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
 import { FaultEffects } from './fault-effects.ts';
+import { isExempt } from './roles.ts';
 import type { Sequencer } from './sequencer.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
@@ -145,7 +146,12 @@ export class FaultInjector {
     if (point.firstStart) return release();
     const target = await this.#recordError(this.#resolveTarget(targetOf(fault) ?? 0));
     const { calls } = this.#cluster.nodeAt(point.node ?? target ?? 0);
-    if (target === null || !calls.isWatching || !this.#canWait(fault, point))
+    if (
+      target === null ||
+      !calls.isWatching ||
+      !this.#canWait(fault, point) ||
+      isExempt(this.#cluster.nodeAt(target), fault)
+    )
       return this.#apply(fault, index, sequencer);
     const stopped = calls.stopAt(point, this.#signalFor(point), !CRASH_KINDS.includes(fault.kind));
     release();
@@ -216,14 +222,15 @@ export class FaultInjector {
     }
   }
 
-  /** Starts a fault and records its period. Returns a function that ends the fault. */
+  /** Starts a fault and records its period. Returns a function that ends it, or null if its target is exempt. */
   async #beginPeriod(
     fault: SupportedFault,
     index: number,
     site?: CallSite,
-  ): Promise<() => Promise<void>> {
+  ): Promise<(() => Promise<void>) | null> {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
+    if (target !== null && isExempt(this.#cluster.nodeAt(targetIndex), fault)) return null;
     const end = await this.effects.begin(fault, index, targetIndex);
     const endPeriod = beginPeriod(
       this.periods,

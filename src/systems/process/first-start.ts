@@ -9,6 +9,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Cluster } from './cluster.ts';
 import { loseUnsyncedWrites } from './fault-effects.ts';
 import type { RunningNode } from './platform.ts';
+import { isExempt } from './roles.ts';
 
 export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.firstStart === true;
 
@@ -24,7 +25,7 @@ export class FirstStart {
   readonly untilReady = async (cluster: Cluster, node: RunningNode): Promise<void> => {
     const [{ faults, seed }, { id }] = [this.#scenario, node.address];
     for (const [index, fault] of faults.entries()) {
-      if (!isInFirstStart(fault)) continue;
+      if (!isInFirstStart(fault) || isExempt(node, fault)) continue;
       // No leader has been elected yet, so scenario indexes are node IDs.
       const target = targetOf(fault);
       if (cluster.nodeAt(typeof target === 'number' ? target : 0) !== node) continue;

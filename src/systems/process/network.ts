@@ -24,6 +24,8 @@ export type SlowPeers = readonly (string | number)[];
 
 /** The network of a cluster. Faults are identified by their index in the scenario. */
 export interface Network {
+  /** Ends the random delays of the scenario's noise. */
+  endNoise?(): void;
   /** The addresses that nodes listen on and clients connect to. */
   readonly addresses: readonly NodeAddress[];
   /** The addresses that nodes use to reach each other. */

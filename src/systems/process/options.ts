@@ -5,6 +5,7 @@ import type { ProcessDefinition, Role } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import { warnUnknownOptions } from '../../lab/run/warnings.ts';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
+import { NO_MODEL } from '../definition.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';
 
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
@@ -55,6 +56,13 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
     (value) => Array.isArray(value) && value.length > 0 && value.every(isOneOf(ALL_GUARANTEES)),
   ],
   settleMs: ['a positive integer below 2^31', (value) => isCount(value) && Number(value) < 2 ** 31],
+  retries: [
+    'a non-negative integer, or one for each operation, such as { place: 2 }',
+    (value) =>
+      (value && typeof value === 'object' ? Object.values(value) : [value]).every(
+        (count) => count === 0 || isCount(count),
+      ),
+  ],
   database: ["'postgres' or 'redis'", isOneOf(['postgres', 'redis'])],
   listens: ['true or false', isOneOf([true, false])],
   leader: FUNCTION,
@@ -93,11 +101,11 @@ function validate(owner: string, values: object, otherRequired: readonly string[
 
 function validateDatabase(owner: string, role: Role, { network }: ProcessDefinition): void {
   const other = Object.keys(role).find(
-    (option) => !['database', 'setup', 'nodes'].includes(option),
+    (option) => !['database', 'setup', 'nodes', 'faults'].includes(option),
   );
   if (other !== undefined)
     throw new TypeError(
-      `${owner}: a \`database\` takes only \`setup\` and \`nodes\`. Remove \`${other}\``,
+      `${owner}: a \`database\` takes only \`setup\`, \`nodes\` and \`faults\`. Remove \`${other}\``,
     );
   if (network === 'namespaces')
     throw new TypeError(
@@ -111,6 +119,12 @@ export function validateOptions(definition: ProcessDefinition): void {
   validate(name, definition, ['perform']);
   const problem = findGuaranteeProblem(definition, definition.guarantees ?? []);
   if (problem !== null) throw new TypeError(`${name}: ${problem}`);
+  const { kinds } = definition.operations;
+  const unknownKind = Object.keys(definition.retries ?? {}).find((kind) => !kinds.includes(kind));
+  if (unknownKind !== undefined)
+    throw new TypeError(
+      `${name}: \`retries\` names ${unknownKind}, but the operations are: ${kinds.join(', ')}`,
+    );
   for (const { command } of [definition, ...Object.values(roles)]) {
     const placeholders =
       typeof command === 'string' ? command.matchAll(/\{(\w+)\.(?:port|host|url)\}/g) : [];
@@ -132,6 +146,7 @@ export function validateOptions(definition: ProcessDefinition): void {
         'ready',
         'nodes',
         'listens',
+        'faults',
       ]);
     else validateDatabase(owner, options, definition);
     if (options.listens === false && typeof options.ready === 'string')
@@ -142,3 +157,12 @@ export function validateOptions(definition: ProcessDefinition): void {
       throw new TypeError(`${owner} has the same name as \`role\`. Rename one of them`);
   }
 }
+
+export const hasRules = ({ rules = {} }: ProcessDefinition): boolean =>
+  Object.keys(rules).length > 0;
+
+/** Names what a pass shows if the definition has no model. */
+export const propertyField = (definition: ProcessDefinition): { property?: string } =>
+  definition.model === NO_MODEL
+    ? { property: hasRules(definition) ? 'its rules' : 'its invariants' }
+    : {};

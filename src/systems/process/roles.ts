@@ -1,5 +1,6 @@
 // Expands the roles of a definition into one entry for each node, and builds their commands.
 
+import type { Fault } from '../../lab/faults/fault.ts';
 import type { ClusterNode, ProcessDefinition, Role, DatabaseKind } from './definition.ts';
 import { commandOf, launchOf } from './node-program.ts';
 import { encodeForShell, fillTemplate } from './template.ts';
@@ -18,7 +19,7 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   const { role: mainName = 'n', roles = {} } = definition;
   const expand = (
     role: string | null,
-    { nodes = 1, command, node, ready, listens, database }: Omit<Role, 'setup'>,
+    { nodes = 1, command, node, ready, listens, database, faults }: Omit<Role, 'setup'>,
   ): NodeRole[] =>
     Array.from({ length: nodes }, (_, nth) => ({
       role,
@@ -27,6 +28,7 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
       ...(node === undefined ? {} : { node }),
       ...(role !== null && database && { database, ready: DATABASE_READY }),
       ...(ready === undefined ? {} : { ready }),
+      ...(role !== null && faults && { faults }),
       ...(role !== null && listens === false ? { listens } : {}),
     }));
   return [
@@ -34,6 +36,10 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
     ...Object.entries(roles).flatMap(([name, role]) => expand(name, role)),
   ];
 }
+
+/** Shrinking, replays and files may aim a fault at a role that the definition protects from it. */
+export const isExempt = ({ faults }: NodeRole, { kind }: Fault): boolean =>
+  faults?.every((allowed) => allowed !== kind) === true;
 
 /** Lists the nodes whose role is a `database`. */
 export const databaseRolesOf = (

@@ -21,9 +21,12 @@ import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { ClusterObserver } from './observer.ts';
 import { Sequencer } from './sequencer.ts';
 import { OPERATION_TIMEOUT_MS } from './timeouts.ts';
-import { isEventual } from '../../lab/scenario/guarantee.ts';
+import { isEventual, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { SettlingPhase } from '../eventual/settle.ts';
-import type { SettlingHost } from '../eventual/settle.ts';
+import type { SettlingHost } from '../eventual/final-wait.ts';
+import { hasRules, propertyField } from './options.ts';
+import type { RuleTarget } from './rules/evaluate.ts';
+import { RulePhase } from './rules/phase.ts';
 
 /** Failed final reads are retried, because some systems briefly return errors after a leader change. */
 const FINAL_READ_RETRY_MS = 3000;
@@ -70,23 +73,32 @@ const backoffMsOf = ({ faults, backgroundMs }: Scenario): number =>
     ? 0
     : 2 * Math.max(0, ...faults.map(({ kind, forMs }) => (kind === 'idle' ? 0 : forMs)));
 
-/** Returns null unless the run has a convergence or delivery guarantee. */
-function settlingPhaseFor(
-  definition: ProcessDefinition,
+/** The checks that wait for the system to settle. Each is null if the run does not need it. */
+interface FinalPhases {
+  readonly settling: SettlingPhase | null;
+  readonly rules: RulePhase | null;
+}
+
+function finalPhasesFor(
+  target: RuleTarget,
   scenario: Scenario,
-  cluster: Cluster,
   clients: Pick<SettlingHost, 'driver' | 'nowMs'>,
-): SettlingPhase | null {
-  const { guarantees = definition.guarantees ?? [] } = scenario;
-  if (!guarantees.some(isEventual)) return null;
-  return new SettlingPhase(definition, guarantees, {
+): FinalPhases {
+  const { definition, cluster } = target;
+  const { guarantees = definition.guarantees ?? LINEARIZABLE } = scenario;
+  const host: SettlingHost = {
     ...clients,
     kind: cluster.isSimulated ? 'sim' : 'live',
     nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
     backoffMs: backoffMsOf(scenario),
     findObstacle: () => cluster.describeUnexpectedExit(),
-  });
+  };
+  return {
+    settling: guarantees.some(isEventual) ? new SettlingPhase(definition, guarantees, host) : null,
+    // A trial start has no guarantees, and checks nothing.
+    rules: hasRules(definition) && guarantees.length > 0 ? new RulePhase(target, host) : null,
+  };
 }
 
 /** Reads every key from every node. With a liveness deadline, also writes to every node. */
@@ -95,11 +107,12 @@ async function checkRecovery(
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
-  settling: SettlingPhase | null,
+  { settling, rules }: FinalPhases,
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
   if (settling !== null && progressWithinMs === null) {
     await settling.run(operationsIn(scenario));
+    if (rules !== null) await rules.run();
     return null;
   }
   let untilMs =
@@ -114,12 +127,12 @@ async function checkRecovery(
     finalReadsFor(operationsIn(scenario), operations),
     options,
   );
-  if (failure !== null || progressWithinMs === null) return failure;
-  if (settling !== null) {
-    const leftMs = untilMs - clients.nowMs();
-    await settling.run(operationsIn(scenario));
-    untilMs = clients.nowMs() + leftMs;
-  }
+  if (failure !== null) return failure;
+  const leftMs = untilMs - clients.nowMs();
+  if (settling !== null) await settling.run(operationsIn(scenario));
+  if (rules !== null) await rules.run();
+  if (progressWithinMs === null) return null;
+  untilMs = clients.nowMs() + leftMs;
   // The writes come last, because they would hide a lost write from the reads.
   return runProbes(driver, progressWritesFor(operations), options);
 }
@@ -207,12 +220,17 @@ export async function runScenario(
   const driver = new ClientDriver(clients);
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   faults.effects.onWipe = (index) => observer.forget(index);
-  const settling = settlingPhaseFor(definition, scenario, cluster, { driver, nowMs: clock.nowMs });
+  const phases = finalPhasesFor({ definition, cluster, connections }, scenario, {
+    driver,
+    nowMs: clock.nowMs,
+  });
   const outcomeSoFar = (): RunOutcome => ({
     history: driver.history as unknown as RunOutcome['history'],
     failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
     ...observer.outcome(),
-    ...(settling && { eventual: settling.results }),
+    ...(phases.settling && { eventual: phases.settling.results }),
+    ...phases.rules?.outcome,
+    ...propertyField(definition),
     ...describeNodes(cluster),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,
@@ -235,7 +253,7 @@ export async function runScenario(
   await injection;
   const failed =
     faults.firstError === null
-      ? await checkRecovery(definition, scenario, cluster, [clients, driver], settling)
+      ? await checkRecovery(definition, scenario, cluster, [clients, driver], phases)
       : null;
   const failedAtMs = clock.nowMs();
   await observer.stop();

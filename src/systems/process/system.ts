@@ -14,7 +14,7 @@ import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
 import { isSilent } from './fault-effects.ts';
 import { isInFirstStart, FirstStart } from './first-start.ts';
 import { findHostLimit } from './host-limits.ts';
-import { validateOptions } from './options.ts';
+import { hasRules, propertyField, validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
 import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
@@ -90,8 +90,11 @@ class RunningProcesses implements RunningSystem {
   async #runOnCluster(scenario: Scenario): Promise<RunOutcome> {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
-    // A database returns to the state after its `setup` only in a new cluster.
+    // A database returns to the state after its `setup` only in a new cluster. Rules and results
+    // would expose earlier runs and the prefix.
     const hasKeys =
+      !hasRules(this.#definition) &&
+      operations.hasWorkflows !== true &&
       databaseRolesOf(this.#definition).length === 0 &&
       [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
     try {
@@ -114,8 +117,10 @@ class RunningProcesses implements RunningSystem {
         }),
       );
       const { hasFailedOver = false, nodes = [] } = this.#cluster ?? {};
-      // An indeterminate operation could still take effect after a reset.
-      const hasIndeterminate = outcome.history.some(({ type }) => type === 'info');
+      // An indeterminate operation or attempt could still take effect after a reset.
+      const hasIndeterminate = outcome.history.some(
+        ({ type, note }) => type === 'info' || (type === 'ok' && note !== undefined),
+      );
       const isUnusable =
         outcome.undecided !== undefined || outcome.failures.length > 0 || hasFailedOver;
       const mayBeHalfOpen = nodes.length > 1 && scenario.faults.some(isSilent);
@@ -282,11 +287,14 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     },
     ...declareChecks(definition, operations, true),
     ...(definition.guarantees && { guarantees: definition.guarantees }),
+    ...propertyField(definition),
     eventual: {
+      hasRules: hasRules(definition),
       settleMs: definition.settleMs,
       findProblem: (guarantees) => findGuaranteeProblem(definition, guarantees),
     },
     nodes: roles.length,
+    nodeFaults: roles.map(({ faults }) => faults),
     roleNodes: Object.keys(definition.roles ?? {}).map((name) =>
       roles.findIndex(({ role }) => role === name),
     ),

@@ -9,6 +9,7 @@ interface CheckOptions {
   readonly name: string;
   readonly state?: unknown;
   readonly invariants?: object;
+  readonly rules?: object;
   readonly sometimes?: object;
   readonly progressWithinMs?: number;
 }
@@ -18,7 +19,7 @@ interface CheckOptions {
  * invalid. `hasLogs` is true if a coverage point may be a pattern for log lines.
  */
 export function declareChecks(
-  { name, state, invariants = {}, sometimes = {}, progressWithinMs }: CheckOptions,
+  { name, state, invariants = {}, sometimes = {}, rules = {}, progressWithinMs }: CheckOptions,
   operations: Operations,
   hasLogs: boolean,
 ): Pick<SystemUnderTest, 'marks' | 'vocabulary' | 'progressWithinMs'> {
@@ -27,7 +28,7 @@ export function declareChecks(
   };
   if (state !== undefined && typeof state !== 'function')
     fail(`\`state\` must be a function, but is ${inspect(state)}`);
-  for (const [option, conditions] of Object.entries({ invariants, sometimes })) {
+  for (const [option, conditions] of Object.entries({ invariants, sometimes, rules })) {
     if (typeof conditions !== 'object' || conditions === null || Array.isArray(conditions))
       fail(
         `\`${option}\` must be an object that maps names to conditions, but is ${inspect(conditions)}`,
@@ -40,7 +41,7 @@ export function declareChecks(
         fail(
           `${label} must be a function${acceptsPatterns ? ' or a regular expression' : ''}, but is ${inspect(condition)}`,
         );
-      if (state === undefined)
+      if (state === undefined && option !== 'rules')
         fail(
           `${label} examines the result of \`state\`. Add a \`state\` function to the definition`,
         );

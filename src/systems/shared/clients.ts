@@ -10,7 +10,12 @@ export type ClientEvent = HistoryEvent<Operation, unknown>;
 
 /** `node` is the scenario index of the node that responded, if the host knows it. */
 export type CallOutcome =
-  | { readonly type: 'ok'; readonly output: unknown; readonly node?: number }
+  | {
+      readonly type: 'ok';
+      readonly output: unknown;
+      readonly note?: string;
+      readonly node?: number;
+    }
   | { readonly type: 'fail' | 'info'; readonly note: string; readonly node?: number };
 
 /** A sequence of operations that run one at a time, as one process in the history. */
@@ -41,6 +46,8 @@ export interface ClientHost {
   nowMs(): number;
   /** Calls `start` when the operation is due. */
   schedule(call: Call, start: () => void): void;
+  /** Returns the operation with the arguments that `perform` would send now. Default: the planned ones. */
+  resolve?(operation: Operation): Operation;
   /** Performs the operation and calls `complete` once. */
   perform(call: Call, complete: (outcome: CallOutcome) => void): void;
   /** If an operation has no effect, an indeterminate outcome is recorded as a definite failure. */
@@ -112,13 +119,15 @@ export class ClientDriver {
     const call = { lane, process, planned, operation, isFirst: last === null };
     host.schedule(call, () => {
       const position = this.responders.push(null) - 1;
-      this.history.push({ process, type: 'invoke', time: host.nowMs(), input: operation });
+      const input = host.resolve?.(operation) ?? operation;
+      this.history.push({ process, type: 'invoke', time: host.nowMs(), input });
       host.perform(call, (outcome) => {
         const time = host.nowMs();
         const type =
-          outcome.type === 'info' && host.isReadOnly?.(operation) === true ? 'fail' : outcome.type;
-        const result = outcome.type === 'ok' ? { output: outcome.output } : { note: outcome.note };
-        this.history.push({ process, type, time, ...result });
+          outcome.type === 'info' && host.isReadOnly?.(input) === true ? 'fail' : outcome.type;
+        const result = outcome.type === 'ok' && { output: outcome.output };
+        const note = outcome.note !== undefined && { note: outcome.note };
+        this.history.push({ process, type, time, ...result, ...note });
         this.responders[position] = outcome.node ?? null;
         this.#next(lane, type === 'info' ? process + lane.stride : process, outcome, done);
       });

@@ -38,11 +38,21 @@ function fieldsOf(state: unknown): Map<string, string> {
   );
 }
 
-/** Recognizes the errors of node:assert, Chai, Vitest and Jest, which may come from another realm. */
-function isAssertionError(error: unknown): error is Error {
-  const { name, matcherResult } = Object(error) as { name?: unknown; matcherResult?: unknown };
-  return name === 'AssertionError' || matcherResult !== undefined;
+/**
+ * Returns the message of a failed assertion on one line, or null for any other error. It recognizes
+ * node:assert, Chai, Vitest and Jest, whose errors may come from another realm.
+ */
+export function assertionMessage(error: unknown): string | null {
+  const { name, message, matcherResult } = Object(error) as Error & { matcherResult?: unknown };
+  if (name !== 'AssertionError' && matcherResult === undefined) return null;
+  return stripVTControlCharacters(message).replace(/\s+/g, ' ').trim().slice(0, TEXT_MAX);
 }
+
+/** The matchers of Chai and Vitest return their assertion when they pass. */
+export const isPassingResult = (result: unknown): boolean =>
+  result === undefined ||
+  result === true ||
+  ('__flags' in Object(result) && !types.isPromise(result));
 
 export class Monitor<Args extends unknown[]> {
   /** The first violated invariant, or null. */
@@ -130,17 +140,13 @@ export class Monitor<Args extends unknown[]> {
   #evaluate(name: string, condition: Condition<Args>, args: Args): string | null | undefined {
     try {
       const result: unknown = condition(...args);
-      if (result === undefined || typeof result === 'boolean') return result === false ? '' : null;
-      // The matchers of Chai and Vitest return their assertion when they pass.
-      if ('__flags' in Object(result) && !types.isPromise(result)) return null;
+      if (result === false) return '';
+      if (isPassingResult(result)) return null;
       if (types.isPromise(result)) result.catch(() => undefined);
       this.error ??= `${name} must return a boolean or nothing, but returned ${show(result)}`;
     } catch (error) {
-      if (isAssertionError(error))
-        return stripVTControlCharacters(error.message)
-          .replace(/\s+/g, ' ')
-          .trim()
-          .slice(0, TEXT_MAX);
+      const message = assertionMessage(error);
+      if (message !== null) return message;
       this.error ??= `${name} threw ${String(error)}. A condition must return a boolean or fail an assertion`;
     }
     return undefined;

@@ -1,9 +1,11 @@
 // The operations that linlab adds after all faults have ended: final reads and the liveness check.
 
 import type { Operation, Operations } from '../../lab/run/operations.ts';
+import { producersOf } from '../../lab/run/references.ts';
 import type { ClientOperation, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { CallOutcome, ClientDriver, Lane } from './clients.ts';
+import { wasSkipped } from './results.ts';
 
 /** The delay before a failed probe is sent again. */
 const RETRY_MS = 100;
@@ -34,10 +36,12 @@ export function finalReadsFor(planned: readonly Operation[], operations: Operati
 export function progressWritesFor(operations: Operations): Probe[] {
   const kind = operations.kinds.find((candidate) => {
     const { written, expected } = operations.valueArguments?.(candidate) ?? {};
+    const sample = operations.draw(candidate, 0, 0);
     return (
       written !== undefined &&
       expected === undefined &&
-      !operations.isReadOnly(operations.draw(candidate, 0, 0))
+      !operations.isReadOnly(sample) &&
+      producersOf(sample).length === 0
     );
   });
   let nth = FIRST_PROBE_VALUE;
@@ -77,7 +81,7 @@ export async function runProbes(
           operation: operation as unknown as ClientOperation,
         };
         delayMs = 0;
-        if (outcome.type === 'ok') break;
+        if (outcome.type === 'ok' || wasSkipped(outcome)) break;
         if (!shouldRetry()) {
           failure ??= { node, operation, note: outcome.note };
           break;

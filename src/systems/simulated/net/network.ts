@@ -93,7 +93,7 @@ export class SimulatedNetwork implements Network {
   countOperations = (): number => 0;
   readonly #environment: Environment;
   readonly #layout: ClusterLayout;
-  readonly #scenario: Scenario;
+  #scenario: Scenario;
   readonly #listeners = new Map<string, Listener>();
   /** The machine that was assigned each TCP or UDP port, or that last listened on it. */
   readonly #owners = new Map<number | string, number>();
@@ -326,6 +326,10 @@ export class SimulatedNetwork implements Network {
       this.#randoms.get(key) ?? this.#environment.world.randomFor(`link ${String(key)}`);
     this.#randoms.set(key, random);
     return random;
+  }
+
+  endNoise(): void {
+    this.#scenario = { ...this.#scenario, noise: null };
   }
 
   /** Returns the latency of one packet, and whether a fault drops it. */

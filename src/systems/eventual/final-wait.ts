@@ -1,0 +1,115 @@
+// Decides how long a run waits for the system to settle, and whether a problem that outlasts the wait
+// is a violation.
+
+import { SETTLE_MS } from '../../lab/scenario/guarantee.ts';
+import type { ClientDriver } from '../shared/clients.ts';
+
+/** The pause between rounds of checks is a multiple of the time since the last change. */
+const PAUSE = { minMs: 100, factor: 3 } as const;
+
+/** Results that change more often than this are assumed never to settle. */
+const CHANGES_MAX = { base: 100, perOperation: 10 } as const;
+
+/** A timer of more than a day usually just keeps a process alive. */
+const TIMER = { maxMs: 86_400_000, periods: 2.5 } as const;
+
+/** The number of writes that are added to a run in which the faults left nothing to check. */
+export const ADDED_WRITES_MAX = 3;
+
+export interface SettlingHost {
+  readonly driver: ClientDriver;
+  readonly kind: keyof typeof SETTLE_MS;
+  /** The names of the nodes that serve clients, by scenario index. */
+  readonly nodeNames: readonly string[];
+  readonly nowMs: () => number;
+  /** Returns the durations of the timers that the programs have set, if the host can see them. */
+  readonly timersMs: () => readonly number[];
+  /** Wrong results get at least this long to change, because a retry may still be pending. */
+  readonly backoffMs?: number;
+  /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
+  readonly findObstacle: () => string | null;
+}
+
+const formatDuration = (ms: number): string =>
+  ms >= 120_000
+    ? `${String(Math.floor(ms / 60_000))} minutes`
+    : `${String(Math.floor(ms / 100) / 10)} s`;
+
+export const describeQuiet = (ms: number): string =>
+  `After all faults had ended, nothing changed for ${formatDuration(ms)}`;
+
+export class FinalWait {
+  /** The time from the last change to the start of the latest round. */
+  quietMs = 0;
+  readonly #host: SettlingHost;
+  readonly #configuredMs: number | undefined;
+  readonly #seen = new Set<string>();
+  #changedMs = 0;
+  #changesLeft = 0;
+
+  /** `configuredMs` is the definition's `settleMs`. */
+  constructor(host: SettlingHost, configuredMs: number | undefined) {
+    [this.#host, this.#configuredMs] = [host, configuredMs];
+  }
+
+  /** By default, the wait outlasts the programs' timers, because any of them may start a retry. */
+  get settleMs(): number {
+    const { kind, timersMs } = this.#host;
+    const waits = timersMs().flatMap((ms) => (ms <= TIMER.maxMs ? TIMER.periods * ms : []));
+    return this.#configuredMs ?? Math.ceil(Math.max(SETTLE_MS[kind], ...waits));
+  }
+
+  /** Returns the wait after which no retry is pending. A configured wait counts once per job in `backlog`. */
+  fullMs(backlog = 1): number {
+    const jobs = this.#configuredMs === undefined ? 1 : backlog;
+    return Math.max(jobs * this.settleMs, this.#host.backoffMs ?? 0);
+  }
+
+  get maySettle(): boolean {
+    return this.#changesLeft > 0;
+  }
+
+  /** Starts a new wait for the effects of the given number of operations. */
+  start(operations: number): void {
+    this.#seen.clear();
+    this.#changesLeft = CHANGES_MAX.base + CHANGES_MAX.perOperation * operations;
+  }
+
+  /** Records the results of a round. They count as a change if they are new, or if `isChange` is set. */
+  record(startMs: number, results: unknown, isChange: boolean): void {
+    const text = JSON.stringify(results);
+    if (isChange || !this.#seen.has(text)) {
+      this.#changedMs = this.#host.nowMs();
+      this.#changesLeft--;
+    }
+    this.#seen.add(text);
+    this.quietMs = Math.max(0, startMs - this.#changedMs);
+  }
+
+  /** Returns the pause before the next round of a wait that needs `neededMs` without a change. */
+  pauseMs(neededMs: number): number {
+    const leftMs = Math.ceil(this.#changedMs + neededMs - this.#host.nowMs()) + 1;
+    const backoffMs = Math.max(PAUSE.minMs, Math.ceil(PAUSE.factor * this.quietMs));
+    return Math.max(0, Math.min(leftMs, backoffMs));
+  }
+
+  /** Explains why there is no verdict if the run ends before the next round. */
+  describeStop(neededMs: number, suspicion: string | undefined): string {
+    return `the run was stopped after ${formatDuration(this.quietMs)} of a final wait of ${formatDuration(neededMs)}. Lower \`settleMs\`, or make the system poll less often${suspicion ? `. The suspicion: ${suspicion}` : ''}`;
+  }
+
+  /** Judges a problem that has lasted for the whole wait of `waitMs`. */
+  judge(sentence: string, waitMs: number): { isViolation: boolean; explanation: string } {
+    const isDefault = this.#configuredMs === undefined;
+    // The default wait in real time is shorter than common retry and visibility timeouts.
+    if (isDefault && this.#host.kind === 'live')
+      return {
+        isViolation: false,
+        explanation: `the system may need more than ${formatDuration(waitMs)} to catch up. Set \`settleMs\` above its longest timeout to get a verdict on this suspicion: ${sentence}`,
+      };
+    return {
+      isViolation: true,
+      explanation: `${sentence} ${describeQuiet(waitMs)}${waitMs !== this.#configuredMs ? '. If the system has a longer timeout, raise `settleMs`' : ' (`settleMs`)'}.`,
+    };
+  }
+}

@@ -1,0 +1,108 @@
+// Calls one rule of a definition, and tells a violation from a rule that could not be evaluated.
+
+import { setMaxListeners } from 'node:events';
+import { inspect } from 'node:util';
+import { pairEvents } from 'linlab/porcupine';
+import type { ClientEvent } from '../../shared/clients.ts';
+import { toJsonValue } from '../../shared/clients.ts';
+import { assertionMessage, isPassingResult } from '../../shared/monitor.ts';
+import { wasSkipped } from '../../shared/results.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Connections } from '../connections.ts';
+import { formatError } from '../connections.ts';
+import type { CompletedOperation, ProcessDefinition, SettledSystem } from '../definition.ts';
+
+/** Identifies the connections of the rules. Clients have non-negative numbers. */
+const OWNER = -2;
+
+/** A rule may make a request for each operation. */
+const TIMEOUT_MS = { base: 10_000, perOperation: 1000 } as const;
+
+const STATUSES = { ok: 'acknowledged', fail: 'failed', info: 'unknown', open: 'unknown' } as const;
+
+export interface RuleResult {
+  readonly status: 'holds' | 'violated' | 'error';
+  readonly message: string;
+}
+
+export interface RuleTarget {
+  readonly definition: ProcessDefinition;
+  readonly cluster: Cluster;
+  readonly connections: Connections;
+}
+
+/** Lists the operations that the clients sent. */
+export function completedOperations(history: readonly ClientEvent[]): CompletedOperation[] {
+  return pairEvents(history).flatMap(({ input: { kind, ...args }, outcome, completeIndex }) => {
+    const { output: result, note: error = '' } = history[completeIndex ?? -1] ?? {};
+    if (wasSkipped({ type: outcome, note: error })) return [];
+    const details = outcome === 'ok' ? { result } : { error };
+    return [{ kind, args, status: STATUSES[outcome], ...details }];
+  });
+}
+
+function settledSystem(
+  { definition, cluster }: RuleTarget,
+  operations: readonly CompletedOperation[],
+  nodes: readonly unknown[],
+  signal: AbortSignal,
+): SettledSystem {
+  const { kinds } = definition.operations;
+  const roles = Object.keys(definition.roles ?? {}).map((name) => [
+    name,
+    cluster.nodes.filter(({ role }) => role === name).map(({ address }) => address),
+  ]);
+  const acknowledged = (kind: string): CompletedOperation[] => {
+    if (!kinds.includes(kind))
+      throw new TypeError(`\`acknowledged\` takes one of ${kinds.join(', ')}, but got ${kind}`);
+    return operations.filter((each) => each.kind === kind && each.status === 'acknowledged');
+  };
+  const { context } = cluster;
+  const parts = { operations, acknowledged, nodes, context, signal };
+  return { ...parts, roles: Object.fromEntries(roles) as unknown } as SettledSystem;
+}
+
+async function runAssertions(check: () => unknown): Promise<RuleResult> {
+  try {
+    const result = await check();
+    if (result === false) return { status: 'violated', message: 'it returned false' };
+    // A rule may end with `Promise.all` over its assertions.
+    if ([result].flat().every(isPassingResult)) return { status: 'holds', message: '' };
+    const text = inspect(result, { depth: 0, breakLength: Infinity, maxArrayLength: 3 });
+    return {
+      status: 'error',
+      message: `it must return a boolean or nothing, but returned ${text}`,
+    };
+  } catch (error) {
+    const message = assertionMessage(error);
+    if (message === null) throw error;
+    return { status: 'violated', message };
+  }
+}
+
+/** Never rejects. */
+export async function evaluateRule(
+  target: RuleTarget,
+  rule: (system: SettledSystem) => unknown,
+  operations: readonly CompletedOperation[],
+): Promise<RuleResult> {
+  const { cluster, connections } = target;
+  const timeoutMs = TIMEOUT_MS.base + TIMEOUT_MS.perOperation * operations.length;
+  const signal = AbortSignal.timeout(timeoutMs);
+  setMaxListeners(0, signal);
+  // A rule that sorts or edits its input must not change the history.
+  const copies = toJsonValue(operations) as CompletedOperation[];
+  // The calls are nested, so that an error closes the connections to all nodes.
+  const withNodes = (nodes: readonly unknown[]): Promise<RuleResult> => {
+    const next = cluster.nodes[nodes.length];
+    return next?.role === null
+      ? connections.use(OWNER, next, signal, (node) => withNodes([...nodes, node]))
+      : runAssertions(() => rule(settledSystem(target, copies, nodes, signal)));
+  };
+  return withNodes([]).catch((error: unknown) => ({
+    status: 'error',
+    message: signal.aborted
+      ? `it did not return within ${String(timeoutMs)} ms`
+      : `${formatError(error)}. Only a failed assertion or the result false counts as a violation`,
+  }));
+}

@@ -1,0 +1,76 @@
+// Validates, generates and shrinks the `resultOf` arguments of a definition.
+
+import { hashToUnitInterval } from '../base/hash.ts';
+import type { Operation, Operations } from '../lab/run/operations.ts';
+import {
+  formatReference,
+  mapReferences,
+  producersOf,
+  referencesIn,
+} from '../lab/run/references.ts';
+
+/** A reference may be optional, or an item of a list, so one sample may lack it. */
+const SAMPLES = 32;
+
+/** Most steps use the latest result, whose background work is probably still in progress. */
+const POSITIONS = [-1, -1, -1, -1, -2, -2, -3, 0] as const;
+
+/**
+ * Different fields come from one result, such as an ID and its token. A repeated field gets a position
+ * of its own, as the two accounts of a transfer do.
+ */
+function choosePositions(operation: Operation, seed: number): Operation {
+  const counts = new Map<string, number>();
+  return mapReferences(operation, (reference) => {
+    const count = (counts.get(formatReference(reference)) ?? 0) + 1;
+    counts.set(formatReference(reference), count);
+    const index = Math.floor(hashToUnitInterval(seed, count) * POSITIONS.length);
+    return { ...reference, nth: POSITIONS[index] };
+  });
+}
+
+function findUnknownProducer(operation: Operation, kinds: readonly string[]): string | null {
+  const unknown = producersOf(operation).find((kind) => !kinds.includes(kind));
+  return unknown === undefined
+    ? null
+    : `${operation.kind} uses resultOf('${unknown}'), but the operations are: ${kinds.join(', ')}`;
+}
+
+function findUnreachableKinds(samples: readonly Operation[], kinds: readonly string[]): string[] {
+  const rest = kinds.filter((kind) =>
+    samples.every(
+      (sample) => sample.kind !== kind || producersOf(sample).some((name) => kinds.includes(name)),
+    ),
+  );
+  return rest.length === kinds.length ? rest : findUnreachableKinds(samples, rest);
+}
+
+/** Returns `operations` itself if none of them uses `resultOf`. Calls `fail` if one could never run. */
+export function withWorkflows(operations: Operations, fail: (text: string) => never): Operations {
+  const { kinds } = operations;
+  const samples = kinds.flatMap((kind) =>
+    Array.from({ length: SAMPLES }, (_, seed) => operations.draw(kind, seed, 0)),
+  );
+  if (referencesIn(samples).length === 0) return operations;
+  for (const sample of samples) {
+    const problem = findUnknownProducer(sample, kinds);
+    if (problem !== null) fail(problem);
+  }
+  const unreachable = findUnreachableKinds(samples, kinds);
+  if (unreachable.length > 0)
+    fail(
+      `${unreachable.join(', ')} can never run, because the \`resultOf\` arguments form a cycle. Make one of them optional with fc.option()`,
+    );
+  return {
+    ...operations,
+    hasWorkflows: true,
+    draw: (kind, seed, nth) => choosePositions(operations.draw(kind, seed, nth), seed),
+    *simpler(operation) {
+      if (referencesIn(operation).some(({ nth = -1 }) => nth !== -1))
+        yield mapReferences(operation, (reference) => ({ ...reference, nth: -1 }));
+      yield* operations.simpler(operation);
+    },
+    problemWith: (operation) =>
+      operations.problemWith(operation) ?? findUnknownProducer(operation, kinds),
+  };
+}
