@@ -26,6 +26,12 @@ function cpuOf(pid: number): { own: number; children: number } {
   return { own: seconds(11), children: seconds(13) };
 }
 
+/** Returns the CPU seconds of a running process and its descendants. */
+export const cpuOfTree = (pid: number): number =>
+  treeOf(pid)
+    .map(cpuOf)
+    .reduce((sum, { own, children }) => sum + own + children, 0);
+
 const memoryOf = (pid: number): number =>
   Number(/^Pss:\s+(\d+)/m.exec(readProc(`${String(pid)}/smaps_rollup`))?.[1] ?? 0) / 1024;
 
@@ -39,9 +45,8 @@ export async function measureNode(
   let [sampledSeconds, peakMiB] = [0, 0];
   const sampler = setInterval(() => {
     const tree = treeOf(child.pid ?? 0);
-    const seconds = tree.map(cpuOf).reduce((sum, { own, children }) => sum + own + children, 0);
     const memory = tree.reduce((sum, pid) => sum + memoryOf(pid), 0);
-    sampledSeconds = Math.max(sampledSeconds, seconds);
+    sampledSeconds = Math.max(sampledSeconds, cpuOfTree(child.pid ?? 0));
     peakMiB = Math.max(peakMiB, memory);
   }, SAMPLE_MS);
   const [stdout] = await Promise.all([text(child.stdout), once(child, 'exit')]);

@@ -30,6 +30,7 @@ const COMMANDS = {
     services: [...TSX, 'checker/bench/services.ts'],
     repeats: checkerBench('repeats'),
     report: bench('report'),
+    simulator: bench('simulator'),
     soak: ['unshare', '--map-root-user', '--net', '--mount', '--', ...bench('soak')],
     store: bench('store'),
     strategies: simulatorBench('strategies'),

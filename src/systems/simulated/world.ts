@@ -11,7 +11,7 @@ import { push, pop } from '../../base/heap.ts';
 const setRealImmediate = setImmediate;
 
 /** Immediates are queued in batches, because a turn of the real event loop costs more than a step. */
-const BATCH_SIZE = 128;
+const BATCH_SIZE = { min: 4, max: 128 } as const;
 
 const JOURNAL_BYTES = 1000;
 
@@ -133,7 +133,13 @@ export class World {
   }
 
   schedule(atMs: number, actor: Actor | null, run: (() => void) | null): Event {
-    const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order++, actor, run };
+    const event = {
+      atMs: Math.max(atMs, this.nowMs),
+      order: this.#order++,
+      actor,
+      run,
+      hasRef: undefined,
+    };
     push(this.#heap, event);
     return event;
   }
@@ -194,6 +200,7 @@ export class World {
     const generation = ++this.#generation;
     return new Promise((resolve) => {
       let [left, continues] = [0, true];
+      let size: number = BATCH_SIZE.min;
       // Node's queue of immediates breaks if the watchdog stops an immediate, but a tick is safe.
       const step = (): void => void (continues = this.#step());
       const turn = (): void => {
@@ -206,12 +213,14 @@ export class World {
         if (--left > 0) return;
         running = null;
         onBatchEnd();
+        // Real work wastes the rest of a batch, and is usually followed by more.
+        size = this.realJobs.length > 0 ? BATCH_SIZE.min : Math.min(BATCH_SIZE.max, 2 * size);
         if (!continues) resolve();
         else if (this.realJobs.length === 0) fill();
         else void Promise.allSettled(this.realJobs.splice(0).map(async (job) => job())).then(fill);
       };
       const fill = (): void => {
-        for (; left < BATCH_SIZE; left++) setRealImmediate(turn);
+        for (; left < size; left++) setRealImmediate(turn);
       };
       fill();
     });

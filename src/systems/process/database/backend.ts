@@ -19,10 +19,18 @@ export class Backend {
     }
   }
 
+  #readState(): string {
+    return /\) (\w) /.exec(readProc(`${String(this.#pid)}/stat`))?.[1] ?? 'X';
+  }
+
+  get isRunning(): boolean {
+    return hasProc && 'RD'.includes(this.#readState());
+  }
+
   /** Waits until the process has nothing to do. Resolves to false if it has exited. */
   async untilAsleep(): Promise<boolean> {
     while (hasProc) {
-      const state = /\) (\w) /.exec(readProc(`${String(this.#pid)}/stat`))?.[1] ?? 'X';
+      const state = this.#readState();
       if (!'RD'.includes(state)) return !'XZ'.includes(state);
       await setImmediate();
     }

@@ -1,5 +1,6 @@
 // The server's side of one simulated connection. It runs each request until it is answered or blocked.
 
+import { setImmediate } from 'node:timers/promises';
 import type { Monitor, Received, Request, Response } from '#wire';
 import { Alarm, encodeCommand, encodeMessage, encodeStatements, Reader, SocketClient } from '#wire';
 import type { DatabaseKind } from '../definition.ts';
@@ -114,8 +115,10 @@ export class Link {
   /** Returns null if the request is running. */
   async #findBlockers(): Promise<string | null> {
     const [{ monitor }, id] = [this.#host, this.#id];
-    if (id === null) return null;
-    await this.backend?.untilAsleep();
+    if (id === null || this.backend?.isRunning === true) return null;
+    // A process that sleeps has usually just answered.
+    await setImmediate();
+    if (!this.session.link.isWaiting) return null;
     const state = (await monitor.inspect([id], 0)).get(id) ?? 'running';
     if (state !== 'running') return state.toSorted((left, right) => left - right).join();
     if (this.backend === null || !this.session.link.isWaiting) return null;
