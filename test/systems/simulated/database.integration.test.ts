@@ -2,6 +2,7 @@
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Role, RunningSystem } from '../../../src/index.ts';
@@ -17,14 +18,17 @@ import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { scenarioWith } from './systems.ts';
 
-const systemWith = (db: Role) =>
+const systemWith = (db: Role, login = {}) =>
   defineSystem({
     name: 'database',
     model: { name: 'anything', init: () => null, step: () => null },
     operations: { send: { connection: fc.constant('a'), statement: fc.constant('get k') } },
     node: {
       entry: new URL('fixtures/database-client.mjs', import.meta.url),
-      args: ({ port, roles }) => [port, String(roles['db']?.[0]?.url)],
+      args: ({ port, roles }) => [
+        port,
+        Object.assign(new URL(String(roles['db']?.[0]?.url)), login).href,
+      ],
     },
     roles: { db },
     timeoutMs: 200_000,
@@ -53,6 +57,13 @@ async function run(steps: string[], faults: object[] = [], host = running) {
   );
   const results = ends.map((event) => event?.output as unknown);
   return { ...outcome, results, last: results.at(-1), lastMs: ends.at(-1)?.time ?? NaN };
+}
+
+function hideFaketime(): void {
+  const folder = mkdtempSync(`${tmpdir()}/no-faketime-`);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(`${folder}/faketime`, '#!/bin/sh\nexit 1', { mode: 0o755 });
+  vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
 }
 
 const onDatabase = (kind: string, fields = {}) => [
@@ -256,10 +267,7 @@ describe.skipIf(missing('redis', 'faketime'))('Redis', () => {
   });
 
   it("without faketime, only a case that uses the server's clock has no verdict", async () => {
-    const folder = mkdtempSync(`${tmpdir()}/no-faketime-`);
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeFileSync(`${folder}/faketime`, '#!/bin/sh\nexit 1', { mode: 0o755 });
-    vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+    hideFaketime();
     await withSystem(systemWith({ database: 'redis' }), 'sim', async (host) => {
       expect((await run(['0 a set k v px 100'], [], host)).undecided).toMatch(
         /SET k v px 100 depends on the server's clock.*Install faketime/,
@@ -267,6 +275,69 @@ describe.skipIf(missing('redis', 'faketime'))('Redis', () => {
       expect((await run(['0 a set k v'], [], host)).results).toEqual(['OK']);
     });
   });
+});
+
+describe.skipIf(missing('postgres'))(
+  'PostgreSQL with an application role, and without faketime',
+  () => {
+    const login = { username: 'app', password: 'secret', pathname: '/shop' };
+    async function query(url: string, sql: string) {
+      const pool = new pg.Pool({ connectionString: url });
+      await pool.query(sql).finally(() => pool.end());
+    }
+    async function setup({ url }: { url: string }) {
+      await query(url, 'create database shop');
+      await query(
+        new URL('shop', url).href,
+        `create role app login password 'secret';
+        create table t (a timestamptz default now(), b timestamp(3) default current_timestamp, c timestamptz);
+        insert into t default values; grant all on t to app;
+        create function stamp() returns trigger language plpgsql
+          as $$ begin new.c = CURRENT_TIMESTAMP; return new; end $$;
+        create trigger stamp before insert on t for each row execute function stamp()`,
+      );
+    }
+    const db = { database: 'postgres', setup } as const;
+    const seconds = (...times: string[]) =>
+      times.map((time) => `extract(epoch from ${time} - '2025-01-01')::int`).join();
+    async function runAs(user: object, steps: string[]) {
+      hideFaketime();
+      return withSystem(systemWith(db, user), 'sim', (host) => run(steps, [], (running = host)));
+    }
+
+    it('the role logs in, and timestamps follow virtual time', async () => {
+      const { results } = await runAs(login, [
+        '0 a select current_user',
+        '5000 a begin',
+        '7000 a insert into t default values',
+        `8000 a select ${seconds('a', 'b', 'c')} from t order by a`,
+        `9000 a select ${seconds('localtimestamp(3)', 'statement_timestamp()', 'clock_timestamp()')}`,
+      ]);
+      expect(results).toEqual([['app'], [], [], [0, 0, null, 5, 5, 5], [5, 9, 9]]);
+    });
+
+    it('a wrong password is rejected', async () => {
+      expect((await runAs({ ...login, password: 'wrong' }, ['0 a select 1'])).last).toBe('28P01');
+    });
+
+    it('a statement that needs the real clock gets no verdict', async () => {
+      expect((await runAs(login, ["0 a select now(), 'now'::date"])).undecided).toContain(
+        'Install faketime',
+      );
+    });
+  },
+);
+
+it.skipIf(missing('redis'))('a Redis user from setup logs in with its password', async () => {
+  async function setup({ url }: { url: string }) {
+    const redis = new Redis(url);
+    await redis.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all');
+    await redis.quit();
+  }
+  const system = systemWith({ database: 'redis', setup }, { username: 'app', password: 'secret' });
+  expect((await withSystem(system, 'sim', (host) => run(['0 a acl whoami'], [], host))).last).toBe(
+    'app',
+  );
 });
 
 it('a missing server names the package to install', async () => {

@@ -5,22 +5,22 @@ import { hasProc } from '../../../platform/host.ts';
 import { readProc } from '../../../platform/proc.ts';
 
 export class Backend {
-  readonly #pid: number;
+  readonly pid: number;
 
   constructor(pid: number) {
-    this.#pid = pid;
+    this.pid = pid;
   }
 
   signal(name: NodeJS.Signals): void {
     try {
-      if (hasProc) process.kill(this.#pid, name);
+      if (hasProc) process.kill(this.pid, name);
     } catch {
       // The session has just ended.
     }
   }
 
   #readState(): string {
-    return /\) (\w) /.exec(readProc(`${String(this.#pid)}/stat`))?.[1] ?? 'X';
+    return /\) (\w) /.exec(readProc(`${String(this.pid)}/stat`))?.[1] ?? 'X';
   }
 
   get isRunning(): boolean {

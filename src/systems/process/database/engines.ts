@@ -1,20 +1,21 @@
 // How to find, configure and question the servers of PostgreSQL and Redis.
 
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { Monitor, Protocol } from '#wire';
 import { postgres, redis } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import { HOST } from '../../../platform/ports.ts';
 import type { DatabaseKind } from '../definition.ts';
+import { withoutReplacedCalls } from './sql-clock.ts';
 import { PASSWORD } from './url.ts';
 
 export interface Engine {
   readonly protocol: Protocol;
   /** The server probes a silent client after `idleMs`, and gives up after another `probesMs`. */
   readonly keepAlive: { readonly idleMs: number; readonly probesMs: number };
-  /** Matches every request that may read the server's clock. */
-  readonly usesClock: RegExp;
+  /** Returns whether a request may read the server's real clock, on a machine without faketime. */
+  usesClock(text: string): boolean;
   /** Matches the requests after which the server sends data in real time, and names their feature. */
   readonly unpaced: readonly [RegExp, string];
   /** Returns the command that fills a new data directory. */
@@ -62,7 +63,9 @@ const POSTGRES_SETTINGS = [
 ];
 
 const SQL_CLOCK =
-  /\b(?:now|today|tomorrow|yesterday|timeofday|uuidv7)\b|\bage\s*\(|current_(?:date|time)|localtime|(?:clock|statement|transaction)_timestamp|pg_sleep|_timeout/i;
+  /\b(?:(?:real_)?now|today|tomorrow|yesterday|timeofday|uuidv7)\b|\bage\s*\(|current_(?:date|time)|localtime|(?:clock|statement|transaction)_timestamp|pg_sleep|_timeout/i;
+
+const usesSqlClock = (sql: string): boolean => SQL_CLOCK.test(withoutReplacedCalls(sql));
 
 const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
   union all select pg_get_functiondef(oid) from pg_proc where oid >= 16384 and prokind in ('f', 'p')
@@ -75,11 +78,19 @@ const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
 const readText = async (monitor: Monitor, ...words: string[]): Promise<string> =>
   (await monitor.read(words)).flat().join('\n');
 
+const REDIS_USERS = 'users.conf';
+
+/** Redis keeps its users only in memory, so they are added to the configuration of later starts. */
+export async function saveRedisUsers(monitor: Monitor, data: string): Promise<void> {
+  const users = await readText(monitor, 'acl', 'list');
+  writeFileSync(join(data, REDIS_USERS), users.replace(/^user default .*/m, ''));
+}
+
 export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
   postgres: {
     protocol: postgres,
     keepAlive: { idleMs: 2000, probesMs: 30_000 },
-    usesClock: SQL_CLOCK,
+    usesClock: usesSqlClock,
     unpaced: [/^Q.{4}\s*start_replication/is, 'streaming replication'],
     initialize(data) {
       const file = join(dirname(data), 'password');
@@ -95,24 +106,27 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
     },
     readClock: async (monitor) =>
       parseInt(await readText(monitor, 'select extract(epoch from now())')),
-    storesClockUse: async (monitor) => SQL_CLOCK.test(await readText(monitor, STORED_SQL)),
+    storesClockUse: async (monitor) => usesSqlClock(await readText(monitor, STORED_SQL)),
   },
   redis: {
     protocol: redis,
     keepAlive: { idleMs: 300_000, probesMs: 300_000 },
-    usesClock:
-      /expire|[sg]etex|[\n'"](?:[ep]x(?:at)?|h?p?ttl|time|restore|idletime|fcall\w*|x(?:add|pending|\w*claim))[\r'"]/i,
+    usesClock: (text) =>
+      /expire|[sg]etex|[\n'"](?:[ep]x(?:at)?|h?p?ttl|time|restore|idletime|fcall\w*|x(?:add|pending|\w*claim))[\r'"]/i.test(
+        text,
+      ),
     unpaced: [
       /subscribe\r.*__key(?:space@|event@\S*(?:expired|\*)\r|\*)/is,
       'notifications of expired keys',
     ],
     command(data, port) {
-      const file = join(data, 'redis.conf');
+      const [file, users] = [join(data, 'redis.conf'), join(data, REDIS_USERS)];
       const settings = [
         'save ""',
         'appendonly yes',
         'appendfsync no',
         'auto-aof-rewrite-percentage 0',
+        existsSync(users) ? readFileSync(users, 'utf8') : '',
       ];
       writeFileSync(
         file,

@@ -24,8 +24,8 @@ export interface LinkHost {
   readonly monitor: Monitor;
   /** Returns the virtual time, which clock faults do not affect. */
   nowMs(): number;
-  /** Sets the server's clock. Throws if the request cannot run in virtual time. */
-  prepare(request: Received<Request>): void;
+  /** Sets the server's clock, and returns the bytes to send. Throws if the request cannot run in virtual time. */
+  prepare(request: Received<Request>): Buffer;
 }
 
 /** A request that takes this long in real time may be blocked. */
@@ -79,16 +79,14 @@ export class Link {
     if (session.isClosed || (this.request !== null && this.backend !== null)) return false;
     const request = this.request ? null : requests.next(() => session.codec.readRequest(requests));
     if (request === null) return requests.hasEnded && session.close().then(() => true);
-    this.#host.prepare(request);
+    const bytes = this.#host.prepare(request);
     if (this.#id === null && this.#host.kind === 'redis') {
       await session.link.query(encodeCommand('auth', PASSWORD));
       this.#id = Number((await session.link.query(encodeCommand('client', 'id'))).rows?.[0]?.[0]);
     }
     this.#hasIdleTimeout ||= IDLE_TIMEOUTS.some((name) => request.bytes.includes(name));
     [this.request, this.sinceMs] = [request, this.#host.nowMs()];
-    this.#response = session.link
-      .send(request, request.blocking?.bytes ?? request.bytes)
-      .finally(() => this.#alarm.wake());
+    this.#response = session.link.send(request, bytes).finally(() => this.#alarm.wake());
     if (session.link.isWaiting && request.blocking === undefined)
       await this.#alarm.sleep(SUSPECT_MS);
     await this.#follow(request);
@@ -143,16 +141,19 @@ export class Link {
     }
     [this.request, this.sinceMs] = [null, this.#host.nowMs()];
     const reply = await this.#response;
-    const asksForPassword = this.#id === null && reply?.bytes.toString('latin1', 0, 1) === 'R';
-    const response = asksForPassword ? await this.#logIn() : reply;
+    const isLogin = this.#id === null && reply?.bytes.toString('latin1', 0, 1) === 'R';
+    const response = isLogin ? await this.#logIn(request, reply) : reply;
     if (response?.bytes.length) this.#client.onResponse(response, request);
     const isFarewell = /^X|^\*1\s+\$4\s+quit/i.test(request.bytes.toString('latin1', 0, 12));
     if (isFarewell || (this.#id === null && response?.error !== undefined)) await session.close();
   }
 
-  async #logIn(): Promise<Received<Response>> {
-    const welcome = await this.session.link.query(encodeMessage('p', `${PASSWORD}\0`));
-    if (welcome.error !== undefined) return welcome;
+  /** Supplies the superuser's password, which simulated nodes do not know. Any other role sends its own. */
+  async #logIn(request: Received<Request>, reply: Received<Response>): Promise<Received<Response>> {
+    const welcome = request.bytes.includes('\0user\0postgres\0')
+      ? await this.session.link.query(encodeMessage('p', `${PASSWORD}\0`))
+      : reply;
+    if (welcome.error !== undefined || welcome.continuesHandshake === true) return welcome;
     const sql = `select pg_backend_pid(), concat(${IDLE_TIMEOUT_VALUES}), setseed(${String(this.#client.seed)})`;
     const [pid, timeouts] = (await this.session.link.query(encodeStatements(sql))).rows?.[0] ?? [];
     if (pid) this.backend = new Backend((this.#id = Number(pid)));

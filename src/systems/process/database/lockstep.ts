@@ -10,6 +10,7 @@ import { Link } from './link.ts';
 import { DatabaseServer } from './server.ts';
 import type { Snapshot } from './snapshot.ts';
 import { snapshotOf } from './snapshot.ts';
+import { rewriteRequest } from './sql-clock.ts';
 
 export interface Clock {
   nowMs(): number;
@@ -47,8 +48,8 @@ export class Lockstep {
 
   /** A run's first start restores the state after `setup`. A later one recovers from the files. */
   async start(clock: Clock, isFirst: boolean): Promise<void> {
-    const { data, hasVirtualClock, storesClockUse } = this.#snapshot;
-    if (storesClockUse && !hasVirtualClock) throw clockError('the result of `setup`');
+    const { data, storesClockUse } = this.#snapshot;
+    if (storesClockUse) throw clockError('the result of `setup`');
     await this.#server.stop();
     this.#links.clear();
     if (isFirst) this.#server.files.restore(data);
@@ -71,17 +72,21 @@ export class Lockstep {
     await this.#server.files.watchdog.finish();
   }
 
-  #prepare(request: Received<Request>, clock: Clock): void {
+  #prepare(request: Received<Request>, { backend, session }: Link, clock: Clock): Buffer {
     const {
       usesClock,
       unpaced: [pattern, feature],
     } = ENGINES[this.kind];
-    const text = request.bytes.toString('latin1');
+    const replacesClock = !this.#snapshot.hasVirtualClock && backend !== null;
+    const bytes = replacesClock ? rewriteRequest(request.bytes) : request.bytes;
+    const text = bytes.toString('latin1');
     if (pattern.test(text)) throw new UnsupportedError(feature);
-    if (!this.#snapshot.hasVirtualClock && usesClock.test(text))
-      throw clockError(request.describe());
+    if (!this.#snapshot.hasVirtualClock && usesClock(text)) throw clockError(request.describe());
     this.#mayHaveKilled = text.includes('pg_terminate_backend');
     this.#server.setTime(clock.epochMs());
+    if (replacesClock)
+      this.#server.startStatement(backend.pid, session.codec.rollback?.() === null);
+    return request.blocking?.bytes ?? bytes;
   }
 
   /** Queues a client's bytes for the next step. Null ends its connection. */
@@ -93,9 +98,9 @@ export class Lockstep {
       url: this.#server.url,
       monitor,
       nowMs: clock.nowMs,
-      prepare: (request) => this.#prepare(request, clock),
+      prepare: (request) => this.#prepare(request, link, clock),
     };
-    const link = this.#links.get(client) ?? new Link(host, client);
+    const link: Link = this.#links.get(client) ?? new Link(host, client);
     this.#links.set(client, link);
     if (bytes === null) link.requests.hasEnded = true;
     else link.requests.push(bytes);

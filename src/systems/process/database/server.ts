@@ -1,6 +1,6 @@
 // A private database server outside any cluster. It runs the migrations, or serves the simulator.
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Monitor } from '#wire';
 import { SocketClient, withinTime } from '#wire';
@@ -18,6 +18,7 @@ import { DATABASE_READY } from '../roles.ts';
 import { Backend } from './backend.ts';
 import { ENGINES } from './engines.ts';
 import { DatabaseFiles } from './files.ts';
+import { TIMESTAMP_BYTES } from './sql-clock.ts';
 import { databaseUrl } from './url.ts';
 
 const START_OR_STOP_MS = 60_000;
@@ -31,6 +32,7 @@ export class DatabaseServer {
   /** The file from which libfaketime reads the time, which stands still until the file changes. */
   readonly #clock: number;
   #micros = 0;
+  #time = '';
   #child: Child | null = null;
 
   private constructor(files: DatabaseFiles, claim: ClaimedPorts, faketime?: NodeJS.ProcessEnv) {
@@ -85,7 +87,27 @@ export class DatabaseServer {
     const seconds = new Date(Math.floor(this.#micros / 1000)).toISOString().slice(0, 19);
     // libfaketime rounds the fraction down, so it gets half a microsecond more.
     const fraction = `${String(this.#micros % 1e6).padStart(6, '0')}5`;
-    writeSync(this.#clock, `${seconds.replace('T', ' ')}.${fraction}\n`, 0);
+    this.#time = `${seconds.replace('T', ' ')}.${fraction}\n`;
+    writeSync(this.#clock, this.#time, 0);
+  }
+
+  /** Without faketime, records the current time as the start of a PostgreSQL session's statement. */
+  startStatement(session: number, startsTransaction: boolean): void {
+    const path = join(this.files.data, `clock-${String(session)}`);
+    const file = openSync(path, constants.O_CREAT | constants.O_WRONLY);
+    writeSync(file, this.#time.slice(0, TIMESTAMP_BYTES).repeat(startsTransaction ? 2 : 1));
+    closeSync(file);
+  }
+
+  /** Calls `action` with a connection to one of PostgreSQL's databases. */
+  async inDatabase<T>(name: string, action: (monitor: Monitor) => Promise<T>): Promise<T> {
+    const [{ protocol }, url] = [ENGINES.postgres, new URL(encodeURIComponent(name), this.url)];
+    const client = new SocketClient({ protocol, url });
+    try {
+      return await action((await protocol.createMonitor?.(client, url)) as Monitor);
+    } finally {
+      await client.close();
+    }
   }
 
   /** Resolves to a monitor, which lasts until the server stops. */

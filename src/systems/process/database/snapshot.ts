@@ -1,15 +1,18 @@
 // Runs the `setup` of a database role once, and keeps the files from which every case starts.
 
+import type { Monitor } from '#wire';
 import { withinTime } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import type { DatabaseKind, Role } from '../definition.ts';
-import { ENGINES, SEED_EXTENSION_UUIDS, SEED_UUIDS } from './engines.ts';
+import { ENGINES, saveRedisUsers, SEED_EXTENSION_UUIDS, SEED_UUIDS } from './engines.ts';
 import { DatabaseServer } from './server.ts';
+import { REPLACE_CLOCK, rewriteSchema } from './sql-clock.ts';
 
 export interface Snapshot {
   readonly data: string;
   /** Whether the server's clock follows `setTime`. */
   readonly hasVirtualClock: boolean;
+  /** Whether data or code that `setup` stored may depend on the real clock. */
   readonly storesClockUse: boolean;
 }
 
@@ -27,6 +30,20 @@ async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise
   });
 }
 
+/** Completes the replacement of PostgreSQL's clock. Resolves to true if a schema still uses the real one. */
+async function rewriteSchemas(server: DatabaseServer, monitor: Monitor): Promise<boolean> {
+  let usesClock = false;
+  for (const [name] of await monitor.read(['select datname from pg_database where datallowconn']))
+    usesClock ||= await server.inDatabase(String(name), async (database) => {
+      // A copy of template0 lacks the replacements.
+      const [found] = await database.read(["select 1 from pg_proc where proname = 'real_now'"]);
+      if (found === undefined) await database.read([REPLACE_CLOCK]);
+      await rewriteSchema(database);
+      return ENGINES.postgres.storesClockUse(database);
+    });
+  return usesClock;
+}
+
 async function createSnapshot(role: Role, epochMs: number | null): Promise<Snapshot> {
   const kind = role.database as DatabaseKind;
   const seedsUuids = kind === 'postgres' && epochMs !== null;
@@ -34,11 +51,17 @@ async function createSnapshot(role: Role, epochMs: number | null): Promise<Snaps
   try {
     await server.initialize();
     const monitor = await server.start(epochMs ?? 0);
+    const hasVirtualClock = 1000 * (await ENGINES[kind].readClock(monitor)) === epochMs;
+    const replacesClock = seedsUuids && !hasVirtualClock;
+    for (const name of replacesClock ? ['postgres', 'template1'] : [])
+      await server.inDatabase(name, (database) => database.read([REPLACE_CLOCK]));
     if (seedsUuids) await monitor.read([SEED_UUIDS]);
     await runSetup(role, server.url);
     if (seedsUuids) await monitor.read([SEED_EXTENSION_UUIDS]);
-    const hasVirtualClock = 1000 * (await ENGINES[kind].readClock(monitor)) === epochMs;
-    const storesClockUse = await ENGINES[kind].storesClockUse(monitor);
+    if (kind === 'redis') await saveRedisUsers(monitor, server.files.data);
+    const storesClockUse = replacesClock
+      ? await rewriteSchemas(server, monitor)
+      : !hasVirtualClock && (await ENGINES[kind].storesClockUse(monitor));
     // After a clean shutdown, PostgreSQL starts without recovery.
     await server.stop(true);
     return { data: server.files.data, hasVirtualClock, storesClockUse };
