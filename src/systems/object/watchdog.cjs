@@ -34,7 +34,7 @@ let sinceMs = 0;
 let isInspecting = false;
 /** Whether the main thread's stack has been inspected since the last heartbeat. */
 let hasInspected = false;
-/** The functions in which the watchdog has already terminated an infinite loop. */
+/** The call stacks in which the watchdog has already terminated an infinite loop. */
 const loops = new Set();
 
 const isBusy = () =>
@@ -83,7 +83,7 @@ const isInNode = (calls) =>
 
 /**
  * Pauses the main thread and terminates the running code if it is still busy. Unless `force` is
- * true, only a function that has looped before is terminated.
+ * true, only a call stack that has looped before is terminated.
  */
 function inspectMainThread(force) {
   isInspecting = true;
@@ -91,8 +91,11 @@ function inspectMainThread(force) {
   const session = new Session();
   const scripts = new Map();
   let steps = 0;
+  const startMs = cpuTimeMs();
   const end = () => {
     session.disconnect();
+    // The debugger's own work does not count against the program.
+    sinceMs += cpuTimeMs() - startMs;
     isInspecting = false;
   };
   session.connectToMainThread();
@@ -105,9 +108,16 @@ function inspectMainThread(force) {
     const frames = callFrames.map((frame) => {
       return { name: frame.functionName, ...resolveLocation(scriptOf(frame), frame.location) };
     });
-    const names = frames.map(({ name, file }) => `${name} ${file}`);
-    if (!isBusy() || !(force || loops.has(names[0]))) return session.post('Debugger.resume', end);
-    loops.add(names[0]);
+    // The innermost function alone may be a helper that finite code calls too.
+    const stack = callFrames
+      .filter((frame) => !isInternalFrame(scriptOf(frame)))
+      .map((frame) => {
+        const { lineNumber, columnNumber } = frame.functionLocation ?? {};
+        return [scriptOf(frame).url, lineNumber, columnNumber];
+      })
+      .join();
+    if (!isBusy() || !(force || loops.has(stack))) return session.post('Debugger.resume', end);
+    loops.add(stack);
     // Reset the CPU budget for the code that runs next.
     lastHeartbeat = -1;
     Atomics.add(counts, STOPS, 1);

@@ -13,7 +13,7 @@ import { isMainThread, Worker } from 'node:worker_threads';
  * loop.
  */
 const BUSY_MS_MAX = 2_000;
-/** The limit while a program initializes, or runs WebAssembly. */
+/** The limit while a program initializes, runs WebAssembly or makes many system calls. */
 const LONG_BUSY_MS_MAX = 60_000;
 /** A lower CPU time limit for functions that have already been stopped once. */
 const REPEAT_BUSY_MS_MAX = 300;
@@ -70,7 +70,7 @@ export function startWatchdog(): void {
     onStopped(frames as readonly Frame[]);
   });
   thread.unref();
-  setRealInterval(() => Atomics.add(counts, HEARTBEATS, 1), HEARTBEAT_INTERVAL_MS).unref();
+  setRealInterval(recordYield, HEARTBEAT_INTERVAL_MS).unref();
 }
 
 /**
@@ -82,10 +82,13 @@ function forgetCallbacks(): void {
   Reflect.get(process, '_fatalException')(new Error('an endless loop was stopped'));
 }
 
+/** Starts a new measurement, because the previous callback has returned. */
+export const recordYield = (): void => void Atomics.add(counts, HEARTBEATS, 1);
+
 /** Selects the limit for the code that runs next. A change of the limit starts a new measurement. */
 export function allowLongComputation(isAllowed: boolean): void {
   if (counts[IS_LONG] === Number(isAllowed)) return;
-  Atomics.add(counts, HEARTBEATS, 1);
+  recordYield();
   Atomics.store(counts, IS_LONG, Number(isAllowed));
 }
 

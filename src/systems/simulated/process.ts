@@ -4,7 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import http from 'node:http';
 import type { VirtualClock } from 'linlab/porcupine/race';
 import type { SystemCall } from '../../lab/faults/fault.ts';
-import { allowLongComputation } from '../object/watchdog.ts';
+import { allowLongComputation, recordYield } from '../object/watchdog.ts';
 import type { Disk, OpenFile } from './fs/disk.ts';
 import { toSimulatedPath } from './fs/host-paths.ts';
 import type { Actor, Event, World } from './world.ts';
@@ -25,6 +25,12 @@ const SHORT_IMMEDIATES = 50_000;
 /** Beyond this many clock reads in one event, each read advances time, so that busy waits end. */
 const FREE_READS = 5000;
 const READ_MS = 0.01;
+
+/**
+ * A callback with this many system calls spends most of its time in the simulator, so it gets the
+ * watchdog's long limit. Beyond `max`, it is probably an endless loop that would exhaust the memory.
+ */
+const BURST_CALLS = { min: 100, max: 100_000 } as const;
 
 /** The node ID of the machine on which the clients and the adapter's callbacks run. */
 export const CLIENT_MACHINE = -1;
@@ -120,6 +126,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
   #agent: http.Agent | null = null;
   readonly #startedMs: number;
   #reads = 0;
+  #systemCalls = 0;
   #nanoReads = 0n;
   #chainLength = 0;
 
@@ -152,12 +159,17 @@ export class SimulatedProcess implements Actor, VirtualClock {
     return ms;
   }
 
-  enter(): void {
-    [this.#reads, this.#chainLength] = [0, 0];
-    const isNode = this.machine.id !== CLIENT_MACHINE;
-    this.environment.sharedObjects.switchTo(isNode ? this : null);
+  #selectComputationLimit(): void {
     // A node that has opened no socket is still initializing.
-    allowLongComputation(this.usesWebAssembly || (isNode && this.resources.size === 0));
+    const isInitializing = this.machine.id !== CLIENT_MACHINE && this.resources.size === 0;
+    allowLongComputation(this.usesWebAssembly || isInitializing);
+  }
+
+  enter(): void {
+    [this.#reads, this.#systemCalls, this.#chainLength] = [0, 0, 0];
+    recordYield();
+    this.environment.sharedObjects.switchTo(this.machine.id === CLIENT_MACHINE ? null : this);
+    this.#selectComputationLimit();
     this.onEvent?.();
     // `RegExp.$1` would show the last match of another process.
     /^/.test('');
@@ -225,6 +237,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
    * continue, but can no longer affect a disk or the network.
    */
   afterCall(call: SystemCall, stack = this.callerStack, exchange?: Exchange): void {
+    if (++this.#systemCalls === BURST_CALLS.min) allowLongComputation(true);
+    else if (this.#systemCalls === BURST_CALLS.max) this.#selectComputationLimit();
     const { calls } = this.machine;
     if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack, exchange) === true;
   }

@@ -29,6 +29,22 @@ describe('a failing node', () => {
     expect(failures).toMatchObject([{ kind: 'crash', detail: expect.stringMatching(detail) }]);
   });
 
+  it.each(['slowBurst', 'slowCallbacks'])(
+    'is no endless loop after the action "%s"',
+    async (path) => {
+      const host = await agents().start('sim');
+      // The first case runs twice.
+      await host.execute(scenarioWith([], { replicas: 2 }));
+      const outcome = await host.execute(
+        scenarioWith([{ kind: 'call', path, node: 0 }], { replicas: 2 }),
+      );
+      expect(outcome).toMatchObject({
+        failures: [],
+        history: [{ type: 'invoke' }, { type: 'ok' }],
+      });
+    },
+  );
+
   it('is no finding if it handles the uncaught exception', async () => {
     const { failures, undecided } = await runAction('throwWithHandler');
     expect([failures, undecided]).toEqual([[], undefined]);
