@@ -1,6 +1,7 @@
 // Formats scenarios, findings and campaign statistics for command output.
 
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
+import { OUTSIDE_WARNING } from '../../lab/run/system.ts';
 import type { Coverage } from '../../lab/campaign/coverage.ts';
 import { newCoverageByStrategy } from '../../lab/campaign/coverage-attribution.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
@@ -112,7 +113,8 @@ export function describeConfirmed(finding: Confirmation): string {
   if (live === undefined) return describeReplay(finding);
   const note =
     live === null ? 'could not be tried on' : live ? 'confirmed on' : 'not reproduced on';
-  return `${describeReplay(finding)}; ${note} real processes${liveError === undefined ? '' : ` (${liveError.split('\n')[0] ?? ''}; try --host live)`}`;
+  const advice = liveError?.endsWith(OUTSIDE_WARNING) ? '' : '; try --host live';
+  return `${describeReplay(finding)}; ${note} real processes${liveError === undefined ? '' : ` (${liveError.split('\n')[0] ?? ''}${advice})`}`;
 }
 
 function describeReplay({ confirmed, rate, scenario }: Confirmation): string {

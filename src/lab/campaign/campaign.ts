@@ -370,6 +370,7 @@ async function examineFailingCase(
     drawn: generatedCase,
     findingsMax: (findingsMax ?? Infinity) - tally.findings.size,
     known: tally.findings,
+    hostErrors: tally.sum.broken,
     onPhase: (phase) => request.onProgress(progressOf(request, tally, phase)),
   });
 }

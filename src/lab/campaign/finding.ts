@@ -21,6 +21,7 @@ import { confirmLive } from './confirm-live.ts';
 import type { FlakyFailure, Repeats } from './flaky-finding.ts';
 import { buildFlakyFinding, unshrunkFinding, measureFailureRate } from './flaky-finding.ts';
 import type { StartedHosts } from './hosts.ts';
+import { findOutsideServer } from './outside-servers.ts';
 import { shrinkSlowFailure } from './slow-finding.ts';
 import type { Finding, OtherFailure } from './finding-types.ts';
 
@@ -53,6 +54,8 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   readonly shrink: boolean;
   /** The signatures that have already been examined. */
   readonly known: ReadonlyMap<string, unknown>;
+  /** The host errors of the campaign's cases so far. */
+  readonly hostErrors?: readonly { readonly message: string }[];
   readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;
 }
 
@@ -216,6 +219,11 @@ async function withConfirmation(examination: Examination, finding: Finding): Pro
   )
     return finding;
   if (confirmsOn === 'live') {
+    const liveError = capabilitiesOf(system, 'sim').hasServerFaults
+      ? await findOutsideServer(examination.sim, finding, examination.hostErrors)
+      : undefined;
+    if (liveError !== undefined)
+      return { ...finding, confirmed: { zeromq: null, live: null, liveError } };
     onPhase('repeating');
     return {
       ...finding,

@@ -7,6 +7,7 @@ import type { SystemCall } from '../../lab/faults/fault.ts';
 import { allowLongComputation, recordYield } from '../object/watchdog.ts';
 import type { Disk, OpenFile } from './fs/disk.ts';
 import { toSimulatedPath } from './fs/host-paths.ts';
+import type { Learned } from './learned.ts';
 import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
 import type { Statement } from '../process/database/statements.ts';
@@ -69,6 +70,7 @@ export interface Machine {
 /** The parts of a run that all processes share. */
 export interface Environment {
   readonly world: World;
+  readonly learned: Learned;
   readonly cwd: string;
   /** The environment variables that every node inherits. */
   readonly variables: NodeJS.ProcessEnv;
@@ -261,13 +263,18 @@ export class SimulatedProcess implements Actor, VirtualClock {
 export const currentProcess = (): SimulatedProcess | null =>
   runningActor() as SimulatedProcess | null;
 
+export const nameOf = (caller: SimulatedProcess | null): string =>
+  caller?.machine.id === CLIENT_MACHINE ? 'the adapter' : (caller?.machine.name ?? 'the program');
+
 /**
  * Ends the run because the current process used something that cannot be simulated. The run records
  * the reason, because the program may catch the error.
  */
 export function refuse(what: string, caller = currentProcess()): never {
-  const user = caller?.machine.id === CLIENT_MACHINE ? 'the adapter' : caller?.machine.name;
-  const text = `${user ?? 'the program'} uses ${what}, which linlab cannot simulate`;
+  return refuseWith(`${nameOf(caller)} uses ${what}, which linlab cannot simulate`, caller);
+}
+
+export function refuseWith(text: string, caller: SimulatedProcess | null): never {
   const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED' });
   // The rest of a callback that passed a crash point would never have run.
   if (caller !== null && currentProcess()?.isDead !== true) caller.world.refusal ??= error;

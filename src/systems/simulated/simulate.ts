@@ -10,6 +10,7 @@ import { auditRealWork } from './runtime/audit.ts';
 import { Disk, tryOr } from './fs/disk.ts';
 import { hideCallerGlobals } from './runtime/global-object.ts';
 import { captureUncaughtErrors, installReplacements } from './runtime/install.ts';
+import type { Learned } from './learned.ts';
 import { loaderOf } from './loader/modules.ts';
 import type { Environment } from './process.ts';
 import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
@@ -18,6 +19,7 @@ import { World } from './world.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
+  readonly learned: Learned;
   readonly cwd: string | undefined;
   readonly stepsMax: number;
   /** Whether to look for real I/O in the adapter, and for temporary changes to built-in objects. */
@@ -44,7 +46,7 @@ export function importIntoSimulation(
   return loaderOf(owner)
     .import(specifier, parent)
     .catch((error: unknown) => {
-      noticeEssentialAddons(owner.world, error);
+      noticeEssentialAddons(owner.environment, error);
       throw error;
     });
 }
@@ -63,7 +65,7 @@ async function runToEnd(world: World, onBatchEnd: () => void): Promise<void> {
 }
 
 export function simulate<T>(
-  { seed, cwd = '.', stepsMax, audits, journal, onUncaught }: SimulationOptions,
+  { seed, learned, cwd = '.', stepsMax, audits, journal, onUncaught }: SimulationOptions,
   main: (environment: Environment) => Promise<T>,
 ): Promise<Simulation<T>> {
   installReplacements();
@@ -76,9 +78,10 @@ export function simulate<T>(
     world.journal = journal;
     const sharedDisk = Disk.overlay();
     const showCallerGlobals = hideCallerGlobals();
-    const sharedObjects = new SharedObjects(audits);
+    const sharedObjects = new SharedObjects(learned, audits);
     const environment: Environment = {
       world,
+      learned,
       cwd: tryOr(resolve(cwd), () => realpathSync(cwd)),
       variables: { ...process.env },
       sharedDisk,

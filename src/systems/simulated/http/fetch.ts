@@ -7,7 +7,7 @@ import { tryOr } from '../fs/disk.ts';
 import { codedError } from '../runtime/errors.ts';
 import { IncomingBody, createResponse, toCause } from './fetch-response.ts';
 import type { SimulatedProcess } from '../process.ts';
-import { refuse } from '../process.ts';
+import { refuseClient } from '../net/network.ts';
 import type { Event } from '../world.ts';
 
 const REDIRECTS_MAX = 20;
@@ -205,7 +205,7 @@ function enforceTimeouts(caller: SimulatedProcess, request: http.ClientRequest):
 
 function exchange(caller: SimulatedProcess, outgoing: Outgoing): Promise<IncomingBody> {
   const { url, method, body, signal } = outgoing;
-  if (url.protocol === 'https:') refuse('fetch with https:');
+  if (url.protocol === 'https:') refuseClient('fetch with https:', caller, [url]);
   if (url.protocol !== 'http:') throw failure(new Error('URL scheme must be a HTTP(S) scheme'));
   signal?.throwIfAborted();
   if (BAD_PORTS.has(url.port)) throw failure(new Error('bad port'));

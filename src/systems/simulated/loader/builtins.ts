@@ -3,6 +3,7 @@
 
 import { createRequire } from 'node:module';
 import { tryOr } from '../fs/disk.ts';
+import { refuseClient } from '../net/network.ts';
 import { patch } from '../runtime/patch.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { currentProcess, refuse } from '../process.ts';
@@ -49,7 +50,11 @@ export function refuseUnlistedFunctions(): void {
     const exports = requireBuiltin(`node:${name}`) as object;
     for (const member of Object.keys(exports).filter((key) => !works.test(key))) {
       const what = feature === undefined ? `${name}.${member}` : `${feature} (${member})`;
-      patch(exports, { [member]: () => refuse(what) });
+      const isClient = ['connect', 'request', 'get'].includes(member);
+      patch(exports, {
+        [member]: (caller, ...args: unknown[]) =>
+          isClient ? refuseClient(what, caller, args) : refuse(what),
+      });
     }
   }
   patch(globalThis, { BroadcastChannel: () => refuse('a BroadcastChannel') });

@@ -13,6 +13,7 @@ import { moduleResolve } from 'import-meta-resolve';
 import { allowLongComputation } from '../../object/watchdog.ts';
 import { tryOr } from '../fs/disk.ts';
 import { toRealPath, toSimulatedPath } from '../fs/host-paths.ts';
+import type { Learned } from '../learned.ts';
 import { selectsBinary } from '../runtime/linux.ts';
 import { mapComment, publishMap, recordCompiled } from '../source-maps.ts';
 import { project } from './typescript.ts';
@@ -52,8 +53,10 @@ const CONDITIONS = new Set([
   ...(import.meta.url.endsWith('.ts') ? ['@linlab/source'] : []),
 ]);
 
+/** A compilation is reused only for the same source, so it may outlive a campaign. */
 const compiled = new Map<string, CompiledModule>();
-const resolved = new Map<string, string | null>();
+const readFiles = (): Set<string> => new Set();
+const resolutions = (): Map<string, string | null> => new Map();
 
 function resolveRealFile(specifier: string, parent: string, isImport: boolean): string | null {
   const asImport = (): string =>
@@ -64,7 +67,13 @@ function resolveRealFile(specifier: string, parent: string, isImport: boolean): 
 }
 
 /** Returns the file that `parent` gets for a specifier, or null if there is none. */
-export function resolveModule(specifier: string, parent: string, isImport: boolean): string | null {
+export function resolveModule(
+  learned: Learned,
+  specifier: string,
+  parent: string,
+  isImport: boolean,
+): string | null {
+  const resolved = learned.get(resolutions);
   const key = `${String(isImport)} ${parent} ${specifier}`;
   if (!resolved.has(key)) {
     const file = resolveRealFile(toRealPath(specifier), toRealPath(parent), isImport);
@@ -232,15 +241,20 @@ function compileFile(file: string, source: string): Omit<CompiledModule, 'select
   };
 }
 
-/** Without `source`, returns the file's last compilation, or compiles the real file. */
-export function compileModule(file: string, source?: string): CompiledModule {
-  const known = compiled.get(file);
-  if (known !== undefined && known.source === (source ?? known.source)) return known;
+/** Without `source`, the real file is read on its first use in a campaign. */
+export function compileModule(learned: Learned, file: string, source?: string): CompiledModule {
+  const [known, files] = [compiled.get(file), learned.get(readFiles)];
+  const text =
+    source ??
+    (files.has(file) ? known?.source : undefined) ??
+    outside(() => readFileSync(toRealPath(file), 'utf8'));
+  files.add(file);
+  if (known?.source === text) return known;
   allowLongComputation(true);
-  const module = outside(() => {
-    const text = source ?? readFileSync(toRealPath(file), 'utf8');
-    return { ...compileFile(toRealPath(file), text), selectsBinary: selectsBinary(file, text) };
-  });
+  const module = outside(() => ({
+    ...compileFile(toRealPath(file), text),
+    selectsBinary: selectsBinary(file, text),
+  }));
   compiled.set(file, module);
   return module;
 }

@@ -18,6 +18,7 @@ import { asOnLinux, withRealPlatform } from '../runtime/linux.ts';
 import type { LoadedModule, ModuleClass } from './module-class.ts';
 import { createModuleClass } from './module-class.ts';
 import type { SimulatedProcess } from '../process.ts';
+import type { Learned } from '../learned.ts';
 import { simulatedNodeSqlite } from '../sqlite/node.ts';
 import type { ThreadData } from '../runtime/threads.ts';
 import { threadExports } from '../runtime/threads.ts';
@@ -25,7 +26,7 @@ import { project } from './typescript.ts';
 import { outside } from '../world.ts';
 
 /** Whether each ES module, or one that it imports, uses `await` at its top level. */
-const needsAwait = new WeakMap<CompiledModule, boolean>();
+const asyncGraphs = (): Map<CompiledModule, boolean> => new Map();
 
 const loaders = new WeakMap<SimulatedProcess, ModuleLoader>();
 
@@ -133,14 +134,22 @@ export class ModuleLoader {
     return place.inode.content.read(0, Infinity).toString();
   }
 
+  get #learned(): Learned {
+    return this.#process.environment.learned;
+  }
+
   #compile(file: string): CompiledModule {
-    return compileModule(file, file.includes('node_modules') ? undefined : this.#read(file));
+    return compileModule(
+      this.#learned,
+      file,
+      file.includes('node_modules') ? undefined : this.#read(file),
+    );
   }
 
   #find(specifier: string, parent: string, isImport: boolean): string | undefined {
     if (isBuiltin(specifier)) return specifier;
     const path = isImport ? toPath(specifier) : convertIfPath(specifier);
-    const file = outside(() => resolveModule(path, parent, isImport));
+    const file = outside(() => resolveModule(this.#learned, path, parent, isImport));
     if (file !== null) return file;
     if (!/^[./]/.test(path)) {
       const folders = isImport
@@ -188,7 +197,7 @@ export class ModuleLoader {
   }
 
   #isModule(file: string): boolean {
-    return !isBuiltin(file) && !isAddon(file) && compileModule(file).isModule;
+    return !isBuiltin(file) && !isAddon(file) && compileModule(this.#learned, file).isModule;
   }
 
   #load(file: string, parent: LoadedModule | null): unknown {
@@ -213,7 +222,8 @@ export class ModuleLoader {
     const { filename: file } = module;
     if (isAddon(file)) return void (module.exports = loadAddon(this.#process, toRealPath(file)));
     allowLongComputation(true);
-    const compiled = source === undefined ? this.#compile(file) : compileModule(file, source);
+    const compiled =
+      source === undefined ? this.#compile(file) : compileModule(this.#learned, file, source);
     if (compiled.isAsync && !this.#evaluations.has(file))
       throw Object.assign(new Error(`require() cannot load ${file}, which uses top-level await`), {
         code: 'ERR_REQUIRE_ASYNC_MODULE',
@@ -243,6 +253,7 @@ export class ModuleLoader {
   #isAsyncGraph(file: string | undefined): boolean {
     if (file === undefined || isBuiltin(file) || isAddon(file)) return false;
     const compiled = this.#compile(file);
+    const needsAwait = this.#learned.get(asyncGraphs);
     if (!needsAwait.has(compiled)) {
       needsAwait.set(compiled, false);
       const waiting = compiled.imports.filter((name) =>
@@ -259,7 +270,9 @@ export class ModuleLoader {
     if (!this.#isAsyncGraph(file)) return void this.#load(file, null);
     const { _cache: cache } = this.#Module;
     const evaluate = async (): Promise<void> => {
-      for (const name of compileModule(file).imports.filter((specifier) => !isBuiltin(specifier)))
+      for (const name of compileModule(this.#learned, file).imports.filter(
+        (specifier) => !isBuiltin(specifier),
+      ))
         await this.#evaluateInOrder(this.#resolve(name, file, true), [...importers, file]);
       if (!(file in cache)) await this.#run((cache[file] = new this.#Module(file, null)));
     };

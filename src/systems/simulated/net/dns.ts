@@ -4,7 +4,7 @@ import dns from 'node:dns';
 import process from 'node:process';
 import type { NativeRequest } from '../runtime/bindings.ts';
 import { bindingOf, replaceBinding } from '../runtime/bindings.ts';
-import { LOOPBACK, networkOf } from './network.ts';
+import { LOOPBACK, networkOf, refuseClient } from './network.ts';
 import { ORIGINAL, patch } from '../runtime/patch.ts';
 import { refuse } from '../process.ts';
 import { outside } from '../world.ts';
@@ -70,6 +70,8 @@ export function replaceDns(): void {
     (name) => `dns.${PUBLIC_NAMES[name] ?? name.replace('query', 'resolve')}`,
     {
       getServers: () => ORIGINAL,
+      querySrv: (caller, _: NativeRequest, name: string) =>
+        refuseClient('dns.resolveSrv', caller, [name.replace(/^(?:_\w+\.)+/, '')]),
       queryA(caller, request: NativeRequest, host: string) {
         const address = networkOf(caller).resolveHost(host);
         caller.after(LOOKUP_MS, () => request.oncomplete(0, [address], [0]));

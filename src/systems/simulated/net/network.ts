@@ -3,6 +3,7 @@
 // As on real processes, all nodes share the loopback address and have different ports. Each node
 // also has its own address and host name, so a program may use the same port on every node.
 
+import { statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { isIP } from 'node:net';
 import type { RecordedMessage } from '../../../lab/run/recorded-message.ts';
@@ -19,14 +20,16 @@ import type {
 import { addressesOf, affectsLink } from '../../process/network.ts';
 import { noiseDelayMs } from '../../shared/delays.ts';
 import type { Environment, SimulatedProcess } from '../process.ts';
-import { CLIENT_MACHINE, refuse } from '../process.ts';
+import { CLIENT_MACHINE, currentProcess, refuse, refuseWith } from '../process.ts';
+import { tryOr } from '../fs/disk.ts';
+import { outside } from '../world.ts';
+import { addressIn, describeOutsideServer } from './outside.ts';
 
 export const LOOPBACK = '127.0.0.1';
 
 /** The range of a message's latency on a healthy network. */
 const LATENCY_MS = { min: 0.1, spread: 0.9 } as const;
 
-const DATABASE_PORTS = [5432, 6379];
 const FIRST_EPHEMERAL_PORT = 32_768;
 
 /** A report cannot show more messages than this. */
@@ -75,6 +78,18 @@ const networks = new WeakMap<Environment, SimulatedNetwork>();
 export const networkOf = ({ environment }: SimulatedProcess): SimulatedNetwork =>
   networks.get(environment) ?? refuse('a socket before the cluster has started');
 
+/** Refuses a client function. If its arguments name a server outside the cluster, that is the reason. */
+export function refuseClient(
+  what: string,
+  caller: SimulatedProcess,
+  args: readonly unknown[],
+): never {
+  const { host, port } = addressIn(args);
+  if (port > 0) networkOf(caller).route(caller, host, { protocol: 'tcp', port });
+  else networkOf(caller).resolveHost(host);
+  return refuse(what);
+}
+
 export class SimulatedNetwork implements Network {
   readonly addresses: readonly NodeAddress[];
   readonly peerAddresses: readonly NodeAddress[];
@@ -97,8 +112,8 @@ export class SimulatedNetwork implements Network {
   readonly #listeners = new Map<string, Listener>();
   /** The machine that was assigned each TCP or UDP port, or that last listened on it. */
   readonly #owners = new Map<number | string, number>();
-  /** The first process that connected to each port without an owner. */
-  readonly #strays = new Map<number, SimulatedProcess>();
+  /** The first process that connected to each port or socket path without an owner. */
+  readonly #strays = new Map<number | string, SimulatedProcess>();
   readonly #randoms = new Map<number, () => number>();
   readonly #partitions = new Map<number, NetworkPartition>();
   readonly #linkFaults = new Map<number, ActiveLinkFault>();
@@ -264,7 +279,8 @@ export class SimulatedNetwork implements Network {
     const { machines } = this.#environment;
     const id = machines.findIndex(({ name, id: own }) => host === name || host === addressOf(own));
     if (id >= 0 || host === addressOf(CLIENT_MACHINE)) return addressOf(id);
-    return refuse(`the ${isIP(host) === 0 ? 'host' : 'address'} ${host} outside the cluster`);
+    const server = `the ${isIP(host) === 0 ? 'host' : 'address'} ${host} outside the cluster`;
+    return refuseWith(describeOutsideServer(currentProcess(), server, host), currentProcess());
   }
 
   /** Whether a machine can bind a socket to the host. */
@@ -275,9 +291,7 @@ export class SimulatedNetwork implements Network {
   /** Returns the machine that a process reaches at a host and port. */
   route(process: SimulatedProcess, host: string, address: Address): number {
     const [own, { port }] = [process.machine.id, address];
-    if (typeof port === 'string')
-      return this.listenerAt(own, address) === undefined ? (this.#owners.get(port) ?? own) : own;
-    const ip = this.resolveHost(host);
+    const ip = typeof port === 'string' ? LOOPBACK : this.resolveHost(host);
     if (ip !== LOOPBACK)
       return this.#environment.machines.findIndex(({ id }) => addressOf(id) === ip);
     if (this.listenerAt(own, address) !== undefined) return own;
@@ -285,15 +299,20 @@ export class SimulatedNetwork implements Network {
     return this.#owners.get(port) ?? own;
   }
 
-  /** Ends the run if a process connected to a port that no node has used, such as that of a database. */
-  refuseStrayPorts(): void {
+  /** Explains the first connection to a local port or a real Unix socket that no node has used. */
+  describeStrayConnection(): string | null {
     for (const [port, process] of this.#strays) {
-      if (!this.#owners.has(port))
-        refuse(
-          `a server outside the cluster at ${LOOPBACK}:${String(port)}${DATABASE_PORTS.includes(port) ? ' instead of a role with `database`' : ''}`,
-          process,
-        );
+      if (this.#owners.has(port)) continue;
+      const isPath = typeof port === 'string';
+      if (isPath && !outside(() => tryOr(false, () => statSync(port).isSocket()))) continue;
+      const address = isPath ? port : `${LOOPBACK}:${String(port)}`;
+      return describeOutsideServer(
+        process,
+        `a server outside the cluster at ${address}`,
+        String(port),
+      );
     }
+    return null;
   }
 
   /** Returns the scenario index of `to`, or null unless the machines are two different nodes. */

@@ -11,7 +11,14 @@ import { errnoOf } from '../runtime/errors.ts';
 import { create, existing } from '../fs/paths.ts';
 import { releaseParserAfterRun, stopRealInterval, watchRequests } from '../http/http-server.ts';
 import { FILE_CONSTANTS } from '../runtime/linux.ts';
-import { LOOPBACK, addressOf, networkOf, toAddressInfo, traceCall } from './network.ts';
+import {
+  LOOPBACK,
+  addressOf,
+  networkOf,
+  refuseClient,
+  toAddressInfo,
+  traceCall,
+} from './network.ts';
 import { ORIGINAL, forEachName, patch } from '../runtime/patch.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
@@ -58,7 +65,7 @@ function replaceConnect(): void {
   const setHandle = symbolOf(net.Socket.prototype, 'kReinitializeHandle');
   patch(net.Socket.prototype, {
     connect(this: net.Socket, process, ...args: unknown[]) {
-      if ('encrypted' in this) refuse('TLS');
+      if ('encrypted' in this) refuseClient('TLS', process, args);
       const [normalized, internals] = [normalize<ConnectOptions>(args), internalsOf(this)];
       const { host, port, path, lookup, localPort, localAddress, blockList } = normalized[0];
       if (this.destroyed) internals._handle = internals._peername = null;

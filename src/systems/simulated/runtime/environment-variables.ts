@@ -10,6 +10,26 @@ import { EPOCH_MS, refuse } from '../process.ts';
 
 const environments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
 
+/** The variables with which each process started. */
+const initialEnvironments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
+
+/** Finds a variable by its value. `origin` is a clause that says who set it. */
+export function findVariable(
+  owner: SimulatedProcess,
+  pattern: RegExp,
+): { readonly name: string; readonly origin: string } | null {
+  const { variables } = owner.environment;
+  const [name, value] =
+    Object.entries(environments.get(owner) ?? variables).findLast(([, text = '']) =>
+      pattern.test(text),
+    ) ?? [];
+  if (name === undefined) return null;
+  if (value === variables[name]) return { name, origin: "is set in linlab's own environment" };
+  if (value === initialEnvironments.get(owner)?.[name])
+    return { name, origin: 'the definition sets' };
+  return { name, origin: 'the program set itself, for example from a .env file' };
+}
+
 export const realTimeZone = (): string | undefined => process.env['TZ'];
 
 export function setRealTimeZone(zone: string | undefined): void {
@@ -58,6 +78,7 @@ export function applyStartupVariables(owner: SimulatedProcess): string[] {
 
 export function createEnv(owner: SimulatedProcess, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   environments.set(owner, env);
+  initialEnvironments.set(owner, { ...env });
   const afterChange = (name: PropertyKey): boolean => {
     if (name === 'TZ') applyTimeZone(owner);
     return true;

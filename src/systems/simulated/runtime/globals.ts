@@ -131,7 +131,7 @@ function handleUncaught(
 ): void {
   owner.onUncaught = (error, rejection) => {
     if (error === EXIT || owner.isDead) return;
-    noticeEssentialAddons(owner.world, error);
+    noticeEssentialAddons(owner.environment, error);
     const origin = rejection === undefined ? 'uncaughtException' : 'unhandledRejection';
     try {
       if (rejection !== undefined && events.emit(origin, error, rejection)) return;

@@ -10,6 +10,7 @@ import { EventEmitter } from 'node:events';
 import net from 'node:net';
 import stream from 'node:stream';
 import { realTimeZone, setRealTimeZone } from './environment-variables.ts';
+import type { Learned } from '../learned.ts';
 import type { Actor } from '../world.ts';
 import { runningActor } from '../world.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
@@ -62,8 +63,14 @@ const SETTINGS: readonly Slot[] = [
   ),
 ];
 
-/** The slots that any run has changed. */
-const changedSlots = new Map<string, Slot>();
+interface KnownChanges {
+  /** The slots that any run has changed. */
+  readonly slots: Map<string, Slot>;
+  /** Changes that were undone before it was known whether a program or linlab's caller had made them. */
+  unattributed: Map<Slot, Property>;
+}
+
+const knownChanges = (): KnownChanges => ({ slots: new Map(), unattributed: new Map() });
 
 /** Nothing can undo these calls, so they would affect every node and linlab itself. */
 export function refuseFreezing(): void {
@@ -111,9 +118,6 @@ function keepRemovable(): () => void {
   };
 }
 
-/** Changes that were undone before it was known whether a program or linlab's caller had made them. */
-let unattributed = new Map<Slot, Property>();
-
 /** Each comparison takes a few milliseconds. */
 const INTERIM_CHECKS = 100;
 
@@ -121,7 +125,8 @@ const INTERIM_CHECKS = 100;
 export class SharedObjects {
   /** The names of the changes that could not be undone. */
   readonly permanent: string[] = [];
-  readonly #slots = [...changedSlots.values()];
+  readonly #known: KnownChanges;
+  readonly #slots: readonly Slot[];
   readonly #settings = SETTINGS.map((slot) => slot.read());
   readonly #initial: readonly Property[];
   readonly #views = new Map<Actor | null, readonly Property[]>();
@@ -132,7 +137,9 @@ export class SharedObjects {
   #checksLeft: number;
 
   /** With `audits`, the objects are also compared after each of the nodes' first turns. */
-  constructor(audits: boolean) {
+  constructor(learned: Learned, audits: boolean) {
+    this.#known = learned.get(knownChanges);
+    this.#slots = [...this.#known.slots.values()];
     this.#checksLeft = audits ? INTERIM_CHECKS : 0;
     takeSnapshot();
     this.#initial = this.#slots.map((slot) => slot.read());
@@ -145,7 +152,7 @@ export class SharedObjects {
     this.#owner = owner;
     if (previous !== null && this.#checksLeft-- > 0)
       for (const [slot] of this.#changes())
-        if (!changedSlots.has(slot.name)) this.#interim.set(slot.name, slot);
+        if (!this.#known.slots.has(slot.name)) this.#interim.set(slot.name, slot);
     if (this.#slots.length === 0) return;
     const current = this.#slots.map((slot) => slot.read());
     this.#views.set(previous, current);
@@ -170,12 +177,12 @@ export class SharedObjects {
     for (const [slot, before] of this.#changes()) {
       const after = slot.read();
       // A known name can still be a new property, if its key is a symbol that one process created.
-      const isKnown = changedSlots.has(slot.name);
-      if (isKnown && isSame(changedSlots.get(slot.name)?.read(), after)) continue;
+      const isKnown = this.#known.slots.has(slot.name);
+      if (isKnown && isSame(this.#known.slots.get(slot.name)?.read(), after)) continue;
       if (!slot.write(before)) this.permanent.push(slot.name);
       else if (!isKnown) found.set(slot, after);
     }
-    const callers = [...unattributed].filter(([slot]) => {
+    const callers = [...this.#known.unattributed].filter(([slot]) => {
       const index = this.#slots.indexOf(slot);
       return (
         !slot.name.includes('Symbol(') &&
@@ -184,8 +191,8 @@ export class SharedObjects {
     });
     for (const [slot, property] of callers) slot.write(property);
     for (const slot of [...this.#interim.values(), ...found.keys()])
-      changedSlots.set(slot.name, slot);
-    unattributed = found;
+      this.#known.slots.set(slot.name, slot);
+    this.#known.unattributed = found;
     this.#undo();
     return found.size + this.#interim.size + callers.length === 0;
   }
