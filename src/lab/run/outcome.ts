@@ -222,6 +222,10 @@ export interface RunOptions {
   readonly stepsMax?: number;
 }
 
+/** Ends `undecided` if a server failed its final read after a crash. */
+export const DAMAGE_ADVICE =
+  ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)';
+
 export const EMPTY_OUTCOME: RunOutcome = {
   history: [],
   failures: [],

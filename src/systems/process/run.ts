@@ -3,6 +3,7 @@
 import { CRASH_KINDS } from '../../lab/faults/fault.ts';
 import { mergeActivities } from '../../lab/run/activity.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { checkSpans } from '../../lab/scenario/span.ts';
@@ -147,9 +148,7 @@ function explainRead(
     progressWithinMs === null &&
     history.some(({ type }) => type === 'ok') &&
     faults.some(({ kind }) => CRASH_KINDS.includes(kind));
-  const advice = mayBeDamaged
-    ? ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)'
-    : '';
+  const advice = mayBeDamaged ? DAMAGE_ADVICE : '';
   return `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}${advice}`;
 }
 

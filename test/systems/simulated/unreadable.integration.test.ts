@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
+import { programWith } from './programs.ts';
+import { scenarioWith } from './systems.ts';
+
+const STORE = `const fs = require('fs'), file = process.argv[3] + '/data';
+  let parse = JSON.parse, missing = () => '';
+  const handle = (key, value) => value
+    ? fs.writeFileSync(file, JSON.stringify(value))
+    : fs.existsSync(file) ? parse(fs.readFileSync(file)) : missing();`;
+
+const SCENARIO = scenarioWith(
+  ['a', 'b'].map((value) => ({ afterMs: 100, kind: 'append', key: 'x', value })),
+  { faults: [{ kind: 'crash', target: 0, atMs: 150, forMs: 10, point: { call: 'open' } }] },
+);
+
+it.each([
+  ['violation', 'it stays unreadable', ''],
+  ['unknown', 'the node repairs it later', `setTimeout(() => handle('x', 'a'), 7_200_000)`],
+  ['unknown', 'a read of no data fails too', 'missing = null'],
+  ['unknown', 'a read of intact data fails too', 'parse = null'],
+])('a file that a crash emptied gives the verdict %s if %s', async (verdict, _, change) => {
+  const outcome = await withSystem(programWith(STORE + change).system, 'sim', (running) =>
+    running.execute(SCENARIO),
+  );
+  expect(checkRun(outcome)).toMatchObject({
+    verdict,
+    explanation: expect.stringContaining('the final read on node 0 failed'),
+  });
+});
