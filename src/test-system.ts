@@ -243,6 +243,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     guarantees,
     signal,
     times: host === 'live' ? REAL_TIME_REPLAYS : 1,
+    needsCause: true,
     runsMax: cases,
     msMax: 1000 * (seconds ?? Infinity),
     isBrief: cases === undefined && seconds === undefined,

@@ -1,5 +1,6 @@
 // Connects run records to the report plugin of the system that produced them.
 
+import * as cause from '../lab/narrative/cause.ts';
 import * as narrative from '../lab/narrative/narrative.ts';
 import * as summary from '../lab/narrative/summary.ts';
 import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';
@@ -53,6 +54,9 @@ export function replayDetails(
 export function narrateRun(record: RunRecord, linesMax?: number, hasVerdict = true): string[] {
   return narrative.narrateRun(withPlugin(record), linesMax, hasVerdict);
 }
+
+/** Names the faults of a failure and gives the evidence for its cause, in at most six lines. */
+export const causeLines = (record: RunRecord): string[] => cause.causeLines(withPlugin(record));
 
 /** Summarizes the failure of a run in a few sentences, or explains any other verdict. */
 export const summarizeVerdict = (record: RunRecord): string =>

@@ -21,7 +21,7 @@ import type { CampaignFinding, CampaignSummary, ReportedFinding } from './campai
 import { corpusSection } from './corpus-section.ts';
 import { describeStopReason } from './stop-reason.ts';
 import type { Markup } from './markup.ts';
-import { html, NOTHING } from './markup.ts';
+import { html, NOTHING, withCode } from './markup.ts';
 import type { Fact, RunReportOptions } from './run-section.ts';
 import { commandBox, factList, runSection } from './run-section.ts';
 import {
@@ -233,7 +233,7 @@ function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding
 function findingFacts(finding: CampaignFinding, report: ReportedFinding | null): Markup {
   const confirmed = Object.entries(finding.confirmed).map(
     ([host, isConfirmed]) =>
-      `${host}: ${isConfirmed === null ? 'the host failed' : isConfirmed ? 'yes' : 'no'}`,
+      `${host}: ${isConfirmed === null ? (host === 'live' ? 'not tried' : 'the host failed') : isConfirmed ? 'yes' : 'no'}`,
   );
   const isShrunk = finding.shrinkRuns > 0;
   return factList([
@@ -292,7 +292,7 @@ function renderFinding(
       >
       ${caseCountText === '' ? NOTHING : html`<strong class="explains">${caseCountText}</strong>`}
       <span class="size">${describeShrunkSize(finding, report)}</span
-      >${description === null ? NOTHING : html`<span class="gist">${description}</span>`}${section === null ? NOTHING : html`<span class="faults">${section.faults}</span>`}
+      >${description === null ? NOTHING : html`<span class="gist">${withCode(description)}</span>`}${section === null ? NOTHING : html`<span class="faults">${withCode(section.faults)}</span>`}
     </summary>
     ${section === null ? html`<p class="note">The run of this finding was not saved.</p>` : section.markup}
     <h3>How it was found</h3>

@@ -38,3 +38,7 @@ export function html(parts: TemplateStringsArray, ...contents: readonly Content[
 }
 
 export const NOTHING: Markup = { html: '' };
+
+/** Renders text, with the parts between backticks as code. */
+export const withCode = (text: string): Markup =>
+  html`${text.split(/`([^`]+)`/).map((part, nth) => (nth % 2 === 0 ? part : html`<code>${part}</code>`))}`;

@@ -2,13 +2,14 @@
 
 import type { Narrative, NarrativeEvent } from '../lab/narrative/narrative.ts';
 import type { Markup } from './markup.ts';
-import { html, NOTHING } from './markup.ts';
+import { html, NOTHING, withCode } from './markup.ts';
 import { escapeInvisible } from './view/format.ts';
 
 function eventMarkup({ when, text, more }: NarrativeEvent): Markup {
   const details = more.map((line) => html`<span class="more">${escapeInvisible(line)}</span>`);
   return html`<li>
-    <span class="when">${when}</span><span class="text">${escapeInvisible(text)} ${details}</span>
+    <span class="when">${when}</span
+    ><span class="text">${withCode(escapeInvisible(text))} ${details}</span>
   </li>`;
 }
 

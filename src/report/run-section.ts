@@ -11,7 +11,7 @@ import { embedRunData } from './data-script.ts';
 import { guaranteesMarkup } from './guarantees-section.ts';
 import { renderLegend } from './legend.ts';
 import type { Markup } from './markup.ts';
-import { html, NOTHING } from './markup.ts';
+import { html, NOTHING, withCode } from './markup.ts';
 import { violatedRuleSection, divergenceSection } from './divergence-section.ts';
 import { renderNarrative } from './narrative-section.ts';
 import { renderRunTables } from './tables.ts';
@@ -26,6 +26,7 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { withNodeNames } from '../lab/narrative/names.ts';
 import { describeNoise } from '../lab/narrative/descriptions.ts';
+import { renderCauseSection } from './cause-section.ts';
 
 /** Information that a run report displays in addition to the run record. */
 export interface RunReportOptions {
@@ -55,7 +56,7 @@ export function factList(facts: readonly Fact[]): Markup {
     ([name, value]) =>
       html`<div>
         <dt>${name}</dt>
-        <dd>${value}</dd>
+        <dd>${withCode(value)}</dd>
       </div>`,
   );
   return html`<dl class="facts">${rows}</dl>`;
@@ -204,6 +205,11 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
   const meaning =
     verdict === 'unknown' ? html`<p class="meaning">${explainUnknownVerdict(record)}</p>` : NOTHING;
   const sentence = verdictSentence(record);
+  // The heading already names a rule.
+  const gist = formatSummarySentence(summarizeVerdict(record)).replace(
+    /^The rule ".*?" is violated: /,
+    '',
+  );
   const [, ...details] = splitExplanation(record.judgement);
   const name =
     anomaly === null ? NOTHING : html` <span class="anomaly">${escapeInvisible(anomaly)}</span>`;
@@ -218,8 +224,9 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
       ${verdictLabel(verdict, record.property)}${name}
     </p>
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
-    <p class="gist">${formatSummarySentence(summarizeVerdict(record))}</p>
-    ${faults === '' ? NOTHING : html`<p class="faults">${faults}</p>`} ${renderCause(record)}
+    <p class="gist">${withCode(gist)}</p>
+    ${faults === '' ? NOTHING : html`<p class="faults">${withCode(faults)}</p>`}
+    ${renderCause(record)}
     ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
     ${otherFailures}`;
 }
@@ -401,15 +408,17 @@ export function runSection(
   const faults = describeFaults(record, view);
   const narrative = html`<div class="top">
     <div class="told">
-      ${renderNarrative(buildNarrative(record, narrativeLineLimit(record)))}
+      ${record.cause ? NOTHING : renderNarrative(buildNarrative(record, narrativeLineLimit(record)))}
       <h2>Reproduce</h2>
       ${commandBox(extra.command)}
     </div>
     <div class="known">${ruleMarkup(record, extra, views, run)}</div>
   </div>`;
   const markup = html`<header class="verdict ${record.judgement.verdict}">
-      ${verdictMarkup(record, headingLevel, faults)} ${renderBudgetAdvice(record, extra.command)}
+      ${verdictMarkup(record, headingLevel, record.cause ? '' : faults)}
+      ${renderBudgetAdvice(record, extra.command)}
     </header>
+    ${renderCauseSection(record, run)}
     <h2 class="unseen">Timeline</h2>
     ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel), { narrative, baselineFor: '' })}
     ${renderBaselineRun(extra.sound && { ...extra.sound, plugin: record.plugin }, baselineView, run + 1)}

@@ -4,6 +4,7 @@
 import { CHART_STYLE } from './chart-style.ts';
 import { FAULT_COLOR_GROUPS } from './fault-colors.ts';
 import { STEPS_STYLE } from './style-steps.ts';
+import { CAUSE_STYLE } from './style-cause.ts';
 
 const COLORS = `
 :root{--paper:#faf9f6;--card:#fff;--ink:#1b1f24;--dim:#5b6169;--rule:#e2dfd7;--lane:#f4f2ec;--life:#c9c6bd;
@@ -279,6 +280,7 @@ export const PAGE_STYLE = [
   TABLES,
   CHART_STYLE,
   STEPS_STYLE,
+  CAUSE_STYLE,
   NARROW,
   PRINT,
 ].join('');

@@ -12,6 +12,7 @@ import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
+import { causeSchema } from './cause.ts';
 
 const locationFields = {
   replica: z
@@ -130,6 +131,25 @@ const stateChangeSchema = z.strictObject({
     .describe('New values as text. Null marks a removed field.'),
 });
 
+const observationFields = {
+  nodeNames: z
+    .exactOptional(z.array(z.string()))
+    .describe('Name of each node, by its index in the scenario.'),
+  responders: z
+    .exactOptional(z.array(count('Node index.').nullable()))
+    .describe('Node that responded to each operation, in invocation order.'),
+  leaders: z.exactOptional(z.array(leaderChangeSchema)).describe('Observed changes of leader.'),
+  stateChanges: z
+    .exactOptional(z.array(stateChangeSchema))
+    .describe('Observed changes in the state of the nodes.'),
+  property: z
+    .exactOptional(z.string())
+    .describe('The checked property, if it is not linearizability.'),
+  waitedMs: z
+    .exactOptional(z.number())
+    .describe('How long the run waited for the system to settle.'),
+};
+
 export const createRunSchema = <
   F extends string,
   S extends z.ZodType,
@@ -179,19 +199,10 @@ export const createRunSchema = <
     unusedOverrides: z
       .exactOptional(z.array(count('Index in the scenario.')))
       .describe('Overrides that affected no message, for replays without a trace.'),
-    nodeNames: z
-      .exactOptional(z.array(z.string()))
-      .describe('Name of each node, by its index in the scenario.'),
-    responders: z
-      .exactOptional(z.array(count('Node index.').nullable()))
-      .describe('Node that responded to each operation, in invocation order.'),
-    leaders: z.exactOptional(z.array(leaderChangeSchema)).describe('Observed changes of leader.'),
-    stateChanges: z
-      .exactOptional(z.array(stateChangeSchema))
-      .describe('Observed changes in the state of the nodes.'),
-    property: z
-      .exactOptional(z.string())
-      .describe('The checked property, if it is not linearizability.'),
+    ...observationFields,
+    cause: z
+      .exactOptional(causeSchema)
+      .describe('Evidence for the cause of a shrunk failure, with source code.'),
     log: z.exactOptional(z.array(logLineSchema)).describe('Log output of the nodes.'),
     isLogCut: z
       .exactOptional(z.literal(true))

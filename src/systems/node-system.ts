@@ -35,6 +35,7 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
         runsServers: true,
         hasServerFaults: true,
         allowsWorkers: true,
+        recordsSteps: true,
         confirmsOn: 'live',
       },
     },

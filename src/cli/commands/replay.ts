@@ -13,6 +13,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import type { BrokenRule } from '../../report/view/broken-rule.ts';
 import {
+  causeLines,
   summarizeVerdict,
   narrateRun,
   renderRunReport,
@@ -144,9 +145,12 @@ function printReplay(
   );
   print(io, `  ${formatSummarySentence(summarizeVerdict(record))}`);
   for (const line of splitExplanation(record.judgement).slice(1)) print(io, `  ${line}`);
+  for (const line of record.cause ? causeLines(record) : []) print(io, `  ${line}`);
   const reason = explainFailure(record, broken);
   if (reason !== null) print(io, `  ${formatSummarySentence(reason)}`);
-  for (const line of formatGuaranteeResults(colors, guarantees)) print(io, `  ${line}`);
+  const isStated = record.cause !== undefined && guarantees.length === 1;
+  for (const line of isStated ? [] : formatGuaranteeResults(colors, guarantees))
+    print(io, `  ${line}`);
   const exhaustedBudget = exhaustedBudgetOf(record);
   if (exhaustedBudget !== null)
     print(
@@ -376,6 +380,7 @@ export async function replayCommand(
     stepsMax: flags.stepBudget,
     times: flags.times,
     isExact: flags.exact,
+    needsCause: flags.report !== undefined || flags.json !== true,
     ...flags.budget,
     signal,
     onSearch(unapplied) {

@@ -114,7 +114,7 @@ async function runScenario(
   { checkBudget }: ReportFlags,
 ): Promise<RunRecord> {
   const request = { system, host: defaultHost(system), scenario, statesMax: checkBudget };
-  return (await replayScenario({ ...request, isExact: true })).record;
+  return (await replayScenario({ ...request, isExact: true, needsCause: true })).record;
 }
 
 async function buildPage(

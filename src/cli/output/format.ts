@@ -17,6 +17,7 @@ import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
 import { pluralize, formatDecimal, formatPercent } from '../../base/numbers.ts';
+import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
 
 export function describeSize(scenario: Scenario): string {
   const { operations, faults, overrides, replicas, clients } = shrunkSize(scenario);
@@ -111,6 +112,8 @@ type Confirmation = Pick<Finding, 'confirmed' | 'rate'> & {
 export function describeConfirmed(finding: Confirmation): string {
   const { live, liveError } = finding.confirmed;
   if (live === undefined) return describeReplay(finding);
+  if (isTooSlowToConfirm(finding))
+    return `${describeReplay(finding)}; not tried with --host live, where ${String(liveError)}`;
   const note =
     live === null ? 'could not be tried on' : live ? 'confirmed on' : 'not reproduced on';
   const advice = liveError?.endsWith(OUTSIDE_WARNING) ? '' : '; try --host live';

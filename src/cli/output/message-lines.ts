@@ -4,6 +4,7 @@ import { printable } from 'linlab/porcupine';
 import { endpointName } from '../../lab/narrative/names.ts';
 import type { Arrival, RecordedMessage } from '../../lab/run/recorded-message.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
+import { formatTime } from '../../base/numbers.ts';
 
 /** Maximum number of messages to print. The HTML report shows all messages. */
 const MESSAGES_MAX = 60;
@@ -16,7 +17,7 @@ const LOSS_REASONS = {
 } as const;
 
 const describeArrival = ({ atMs, lost }: Arrival): string =>
-  lost === undefined ? `${String(atMs)} ms` : LOSS_REASONS[lost];
+  lost === undefined ? formatTime(atMs) : LOSS_REASONS[lost];
 
 function formatMessage(
   record: RunRecord,
@@ -24,7 +25,7 @@ function formatMessage(
 ): string {
   const preview = content.length > CONTENT_MAX ? `${content.slice(0, CONTENT_MAX)}…` : content;
   const delivery = arrivals.length === 0 ? 'lost' : arrivals.map(describeArrival).join(' and ');
-  const sentAt = `${String(sentMs)} ms`.padStart(9);
+  const sentAt = formatTime(sentMs).padStart(9);
   return printable(
     `${sentAt}  ${endpointName(record, from)} → ${endpointName(record, to)}  ${`${type} ${preview}`.trimEnd()}  (${delivery})`,
   );
@@ -32,7 +33,8 @@ function formatMessage(
 
 export function messageLines(record: RunRecord): string[] {
   const { messages = [] } = record;
-  if (messages.length === 0) return [];
+  // The story of a failure with a cause already has the messages that matter.
+  if (messages.length === 0 || record.cause !== undefined) return [];
   const rest = messages.length - MESSAGES_MAX;
   return [
     'Messages (arrival times in parentheses):',

@@ -13,7 +13,7 @@ import {
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { splitExplanation } from '../../lab/narrative/transactions.ts';
 import { findSystem } from '../../builtin/systems.ts';
-import { summarizeVerdict } from '../../builtin/reports.ts';
+import { causeLines, summarizeVerdict } from '../../builtin/reports.ts';
 import { describeHostErrors } from '../../runner/campaign/host-errors.ts';
 import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { Io } from '../io/io.ts';
@@ -37,6 +37,8 @@ import {
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
+import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
+import { RULE_PREFIX } from '../../lab/run/custom-violation.ts';
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -51,11 +53,13 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   const colors = colorsFor(io, io.stdout);
   const { anomaly, signature, scenario, record } = finding;
   const name = signature === anomaly || anomaly === 'lost-write' ? '' : ` (${signature})`;
-  print(
-    io,
-    `\n  ${String(position + 1)}. ${capitalize(describeAnomaly(anomaly))}${name}: ${summarizeVerdict(record)}`,
-  );
-  for (const line of splitExplanation(record.judgement).slice(1)) print(io, `     ${line}`);
+  // The summary of a rule already starts with its name.
+  const title = anomaly.startsWith(RULE_PREFIX)
+    ? ''
+    : `${capitalize(describeAnomaly(anomaly))}${name}: `;
+  print(io, `\n  ${String(position + 1)}. ${title}${summarizeVerdict(record)}`);
+  for (const line of [...splitExplanation(record.judgement).slice(1), ...causeLines(record)])
+    print(io, `     ${line}`);
   const isUnshrunk = finding.shrinkRuns === 0;
   const shrinkNote = finding.shrunkToTheEnd ? '' : `, not ${isUnshrunk ? '' : 'fully '}shrunk`;
   print(io, `     ${summarizeScenario(scenario)}${shrinkNote}; ${describeConfirmed(finding)}`);
@@ -66,6 +70,11 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   const { system, host } = record;
   const target = { system, host, isFlaky: finding.rate !== null };
   print(io, `     ${formatReplayCommand(io, path, target, folder.systemGiven)}`);
+  if (isTooSlowToConfirm(finding))
+    print(
+      io,
+      `     to confirm it: ${formatReplayCommand(io, path, { system, host }, folder.systemGiven)} --host live --exact`,
+    );
   if (!isUnshrunk) return;
   const flags =
     formatSystemFlag(system, folder.systemGiven) + (host === 'sim' ? '' : ` --host ${host}`);

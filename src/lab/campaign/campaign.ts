@@ -46,6 +46,8 @@ import type { CampaignState, Tally } from './tally.ts';
 import { newTally, ratePerSecond, checkpointOf } from './tally.ts';
 import type { UnknownCase } from './unknown.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
+import type { RunRecord } from '../run/record.ts';
+import { recordOf } from '../run/record.ts';
 
 export type { Shard } from './batch-queue.ts';
 export type { Progress } from './progress.ts';
@@ -118,7 +120,7 @@ export interface CampaignRequest {
   /** Called periodically, and when the campaign enters a new phase. */
   readonly onProgress: (progress: Progress) => void;
   /** Called before a failure is shrunk, if the system's runs are slow. Default: none. */
-  readonly onFailure?: (index: number, explanation: string) => void;
+  readonly onFailure?: (index: number, explanation: string, run?: RunRecord) => void;
   /** Called with the measurements and files of each case that has any. Default: none. */
   readonly onArtifacts?: (artifacts: RunArtifacts) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
@@ -353,7 +355,11 @@ async function examineFailingCase(
     return { findings: [], others: [{ signature, case: index, scenario }] };
   }
   if (capabilitiesOf(system, host).isExpensive)
-    request.onFailure?.(index, judged?.judgement.explanation ?? signature);
+    request.onFailure?.(
+      index,
+      judged?.judgement.explanation ?? signature,
+      judged ? recordOf(system, host, scenario, judged) : undefined,
+    );
   return examineFailure({
     ...hosts,
     system,

@@ -4,17 +4,27 @@ import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { DAMAGE_ADVICE } from '../run/outcome.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError, waitsToSettle } from '../run/system.ts';
+import { HostError } from '../run/system.ts';
 import { withRecordedOrder } from '../shrink/order.ts';
 import type { TargetFailure } from '../shrink/state.ts';
 import type { Finding } from './finding-types.ts';
 import { SETTLE_MS } from '../scenario/guarantee.ts';
+import { formatTime } from '../../base/numbers.ts';
 
 /** The runs alternate between the scenario's delays and the order of events in the simulator. */
 const LIVE_RUNS = 4;
 
 /** The limit on the planned duration of all runs together. */
 const LIVE_MS_MAX = 60_000;
+
+/** Real processes get this much more time than the simulated ones needed. */
+const WAIT_MARGIN_MS = 2000;
+
+const TOO_SLOW = 'a run takes';
+
+/** Returns whether only the duration kept a finding from being tried on real processes. */
+export const isTooSlowToConfirm = ({ confirmed }: Pick<Finding, 'confirmed'>): boolean =>
+  confirmed.liveError?.startsWith(TOO_SLOW) === true;
 
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
@@ -23,20 +33,23 @@ export async function confirmLive(
   { guarantees, statesMax }: Omit<TargetFailure, 'signature'>,
   signal: AbortSignal,
 ): Promise<Omit<Finding['confirmed'], 'zeromq'>> {
-  if (waitsToSettle(system, guarantees) && (system.eventual?.settleMs ?? Infinity) > SETTLE_MS.live)
+  const [{ waitedMs = 0, faultPeriods = [] }, settleMs] = [record, system.eventual?.settleMs];
+  if (settleMs === undefined && waitedMs > SETTLE_MS.live)
     return {
       live: null,
-      liveError: `a confirmation needs a \`settleMs\` of at most ${String(SETTLE_MS.live)}`,
+      liveError: `${TOO_SLOW} as long as \`settleMs\`, which you must set first`,
     };
+  // Only an irreversible failure ends the wait early. Anything else must outlast the whole wait again.
+  const options = waitedMs < (settleMs ?? Infinity) ? { waitMsMax: waitedMs + WAIT_MARGIN_MS } : {};
+  const liveMs = Math.ceil(
+    Math.max(record.virtualMs, ...faultPeriods.map(({ toMs }) => toMs ?? 0)) + waitedMs,
+  );
   const ordered = withRecordedOrder(scenario, {
     history: record.history,
-    faultPeriods: record.faultPeriods ?? [],
+    faultPeriods,
   });
-  const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / record.virtualMs));
-  if (runs === 0) {
-    const seconds = Math.round(record.virtualMs / 1000).toLocaleString('en');
-    return { live: null, liveError: `a run takes ${seconds} s; replay it with --host live` };
-  }
+  const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / liveMs));
+  if (runs === 0) return { live: null, liveError: `${TOO_SLOW} ${formatTime(liveMs)}` };
   let running: RunningSystem | null = null;
   try {
     for (let nth = 0; nth < runs; nth++) {
@@ -44,7 +57,10 @@ export async function confirmLive(
       // As in the simulator, each run starts with empty disks.
       await running?.stop();
       running = await system.start('live');
-      const outcome = await running.execute(nth % 2 === 0 ? scenario : (ordered ?? scenario));
+      const outcome = await running.execute(
+        nth % 2 === 0 ? scenario : (ordered ?? scenario),
+        options,
+      );
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
       if (signature === 'liveness' && outcome.undecided?.endsWith(DAMAGE_ADVICE))

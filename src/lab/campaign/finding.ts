@@ -24,6 +24,7 @@ import type { StartedHosts } from './hosts.ts';
 import { findOutsideServer } from './outside-servers.ts';
 import { shrinkSlowFailure } from './slow-finding.ts';
 import type { Finding, OtherFailure } from './finding-types.ts';
+import { canExplain, withCause } from '../cause/explain.ts';
 
 export type { Finding, OtherFailure } from './finding-types.ts';
 
@@ -209,6 +210,14 @@ async function examineOne(
   return { finding, slipped };
 }
 
+async function withExplanation(
+  { system, sim, shrink: isShrunk, signal }: Examination,
+  finding: Finding,
+): Promise<Finding> {
+  if (!isShrunk || !canExplain(system, finding.record)) return finding;
+  return { ...finding, record: await withCause(sim, finding.record, signal) };
+}
+
 async function withConfirmation(examination: Examination, finding: Finding): Promise<Finding> {
   const { system, signal, confirm, onPhase, isInterruptible } = examination;
   const { confirmsOn } = capabilitiesOf(system, 'sim');
@@ -297,7 +306,11 @@ export async function examineFailure(request: Examination): Promise<ExaminationR
       isExpensive && mayBeSameFailure(signature, targetSignature) && !isFound(signature);
     const { finding, slipped } = await examineOne(examination, next, acceptsSignature);
     if (finding === null) others.set(targetSignature, other);
-    else findings.set(finding.signature, await withConfirmation(examination, finding));
+    else
+      findings.set(
+        finding.signature,
+        await withConfirmation(examination, await withExplanation(examination, finding)),
+      );
     if (finding !== null && finding.signature !== targetSignature) queue.push(next);
     for (const [signature, scenario] of slipped)
       queue.push({ signature, scenario, drawn: null, judged: null });

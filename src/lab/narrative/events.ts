@@ -3,6 +3,7 @@
 import type { PairedOperation, KvInput, KvOutput } from 'linlab/porcupine';
 import { pairEvents } from 'linlab/porcupine';
 import type { RunRecord } from '../run/record.ts';
+import type { CauseStep } from '../run/cause.ts';
 
 export type RunOperation = PairedOperation<KvInput, KvOutput>;
 
@@ -48,6 +49,9 @@ export type RunEvent =
       readonly isFailure: boolean;
       readonly isDetail?: true;
       readonly isClue?: true;
+      readonly isFault?: true;
+      /** The step of a program that the text describes. */
+      readonly step?: CauseStep;
     };
 
 /**

@@ -9,6 +9,8 @@ import { describeOperationResult, describeOperation } from './descriptions.ts';
 import type { KvOutput } from 'linlab/porcupine';
 import { findRepeats } from './repeats.ts';
 import { findStall } from './stall.ts';
+import { formatTime } from '../../base/numbers.ts';
+import type { CauseStep } from '../run/cause.ts';
 
 export interface Line {
   readonly when: string;
@@ -22,6 +24,9 @@ export interface Line {
    * operation.
    */
   readonly isFailure: boolean;
+  readonly isFault?: true;
+  /** The step of a program that the text describes. */
+  readonly step?: CauseStep;
 }
 
 /** The prefix of a line that explains the preceding line. */
@@ -88,8 +93,7 @@ function formatWholeOperation(
     describeOperation(record.plugin, operation.input) +
     (invocation.isFollowerRead ? ' (follower read)' : '');
   const text = `${clientName(record, operation.process)}: ${operationText} → ${responder}${outcome}`;
-  const from = String(invocation.atMs);
-  return [invocation.atMs === atMs ? `${from} ms` : `${from}–${String(atMs)} ms`, text];
+  return [formatTime(invocation.atMs, atMs), text];
 }
 
 function formatInvocation(
@@ -124,14 +128,14 @@ function formatRetries(
   const text = `${clientName(record, operation.process)} retries at ${nodeName(record, to)}`;
   const last = attempts.at(-1);
   if (attempts.length < 2 || last === undefined) return text;
-  return `${text} (${formatCount(attempts.length, 'attempt')} until ${String(last.atMs)} ms)`;
+  return `${text} (${formatCount(attempts.length, 'attempt')} until ${formatTime(last.atMs)})`;
 }
 
 function describeRepeats({ history }: NarratedRun, repeats: readonly RunOperation[]): string {
   const untilMs = history[repeats.at(-1)?.completeIndex ?? -1]?.time;
   return untilMs === undefined
     ? ''
-    : ` (repeated ${String(repeats.length)} times until ${String(untilMs)} ms)`;
+    : ` (repeated ${String(repeats.length)} times until ${formatTime(untilMs)})`;
 }
 
 function groupRetries(events: readonly RunEvent[]): Map<RunOperation, Retry[]> {
@@ -173,7 +177,7 @@ function formatEvent(
   end: Completion | null,
   attempts: ReadonlyMap<RunOperation, Retry[]>,
 ): string[] {
-  const at = `${String(event.atMs)} ms`;
+  const at = formatTime(event.atMs);
   switch (event.kind) {
     case 'other':
       return event.isDetail === true
@@ -209,8 +213,7 @@ export function formatEventLines(
   const shown = events.filter((event) => event.kind === 'other' || !folded.has(event.operation));
   return pairAdjacentEvents(shown, attempts).map(({ moment: event, end }) => {
     const [when = '', text = ''] = formatEvent(record, event, end, attempts);
-    if (event.kind === 'other')
-      return { when, text, isImportant: true, isFailure: event.isFailure };
+    if (event.kind === 'other') return { ...event, when, text, isImportant: true };
     const isCore = core.has(event.operation);
     const isEnd = event.kind === 'end' || end !== null;
     const suffix = isEnd ? describeRepeats(record, repeats.get(event.operation) ?? []) : '';

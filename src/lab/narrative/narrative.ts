@@ -18,6 +18,8 @@ import { clientName, formatCount, responderOf, startsWithName, withNodeNames } f
 import { joinWithAnd } from '../faults/describe.ts';
 import { describeNoise, describeOperation } from './descriptions.ts';
 import { verdictLabel } from '../run/check-run.ts';
+import { formatTime } from '../../base/numbers.ts';
+import { causeLines, stepEvents } from './cause.ts';
 
 /** The default limit on the number of event lines in a narrative. */
 const NARRATIVE_LINES_MAX = 60;
@@ -85,9 +87,9 @@ function coreOf(record: NarratedRun, operations: readonly RunOperation[]): RunOp
 
 function describeConflictingOperation(record: NarratedRun, operation: RunOperation): string {
   const { process, input, invokeIndex, completeIndex } = operation;
-  const from = String(record.history[invokeIndex]?.time ?? 0);
+  const from = record.history[invokeIndex]?.time ?? 0;
   const until = completeIndex === null ? null : record.history[completeIndex]?.time;
-  const when = until === null ? `from ${from} ms` : `${from}–${String(until)} ms`;
+  const when = until === null ? `from ${formatTime(from)}` : formatTime(from, until);
   const responder = responderOf(record, invokeIndex);
   const client = clientName(record, process) + (responder === null ? '' : ` at ${responder}`);
   return `${client}: ${describeOperation(record.plugin, input)} → ${describeOperationOutcome(record, operation)} (${when})`;
@@ -184,7 +186,7 @@ function analyzeRun(record: NarratedRun): RunAnalysis {
   const { trace } = record;
   const events =
     (trace && record.plugin.traceEvents?.(record, trace, operations, core)) ??
-    eventsFromHistory(record, operations);
+    eventsFromHistory(record, operations, stepEvents(record));
   const analysis = { operations, core, events };
   analysisCache.set(record, analysis);
   return analysis;
@@ -240,6 +242,18 @@ export function explainViolation(record: NarratedRun): readonly string[] {
   return [...(why === null ? details : [why]), ...before];
 }
 
+/** Returns the timeline of a run. With a cause, it has only the final reads that are in conflict. */
+export function storyLines(record: NarratedRun, linesMax = NARRATIVE_LINES_MAX): readonly Line[] {
+  const { core, events } = analyzeRun(record);
+  const isRelevant = (event: RunEvent): boolean =>
+    event.kind === 'other' ||
+    event.operation.process < FIRST_PROBE_PROCESS ||
+    core.includes(event.operation);
+  const shown =
+    record.cause === undefined || core.length === 0 ? events : events.filter(isRelevant);
+  return shortenNarrative(formatEventLines(record, shown, new Set(core)), linesMax);
+}
+
 /**
  * Builds the narrative of a run. With a trace, it includes fault targets, leader changes and
  * applied overrides. Without a trace, it has only the client operations and planned faults. Events
@@ -249,11 +263,11 @@ export function buildNarrative(
   record: NarratedRun,
   linesMax: number = NARRATIVE_LINES_MAX,
 ): Narrative {
-  const { core, events } = analyzeRun(record);
+  const { core } = analyzeRun(record);
   return {
     about: scenarioDescription(record),
     setting: describeSetup(record),
-    events: eventsOf(shortenNarrative(formatEventLines(record, events, new Set(core)), linesMax)),
+    events: eventsOf(storyLines(record, linesMax)),
     conflict: core.map((operation) => describeConflictingOperation(record, operation)),
     order: describeWitness(record.judgement, record),
   };
@@ -285,6 +299,7 @@ export function narrateRun(
     ...setting,
     ...timeline,
     ...(hasVerdict ? [verdictLine(record), ...splitExplanation(record.judgement).slice(1)] : []),
+    ...(hasVerdict && record.cause ? causeLines(record) : []),
     ...(core.length === 0 ? [] : ['Conflicting operations:', ...core.map((line) => `  ${line}`)]),
     ...order,
   ];

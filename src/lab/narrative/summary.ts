@@ -18,6 +18,7 @@ import {
 import { splitExplanation } from './transactions.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import { LOST_WRITE_NOTE } from '../run/lost-write.ts';
+import { formatTime } from '../../base/numbers.ts';
 
 type CompletedOperation = Operation<KvInput, KvOutput> & { readonly return: number };
 
@@ -29,7 +30,7 @@ interface Violation {
 }
 
 const timeOf = ({ record }: Violation, event: number): string =>
-  `${String(record.history[event]?.time ?? 0)} ms`;
+  formatTime(record.history[event]?.time ?? 0);
 
 const isCompleted = (
   operation: Operation<KvInput, KvOutput> | undefined,
@@ -290,6 +291,8 @@ function summarizeAnomaly(record: NarratedRun): string {
  */
 export function summarizeVerdict(record: NarratedRun): string {
   const summary = summarizeAnomaly(record);
+  // The evidence names the faults.
+  if (record.cause !== undefined) return summary;
   const crashes = (record.faultPeriods ?? []).flatMap(({ fault, point, replica }) => {
     const kind = record.scenario.faults[fault]?.kind ?? '';
     const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;

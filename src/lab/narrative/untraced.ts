@@ -49,7 +49,7 @@ const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
   isFailure: false,
 });
 
-function faultEvents(record: NarratedRun): RunEvent[] {
+export function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs, judgement } = record;
   const size = clusterSize(scenario);
   const toEvent = (fault: Fault, target = targetOf(fault), planned = fault): RunEvent => {
@@ -70,7 +70,7 @@ function faultEvents(record: NarratedRun): RunEvent[] {
       record,
       effect + describeFaultDuration(record.plugin, fault) + trigger,
     );
-    return { kind: 'other', atMs: fault.atMs, text, isFailure: false };
+    return { kind: 'other', atMs: fault.atMs, text, isFailure: false, isFault: true };
   };
   const periods = faultPeriodsOf(record);
   if (periods === undefined)
@@ -114,6 +114,7 @@ const failureEvents = ({ failures, nodeNames }: NarratedRun): RunEvent[] =>
 export function eventsFromHistory(
   record: NarratedRun,
   operations: readonly RunOperation[],
+  steps: readonly RunEvent[],
 ): RunEvent[] {
   const nameOf = (endpoint: string): string => withNodeNames(record, endpoint);
   const overrides = record.scenario.overrides.map((override, index) =>
@@ -123,6 +124,7 @@ export function eventsFromHistory(
   );
   return [
     ...overrides,
+    ...steps,
     ...faultEvents(record),
     ...leaderEvents(record),
     ...clientEvents(record, operations),

@@ -16,6 +16,7 @@ import { mayStrikeElsewhere } from './substitutes.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
+import { canExplain, withCause } from '../cause/explain.ts';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -27,6 +28,8 @@ export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly isBrief?: boolean;
   /** Default: only for a single run. */
   readonly needsTrace?: boolean;
+  /** Collects the evidence for the cause if the saved schedule fails. Default: `false`. */
+  readonly needsCause?: boolean;
   readonly onSearch?: (unapplied: readonly string[]) => void;
 }
 
@@ -112,11 +115,14 @@ export async function replayExactly(
   ).flatMap((kind) => firstRuns.get(kind) ?? []);
   if (first === undefined)
     throw errors.at(-1) ?? new HostError('interrupted', 'interrupted before any run completed');
-  const { exact } = first;
+  const exact =
+    request.needsCause === true && canExplain(system, first.exact)
+      ? await withCause(running, first.exact, signal)
+      : first.exact;
   const broken = errors.length;
   const verdict =
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;
-  return { ...first, verdict, record: exact, nearby: null, rate, signatures, broken };
+  return { ...first, verdict, exact, record: exact, nearby: null, rate, signatures, broken };
 }
 
 /** An unrelated change can move the schedule away from a bug, so a pass of a saved failure proves little. */

@@ -25,9 +25,18 @@ export interface Observations {
   readonly stateChanges?: readonly StateChange[];
   /** The property that the run was checked for, if it is not linearizability. */
   readonly property?: string;
+  /** How long the run waited for the system to settle after all faults had ended. */
+  readonly waitedMs?: number;
 }
 
-const FIELDS = ['nodeNames', 'responders', 'leaders', 'stateChanges', 'property'] as const;
+const FIELDS = [
+  'nodeNames',
+  'responders',
+  'leaders',
+  'stateChanges',
+  'property',
+  'waitedMs',
+] as const;
 
 /** Copies the observations that an outcome has. */
 export function observationsOf(outcome: Observations): Observations {

@@ -10,6 +10,7 @@ import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
 import type { Observations } from './observations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
+import type { Recording } from './recording.ts';
 
 /**
  * The names of the coverage points that runs report. A system declares its own names here and in
@@ -142,6 +143,8 @@ export interface RunOutcome extends RunLog, Observations {
    * requested.
    */
   readonly messages?: readonly RecordedMessage[];
+  /** The steps of the programs, if they were requested and the host can record them. */
+  readonly recording?: Recording | undefined;
   /** The failures in order of detection, at most one of each kind. */
   readonly failures: readonly RunFailure[];
   /**
@@ -200,6 +203,10 @@ export interface DeterministicOutcome extends RunOutcome {
 export interface RunOptions {
   /** Records a trace of every step. Default: `false`. */
   readonly trace?: boolean;
+  /** Records the steps and source lines of simulated servers, which is slow. Default: `false`. */
+  readonly recording?: boolean;
+  /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */
+  readonly waitMsMax?: number;
   /**
    * Computes the trace hash, which takes about a fifth of the run time and is needed only to verify
    * exact replays. Default: `true`.

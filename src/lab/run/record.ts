@@ -14,6 +14,7 @@ import type { Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
 import { listsFaults, unusedOverrides } from './unapplied.ts';
+import type { Cause } from './cause.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
@@ -54,6 +55,8 @@ export interface RunRecord extends RunLog, Observations {
   readonly faultPeriods?: readonly FaultPeriod[];
   /** The indices of the overrides that affected no message, in a replay without a trace. */
   readonly unusedOverrides?: readonly number[];
+  /** The evidence for the cause of a shrunk failure of simulated servers. It contains source code. */
+  readonly cause?: Cause;
 }
 
 /** Identifies the system, host and protocol version that produced a run. */

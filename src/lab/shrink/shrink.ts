@@ -46,6 +46,7 @@ import { shrinkOnLowBudget } from './low-budget.ts';
 import { removePreservingTimes } from './times.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
 import { findFirstFailing, isBudgetExhausted, newShrinkState, tryCandidate } from './state.ts';
+import { removeTimingProps } from './anchors.ts';
 
 /**
  * The maximum number of candidates from fast-check's shrinker, which stalls earlier than the
@@ -118,6 +119,8 @@ export interface ShrinkRequest {
    * enough. Default: `false`.
    */
   readonly isThrifty?: boolean;
+  /** Whether `execute` supports `RunOptions.recording`. Default: `false`. */
+  readonly recordsSteps?: boolean;
   /**
    * The operation definitions, if the system defines its own operations. Default: the key-value
    * operations.
@@ -368,6 +371,8 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   const failed = state.current === scenario ? request.failed : undefined;
   if (!(isLowBudget && (await shrinkOnLowBudget(state, failed))))
     await shrinkThoroughly(state, request);
+  while (request.recordsSteps === true && (await removeTimingProps(state)))
+    await reduceClients(state);
   const finished = !isBudgetExhausted(state);
   state.runsMax = runsMax;
   if (!finished) await removeParts(state);

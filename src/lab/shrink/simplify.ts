@@ -3,7 +3,7 @@
 
 import type { FaultDescriptor } from '../faults/descriptor.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
-import { crashPointOf } from '../faults/fault.ts';
+import { stopPointOf } from '../faults/fault.ts';
 import type {
   ClientOperation,
   Override,
@@ -145,17 +145,26 @@ export async function simplifyValues(state: ShrinkState): Promise<void> {
   await tryCandidate(state, state.shrinking.renamed(state.current));
 }
 
+const LONG_FAULT_MS = 3000;
+
 /**
- * Shortens idle periods and pauses after statements, which makes all later runs faster, and moves each crash point to its first
- * occurrence, so that it no longer depends on the operations before it.
+ * Shortens idle periods and long outages, which makes all later runs faster. Moves each point to its
+ * first occurrence, so that it no longer depends on the operations before it.
  */
 export async function simplifyServerFaults(state: ShrinkState): Promise<void> {
   for (const [position, fault] of state.current.faults.entries()) {
     const tryWith = (fields: object): Promise<boolean> =>
-      tryCandidate(state, withFault(state.current, position, { ...fault, ...fields }));
-    const { nth, ...point } = crashPointOf(fault) ?? {};
+      tryCandidate(
+        state,
+        withFault(state.current, position, {
+          ...(state.current.faults[position] ?? fault),
+          ...fields,
+        }),
+      );
+    const { nth, ...point } = stopPointOf(fault) ?? {};
     if (nth !== undefined) await tryWith({ point });
-    if (fault.kind !== 'idle' && !('statement' in fault)) continue;
+    const isLong = state.current.backgroundMs !== undefined && fault.forMs > LONG_FAULT_MS;
+    if (!isLong && fault.kind !== 'idle' && !('statement' in fault)) continue;
     let [passingMs, failingMs] = [100, fault.forMs];
     while (failingMs > 1.2 * passingMs) {
       const forMs = Number(Math.sqrt(passingMs * failingMs).toPrecision(2));

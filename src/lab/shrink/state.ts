@@ -120,7 +120,7 @@ export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
  */
 async function runForSignature(state: ShrinkState, scenario: Scenario): Promise<string | null> {
   try {
-    const outcome = await state.execute(scenario, { hash: false });
+    const outcome = await state.execute(scenario, { hash: false, callSites: false });
     const judgement = checkRun(
       outcome,
       state.guarantees,

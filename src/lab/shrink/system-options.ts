@@ -6,7 +6,7 @@ import type { ShrinkRequest } from './shrink.ts';
 
 type SystemShrinkOptions = Pick<
   ShrinkRequest,
-  'faults' | 'known' | 'operations' | 'shrinking' | 'runsMax' | 'isThrifty'
+  'faults' | 'known' | 'operations' | 'shrinking' | 'runsMax' | 'isThrifty' | 'recordsSteps'
 >;
 
 /**
@@ -20,6 +20,7 @@ export async function loadShrinkOptions(system: SystemUnderTest): Promise<System
     ...(shrinking === undefined ? {} : { shrinking }),
     ...(system.shrinkRunsMax === undefined ? {} : { runsMax: system.shrinkRunsMax }),
     isThrifty: capabilitiesOf(system, 'sim').isExpensive === true,
+    recordsSteps: capabilitiesOf(system, 'sim').recordsSteps === true,
   };
   if (system.operations !== undefined) return { operations: system.operations, ...options };
   return { faults: faultsOn(system, 'sim'), known: (await system.known?.()) ?? [], ...options };

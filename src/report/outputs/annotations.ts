@@ -9,6 +9,7 @@ import {
   pairFindingsWithReports,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { causeLines } from '../../lab/narrative/cause.ts';
 
 /** Escapes the characters that have a special meaning in a workflow command. */
 function escapeMessage(text: string): string {
@@ -29,8 +30,13 @@ export function formatGitHubAnnotations(
 ): string[] {
   const errors = pairFindingsWithReports(campaign, reports).map((entry) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${entry.finding.anomaly}`));
-    const replay = entry.report === null ? '' : `\n${escapeInvisible(entry.report.extra.command)}`;
-    return `::error title=${title}::${escapeMessage(explainFinding(entry) + replay)}`;
+    const { record, extra } = entry.report ?? {};
+    const lines = [
+      explainFinding(entry),
+      ...(record?.cause ? causeLines(record) : []),
+      ...(extra ? [escapeInvisible(extra.command)] : []),
+    ];
+    return `::error title=${title}::${escapeMessage(lines.join('\n'))}`;
   });
   const warnings = describeGaps(campaign).map((reason) => {
     const title = escapeProperty(formatCampaignHeadline(campaign));

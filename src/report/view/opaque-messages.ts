@@ -7,6 +7,7 @@ import type { Arrival } from '../../lab/run/recorded-message.ts';
 import type { LaneView, DeliveryView, MessageView, OperationView } from './run-view.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { isLost } from './message-filter.ts';
+import type { Cause } from '../../lab/run/cause.ts';
 
 function toDelivery({ atMs, lost }: Arrival): DeliveryView {
   if (lost === undefined) return { atMs, fate: 'delivered' };
@@ -38,6 +39,20 @@ export function opaqueMessageViews(record: RunRecord): MessageView[] {
       regards: [],
       slots: [],
     };
+  });
+}
+
+/** Selects and labels the messages among the steps of a cause. */
+export function selectFollowedMessages(
+  messages: readonly MessageView[],
+  { steps }: Cause,
+): MessageView[] {
+  return messages.flatMap((message) => {
+    const step = steps.find(
+      ({ atMs, node, peer }) =>
+        atMs === message.sentMs && node === message.from && peer === message.to,
+    );
+    return step === undefined ? [] : { ...message, says: message.kind };
   });
 }
 

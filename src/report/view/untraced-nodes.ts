@@ -11,7 +11,11 @@ import type { ReportedRun, RunDetails } from '../plugin.ts';
 import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
 import { nodeName } from '../../lab/narrative/names.ts';
 import { failureEndMs } from './failure-view.ts';
-import { opaqueMessageViews, selectDisturbedMessages } from './opaque-messages.ts';
+import {
+  opaqueMessageViews,
+  selectDisturbedMessages,
+  selectFollowedMessages,
+} from './opaque-messages.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
 import { faultPeriodsOf } from '../../lab/run/record.ts';
 
@@ -104,7 +108,9 @@ export function untracedDetails(
     ...(waiting.length > 0 && { stood: { last, waiting } }),
     endMs,
     wrong,
-    messages: selectDisturbedMessages(messages, operations, endMs),
+    messages: record.cause
+      ? selectFollowedMessages(messages, record.cause)
+      : selectDisturbedMessages(messages, operations, endMs),
     showsAllNodes: true,
   } as const;
   return {

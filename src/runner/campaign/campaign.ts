@@ -42,6 +42,7 @@ import { redisBackend } from '../queue/redis-backend.ts';
 import { VERSION } from '../version.ts';
 import { workerPool } from '../workers/worker-pool.ts';
 import { campaignStatus } from './status.ts';
+import { summarizeVerdict } from '../../builtin/reports.ts';
 
 export interface CampaignConfig
   extends
@@ -226,8 +227,8 @@ function runHandlers(
   live: LiveFile,
 ): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onFinding' | 'onUnknown'> {
   return {
-    onFailure(index, explanation) {
-      const [summary = ''] = explanation.split('\n');
+    onFailure(index, explanation, run) {
+      const [summary = ''] = (run ? summarizeVerdict(run) : explanation).split('\n');
       view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
     },
     onArtifacts(artifacts) {

@@ -22,6 +22,8 @@ export interface SettlingHost {
   /** The names of the nodes that serve clients, by scenario index. */
   readonly nodeNames: readonly string[];
   readonly nowMs: () => number;
+  /** Returns the time until `findObstacle` ends the wait. */
+  readonly leftMs: () => number;
   /** Returns the durations of the timers that the programs have set, if the host can see them. */
   readonly timersMs: () => readonly number[];
   /** Wrong results get at least this long to change, because a retry may still be pending. */
@@ -90,7 +92,7 @@ export class FinalWait {
   pauseMs(neededMs: number): number {
     const leftMs = Math.ceil(this.#changedMs + neededMs - this.#host.nowMs()) + 1;
     const backoffMs = Math.max(PAUSE.minMs, Math.ceil(PAUSE.factor * this.quietMs));
-    return Math.max(0, Math.min(leftMs, backoffMs));
+    return Math.max(0, Math.min(leftMs, backoffMs, Math.ceil(this.#host.leftMs())));
   }
 
   /** Explains why there is no verdict if the run ends before the next round. */

@@ -149,11 +149,12 @@ export class FaultInjector {
     if (
       target === null ||
       !calls.isWatching ||
-      !this.#canWait(fault, point) ||
+      !this.#canWait(fault, point, target) ||
       isExempt(this.#cluster.nodeAt(target), fault)
     )
       return this.#apply(fault, index, sequencer);
-    const stopped = calls.stopAt(point, this.#signalFor(point), !CRASH_KINDS.includes(fault.kind));
+    const survives = !CRASH_KINDS.includes(fault.kind) || (point.node ?? target) !== target;
+    const stopped = calls.stopAt(point, this.#signalFor(point), survives);
     release();
     this.#countUnfinished(-1);
     const site = await stopped;
@@ -162,9 +163,10 @@ export class FaultInjector {
   }
 
   /** A real process that has stopped can only be killed or, after a statement, paused. */
-  #canWait({ kind }: Fault, { stack = [] }: CrashPoint): boolean {
-    if (this.#cluster.isSimulated || CRASH_KINDS.includes(kind)) return true;
-    return kind === 'pause' && stack[0]?.endsWith('`') === true;
+  #canWait({ kind }: Fault, { stack = [], node }: CrashPoint, target: number): boolean {
+    if (this.#cluster.isSimulated) return true;
+    if ((node ?? target) !== target) return false;
+    return CRASH_KINDS.includes(kind) || (kind === 'pause' && stack[0]?.endsWith('`') === true);
   }
 
   /** Returns the signal that ends the wait for a point. */

@@ -2,8 +2,8 @@
 
 import { CRASH_KINDS } from '../../lab/faults/fault.ts';
 import { mergeActivities } from '../../lab/run/activity.ts';
-import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
+import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { checkSpans } from '../../lab/scenario/span.ts';
@@ -83,7 +83,7 @@ interface FinalPhases {
 function finalPhasesFor(
   target: RuleTarget,
   scenario: Scenario,
-  clients: Pick<SettlingHost, 'driver' | 'nowMs'>,
+  clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs'>,
 ): FinalPhases {
   const { definition, cluster } = target;
   const { guarantees = definition.guarantees ?? LINEARIZABLE } = scenario;
@@ -93,7 +93,9 @@ function finalPhasesFor(
     nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
     backoffMs: backoffMsOf(scenario),
-    findObstacle: () => cluster.describeUnexpectedExit(),
+    findObstacle: () =>
+      cluster.describeUnexpectedExit() ??
+      (clients.leftMs() > 0 ? null : 'the final wait reached `waitMsMax`'),
   };
   return {
     settling: guarantees.some(isEventual) ? new SettlingPhase(definition, guarantees, host) : null,
@@ -192,13 +194,39 @@ export interface StartedRun {
   readonly outcomeSoFar: () => RunOutcome;
 }
 
-/** `prefix` is prepended to every key. `onStart` is called at the run's time 0. */
+/** Decides whether a failed probe is a liveness failure, or leaves the run without a verdict. */
+async function judgeRecovery(
+  failed: ProbeFailure | null,
+  {
+    scenario,
+    cluster,
+    faults,
+    driver,
+  }: { scenario: Scenario; cluster: Cluster; faults: FaultInjector; driver: ClientDriver },
+  failedAtMs: number,
+): Promise<Pick<RunOutcome, 'undecided'> & { stall: RunFailure[] }> {
+  // A process's exit is reported slightly after its connections close, so wait before checking for exits.
+  if (failed !== null)
+    await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
+  const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
+  const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
+  const undecided = hostProblem ?? (failed && explainRead(failed, cluster, scenario, driver));
+  const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
+  return { stall, ...(undecided !== null && { undecided }) };
+}
+
+interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax'> {
+  /** Called at the run's time 0. */
+  readonly onStart?: (run: StartedRun) => void;
+}
+
+/** `prefix` is prepended to every key. */
 export async function runScenario(
   definition: ProcessDefinition,
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
-  onStart?: (run: StartedRun) => void,
+  { onStart, waitMsMax = Infinity }: ScenarioOptions = {},
 ): Promise<RunOutcome> {
   const plannedFaults = requireSupportedFaults(scenario.faults);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
@@ -206,10 +234,9 @@ export async function runScenario(
   await connectClients(scenario, cluster, connections);
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const faults = new FaultInjector(cluster, scenario, clock.nowMs, sequencer, triggers);
+  const target = { definition, cluster, connections };
   const clients = new ProcessClients({
-    definition,
-    cluster,
-    connections,
+    ...target,
     sequencer,
     clock,
     prefix,
@@ -219,10 +246,9 @@ export async function runScenario(
   const driver = new ClientDriver(clients);
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   faults.effects.onWipe = (index) => observer.forget(index);
-  const phases = finalPhasesFor({ definition, cluster, connections }, scenario, {
-    driver,
-    nowMs: clock.nowMs,
-  });
+  let healedMs = 0;
+  const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
+  const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs });
   const outcomeSoFar = (): RunOutcome => ({
     history: driver.history as unknown as RunOutcome['history'],
     failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
@@ -250,6 +276,7 @@ export async function runScenario(
   const virtualMs = clock.nowMs();
   faults.windDown();
   await injection;
+  healedMs = clock.nowMs();
   const failed =
     faults.firstError === null
       ? await checkRecovery(definition, scenario, cluster, [clients, driver], phases)
@@ -257,14 +284,9 @@ export async function runScenario(
   const failedAtMs = clock.nowMs();
   await observer.stop();
   await connections.closeAll();
-  // A process's exit is reported slightly after its connections close, so wait before checking for exits.
-  if (failed !== null)
-    await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
-  const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
-  const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided = hostProblem ?? (failed && explainRead(failed, cluster, scenario, driver));
+  const parts = { scenario, cluster, faults, driver };
+  const { stall, ...problem } = await judgeRecovery(failed, parts, failedAtMs);
   const outcome = outcomeSoFar();
-  const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
-  const failures = [...outcome.failures, ...stall];
-  return { ...outcome, failures, virtualMs, ...(undecided === null ? {} : { undecided }) };
+  const wait = (phases.settling ?? phases.rules) && { waitedMs: Math.round(failedAtMs - healedMs) };
+  return { ...outcome, failures: [...outcome.failures, ...stall], virtualMs, ...wait, ...problem };
 }

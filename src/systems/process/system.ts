@@ -6,7 +6,7 @@ import { crashPointOf } from '../../lab/faults/fault.ts';
 import type { UnavailableFault, RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import type { RunOutcome } from '../../lab/run/outcome.ts';
+import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { unavailableAmong } from '../../platform/host.ts';
 import { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
@@ -59,19 +59,19 @@ class RunningProcesses implements RunningSystem {
     this.#hidesCalls = cluster.nodes.some(({ calls }) => !calls.isWatching);
   }
 
-  execute(scenario: Scenario): Promise<RunOutcome> {
-    const result = this.#lastRun.then(() => this.#execute(scenario));
+  execute(scenario: Scenario, options: RunOptions = {}): Promise<RunOutcome> {
+    const result = this.#lastRun.then(() => this.#execute(scenario, options));
     this.#lastRun = result.catch(() => undefined);
     return result;
   }
 
-  async #execute(scenario: Scenario): Promise<RunOutcome> {
+  async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
     assertSupported(scenario);
     for (const { kind } of scenario.faults) {
       const limit = findHostLimit(this.#definition, kind);
       if (limit !== null) throw new HostError('unsupported', limit);
     }
-    const outcome = await this.#runOnCluster(scenario);
+    const outcome = await this.#runOnCluster(scenario, options);
     if (outcome.undecided !== undefined) return outcome;
     if (this.#checkKindsSucceeded(outcome) !== null && scenario.faults.length > 0) {
       // On a busy machine, a fault may start before the first response. Rerun without faults to see
@@ -87,7 +87,7 @@ class RunningProcesses implements RunningSystem {
     return { ...outcome, undecided };
   }
 
-  async #runOnCluster(scenario: Scenario): Promise<RunOutcome> {
+  async #runOnCluster(scenario: Scenario, options: RunOptions = {}): Promise<RunOutcome> {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
     // A database returns to the state after its `setup` only in a new cluster. Rules and results
@@ -113,7 +113,7 @@ class RunningProcesses implements RunningSystem {
       const outcome = await firstStart.record(
         this.#clusterFor(hasKeys, firstStart).then((cluster) => {
           const prefix = reset === undefined && hasKeys ? `run${String(this.#runs)}-` : '';
-          return runScenario(this.#definition, cluster, scenario, prefix);
+          return runScenario(this.#definition, cluster, scenario, prefix, options);
         }),
       );
       const { hasFailedOver = false, nodes = [] } = this.#cluster ?? {};

@@ -12,6 +12,7 @@ import type { Actor, Event, World } from './world.ts';
 import { runningActor } from './world.ts';
 import type { Statement } from '../process/database/statements.ts';
 import type { SeenRequest } from '../../lab/run/activity.ts';
+import type { Recorder } from './recording/recorder.ts';
 
 /** A fixed date keeps replays exact. */
 export const EPOCH_MS = Date.UTC(2025, 0, 1);
@@ -78,6 +79,8 @@ export interface Environment {
   readonly sharedObjects: { switchTo(node: Actor | null): void };
   /** The machines of the nodes, by ID. */
   readonly machines: Machine[];
+  /** Present in the few runs that explain a failure. */
+  recorder?: Recorder;
 }
 
 export class SimulatedProcess implements Actor, VirtualClock {
@@ -242,6 +245,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
     if (++this.#systemCalls === BURST_CALLS.min) allowLongComputation(true);
     else if (this.#systemCalls === BURST_CALLS.max) this.#selectComputationLimit();
     const { calls } = this.machine;
+    if (calls && !this.isDead && !exchange?.reply)
+      this.environment.recorder?.afterCall(this, { call, stack: stack ?? calls.stack() });
     if (!this.isDead) this.main.#isDead = calls?.recordCall(call, stack, exchange) === true;
   }
 

@@ -48,18 +48,51 @@ export function publishMap(file: string, code: string, createMap: () => string):
   return debuggerUrl() === undefined ? code : code + mapComment(JSON.stringify(withUrls()));
 }
 
-/** Converts a line and a column of compiled code, counted from 1, to those of its source. */
-export function sourcePosition(file: string, line: number, column: number): [number, number] {
+const keepFrames = (_: Error, frames: NodeJS.CallSite[]): unknown => frames;
+
+export function captureFrames(depth: number): NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder = { stack: [] as NodeJS.CallSite[] };
+  Error.stackTraceLimit = depth;
+  Error.prepareStackTrace = keepFrames;
+  Error.captureStackTrace(holder, captureFrames);
+  const { stack } = holder;
+  Error.stackTraceLimit = stackTraceLimit;
+  Error.prepareStackTrace = prepareStackTrace;
+  return stack;
+}
+
+/** A module with probes starts after this line, which tells its stack frames from the original's. */
+export const PROBED_LINE_OFFSET = 10_000_000;
+
+type ColumnMap = (line: number, column: number) => number;
+const probedColumns = new Map<string, ColumnMap>();
+
+export const recordProbed = (file: string, originalColumn: ColumnMap): void =>
+  void probedColumns.set(file, originalColumn);
+
+function withoutProbes(file: string, line: number, column: number): [number, number] {
+  const plainLine = line - PROBED_LINE_OFFSET;
+  if (plainLine <= 0) return [line, column];
+  return [plainLine, probedColumns.get(file)?.(plainLine, column) ?? column];
+}
+
+/** Takes a position that is counted from 1. The result is empty for code that a compiler has added. */
+export function findMapping(file: string, ...position: [number, number]): Partial<SourceMapping> {
+  const [line, column] = withoutProbes(file, ...position);
   const stored = sourceMaps.get(file) ?? null;
-  if (stored === null) return [line, column];
+  if (stored === null) return { originalLine: line - 1, originalColumn: column - 1 };
   const map =
     typeof stored === 'string' ? new SourceMap(JSON.parse(stored) as SourceMapPayload) : stored;
   sourceMaps.set(file, map);
-  const { originalLine, originalColumn = 0 }: Partial<SourceMapping> = map.findEntry(
-    line - 1,
-    column - 1,
-  );
-  return originalLine === undefined ? [line, column] : [originalLine + 1, originalColumn + 1];
+  return map.findEntry(line - 1, column - 1);
+}
+
+/** Converts a line and a column of compiled code, counted from 1, to those of its source. */
+export function sourcePosition(file: string, line: number, column: number): [number, number] {
+  const { originalLine, originalColumn = 0 } = findMapping(file, line, column);
+  if (originalLine === undefined) return withoutProbes(file, line, column);
+  return [originalLine + 1, originalColumn + 1];
 }
 
 /** Makes the positions in a stack trace refer to the source files, and removes linlab's own frames. */

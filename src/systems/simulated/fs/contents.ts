@@ -87,7 +87,7 @@ export function write(caller: Caller, descriptor: number, bytes: Buffer, wanted?
   inode.modifiedMs = inode.changedMs = Date.now();
   if (position === null) file.position = at + bytes.length;
   if ((flags & SYNCS) !== 0) store(file, 'write');
-  afterChange(caller, 'write', inode);
+  afterChange(caller, 'write', file, bytes);
   return bytes.length;
 }
 
@@ -156,11 +156,11 @@ export function open(caller: Caller, path: Path, flags: number, mode = 0o666): n
     (has(O_WRONLY) ? 0 : PERMISSION.read) | (has(WRITES | O_TRUNC) ? PERMISSION.write : 0);
   if (place.inode !== undefined) requirePermission(caller, place, inode, needs);
   disk.load(inode);
-  const file = { disk, inode, flags, position: 0 };
+  const file = { disk, inode, flags, name: place.name, position: 0 };
   if (has(O_TRUNC)) resize(file, 0);
   const descriptor = FIRST_DESCRIPTOR + caller.main.openedFiles++;
   caller.main.files.set(descriptor, file);
-  if (place.inode === undefined || has(O_TRUNC)) afterChange(caller, 'open', place.inode);
+  if (place.inode === undefined || has(O_TRUNC)) afterChange(caller, 'open', place);
   return descriptor;
 }
 
@@ -188,8 +188,9 @@ export const syncAs =
   (syscall: string) =>
   (caller: Caller, descriptor: number): void => {
     if (descriptor === 1 || descriptor === 2) return;
-    store(fileOf(caller, descriptor, syscall), syscall);
-    afterChange(caller, 'fsync');
+    const file = fileOf(caller, descriptor, syscall);
+    store(file, syscall);
+    afterChange(caller, 'fsync', { name: file.name });
   };
 
 function resize({ disk, inode }: OpenFile, size: number): void {
@@ -201,7 +202,7 @@ export function truncate(caller: Caller, descriptor: number, size: number): void
   const file = fileOf(caller, descriptor, 'ftruncate');
   if ((file.flags & WRITES) === 0) throw fileError('EINVAL', 'ftruncate');
   resize(file, size);
-  afterChange(caller, 'truncate', file.inode);
+  afterChange(caller, 'truncate', file);
 }
 
 /** Reads from the current position to the end. */

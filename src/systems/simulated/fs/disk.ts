@@ -26,6 +26,8 @@ export interface OpenFile {
   disk: Disk;
   readonly inode: Inode;
   readonly flags: number;
+  /** The name with which the file was opened. */
+  readonly name: string;
   position: number;
 }
 

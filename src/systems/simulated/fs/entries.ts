@@ -130,7 +130,7 @@ function remove(caller: Caller, place: Existing): void {
   requireChangeableEntry(caller, place);
   if (inode !== disk.tree.root) disk.tree.setEntry(directory, name, null);
   else if (disk === caller.machine.disk) caller.main.hasRemovedDir = true;
-  afterChange(caller, 'unlink');
+  afterChange(caller, 'unlink', { name });
 }
 
 function removeAll(caller: Caller, path: Path): void {
@@ -165,7 +165,7 @@ function rename(caller: Caller, from: Path, to: Path): void {
     source.disk.tree.setEntry(source.directory, source.name, null);
     target.disk.tree.setEntry(target.directory, target.name, source.inode);
   }
-  afterChange(caller, 'rename');
+  afterChange(caller, 'rename', { name: target.name });
 }
 
 function copyFile(caller: Caller, from: Path, to: Path, mode: number): void {

@@ -94,7 +94,13 @@ export function notifyWatchers({ environment }: Caller, modified?: Inode): void 
 }
 
 /** Reports a change to a disk. Throws if the process has died at that point, so that no further step follows. */
-export function afterChange(caller: Caller, call: SystemCall, modified?: Inode): void {
+export function afterChange(
+  caller: Caller,
+  call: SystemCall,
+  { name = '', inode: modified }: Partial<Pick<Place, 'name' | 'inode'>> = {},
+  data?: Buffer,
+): void {
+  caller.environment.recorder?.local(caller, 'file', call, name, data);
   notifyWatchers(caller, modified);
   caller.afterCall(call);
   if (caller.isDead) throw new Error('the process has exited');

@@ -18,6 +18,7 @@ import { selectsBinary } from '../runtime/linux.ts';
 import { mapComment, publishMap, recordCompiled } from '../source-maps.ts';
 import { project } from './typescript.ts';
 import { outside } from '../world.ts';
+import { currentProcess } from '../process.ts';
 
 /** The variables of a module. `$mport` is as long as `import`, so that positions in the code stay valid. */
 const LOCALS = [
@@ -184,9 +185,10 @@ function toFunction(
   names: readonly (typeof LOCALS)[number][] = LOCALS,
 ): CompiledModule['run'] {
   try {
-    const run = compileFunction(redirectImports(code), names, { filename });
+    const body = redirectImports(code);
+    const run = compileFunction(body, names, { filename });
     return (locals) =>
-      run.apply(
+      (currentProcess()?.environment.recorder?.code.probed(filename, body, names) ?? run).apply(
         locals.exports,
         names.map((name) => locals[name]),
       );

@@ -151,10 +151,12 @@ export class Connection {
       ]);
     aimAt(network.destinationOf(host));
     client.destinations = [client.remoteIp];
+    const recordResult = process.environment.recorder?.connect(process, machine);
     const report = (error: ConnectError | null, afterMs: number): Event =>
       world.schedule(world.nowMs + afterMs, process, () => {
         if (client.isClosed) return;
         if (error !== null) client.close();
+        recordResult?.(error);
         onResult(error);
       });
     client.#connectTimeout = report('ETIMEDOUT', GIVE_UP_MS.connect);
@@ -236,10 +238,15 @@ export class Connection {
     const parts = isBytes ? [segment] : segment;
     for (const part of parts) this.process.world.traceBytes(part);
     const onArrival = this.#network.record(
-      this.process.machine.id,
+      this.process,
       this.remoteMachine,
       statement?.describe ??
         (isBytes ? this.#describer.add(segment) : () => describeMessage(parts, 'ZeroMQ')),
+      {
+        link: (this.#isServer && this.#peer) || this,
+        isFromServer: this.#isServer,
+        site: statement?.site,
+      },
     );
     if (!isBytes || !this.#network.splitsChunks) return this.#enqueue(segment, onArrival);
     const random = this.#network.randomOf(this.process.machine.id, this.remoteMachine);

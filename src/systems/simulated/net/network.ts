@@ -24,6 +24,7 @@ import { CLIENT_MACHINE, currentProcess, refuse, refuseWith } from '../process.t
 import { tryOr } from '../fs/disk.ts';
 import { outside } from '../world.ts';
 import { addressIn, describeOutsideServer } from './outside.ts';
+import type { Channel, OnArrival } from '../recording/recorder.ts';
 
 export const LOOPBACK = '127.0.0.1';
 
@@ -390,10 +391,25 @@ export class SimulatedNetwork implements Network {
    * arrival, or null if the run is not traced.
    */
   record(
+    sender: SimulatedProcess,
+    to: number,
+    describe: () => readonly [type: string, content: string],
+    channel: Channel,
+  ): OnArrival | null {
+    const [{ recorder }, from] = [this.#environment, sender.machine.id];
+    if (recorder === undefined) return this.#trace(from, to, describe);
+    const description = describe();
+    return recorder.send(
+      { ...channel, sender, to, description },
+      this.#trace(from, to, () => description),
+    );
+  }
+
+  #trace(
     from: number,
     to: number,
     describe: () => readonly [type: string, content: string],
-  ): ((lost?: 'partition' | 'crash') => void) | null {
+  ): OnArrival | null {
     this.count('data', from, to);
     if (this.messages === null || this.messages.length >= MESSAGES_MAX) return null;
     if (!this.#isBetweenNodes(from, to)) return null;

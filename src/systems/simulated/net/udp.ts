@@ -155,7 +155,9 @@ class UdpHandle {
     world.traceBytes(bytes);
     network.carriesUdp ||=
       target !== machine.id && machine.id !== CLIENT_MACHINE && target !== CLIENT_MACHINE;
-    const onArrival = network.record(machine.id, target, () => describeMessage([bytes], 'UDP'));
+    const onArrival = network.record(this.#process, target, () => describeMessage([bytes], 'UDP'), {
+      link: this,
+    });
     const { ms, isDropped } = network.travel(machine.id, target);
     if (isDropped) return null;
     return world.schedule(world.nowMs + ms, null, () => {

@@ -1,6 +1,7 @@
 // Derives a process's own classes from the native ones of a SQLite package. Their instances are native
 // objects, so the package still checks the arguments and converts the values.
 
+import { inspect } from 'node:util';
 import { refuse } from '../process.ts';
 import type { SqliteConnection } from './connection.ts';
 import type { Sql } from './text.ts';
@@ -13,6 +14,8 @@ export type Method = (...args: unknown[]) => unknown;
 interface Binding {
   readonly connection: SqliteConnection;
   readonly words: string;
+  /** The source text of a statement. */
+  readonly text?: string;
 }
 
 /** Handles a method call. `native` is the original method, bound to `self`. */
@@ -23,8 +26,12 @@ export type Handler = (
 
 const bindings = new WeakMap<object, Binding>();
 
-export function bind(object: object, connection: SqliteConnection, words = ''): object {
-  bindings.set(object, { connection, words });
+export function bind(
+  object: object,
+  connection: SqliteConnection,
+  { words, text }: Pick<Sql, 'words' | 'text'> = { words: '', text: '' },
+): object {
+  bindings.set(object, { connection, words, text });
   return object;
 }
 
@@ -66,10 +73,24 @@ function withSimulatedPath(value: unknown, connection: SqliteConnection): unknow
   return value;
 }
 
+function recordStatement(
+  { process }: SqliteConnection,
+  text: string,
+  args: readonly unknown[] = [],
+): void {
+  process.environment.recorder?.local(
+    process,
+    'local',
+    '',
+    args.length === 0 ? text : `${text} ${inspect(args)}`,
+  );
+}
+
 function execute(
-  { connection, words, native }: Binding & { native: Method },
+  { connection, words, text, native }: Binding & { native: Method },
   ...args: unknown[]
 ): unknown {
+  if (text && !connection.isInternal) recordStatement(connection, text, args);
   const result = connection.execute(words, () => native(...args));
   return words.includes('database_list') ? withSimulatedPath(result, connection) : result;
 }
@@ -108,8 +129,10 @@ export function simulateClasses(
     close: ({ connection, native }) => connection.close(native),
     exec({ connection, native }, script: unknown) {
       if (typeof script !== 'string') return void native(script);
-      for (const sql of statementsOf(script))
+      for (const sql of statementsOf(script)) {
+        recordStatement(connection, sql.text);
         connection.execute(sql.words, () => native(confine(sql)));
+      }
     },
     prepare({ connection, native }, source: unknown, ...rest) {
       if (typeof source !== 'string') return native(source, ...rest);
@@ -117,7 +140,7 @@ export function simulateClasses(
       const text = confine(sql) + source.slice(sql.text.length);
       const statement = connection.call(sql.words, () => native(text, ...rest)) as object;
       Object.setPrototypeOf(statement, Statement.prototype);
-      return bind(statement, connection, sql.words);
+      return bind(statement, connection, sql);
     },
     ...handlers,
   };

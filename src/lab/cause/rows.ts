@@ -1,0 +1,127 @@
+// Condenses recorded steps to the rows of a report.
+
+import { formatTime } from '../../base/numbers.ts';
+import type { CauseStep } from '../run/cause.ts';
+import type { RecordedStep, Transfer } from '../run/recording.ts';
+import { CLIENTS } from '../run/recording.ts';
+import type { Trail } from './trail.ts';
+import { blur, indexOfValue } from './trail.ts';
+
+const TEXT_MAX = 72;
+/** A healthy network is much faster than this. */
+const LATE_MS = 50;
+/** Two equal steps are shown in full, because the second one may be the bug. */
+const REPEATS_MIN = 3;
+const ROWS_MAX = 24;
+
+export interface Row {
+  readonly step: CauseStep;
+  /** It is the same for steps that did the same with the followed values, in any run. */
+  readonly key: string;
+  readonly carries: boolean;
+}
+
+/** Shortens text to its start and to the surroundings of a followed value. */
+function excerptOf(trail: Trail, { label, text }: Transfer): string {
+  const isRedundant = /^(?:TCP|UDP|ZeroMQ)$/.test(label) || text.includes(`"${label}"`);
+  const line = `${isRedundant ? '' : label} ${text}`
+    .replace(/[\s\p{Cc}\uFFFD]+/gu, ' ')
+    .replace(/"(\w+)":/g, '$1:')
+    .replace(/\b([\da-f]{4})[\da-f-]{28,}/g, '$1…')
+    .trim();
+  if (line.length <= TEXT_MAX) return line;
+  const [value] = trail.valuesIn(line);
+  const end = value === undefined ? 0 : indexOfValue(line, value) + value.length + 2;
+  if (end <= TEXT_MAX) return `${line.slice(0, TEXT_MAX)}…`;
+  return `${line.slice(0, (2 * TEXT_MAX) / 3)}…${line.slice(end - TEXT_MAX / 3, end)}${end < line.length ? '…' : ''}`;
+}
+
+function problemOf({ kind, peer, isRefused, atMs, arrivedMs, reply }: RecordedStep): string | null {
+  if (peer === undefined) return null;
+  if (kind === 'connect') return isRefused ? 'refused' : 'never connected';
+  if (arrivedMs === undefined && reply === undefined) return 'not delivered';
+  if (kind === 'request' && reply?.arrivedMs === undefined)
+    return reply ? 'reply lost' : 'no reply';
+  const delayMs = (arrivedMs ?? atMs) - atMs;
+  const replyMs = (reply?.arrivedMs ?? 0) - (reply?.atMs ?? 0);
+  if (delayMs >= LATE_MS) return `${formatTime(delayMs)} late`;
+  return replyMs >= LATE_MS ? `reply ${formatTime(replyMs)} late` : null;
+}
+
+export function toRow(trail: Trail, recorded: RecordedStep): Row {
+  const { atMs, node, peer, label, text, reply } = recorded;
+  const [place, problem] = [trail.placeOf(recorded), problemOf(recorded)];
+  const step = {
+    atMs,
+    node,
+    ...(peer !== undefined && { peer }),
+    text: excerptOf(trail, recorded),
+    ...(reply && { reply: excerptOf(trail, reply) }),
+    ...(problem !== null && { problem }),
+    ...(place !== undefined && { place }),
+  };
+  const values = [`${label} ${text}`, reply?.text ?? ''].map((each) => trail.valuesIn(each));
+  const name = blur(label || (recorded.point?.stack[0] ?? text));
+  const key = JSON.stringify([
+    node,
+    peer,
+    place,
+    name,
+    values,
+    reply?.label,
+    problem?.replace(/\d.*/, ''),
+  ]);
+  return { step, key, carries: values.flat().length > 0 };
+}
+
+/** Joins the consecutive file calls of one line, as in `open, write, fsync`. */
+function joinFileCalls(trail: Trail, steps: readonly RecordedStep[]): RecordedStep[] {
+  const joined: RecordedStep[] = [];
+  for (const step of steps) {
+    const last = joined.at(-1);
+    const continues =
+      last?.kind === 'file' &&
+      step.kind === 'file' &&
+      last.node === step.node &&
+      trail.placeOf(last) === trail.placeOf(step) &&
+      step.atMs - last.atMs < LATE_MS &&
+      !last.label.split(', ').includes(step.label);
+    if (!continues) joined.push(step);
+    else
+      joined.splice(-1, 1, {
+        ...last,
+        label: `${last.label}, ${step.label}`,
+        text: step.label === 'write' ? step.text : last.text,
+      });
+  }
+  return joined;
+}
+
+/** The history already has the exchanges with clients. */
+export const toRows = (trail: Trail, steps: readonly RecordedStep[]): Row[] =>
+  joinFileCalls(trail, steps)
+    .filter(({ node, peer }) => node !== CLIENTS && peer !== CLIENTS && node !== peer)
+    .map((step) => toRow(trail, step));
+
+/** Replaces each series of equal rows, such as retries, with its first row and a count. */
+export function foldRepeats(rows: readonly Row[]): Row[] {
+  const series = new Map<string, Row[]>();
+  const keyOf = ({ key, step }: Row): string => key + blur(step.text + (step.reply ?? ''));
+  for (const row of rows) if (!series.get(keyOf(row))?.push(row)) series.set(keyOf(row), [row]);
+  return rows.flatMap((row) => {
+    const all = series.get(keyOf(row)) ?? [];
+    if (all.length < REPEATS_MIN) return row;
+    const repeats = { times: all.length, untilMs: all.at(-1)?.step.atMs ?? 0 };
+    return row === all[0] ? { ...row, step: { ...row.step, repeats } } : [];
+  });
+}
+
+/** Keeps the rows that fit in a report. Those with a followed value or a problem come first. */
+export function limitRows(rows: readonly Row[]): CauseStep[] {
+  const rankOf = ({ carries, step }: Row): number =>
+    2 * Number(carries) + Number('problem' in step);
+  const kept = new Set(
+    rows.toSorted((left, right) => rankOf(right) - rankOf(left)).slice(0, ROWS_MAX),
+  );
+  return rows.filter((row) => kept.has(row)).map(({ step }) => step);
+}

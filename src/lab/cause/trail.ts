@@ -1,0 +1,194 @@
+// Selects the steps of a recorded run that handled the values of a failure. These are guesses, which
+// decide only what a report shows.
+
+import { operationsOf } from 'linlab/porcupine';
+import type { RecordedStep, Recording } from '../run/recording.ts';
+import { CLIENTS } from '../run/recording.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
+import type { FailedRun } from '../shrink/state.ts';
+import { RULE_PREFIX } from '../run/custom-violation.ts';
+
+export interface RecordedRun extends FailedRun {
+  readonly recording: Recording;
+}
+
+/** An exchange that recurs this often without a followed value is polling. */
+const POLLS_MIN = 3;
+/** A step this close to one with a followed value belongs to the same work, as a commit does. */
+const NEIGHBOR_MS = 10;
+
+const SIZE_MAX = { operations: 12, faults: 3 } as const;
+
+/** In a larger scenario, most steps have nothing to do with the failure. */
+export const isSmall = (scenario: Scenario): boolean =>
+  countPlannedOperations(scenario) <= SIZE_MAX.operations &&
+  scenario.faults.length <= SIZE_MAX.faults;
+
+const FRESH_VALUE = /^\d+\.$/;
+
+function stringsIn(value: unknown): string[] {
+  if (typeof value === 'string') return value === '' ? [] : [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
+}
+
+/** Finds a value as a whole word, so that `1.` does not match `21.`, `1.5` or an IP address. */
+export function indexOfValue(text: string, value: string): number {
+  const escaped = value.replace(/[^\w\s]/g, '\\$&');
+  // Appended values follow each other without a separator.
+  const pattern = FRESH_VALUE.test(value)
+    ? `(?<!\\d)${escaped}(?=(?:\\d+\\.)*(?!\\d))`
+    : `(?<!\\w)${escaped}(?!\\w)`;
+  return text.search(new RegExp(pattern));
+}
+
+/** Returns the arguments of the conflicting operations, narrowed to the unique ones and to those that the verdict names. */
+export function valuesOf({ outcome, judgement }: FailedRun): string[] {
+  const operations = operationsOf(outcome.history);
+  const argumentsOf = (some: typeof operations): string[] =>
+    some.flatMap(({ input }) => stringsIn({ ...input, kind: null }));
+  const [all, core] = [
+    argumentsOf(operations),
+    argumentsOf(judgement.core.flatMap((index) => operations[index] ?? [])),
+  ];
+  const filters = [
+    (value: string) => FRESH_VALUE.test(value),
+    (value: string) => core.includes(value),
+    (value: string) => indexOfValue(judgement.explanation, value) >= 0,
+  ];
+  // A rule may name an ID that the system has chosen.
+  const results = judgement.anomaly?.startsWith(RULE_PREFIX)
+    ? outcome.history.flatMap(({ output }) => stringsIn(output))
+    : [];
+  const ids = results.filter(
+    (value) => /\d/.test(value) && indexOfValue(judgement.explanation, value) >= 0,
+  );
+  const sent = filters.reduce(
+    (values, keeps) => (values.some(keeps) ? values.filter(keeps) : values),
+    all,
+  );
+  return [...new Set([...ids, ...sent])];
+}
+
+/** Hides random IDs and timestamps, which differ between repetitions of a step. */
+export const blur = (text: string): string =>
+  text.replace(/[\w:+-]{6,}(?:\.\d+)?/g, (word) => (/\d/.test(word) ? '…' : word));
+
+export const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boolean =>
+  peer !== undefined && (kind === 'request' ? reply?.arrivedMs : arrivedMs) === undefined;
+
+const originOf = ({ node, peer, places }: RecordedStep): string => [node, peer, ...places].join();
+const shapeOf = (step: RecordedStep): string =>
+  [originOf(step), blur(step.label), blur(step.text)].join();
+
+/** Drops the first start, and the work for those final reads that the verdict does not name. */
+function stepsOfScenario({
+  recording,
+  outcome: { history },
+  judgement,
+}: RecordedRun): RecordedStep[] {
+  const lastMs = history.findLast(({ process }) => process < FIRST_PROBE_PROCESS)?.time ?? 0;
+  const conflict = operationsOf(history).filter((_, index) => judgement.core.includes(index));
+  const isInConflict = ({ atMs }: RecordedStep): boolean =>
+    conflict.some(
+      ({ call, return: end }) =>
+        (history[call]?.time ?? 0) <= atMs && atMs < (history[end ?? -1]?.time ?? 0),
+    );
+  const reads = recording.steps.filter((step) => step.node === CLIENTS && step.atMs >= lastMs);
+  const isDuring = (
+    step: RecordedStep,
+    { peer, arrivedMs = Infinity, reply }: RecordedStep,
+  ): boolean =>
+    (step.node === peer || (step.peer === peer && step.kind === 'message')) &&
+    arrivedMs <= step.atMs &&
+    step.atMs <= (reply?.atMs ?? -1) + (step.node === peer ? 0 : NEIGHBOR_MS);
+  const steps = recording.steps.filter(({ atMs }) => atMs >= 0);
+  // Background work may coincide with a read, but the read's own work recurs with every read.
+  const during = new Set<RecordedStep>();
+  const readsByOrigin = new Map<string, Set<RecordedStep>>();
+  for (const step of steps) {
+    const [read, origin] = [reads.findLast((each) => isDuring(step, each)), step.places.join()];
+    if (read === undefined) continue;
+    during.add(step);
+    readsByOrigin.set(origin, (readsByOrigin.get(origin) ?? new Set<RecordedStep>()).add(read));
+  }
+  const servesRead = (step: RecordedStep): boolean =>
+    during.has(step) &&
+    (readsByOrigin.get(step.places.join())?.size ?? 0) >= Math.min(2, reads.length);
+  return steps.filter((step) => !reads.includes(step) && (isInConflict(step) || !servesRead(step)));
+}
+
+/** Follows values through similar runs, which together show what is routine. */
+export class Trail {
+  readonly values: readonly string[];
+  /** From this time on, the work on another value may disturb a followed one. */
+  readonly #firstMs: number;
+  readonly #polls = new Set<string>();
+  /** The distinct stacks that have each innermost frame. */
+  readonly #stacks = new Map<string, Map<string, readonly string[]>>();
+
+  constructor(values: readonly string[], runs: readonly RecordedRun[]) {
+    this.values = values;
+    this.#firstMs = Math.min(
+      ...runs.flatMap(({ recording, outcome }) => [
+        recording.steps.find((step) => step.atMs >= 0 && this.carries(step))?.atMs ?? 0,
+        ...outcome.faultPeriods.map(({ fromMs }) => fromMs - NEIGHBOR_MS),
+      ]),
+    );
+    for (const run of runs) {
+      const counts = new Map<string, number>();
+      for (const step of stepsOfScenario(run)) {
+        if (hasFailed(step) || this.carries(step) || step.kind === 'file') continue;
+        const shape = shapeOf(step);
+        counts.set(shape, (counts.get(shape) ?? 0) + 1);
+        if (counts.get(shape) === POLLS_MIN) this.#polls.add(shape).add(originOf(step));
+      }
+      for (const { places } of run.recording.steps) {
+        const stacks = this.#stacks.get(places[0] ?? '') ?? new Map<string, readonly string[]>();
+        this.#stacks.set(places[0] ?? '', stacks.set(places.join(), places));
+      }
+    }
+  }
+
+  valuesIn(text: string): string[] {
+    return this.values.filter((value) => indexOfValue(text, value) >= 0);
+  }
+
+  carries({ label, text, reply }: RecordedStep): boolean {
+    return this.valuesIn(`${label} ${text} ${reply?.text ?? ''}`).length > 0;
+  }
+
+  /** Returns the innermost frame, or the caller if that frame is in a helper that several lines call. */
+  placeOf({ places }: RecordedStep): string | undefined {
+    const others = [...(this.#stacks.get(places[0] ?? '')?.values() ?? [])];
+    return (
+      places.find((place, depth) => others.some((other) => (other[depth] ?? place) !== place)) ??
+      places[0]
+    );
+  }
+
+  /** Returns the steps of a run without polling. It includes the requests of the scenario's clients. */
+  stepsOf(run: RecordedRun): RecordedStep[] {
+    const steps = stepsOfScenario(run);
+    const others = run.outcome.history
+      .flatMap(({ input }) => stringsIn(input))
+      .filter((value) => FRESH_VALUE.test(value));
+    const isUnrelated = (step: RecordedStep): boolean =>
+      this.#polls.has(step.kind === 'connect' ? originOf(step) : shapeOf(step)) ||
+      (step.atMs < this.#firstMs &&
+        others.some((value) => indexOfValue(`${step.label} ${step.text}`, value) >= 0));
+    const kept = new Set(
+      steps.filter((step) => step.node === CLIENTS || this.carries(step) || !isUnrelated(step)),
+    );
+    const carriers = new Set(steps.filter((step) => this.carries(step)).map(shapeOf));
+    const latest = new Map<string, RecordedStep>();
+    for (const step of steps.filter(({ kind }) => kind === 'request' || kind === 'local')) {
+      const pair = [latest.get(step.node) ?? step, step] as const;
+      latest.set(step.node, step);
+      if (step.atMs - pair[0].atMs > NEIGHBOR_MS || !pair.some((each) => this.carries(each)))
+        continue;
+      for (const each of pair) if (!carriers.has(shapeOf(each))) kept.add(each);
+    }
+    return steps.filter((step) => kept.has(step));
+  }
+}

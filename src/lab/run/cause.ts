@@ -1,0 +1,83 @@
+// The evidence that relates a failure to the user's code. A place is a `file:line`.
+
+/** One step of a program, as a report shows it. */
+export interface CauseStep {
+  readonly atMs: number;
+  /** The name of the node that took the step. */
+  readonly node: string;
+  /** The name of the receiver of a message. */
+  readonly peer?: string;
+  readonly text: string;
+  readonly reply?: string;
+  /** What went wrong, such as `refused` or `reply lost`. */
+  readonly problem?: string;
+  readonly place?: string;
+  /** Present if the step stands for several equal ones. */
+  readonly repeats?: { readonly times: number; readonly untilMs: number };
+}
+
+/** The steps between which a fault must start to cause the failure. A limit is absent if none was found. */
+export interface FaultWindow {
+  /** The index of the fault in the scenario. */
+  readonly fault: number;
+  readonly after?: CauseStep;
+  readonly before?: CauseStep;
+}
+
+/** What only one of two runs did, from their first difference on. */
+export interface RunDifference {
+  readonly steps: readonly CauseStep[];
+  /** The places of the statements that the other run never executed. */
+  readonly places: readonly string[];
+}
+
+/** A comparison of a failure with a similar run that passes. */
+export interface Comparison {
+  /** How the passing scenario differs, such as `without the crash`. */
+  readonly change: string;
+  readonly failing: RunDifference;
+  readonly passing: RunDifference;
+}
+
+/** The evidence for the cause of a failure. It has no influence on the verdict. */
+export interface Cause {
+  /** The generated values that the failure concerns. */
+  readonly values: readonly string[];
+  /** The steps that handled these values, in order. */
+  readonly steps: readonly CauseStep[];
+  /** The number of further steps that did not fit. */
+  readonly omitted: number;
+  readonly windows: readonly FaultWindow[];
+  readonly comparison?: Comparison;
+  /** The source text of each place above and of the lines around it. */
+  readonly source: Readonly<Record<string, string>>;
+}
+
+export function splitPlace(place: string): [file: string, line: number] {
+  const colon = place.lastIndexOf(':');
+  return [place.slice(0, colon), Number(place.slice(colon + 1))];
+}
+
+const CONTEXT_LINES = 3;
+
+/** Returns the places of the excerpt around a place. Some may be outside the file. */
+export function placesAround(place: string): string[] {
+  const [file, line] = splitPlace(place);
+  return Array.from(
+    { length: 2 * CONTEXT_LINES + 1 },
+    (_, nth) => `${file}:${String(line - CONTEXT_LINES + nth)}`,
+  );
+}
+
+/** Returns the places that a cause names, the most telling first. */
+export function placesOf({ steps, windows, comparison }: Omit<Cause, 'source'>): string[] {
+  const sides = comparison === undefined ? [] : [comparison.failing, comparison.passing];
+  const places = [
+    ...(comparison?.failing.places ?? []),
+    ...sides.map((side) => side.steps[0]?.place),
+    ...windows.flatMap(({ after, before }) => [after?.place, before?.place]),
+    ...(comparison?.passing.places ?? []),
+    ...[...sides.flatMap((side) => side.steps), ...steps.toReversed()].map(({ place }) => place),
+  ];
+  return [...new Set(places)].filter((place) => place !== undefined);
+}

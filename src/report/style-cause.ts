@@ -1,0 +1,25 @@
+// Styles for the evidence, the sequence diagram and the source listings of a failure.
+
+export const CAUSE_STYLE = `
+.cause{display:grid;grid-template-columns:minmax(0,4fr) minmax(0,3fr);gap:0 24px;font-size:13.5px;line-height:1.4}
+.finding:has(.cause)>header h3,.finding[open]:has(.cause)>summary .faults{display:none}
+.cause h2{margin:10px 0 5px}.cause summary{padding:4px 0}
+.evidence{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:3px 12px;margin:0}
+.evidence dt{font-weight:650}.evidence dd{margin:0}.evidence code{background:var(--lane);border-radius:3px;padding:0 2px}
+.sequence{width:100%;border-collapse:collapse;font-size:13px}
+.sequence :is(td,th){padding:2px 6px;border:0;vertical-align:middle;position:static;white-space:normal}
+.sequence td:last-child{width:100%;overflow-wrap:anywhere}.sequence code{overflow-wrap:anywhere}
+.sequence .at{color:var(--dim);text-align:right;white-space:nowrap;font-weight:400}
+.sequence .node{white-space:nowrap;text-align:center;min-width:40px}
+.sequence td.track{--west:transparent;--east:transparent;text-align:center;font-size:11px;background:linear-gradient(90deg,var(--west) 50%,var(--east) 50%) center/100% 1.5px no-repeat,linear-gradient(var(--life),var(--life)) center/1px 100% no-repeat}
+.sequence td.west{--west:currentColor}.sequence td.east{--east:currentColor}
+.sequence a{float:right;margin-left:10px;font-size:12px}.sequence .reply{color:var(--dim)}
+.troubled :is(.track,strong){color:var(--bad)}.decisive{font-weight:650}
+.cause .injected{background:var(--doubt-fill)}.cause .only-pass{background:var(--good-fill)}.cause .only-failure{background:var(--bad-fill)}.cause .stepped{background:var(--lane)}
+.listing{margin:0 0 10px;border:1px solid var(--rule);border-radius:7px;background:var(--card);overflow:hidden;font-size:13px}
+.listing figcaption{max-width:none;padding:3px 10px;border-bottom:1px solid var(--rule);font-weight:650;overflow-wrap:anywhere}
+.listing ol{margin:0;padding:0}.listing li{display:flex;gap:10px;padding-right:8px;align-items:baseline}
+.listing li::before{content:attr(value);flex:0 0 34px;text-align:right;color:var(--dim);font-size:11px}
+.listing code{flex:1;white-space:pre-wrap}.listing em{font-size:11px}
+.listing .resumed{border-top:1px dashed var(--life)}.listing :target{outline:2px solid var(--accent);outline-offset:-2px}
+@media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence a{float:none;display:block;margin:0}.sequence th.node{min-width:0;padding:2px 0;writing-mode:vertical-rl}}`;

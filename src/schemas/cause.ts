@@ -1,0 +1,39 @@
+// The schema of the evidence for the cause of a failure.
+
+import * as z from 'zod';
+import { count } from '../lab/scenario/schema-parts.ts';
+
+const optionalText = (description: string) => z.exactOptional(z.string()).describe(description);
+
+const step = z.strictObject({
+  atMs: z.number(),
+  node: z.string().describe('Name of the node that took the step.'),
+  peer: optionalText('Name of the receiver.'),
+  text: z.string(),
+  reply: optionalText('Excerpt of the reply.'),
+  problem: optionalText('What went wrong, such as refused.'),
+  place: optionalText("The user's code that started the step, as file:line."),
+  repeats: z.exactOptional(z.strictObject({ times: count('Equal steps.'), untilMs: z.number() })),
+});
+
+const difference = z.strictObject({
+  steps: z.array(step).describe('First steps that the other run did not take.'),
+  places: z.array(z.string()).describe('First statements that the other run did not execute.'),
+});
+
+const window = z.strictObject({
+  fault: count('Index of the fault in the scenario.'),
+  after: z.exactOptional(step),
+  before: z.exactOptional(step),
+});
+
+export const causeSchema = z.strictObject({
+  values: z.array(z.string()).describe('Generated values that the failure concerns.'),
+  steps: z.array(step).describe('Steps that handled these values.'),
+  omitted: count('Further steps that did not fit.'),
+  windows: z.array(window).describe('Steps between which a fault must start to cause the failure.'),
+  comparison: z
+    .exactOptional(z.strictObject({ change: z.string(), failing: difference, passing: difference }))
+    .describe('Differences from a similar run that passes.'),
+  source: z.record(z.string(), z.string()).describe('Source text, by file:line.'),
+});

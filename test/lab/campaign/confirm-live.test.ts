@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { confirmLive } from '../../../src/lab/campaign/confirm-live.ts';
+import type { Finding } from '../../../src/lab/campaign/finding-types.ts';
+import type { RunOptions } from '../../../src/lab/run/outcome.ts';
+import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
+import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
+import { scenarioWith } from '../../systems/simulated/systems.ts';
+
+it.each([
+  ['an irreversible failure with a short wait', 70_000, 500, [{ waitMsMax: 2500 }], { live: true }],
+  ['a missing item with the whole wait', 20_000, 20_001, [{}], { live: true }],
+  [
+    'nothing that takes over a minute',
+    70_000,
+    70_001,
+    [],
+    { live: null, liveError: 'a run takes 70.1 s' },
+  ],
+  [
+    'nothing that needs settleMs',
+    undefined,
+    1_200_000,
+    [],
+    { live: null, liveError: expect.stringContaining('settleMs') },
+  ],
+])('a confirmation tries %s', async (_, settleMs, waitedMs, expectedRuns, expected) => {
+  const runs: RunOptions[] = [];
+  const execute = async (_scenario: unknown, options: RunOptions) => {
+    runs.push(options);
+    return { ...EMPTY_OUTCOME, complaint: { anomaly: 'lost', sentence: '', core: [] } };
+  };
+  const system = {
+    eventual: { settleMs },
+    start: async () => ({ execute, stop: async () => undefined }),
+  };
+  const finding = {
+    signature: 'lost',
+    scenario: scenarioWith([]),
+    record: { history: [], virtualMs: 100, waitedMs },
+  };
+  const result = await confirmLive(
+    system as unknown as SystemUnderTest,
+    finding as unknown as Finding,
+    { guarantees: ['linearizable'] },
+    new AbortController().signal,
+  );
+  expect([runs, result]).toEqual([expectedRuns, expected]);
+});

@@ -1,0 +1,190 @@
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { buildSync } from 'esbuild';
+import { models } from 'linlab/porcupine';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { system as jobs } from '../../../examples/jobs.ts';
+import { formatScenario, parseRun, parseScenario } from '../../../src/builtin/formats.ts';
+import { causeLines, narrateRun, renderRunReport } from '../../../src/builtin/reports.ts';
+import type { RunRecord, Scenario, SystemUnderTest } from '../../../src/index.ts';
+import { defineSystem, fresh } from '../../../src/index.ts';
+import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { replayScenario } from '../../../src/lab/replay/replay.ts';
+import { shrink } from '../../../src/lab/shrink/shrink.ts';
+import { loadShrinkOptions } from '../../../src/lab/shrink/system-options.ts';
+import { formatRun } from '../../../src/schemas/run.ts';
+import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
+import { createPageOpener } from '../../report/chromium.ts';
+import { findOverflowingElements } from '../../report/overflow.ts';
+import { missing } from '../../setup/prerequisites.ts';
+import { scenarioWith } from '../../systems/simulated/systems.ts';
+
+const explain = async (system: SystemUnderTest, scenario: Scenario): Promise<RunRecord> =>
+  (await replayScenario({ system, scenario, host: 'sim', isExact: true, needsCause: true })).record;
+
+const add = (element: string) => ({ kind: 'add', element });
+
+describe('a worker that crashes during an acknowledged job', () => {
+  // The read only positions the crash.
+  const scenario = scenarioWith([add('1.'), { kind: 'read', afterMs: 28 }], {
+    replicas: 2,
+    guarantees: ['at-least-once'],
+    faults: [
+      { kind: 'crash', target: 1, after: { event: 'answers', nth: 2 }, atMs: 0, forMs: 100 },
+    ],
+  });
+  let record: RunRecord;
+  beforeAll(async () => void (record = await explain(jobs, scenario)));
+
+  it('has a window and a comparison that name its own lines', () => {
+    expect(causeLines(record)).toEqual([
+      expect.stringMatching(/^Fault: worker0 crashes/),
+      "Fails if: the fault starts after worker0's `POST /ack/1.` (jobs-worker.mjs:16) and before worker0's `POST /record/1.` (jobs-worker.mjs:18)",
+      expect.stringMatching(
+        /^A run passes: without the crash fault, and has worker0 → n0 `POST \/record\/1\.`/,
+      ),
+      expect.stringMatching(/^Only the pass ran: jobs-worker.mjs:18 `await call/),
+    ]);
+    expect(narrateRun(record)).toEqual(expect.arrayContaining(causeLines(record)));
+  });
+
+  it('follows the job, without polling or repeated final reads', () => {
+    expect(record.cause?.steps).toMatchObject([
+      {
+        node: 'n0',
+        text: expect.stringMatching(/write.*"1\."/),
+        place: 'examples/jobs-server.mjs:18',
+      },
+      { node: 'worker0', peer: 'n0', text: 'POST /take', reply: 'HTTP 200 "1."' },
+      { text: 'POST /ack/1.' },
+      { place: 'examples/jobs-server.mjs:25' },
+    ]);
+    expect(narrateRun(record).filter((line) => /s {2}final-n0/.test(line))).toHaveLength(1);
+  });
+
+  it('has the same trace hash while it is recorded', async () => {
+    const outcome = await withSystem(jobs, 'sim', (sim) =>
+      sim.execute(scenario, { recording: true }),
+    );
+    expect(outcome.traceHash).toBe(record.traceHash);
+  });
+
+  it('keeps its evidence in a run file', () => {
+    expect(parseRun(formatRun(record), 'run.json').cause).toEqual(record.cause);
+  });
+
+  it('shrinks to one operation and a fault at a step', async () => {
+    const options = { ...(await loadShrinkOptions(jobs)), scenario, signature: 'lost' };
+    const shrunk = await withSystem(jobs, 'sim', ({ execute }) => shrink({ ...options, execute }));
+    expect(parseScenario(formatScenario(shrunk.scenario), 'shrunk.json')).toMatchObject({
+      clients: [{ operations: [{ operation: add('1.') }] }],
+      faults: [{ kind: 'crash', point: { call: 'send' } }],
+    });
+  });
+
+  it.skipIf(missing('chromium'))(
+    'has an accessible report in which source stays text',
+    async () => {
+      const markup = '</code><img src=x>';
+      const edited = parseRun(formatRun(record).replace('await sleep(20);', markup), 'run.json');
+      const pages = await createPageOpener();
+      try {
+        const page = await pages.open(
+          await renderRunReport(edited, { command: 'linlab', version: '1' }),
+          '',
+          { width: 390, keepInitialView: true },
+        );
+        expect(await page.locator('.listing').first().textContent()).toContain(markup);
+        await page.getByRole('link', { name: 'jobs-worker.mjs:16' }).click();
+        expect(await page.locator('li:target').textContent()).toContain(
+          'if (ACK_FIRST) await call',
+        );
+        expect([
+          ...(await findOverflowingElements(page)),
+          ...(await findAxeViolationsInBothThemes(page)),
+          ...pages.errors,
+        ]).toEqual([]);
+      } finally {
+        await pages.close();
+      }
+    },
+  );
+});
+
+describe('replicas of a list', () => {
+  const cwd = realpathSync(mkdtempSync(`${tmpdir()}/linlab-cause-`));
+  afterAll(() => rmSync(cwd, { recursive: true }));
+  const source = readFileSync(
+    new URL('../../../examples/sync-server.mjs', import.meta.url),
+    'utf8',
+  );
+  const systemOf = (entry: string, rest = {}) =>
+    defineSystem({
+      name: 'list',
+      cwd,
+      model: models.setall,
+      operations: { add: { element: fresh() }, read: {} },
+      guarantees: ['eventual'],
+      nodes: 2,
+      node: { entry, args: ({ id, port, nodes }) => [port, String(nodes[1 - id]?.url)] },
+      perform: async ({ url }, operation) =>
+        (
+          await fetch(
+            `${url}/items`,
+            operation.kind === 'add' ? { method: 'POST', body: operation.element } : {},
+          )
+        ).json(),
+      ...rest,
+    });
+  const outage = scenarioWith([{ ...add('1.'), afterMs: 10 }], {
+    replicas: 2,
+    faults: [{ kind: 'crash', target: 1, atMs: 0, forMs: 1000 }],
+  });
+
+  it.each([
+    ['linked', 'mjs'],
+    ['inline', 'mjs'],
+    ['inline', 'cjs'],
+  ] as const)(
+    'fold refused retries, and name the source through the %s map of a minified .%s file',
+    async (sourcemap, extension) => {
+      writeFileSync(
+        `${cwd}/list.ts`,
+        source.replace('ATTEMPTS = 1', 'ATTEMPTS: number = 4').replace('30_000', '10'),
+      );
+      const [outfile, format] = [
+        `${cwd}/dist/${sourcemap}.${extension}`,
+        extension === 'mjs' ? 'esm' : 'cjs',
+      ] as const;
+      buildSync({ entryPoints: [`${cwd}/list.ts`], outfile, format, sourcemap, minify: true });
+      expect((await explain(systemOf(outfile), outage)).cause).toMatchObject({
+        steps: [{ problem: 'refused', place: 'list.ts:15', repeats: { times: 4 } }],
+        comparison: { failing: { places: ['list.ts:18'] }, passing: { places: ['list.ts:16'] } },
+        source: { 'list.ts:18': '      await sleep(10);' },
+      });
+    },
+  );
+
+  it('follow the value that a rule names, and show no comparison if no similar run passes', async () => {
+    writeFileSync(`${cwd}/list.mjs`, source);
+    const system = systemOf('list.mjs', { rules: { never: () => expect.fail('2. is wrong') } });
+    const record = await explain(
+      system,
+      scenarioWith([add('1.'), { ...add('2.'), afterMs: 50 }], { replicas: 2 }),
+    );
+    expect(record.cause).toMatchObject({ values: ['2.'], steps: [{ text: 'POST /sync 2.' }] });
+    expect(causeLines(record)).toEqual(['Fault: none']);
+  });
+
+  it('get no verdict from a shortened wait on real processes', async () => {
+    writeFileSync(`${cwd}/mute.mjs`, source.replace('ATTEMPTS = 1', 'ATTEMPTS = 0'));
+    const outcome = await withSystem(
+      systemOf('mute.mjs', { settleMs: 3_600_000, timeoutMs: 30_000 }),
+      'live',
+      (live) => live.execute({ ...outage, faults: [] }, { waitMsMax: 1 }),
+    );
+    expect(outcome.eventual).toMatchObject([
+      { verdict: 'unknown', explanation: expect.stringContaining('waitMsMax') },
+    ]);
+  });
+});
