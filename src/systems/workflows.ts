@@ -29,11 +29,16 @@ function choosePositions(operation: Operation, seed: number): Operation {
   });
 }
 
-function findUnknownProducer(operation: Operation, kinds: readonly string[]): string | null {
-  const unknown = producersOf(operation).find((kind) => !kinds.includes(kind));
-  return unknown === undefined
+/** A saved step with an outdated reference would never be sent, and its failure would look fixed. */
+function findOutdatedReference(saved: Operation, operations: Operations): string | null {
+  const rest = new Map(referencesIn(saved).map((each) => [formatReference(each), each]));
+  for (let seed = 0; seed < SAMPLES ** 2 && rest.size > 0; seed++)
+    for (const reference of referencesIn(operations.draw(saved.kind, seed, 0)))
+      rest.delete(formatReference(reference));
+  const [outdated] = rest.values();
+  return outdated === undefined
     ? null
-    : `${operation.kind} uses resultOf('${unknown}'), but the operations are: ${kinds.join(', ')}`;
+    : `${saved.kind} uses resultOf('${outdated.$result}', '${outdated.path}'), but its definition does not. Update \`$result\` and \`path\``;
 }
 
 function findUnreachableKinds(samples: readonly Operation[], kinds: readonly string[]): string[] {
@@ -53,8 +58,11 @@ export function withWorkflows(operations: Operations, fail: (text: string) => ne
   );
   if (referencesIn(samples).length === 0) return operations;
   for (const sample of samples) {
-    const problem = findUnknownProducer(sample, kinds);
-    if (problem !== null) fail(problem);
+    const unknown = producersOf(sample).find((kind) => !kinds.includes(kind));
+    if (unknown !== undefined)
+      fail(
+        `${sample.kind} uses resultOf('${unknown}'), but the operations are: ${kinds.join(', ')}`,
+      );
   }
   const unreachable = findUnreachableKinds(samples, kinds);
   if (unreachable.length > 0)
@@ -71,6 +79,6 @@ export function withWorkflows(operations: Operations, fail: (text: string) => ne
       yield* operations.simpler(operation);
     },
     problemWith: (operation) =>
-      operations.problemWith(operation) ?? findUnknownProducer(operation, kinds),
+      operations.problemWith(operation) ?? findOutdatedReference(operation, operations),
   };
 }

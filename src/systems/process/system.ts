@@ -18,6 +18,7 @@ import { hasRules, propertyField, validateOptions } from './options.ts';
 import { unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
 import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
+import { wasSkipped } from '../shared/results.ts';
 import { triggersFor } from '../shared/triggers.ts';
 import { nodeRolesOf, databaseRolesOf } from './roles.ts';
 import { assertSupported, runScenario } from './run.ts';
@@ -177,7 +178,8 @@ class RunningProcesses implements RunningSystem {
       if (input !== undefined) kinds.set(process, input.kind);
       const kind = kinds.get(process) ?? '';
       if (type === 'ok') this.#succeededKinds.add(kind);
-      else if (type !== 'invoke' && !notes.has(kind)) notes.set(kind, note);
+      else if (type !== 'invoke' && !notes.has(kind) && !wasSkipped({ type, note }))
+        notes.set(kind, note);
     }
     const failingKind = [...notes].find(([kind]) => !this.#succeededKinds.has(kind));
     return failingKind === undefined

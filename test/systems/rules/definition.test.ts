@@ -92,3 +92,12 @@ test('a generated case gets the missing steps of a workflow once', () => {
   expect(steps[0]?.['replaces']).toBeNull();
   expect(withExpectedValues(completed, operations)).toEqual(completed);
 });
+
+test('a saved step is refused if the definition now uses another field', () => {
+  const problemWith = (path: string) =>
+    define({}).operations?.problemWith({ kind: 'cancel', id: { $result: 'place', path } });
+  expect(problemWith('id')).toBeNull();
+  expect(problemWith('orderId')).toContain(
+    "resultOf('place', 'orderId'), but its definition does not",
+  );
+});

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { models } from 'linlab/porcupine';
 import { describe, expect, test } from 'vitest';
+import { keyValueChecks } from '../../../src/builtin/systems.ts';
 import type { SettledSystem } from '../../../src/index.ts';
 import {
   Aborted,
@@ -191,6 +192,15 @@ describe('a rule', () => {
     expect(record.judgement.core).toEqual([1, 2]);
   });
 
+  test('stays violated when the history is rechecked', async () => {
+    const { judgement } = await executeOnce(
+      define(() => false),
+      'sim',
+      scenarioWith([place('a')]),
+    );
+    expect(keyValueChecks([], judgement).complaint?.anomaly).toBe('rule:paid');
+  });
+
   test('sees new processes and unchanged keys in each live run', async () => {
     const system = define(({ context }) => assert.deepEqual(Object(context).sent, ['k']), {
       operations: { put: { key: fresh() } },
@@ -236,6 +246,16 @@ describe('a workflow step', () => {
     const clients = [place('a'), cancel()].flatMap((step) => scenarioWith([step]).clients);
     const { operations } = await observe([], {}, { clients });
     expect(operations[1]).toMatchObject({ args: { id: 'id-a' }, status: 'acknowledged' });
+  });
+
+  test('does not count as a broken adapter on real processes if it is not sent', async () => {
+    const scenario = scenarioWith([place('empty'), cancel()]);
+    const { judgement } = await executeOnce(
+      define(() => true, { settleMs: 1 }),
+      'live',
+      scenario,
+    );
+    expect(judgement.explanation).toMatch(PASS);
   });
 
   test('is not sent without a result, and the history says why', async () => {
