@@ -86,13 +86,13 @@ describe('a rule', () => {
     ['throws at first', ({ nth }) => nth > 2 || fail(), PASS],
     [
       'fails briefly at the start and at the end of the wait',
-      ({ ms }) => ms % (20 * MINUTE) > 5000,
+      ({ ms }) => ms > 5000 && Math.floor(ms / MINUTE) !== 20,
       PASS,
     ],
     ['returns the results of its assertions', () => Promise.all([assert.ok(true)]), PASS],
     [
       'edits its input',
-      ({ operations: [first] }) => (first!.result.order.id += '!') === 'id-a!',
+      ({ operations: [first] }) => (Object(first).result.order.id += '!') === 'id-a!',
       PASS,
     ],
     ['breaks after 15 minutes', ({ ms }) => ms < 15 * MINUTE, /^rule:paid: .*returned false/],
@@ -104,7 +104,7 @@ describe('a rule', () => {
     ['fails an expectation', () => expect(1).toBe(2), /^rule:paid: .*expected 1 to be 2/],
     [
       'has a programming error',
-      ({ roles }) => roles['db']![0],
+      ({ roles }) => Object(roles).db[0],
       /^unknown: the rule "paid" could not be evaluated: TypeError/,
     ],
     [
