@@ -6,7 +6,7 @@ import { formatScenario } from './builtin/formats.ts';
 import { narrateRun } from './builtin/reports.ts';
 import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
-import { campaignVerdict } from './lab/campaign/verdict.ts';
+import { campaignVerdict, describePartialPass } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
 import { addFinding, campaignOutput, closeFolder, openFolder } from './runner/campaign/folder.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
@@ -30,12 +30,14 @@ import type { Workspace } from './runner/workspace.ts';
 
 /** The options of `testSystem`. */
 export interface TestOptions {
-  /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` is set. */
+  /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` or `until` is set. */
   readonly cases?: number | undefined;
   /** The name that `race` has for `cases`. Default: none. */
   readonly runs?: number | undefined;
   /** The time after which no further case starts. Shrinking may take longer. Default: no limit. */
   readonly seconds?: number | undefined;
+  /** For simulated servers: stops when every planned case has run, or at another limit. Default: none. */
+  readonly until?: 'plan' | undefined;
   /** The same seed generates the same cases. Default: a random seed, which every failure states. */
   readonly seed?: number | undefined;
   /** Default: `sim` if the system supports it, otherwise the system's first host. */
@@ -93,6 +95,7 @@ const OPTIONS = Object.keys({
   cases: 0,
   runs: 0,
   seconds: 0,
+  until: 0,
   seed: 0,
   host: 0,
   faults: 0,
@@ -131,6 +134,7 @@ function validate(system: SystemUnderTest, options: TestOptions): void {
   const rules = [
     ['cases', Number.isInteger(cases) && cases > 0, 'a positive integer'],
     ['seconds', typeof seconds === 'number' && seconds > 0, 'a positive number'],
+    ['until', (options.until ?? 'plan') === 'plan', "'plan'"],
     ['seed', Number.isSafeInteger(seed) && seed >= 0, 'a non-negative integer'],
     ['host', system.hosts.includes(host), `one of ${system.hosts.join(', ')}`],
     ['faults', Array.isArray(faults), 'a list of fault kinds'],
@@ -293,6 +297,7 @@ export async function testSystem(
       seed,
       casesMax: cases,
       secondsMax: seconds,
+      untilPlan: options.until === 'plan',
       findingsMax: 1,
       limits: {
         ...(faults && { faults: faults.filter((kind: string) => kind !== 'none') }),
@@ -315,4 +320,10 @@ export async function testSystem(
   if (verdict === 'violation') throw await violationError(result, options);
   signal?.throwIfAborted();
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
+  const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
+  if (partial !== null)
+    process.emitWarning(
+      `testSystem: ${system.name}: ${partial}. Use \`until: 'plan'\` in place of other limits`,
+      'LinlabWarning',
+    );
 }

@@ -2,7 +2,11 @@
 // statistics.
 
 import { describeUncovered } from '../lab/campaign/reach.ts';
-import { corpusResultsWith, campaignVerdict } from '../lab/campaign/verdict.ts';
+import {
+  corpusResultsWith,
+  campaignVerdict,
+  describePartialPass,
+} from '../lab/campaign/verdict.ts';
 import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
 import { describeFailingCases, sortFindings } from './campaign/findings.ts';
@@ -35,6 +39,7 @@ import { describeGaps } from '../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { withNodeNames } from '../lab/narrative/names.ts';
+import { planSection } from './campaign/plan.ts';
 
 /** Summarizes the results of the corpus scenarios. Returns an empty string if none were run. */
 export function describeCorpusResults(campaign: CampaignSummary): string {
@@ -73,6 +78,7 @@ function renderHeadline(
   const kind = campaignVerdict(campaign);
   const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[kind];
   const findingCount = count(findings.length, 'finding');
+  const partial = describePartialPass(campaign);
   const badge =
     kind === 'violation'
       ? findings.length > 0
@@ -81,7 +87,7 @@ function renderHeadline(
           ? count(verdicts.violation, 'violation')
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
-        ? 'no findings'
+        ? `no findings${partial === null ? '' : ', but partial'}`
         : vacuous.length > 0
           ? 'no findings, but low coverage'
           : 'no violations, but inconclusive';
@@ -97,6 +103,7 @@ function renderHeadline(
   return html`<header class="verdict ${kind}">
     <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
     <h1>${sentence}</h1>
+    ${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
     ${rule === null ? NOTHING : html`<p class="gist">${causePrefix}${rule}.</p>`}
   </header>`;
 }
@@ -306,7 +313,7 @@ function renderFinding(
  * stand out.
  */
 function renderStatistics(campaign: CampaignSummary): Markup {
-  const all = html`${coverageSection(campaign)}${serviceSection(campaign)}${caseMixSection(campaign)}`;
+  const all = html`${planSection(campaign)}${coverageSection(campaign)}${serviceSection(campaign)}${caseMixSection(campaign)}`;
   if (all.html.trim() === '' || campaign.findings.length === 0) return all;
   return html`<details class="kept statistics">
     <summary>Statistics <span class="gist">coverage, latencies, faults, strategies</span></summary>

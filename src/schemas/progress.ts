@@ -22,6 +22,7 @@ import {
 } from './output.ts';
 import { checkResultSchema } from './run.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
+import { observationSchema } from './plan.ts';
 
 const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
@@ -64,6 +65,8 @@ const checkedRunSchema = z
 export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
     sum: totalsSchema(scenarioSchema),
+    observation: observationSchema.optional(),
+    missedPoint: z.boolean().optional(),
     failing: z.array(
       z.strictObject({
         case: count('Case number.'),
@@ -115,6 +118,7 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       .describe(
         'Stop when the probability that the next case finds new coverage falls to this value.',
       ),
+    untilPlan: z.boolean().optional().describe('Stop when every planned case has run.'),
     statesMax: count('Maximum number of states that the checker may explore per case.')
       .nullable()
       .default(null),
@@ -133,6 +137,10 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
     sum: totalsSchema(scenarioSchema),
     knowledge: explorationStateSchema.nullable().default(null),
+    observations: z
+      .record(z.string(), observationSchema)
+      .optional()
+      .describe('What each probe of the plan observed, by case number.'),
     findings: z
       .array(findingSchema)
       .describe('Findings so far. Their files are in the campaign directory.'),

@@ -15,6 +15,8 @@ export interface StopConditions {
    * abstract state falls below this value.
    */
   readonly plateauChance: number | null;
+  /** Stop when every planned case has run. */
+  readonly untilPlan?: true;
 }
 
 export const NO_CONDITIONS: StopConditions = {
@@ -46,6 +48,7 @@ const COUNT_PATTERNS = [
 ] as const;
 
 function parseCondition(text: string): Partial<StopConditions> {
+  if (text === 'plan') return { untilPlan: true };
   const seconds = parseDurationSeconds(text);
   if (seconds !== null) return { seconds };
   const percent = Number(/^plateau:(\d+(?:\.\d+)?) ?%$/.exec(text)?.[1] ?? 0);
@@ -55,7 +58,7 @@ function parseCondition(text: string): Partial<StopConditions> {
     if (count > 0 && Number.isSafeInteger(count)) return { [name]: count };
   }
   throw new InvalidArgumentError(
-    `Expected a time (90s, 10m, 2h), 5000cases, 3findings, plateau:5000 or plateau:1%; got "${text}".`,
+    `Expected a time (90s, 10m, 2h), 5000cases, 3findings, plan, plateau:5000 or plateau:1%; got "${text}".`,
   );
 }
 
@@ -76,6 +79,7 @@ export function mergeStopConditions(left: StopConditions, right: StopConditions)
     plateauCases: nullableMin(left.plateauCases, right.plateauCases),
     // The probability falls over time, so the higher threshold is reached first.
     plateauChance: nullableMax(left.plateauChance, right.plateauChance),
+    ...((left.untilPlan ?? right.untilPlan) && { untilPlan: true }),
   };
 }
 
@@ -89,5 +93,5 @@ function parseConditions(text: string, previous: StopConditions = NO_CONDITIONS)
 export const untilFlag = (): Option =>
   new Option(
     '--until <condition>',
-    'stop when any of these comma-separated conditions is met: 10m (duration), 5000cases, 3findings, plateau:5000 (consecutive cases without new coverage or outcomes), plateau:1% (probability that the next case adds coverage)',
+    'stop when any of these comma-separated conditions is met: 10m (duration), 5000cases, 3findings, plan (every planned case of simulated servers has run), plateau:5000 (consecutive cases without new coverage or outcomes), plateau:1% (probability that the next case adds coverage)',
   ).argParser(parseConditions);

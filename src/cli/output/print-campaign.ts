@@ -2,7 +2,11 @@
 
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
 import { describeUncovered } from '../../lab/campaign/reach.ts';
-import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
+import {
+  corpusResultsWith,
+  campaignVerdict,
+  describePartialPass,
+} from '../../lab/campaign/verdict.ts';
 import {
   describeAnomaly,
   describeMeasurements,
@@ -153,11 +157,16 @@ function failureLine({ result, folder }: FinishedCampaign): string {
   return `${system} failed in ${failed}${distinctText}${rule}`;
 }
 
+/** The report lists all gaps. */
+const GAPS_MAX = 3;
+
 function printEvidence(io: Io, output: CampaignOutput): void {
   const { evidence, verdicts, allowInconclusive = false } = output;
   if (verdicts.violation > 0) return;
   if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
-  for (const item of evidence ? describeUncovered(evidence) : [])
+  if (describePartialPass(output) !== null)
+    print(io, '  to finish the plan, use --until plan in place of other limits');
+  for (const item of evidence ? describeUncovered(evidence).slice(0, GAPS_MAX) : [])
     print(io, `  not covered: ${item}`);
   const { yellow } = colorsFor(io, io.stdout);
   const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
@@ -181,7 +190,13 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
   const headline = findingCount === 0 ? counts : failureLine(finished);
-  print(io, colorVerdict(colors, verdict, headline));
+  const partial = describePartialPass(finished.output);
+  print(
+    io,
+    partial === null
+      ? colorVerdict(colors, verdict, headline)
+      : colors.yellow(`✓ ${headline}; ${partial}`),
+  );
   const rule = findingCount === 0 ? null : describeMutantBug(system);
   if (rule !== null) print(io, colors.red(`  ${rule}`));
   sortFindings(finished.output.findings).forEach(({ index }, position) => {

@@ -34,6 +34,8 @@ import {
   recordServiceStats,
   mergeServiceStats,
 } from './service-stats.ts';
+import type { Observation } from '../plan/observation.ts';
+import { missedPoint, observe } from '../plan/observation.ts';
 
 /** A case that did not complete because the host failed, as opposed to the system under test. */
 export interface BrokenCase {
@@ -115,6 +117,12 @@ export interface BatchResult {
   readonly undecided: readonly UndecidedCase[];
   /** The artifacts of the last case that had any. */
   readonly artifacts?: RunArtifacts;
+  /** What the batch's probe observed, if it has one. */
+  readonly observation?: Observation | undefined;
+  /** Whether a planned case did not reach the point of its first fault. Default: `false`. */
+  readonly missedPoint?: boolean | undefined;
+  /** The plans that the backend used in place of the requested ones. Default: none. */
+  readonly plans?: readonly Plan[];
 }
 
 export const EMPTY_SUM: CaseStatistics = {
@@ -294,11 +302,21 @@ export async function executeBatch(
   const failing = new Map<string, FailingCase>();
   const undecided: UndecidedCase[] = [];
   let artifacts: RunArtifacts | undefined;
+  let feedback: Pick<BatchResult, 'observation' | 'missedPoint'> = {};
   for (const [position, index] of cases.entries()) {
     const generatedCase = generateCase(generator, seed, index, plans?.[position]);
     const scenario = scenarioFrom(generatedCase, { seed, case: index });
     try {
-      const outcome = await running.execute(scenario, { hash: false });
+      const assigned = plans?.[position]?.assigned;
+      const outcome = await running.execute(scenario, {
+        hash: false,
+        ...(assigned && { callSites: assigned.isProbe }),
+      });
+      if (assigned?.scenario)
+        feedback = {
+          missedPoint: missedPoint(scenario, outcome),
+          ...(assigned.isProbe && { observation: observe(scenario, outcome) }),
+        };
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
@@ -317,5 +335,11 @@ export async function executeBatch(
     }
     if (shouldStop()) break;
   }
-  return { sum, failing: [...failing.values()], undecided, ...(artifacts && { artifacts }) };
+  return {
+    sum,
+    failing: [...failing.values()],
+    undecided,
+    ...feedback,
+    ...(artifacts && { artifacts }),
+  };
 }

@@ -11,7 +11,7 @@ import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { capabilitiesOf, guaranteesField } from '../run/system.ts';
+import { capabilitiesOf, guaranteesField, hasPlan, waitsToSettle } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -48,6 +48,8 @@ import type { UnknownCase } from './unknown.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
 import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
+import { Planner } from '../plan/planner.ts';
+import { PlannedBackend } from './planned-backend.ts';
 
 export type { Shard } from './batch-queue.ts';
 export type { Progress } from './progress.ts';
@@ -63,7 +65,7 @@ export interface CampaignRequest {
   readonly seed: number;
   /**
    * The maximum number of cases for this shard, or null for no limit. Set at least one of
-   * `casesMax`, `secondsMax` and a plateau limit.
+   * `casesMax`, `secondsMax`, `untilPlan` and a plateau limit.
    */
   readonly casesMax: number | null;
   /** The time limit in seconds, or null for no limit. */
@@ -78,6 +80,8 @@ export interface CampaignRequest {
    * or abstract state falls below this value. Null disables the limit.
    */
   readonly plateauChance: number | null;
+  /** For simulated servers: stops when every planned case has run. Default: `false`. */
+  readonly untilPlan?: boolean | undefined;
   /**
    * Stops after this many findings, without examining further failures. Null disables the limit.
    */
@@ -217,6 +221,8 @@ function endReasonOf(request: CampaignRequest, tally: Tally): StopReason {
     return { kind: 'plateau', lastNews: lastNewCoverageCase(firstSeen, tally.sum.states), chance };
   }
   if (cases >= (casesMax ?? Infinity)) return { kind: 'cases' };
+  if (request.untilPlan && tally.planner?.isFinished && !shouldStopCampaign(request, tally))
+    return { kind: 'cases' };
   return { kind: signal.aborted ? 'interrupt' : 'time' };
 }
 
@@ -232,12 +238,12 @@ async function handleCases(
   { seed }: CampaignRequest,
   generator: Generator,
   tally: Tally,
-  { cases, plans }: PendingBatch,
-  { failing, undecided }: BatchResult,
+  { cases, plans: requested }: PendingBatch,
+  { failing, undecided, plans: used }: BatchResult,
   handlers: CaseHandlers,
 ): Promise<void> {
   const regenerate = (index: number): GeneratedCase =>
-    generateCase(generator, seed, index, plans?.[cases.indexOf(index)]);
+    generateCase(generator, seed, index, (used ?? requested)?.[cases.indexOf(index)]);
   for (const failingCase of failing) {
     if (!tally.findings.has(failingCase.signature))
       await handlers.failing(failingCase, regenerate(failingCase.case));
@@ -386,6 +392,41 @@ function explorerFor({ seed, before }: CampaignRequest, generator: Generator): E
   return newExplorer(generator, seed, before?.knowledge ?? INITIAL_EXPLORER_STATE);
 }
 
+function plannerFor(
+  { system, host, seed, guarantees }: CampaignRequest,
+  generator: Generator,
+): Planner | null {
+  const { asked, faults } = generator.settings;
+  if (asked === undefined || !hasPlan(system, host, faults)) return null;
+  return new Planner(generator, asked, seed, waitsToSettle(system, guarantees));
+}
+
+function backendFor(
+  request: CampaignRequest,
+  { running }: StartedHosts,
+  generator: Generator,
+  tally: Tally,
+): Backend {
+  const { system, host, seed, guarantees, statesMax, untilPlan: endsWithPlan = false } = request;
+  const { planner, observations } = tally;
+  const shouldStop = (): boolean => shouldStopCampaign(request, tally);
+  const size =
+    host === 'sim' && !capabilitiesOf(system, host).isExpensive ? SIMULATED_BATCH_SIZE : 1;
+  const backend =
+    request.backend ??
+    localBackend(running, generator, seed, size, guarantees, statesMax, shouldStop);
+  if (planner === null) return backend;
+  return new PlannedBackend({
+    backend,
+    planner,
+    generator,
+    seed,
+    observations,
+    endsWithPlan,
+    shouldStop,
+  });
+}
+
 /** Runs a campaign to completion. Rejects only if the system cannot be started. */
 export async function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
   const { system, host, replicas, seed, limits } = request;
@@ -396,14 +437,12 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   });
   request.onProgress(progressOf(request, newTally(request.before, null), 'starting'));
   const hosts = await startHosts(system, host);
-  const size =
-    host === 'sim' && !capabilitiesOf(system, host).isExpensive ? SIMULATED_BATCH_SIZE : 1;
-  const backend =
-    request.backend ??
-    localBackend(hosts.running, generator, seed, size, request.guarantees, request.statesMax, () =>
-      shouldStopCampaign(request, tally),
-    );
-  const tally: Tally = newTally(request.before, explorerFor(request, generator));
+  const tally = newTally(
+    request.before,
+    explorerFor(request, generator),
+    plannerFor(request, generator),
+  );
+  const backend = backendFor(request, hosts, generator, tally);
   const queue = newBatchQueue(request, backend, tally);
   const cleanup = withdrawAtEnd(request, backend, tally);
   try {
@@ -450,7 +489,11 @@ function resultOf(request: CampaignRequest, tally: Tally): CampaignResult {
   const { system, host, seed, shard } = request;
   // A campaign that reached `findingsMax` is complete, even if it was aborted afterward.
   const interrupted = request.signal.aborted && !hasEnoughFindings(request, tally);
-  const sum = { ...tally.sum, evidence: addEvidence(emptyEvidence(system), tally.sum.evidence) };
+  const declared = {
+    ...emptyEvidence(system),
+    ...(tally.planner && { plan: tally.planner.coverage() }),
+  };
+  const sum = { ...tally.sum, evidence: addEvidence(declared, tally.sum.evidence) };
   return {
     ...sum,
     ...assessEvidence(sum, system.marks ?? [], shard.of > 1),

@@ -9,6 +9,8 @@ import type { Counts } from './counts.ts';
 import { incrementCount, mergeCounts, totalOf } from './counts.ts';
 import type { Reach } from './reach.ts';
 import { reachOf, addReach, describeReach } from './reach.ts';
+import type { PlanCoverage } from '../plan/coverage.ts';
+import { addPlanCoverage } from '../plan/coverage.ts';
 
 type Messages = Readonly<Record<string, string>>;
 
@@ -47,6 +49,8 @@ export interface Evidence {
   readonly requiredMarks?: readonly string[] | undefined;
   /** The crash points and timers of servers. Absent for other systems. */
   readonly reach?: Reach | undefined;
+  /** How much of the plan ran. Present only for simulated servers. */
+  readonly plan?: PlanCoverage | undefined;
 }
 
 const zeros = (names: readonly string[]): Counts =>
@@ -170,7 +174,9 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
   const faults = addCounts(left.faults, right.faults);
   const { requiredMarks = right.requiredMarks } = left;
   const reach = addReach(left.reach, right.reach);
+  const plan = addPlanCoverage(left.plan, right.plan);
   return {
+    ...(plan && { plan }),
     ...(reach && { reach }),
     ...(requiredMarks === undefined ? {} : { requiredMarks }),
     cases: left.cases + right.cases,
@@ -190,13 +196,13 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
 }
 
 /** Formats the evidence on one line: `812 operations completed, 240 overlaps, 31 faults applied`. */
-export function describeEvidence({ completed, overlaps, faults, reach }: Evidence): string {
+export function describeEvidence({ completed, overlaps, faults, reach, plan }: Evidence): string {
   const plural = (count: number, noun: string): string =>
     `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
   return [
     `${plural(totalOf(completed), 'operation')} completed`,
     plural(overlaps, 'overlap'),
     `${plural(totalOf(faults), 'fault')} applied`,
-    ...(reach === undefined ? [] : describeReach(reach)),
+    ...(reach === undefined ? [] : describeReach(reach, plan)),
   ].join(', ');
 }

@@ -10,7 +10,7 @@ import { DEFAULT_LIMITS, supportedStrategies } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { CampaignStrategy } from '../generate/strategies.ts';
 import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
-import { defaultHost, faultsOn } from '../run/system.ts';
+import { defaultHost, faultsOn, hasPlan } from '../run/system.ts';
 import type { UnavailableFault } from '../run/system.ts';
 import { warnUnknownOptions } from '../run/warnings.ts';
 import { LINEARIZABLE, isEventual } from '../scenario/guarantee.ts';
@@ -33,9 +33,9 @@ const ignore = (): void => undefined;
 /** Fills in the defaults, and warns about unknown options. */
 function withDefaults(options: CampaignOptions): CampaignRequest {
   const { system, host = defaultHost(system), secondsMax, plateauCases, plateauChance } = options;
-  const hasLimit = [secondsMax, plateauCases, plateauChance].some(
-    (limit) => typeof limit === 'number',
-  );
+  const hasLimit =
+    options.untilPlan === true ||
+    [secondsMax, plateauCases, plateauChance].some((limit) => typeof limit === 'number');
   const defaults: Required<CampaignRequest> = {
     system,
     host,
@@ -44,6 +44,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
     secondsMax: null,
     plateauCases: null,
     plateauChance: null,
+    untilPlan: false,
     findingsMax: null,
     replicas: system.nodes ?? 3,
     limits: DEFAULT_LIMITS,
@@ -71,7 +72,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
   };
 }
 
-export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies' | 'guarantees';
+export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies' | 'guarantees' | 'until';
 
 /** How a front end reports problems with options. */
 export interface FrontEnd {
@@ -190,6 +191,12 @@ export async function resolveOptions(
     frontEnd.warn('replicas', `${name} sets its own number of nodes (${String(replicas)})`);
   checkGuaranteeSupport(request, frontEnd);
   const { faults, ...leftOut } = await chooseFaults(request, frontEnd);
+  if (request.untilPlan && !hasPlan(request.system, request.host, faults))
+    refuse(
+      frontEnd,
+      'until',
+      `${name} has no plan to finish, because a plan needs servers that are defined with \`node\`, the sim host and at least one fault. Limit the cases or the time instead`,
+    );
   const strategies = await chooseStrategies(request, frontEnd);
   return {
     ...request,

@@ -6,6 +6,8 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { Counts } from './counts.ts';
 import type { Fault } from '../faults/fault.ts';
 import { crashPointOf } from '../faults/fault.ts';
+import type { PlanCoverage } from '../plan/coverage.ts';
+import { describePlanShare, isPlanFinished } from '../plan/coverage.ts';
 
 export interface Reach {
   /** For each system call that the programs made, 1 if a node has crashed there and 0 otherwise. */
@@ -64,7 +66,10 @@ const missingIn = (counts: Counts): string[] =>
   Object.keys(counts).filter((name) => counts[name] === 0);
 
 /** Returns phrases such as `7 of 9 crash points tried`. */
-export function describeReach({ crashPoints, timers, idleMs }: Reach): string[] {
+export function describeReach(
+  { crashPoints, timers, idleMs }: Reach,
+  plan?: PlanCoverage,
+): string[] {
   const share = (counts: Counts, text: string): string[] => {
     const { length } = Object.keys(counts);
     return length === 0
@@ -72,7 +77,7 @@ export function describeReach({ crashPoints, timers, idleMs }: Reach): string[] 
       : [`${String(length - missingIn(counts).length)} of ${String(length)} ${text}`];
   };
   return [
-    ...share(crashPoints, 'crash points tried'),
+    ...(plan ? [describePlanShare(plan)] : share(crashPoints, 'crash points tried')),
     ...share(timers, 'timers fired'),
     ...(idleMs === 0 ? [] : [`idle for up to ${Math.round(idleMs / 1000).toLocaleString('en')} s`]),
   ];
@@ -80,11 +85,16 @@ export function describeReach({ crashPoints, timers, idleMs }: Reach): string[] 
 
 const LISTED_MAX = 3;
 
-/** Lists what a campaign on servers did not cover. `faults` counts the applied faults by kind. */
+/**
+ * Lists what a campaign on servers did not cover, starting with the gaps that the user can close.
+ * `faults` counts the applied faults by kind.
+ */
 export function describeUncovered({
   reach,
   faults,
+  plan,
 }: {
+  readonly plan?: PlanCoverage | undefined;
   readonly reach?: Reach | undefined;
   readonly faults: Counts;
 }): string[] {
@@ -93,10 +103,23 @@ export function describeUncovered({
     const rest = names.length > most ? ` and ${String(names.length - most)} more` : '';
     return names.length === 0 ? [] : [`${label} ${names.slice(0, most).join(', ')}${rest}`];
   };
-  return [
-    ...list('a crash after', missingIn(reach.crashPoints)),
+  const unused = [
     ...list('timers that never fired, at', missingIn(reach.timers)),
     ...list('faults that were never applied:', missingIn(faults), Infinity),
+  ];
+  if (plan !== undefined) {
+    const missed = new Set(plan.rows.flatMap((row) => (row.missed > 0 ? row.place : [])));
+    return [
+      ...plan.gaps,
+      ...reach.unobserved,
+      ...list('points that a planned case did not reach:', [...missed], 1),
+      // The rest of the plan may still cover these.
+      ...(isPlanFinished(plan) ? unused : []),
+    ];
+  }
+  return [
+    ...list('a crash after', missingIn(reach.crashPoints)),
+    ...unused,
     ...('tear' in faults
       ? []
       : [

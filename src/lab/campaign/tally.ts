@@ -9,6 +9,8 @@ import type { Explorer, ExplorerState } from './explorer.ts';
 import type { Finding, OtherFailure } from './finding.ts';
 import { newCoverageByStrategy } from './coverage-attribution.ts';
 import type { UnknownCase } from './unknown.ts';
+import type { Observation } from '../plan/observation.ts';
+import type { Planner } from '../plan/planner.ts';
 
 /** A checkpoint from which a campaign can resume. It covers exactly the first `sum.cases` cases. */
 export interface CampaignState {
@@ -22,6 +24,8 @@ export interface CampaignState {
   readonly unknowns: readonly UnknownCase[];
   /** The state of coverage-guided case generation, or null if the campaign does not use it. */
   readonly knowledge: ExplorerState | null;
+  /** For simulated servers: what each probe of the plan observed, by case number. Default: none. */
+  readonly observations?: Readonly<Record<string, Observation>> | undefined;
 }
 
 /** The mutable state of a running campaign. */
@@ -29,6 +33,9 @@ export interface Tally {
   sum: MutableSum;
   /** Null if the campaign is not coverage-guided. */
   readonly explorer: Explorer | null;
+  /** Null if the campaign has no plan. */
+  readonly planner: Planner | null;
+  readonly observations: Record<string, Observation>;
   readonly findings: Map<string, Finding>;
   /** Failures that were not shrunk or confirmed, by signature. */
   readonly others: Map<string, OtherFailure>;
@@ -49,11 +56,17 @@ export interface Tally {
   discoveryCache: { readonly atMs: number; readonly seen: DiscoveryStats } | null;
 }
 
-export function newTally(before: CampaignState | null, explorer: Explorer | null): Tally {
+export function newTally(
+  before: CampaignState | null,
+  explorer: Explorer | null,
+  planner: Planner | null = null,
+): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
     explorer,
+    planner,
+    observations: { ...before?.observations },
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
     others: new Map(before?.others.map((other) => [other.signature, other])),
     unknowns: new Map(before?.unknowns.map((unknown) => [unknown.case, unknown])),
@@ -80,7 +93,15 @@ export function checkpointOf(tally: Tally): CampaignState {
   const knowledge = explorer?.state() ?? null;
   const [findings, unknowns] = [[...tally.findings.values()], [...tally.unknowns.values()]];
   const others = [...tally.others.values()];
-  return { sum, runningMs: runningMs(tally), findings, others, unknowns, knowledge };
+  return {
+    sum,
+    runningMs: runningMs(tally),
+    findings,
+    others,
+    unknowns,
+    knowledge,
+    ...(tally.planner && { observations: { ...tally.observations } }),
+  };
 }
 
 /**

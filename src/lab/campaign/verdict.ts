@@ -2,6 +2,7 @@
 
 import type { Verdict } from '../run/check-run.ts';
 import type { Assessment } from './inconclusive.ts';
+import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
 
 interface ScenarioVerdict {
   readonly verdict: Verdict;
@@ -66,4 +67,18 @@ export function campaignVerdict(
     ? evidence !== undefined && inconclusive.some(({ mayBeChance }) => !mayBeChance)
     : vacuous.length > 0;
   return hasGap && campaign.allowInconclusive !== true ? 'unknown' : 'linearizable';
+}
+
+/**
+ * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish`, or null
+ * unless the campaign passed before the end of its plan. Such a campaign still counts as a pass.
+ */
+export function describePartialPass(
+  campaign: CampaignFacts & { readonly cases: number; readonly casesPerSecond: number },
+): string | null {
+  const plan = campaign.evidence?.plan;
+  if (plan === undefined || isPlanFinished(plan) || campaignVerdict(campaign) !== 'linearizable')
+    return null;
+  const timeLeft = describeTimeLeft(plan, campaign.cases / campaign.casesPerSecond);
+  return `partial pass: ${describePlanShare(plan)}${timeLeft === null ? '' : `, ${timeLeft}`}`;
 }

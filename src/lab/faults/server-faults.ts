@@ -42,6 +42,7 @@ const sectors = z
 const changes = z.exactOptional(
   count('How many directory changes to undo, newest first. Default: 0.'),
 );
+export const diskLossSchema = z.strictObject({ changes, sectors });
 const LOST = 'The unsynced data that is lost. Default: the seed decides.';
 
 const point = z
@@ -138,7 +139,7 @@ export const SERVER_FAULTS = {
         point,
         silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
         seed,
-        lost: z.exactOptional(z.strictObject({ changes, sectors })).describe(LOST),
+        lost: z.exactOptional(diskLossSchema).describe(LOST),
       },
       isWorseCrash: true,
       state: 'down',

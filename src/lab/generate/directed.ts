@@ -1,10 +1,9 @@
-// Directed cases try, one after another, the faults of servers that random timing would rarely or never
-// produce. After the first round, they repeat with random variations.
+// Directed cases try, one after another, the faults of real servers that random timing would rarely or
+// never produce. After the first round, they repeat with random variations. Simulated servers get a plan.
 
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, FaultKind, CrashPoint } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
-import { isStatementSite } from '../run/activity.ts';
 import type { Operations } from '../run/operations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { MS_MAX } from '../scenario/schema-parts.ts';
@@ -17,27 +16,41 @@ import {
   DOWN_MS,
   finalRestart,
   recipesFor,
-  OUTAGE_MS_MAX,
+  MANY_WRITES,
 } from './scripts.ts';
 import { steadyClients, WARM_MS } from './steady-load.ts';
-import type { SurveyedPoint, Survey } from './survey.ts';
-import { MANY_WRITES } from './survey.ts';
 
-interface Workload {
+interface Workload extends Pick<Stage, 'nodeFaults'> {
   readonly operations: Operations;
   readonly failoverMs?: number;
   readonly roleNodes?: readonly number[] | undefined;
-  readonly survey?: Survey | undefined;
+}
+
+/** A crash point, and a script that may reach it. */
+interface GuessedPoint {
+  readonly script: Script;
+  readonly target: number;
+  readonly isInRecovery: boolean;
+  /** The fields that make a fault start at each occurrence of the point. */
+  readonly occurrences: readonly { readonly atMs: number; readonly point: CrashPoint }[];
 }
 
 export function stageOf(
-  { roleNodes = [], failoverMs = 0 }: Workload,
+  { roleNodes = [], failoverMs = 0, nodeFaults }: Workload,
   replicas: number,
   faults: readonly FaultKind[],
 ): Stage {
   const [servers = replicas] = roleNodes;
   const targets = [...(servers > 1 ? [0, 1] : [0]), ...roleNodes];
-  return { faults, replicas, servers, targets, outageMs: 300 + 2 * failoverMs };
+  return {
+    faults,
+    replicas,
+    servers,
+    targets,
+    outageMs: 300 + 2 * failoverMs,
+    hasLeader: failoverMs > 0,
+    nodeFaults,
+  };
 }
 
 export type ScenarioParts = Pick<Scenario, 'replicas' | 'clients' | 'faults' | 'seed'>;
@@ -56,14 +69,14 @@ export function partsOfScript(
   return { replicas, clients, faults: [...faults, ...later], seed };
 }
 
-const randomSeed = ({ random }: Dice): number => Math.floor(random() * 2 ** 30);
+export const randomSeed = ({ random }: Dice): number => Math.floor(random() * 2 ** 30);
 
 /** A power loss needs several attempts, because its seed decides what is lost. */
 const pointRecipe =
   (
     stage: Stage,
     kind: CrashKind,
-    { script, target, occurrences, isInRecovery }: SurveyedPoint,
+    { script, target, occurrences, isInRecovery }: GuessedPoint,
     lossSeed: number,
   ): Recipe =>
   (dice) => {
@@ -81,11 +94,7 @@ const pointRecipe =
     return {
       ...script,
       seed: 0,
-      added: [
-        crash,
-        ...(repeats ? [again] : []),
-        ...(isStatementSite(point.stack?.[0] ?? '') ? [] : finalRestart(stage, target, kind)),
-      ],
+      added: [crash, ...(repeats ? [again] : []), ...finalRestart(stage, target, kind)],
     };
   };
 
@@ -93,14 +102,14 @@ const pointRecipe =
 const SITES_PER_ROUND = 8;
 
 /**
- * Real processes have no survey, because it would differ between workers. A fault waits for the next
+ * Real processes have no plan, because it would differ between workers. A fault waits for the next
  * call of a kind, or for the nth distinct call site that its own run reaches.
  */
-function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
+function guessedPoints({ targets }: Stage, kind: CrashKind): GuessedPoint[] {
   const onEach = (
     point: CrashPoint,
     { isInRecovery = false, nths = [2, 3, 1, 4, 5] } = {},
-  ): SurveyedPoint[] =>
+  ): GuessedPoint[] =>
     targets.map((target) => ({
       target,
       isInRecovery,
@@ -121,71 +130,18 @@ function guessedPoints({ targets }: Stage, kind: CrashKind): SurveyedPoint[] {
   return [...byKind, ...onEach({ firstStart: true }), ...bySite];
 }
 
-/** Pauses a node after each of its database statements, for long enough that its locks and leases expire. */
-function stallRecipes({ faults, outageMs, servers }: Stage, { points, idleMs }: Survey): Recipe[] {
-  const periods = [...idleMs, 2 * outageMs].map((ms) => Math.min(OUTAGE_MS_MAX, 3 * ms));
-  return points.flatMap(({ target, script, occurrences }): Recipe[] => {
-    const [statement = ''] = occurrences[0]?.point.stack ?? [];
-    if (!faults.includes('pause') || script.faults.length > 0 || !isStatementSite(statement))
-      return [];
-    const recipe: Recipe = (dice) => {
-      // A server's first operation is a write, while a worker's first statement finds no work.
-      const { atMs = 0 } =
-        dice?.oneOf(...occurrences) ?? (target < servers ? null : occurrences[1]) ?? {};
-      const forMs = dice?.oneOf(...periods) ?? Math.max(...periods);
-      return { faults: [{ kind: 'pause', target, statement, atMs, forMs }] };
-    };
-    return [recipe];
-  });
-}
-
-const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
+export const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
   Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }).flatMap((_, nth) =>
     lists.flatMap((list) => list.slice(nth, nth + 1)),
   );
 
-/**
- * Returns the cases that crash or pause a node after each of its database statements. They find most bugs
- * of a deployment. Workers come first, because no client notices when one of them is interrupted.
- */
-export function statementScripts({ survey }: Workload, stage: Stage): Script[] {
-  if (survey === undefined) return [];
-  const [kind] = crashKindsOf(stage);
-  const points = survey.points
-    .filter(({ occurrences }) => isStatementSite(occurrences[0]?.point.stack?.[0] ?? ''))
-    .sort((left, right) => right.target - left.target);
-  const crashes =
-    kind === undefined ? [] : points.map((point) => pointRecipe(stage, kind, point, 0));
-  return [...crashes, ...stallRecipes(stage, { ...survey, points })].map((recipe) => recipe(null));
-}
-
-/** Real processes spend their idle periods in real time. */
-const REAL_IDLE_MS = 3000;
-
-function allRecipes({ survey }: Workload, stage: Stage, seed: number): Recipe[] {
-  const kinds = crashKindsOf(stage).filter((kind, nth) => nth === 0 || cutsPower(kind));
-  const points = kinds.map((kind, nth) => {
-    const all = survey?.points ?? guessedPoints(stage, kind);
-    // For a node that writes no file, a power loss would only repeat the crash.
-    const writers = new Set(
-      all.flatMap(({ target, occurrences }) =>
-        occurrences[0]?.point.call === 'send' ? [] : target,
-      ),
+function allRecipes(stage: Stage, seed: number): Recipe[] {
+  const points = crashKindsOf(stage)
+    .filter((kind, nth) => nth === 0 || cutsPower(kind))
+    .flatMap((kind) =>
+      guessedPoints(stage, kind).map((point) => pointRecipe(stage, kind, point, seed)),
     );
-    return all
-      .filter(({ target }) => nth === 0 || writers.has(target))
-      .map((point) => pointRecipe(stage, kind, point, seed));
-  });
-  const repeated = (survey?.scripts ?? []).toReversed().map((script): Recipe => () => ({
-    ...script,
-    added: finalRestart(stage, stage.targets.at(-1) ?? 0),
-  }));
-  const others = interleave(recipesFor(stage, survey?.idleMs ?? [REAL_IDLE_MS]));
-  return interleave([
-    points.flat(),
-    survey ? stallRecipes(stage, survey) : [],
-    [...others, ...repeated],
-  ]);
+  return interleave([points, interleave(recipesFor(stage))]);
 }
 
 /**
@@ -199,8 +155,8 @@ export function directedParts(
   index: number,
   seed: number,
 ): ScenarioParts | null {
-  const recipes = allRecipes(workload, stage, seed);
-  const isEager = workload.survey !== undefined || stage.replicas === 1;
+  const recipes = allRecipes(stage, seed);
+  const isEager = stage.replicas === 1;
   const [group, place] = [Math.floor(index / 3), index % 3];
   const eagerGroups = isEager ? Math.ceil(recipes.length / 2) : 0;
   const hasRandomFaults = stage.faults.some((kind) => kind in COMMON_FAULTS);
@@ -218,19 +174,19 @@ export function directedParts(
 }
 
 /** Adds the faults of servers to some random cases, so that they also occur in combinations. */
-export function withServerFaults({ survey }: Workload, stage: Stage, scenario: Scenario): Scenario {
+export function withServerFaults(stage: Stage, scenario: Scenario): Scenario {
   const dice = newDice(scenario.seed, 0xfa17);
-  if (survey === undefined || dice.chance(0.5)) return scenario;
+  if (dice.chance(0.5)) return scenario;
   const silentKinds = crashKindsOf(stage).filter((kind) => !(kind in COMMON_FAULTS));
   const faults = scenario.faults.map((fault): Fault => {
     if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
     if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4))
       return { ...fault, kind: dice.oneOf(...silentKinds) };
-    // This also reaches calls that the survey never saw.
+    // This also reaches calls that no probe has seen.
     return { ...fault, point: { nth: Math.ceil(30 ** dice.random()) - 1 || 1 } };
   });
   const links = stage.faults.filter((kind) => kind === 'client-link' || kind === 'slow-reader');
-  const recipes = recipesFor({ ...stage, faults: links }, []).flat();
+  const recipes = recipesFor({ ...stage, faults: links }).flat();
   const added = recipes.length === 0 ? [] : dice.oneOf(...recipes)(dice).faults;
   return {
     ...scenario,

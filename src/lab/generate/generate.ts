@@ -10,7 +10,7 @@ import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
 import type { WorkloadSettings } from './interpret.ts';
-import { interpretWithStatements } from './statement-cases.ts';
+import { interpretWorkload } from './interpret.ts';
 import type { Interpret, GenerationHooks } from './interpreter-types.ts';
 import type { CampaignStrategy, Strategy } from './strategies.ts';
 import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
@@ -89,7 +89,7 @@ export interface GeneratedCase {
   readonly interpret: (draft: Draft) => Scenario;
 }
 
-/** Specifies how to generate one case of a coverage-guided campaign. */
+/** Specifies how to generate one case of a campaign that learns from earlier cases. */
 export interface Plan {
   /** The strategy that the campaign selected, which may be `novelty`. */
   readonly arm: CampaignStrategy;
@@ -99,6 +99,11 @@ export interface Plan {
   readonly draft: Draft | null;
   /** The index of the case that was mutated, or null for a fresh case. */
   readonly parent: number | null;
+  /**
+   * For simulated servers: the case's scenario, or null for a random one. The result of a probe must
+   * include its `observation`. Default: none.
+   */
+  readonly assigned?: { readonly scenario: Scenario | null; readonly isProbe: boolean };
 }
 
 /** Returns the generator's strategies. Repeated entries give a strategy more weight. */
@@ -152,7 +157,7 @@ export function defaultPlan(generator: Generator, seed: number, index: number): 
 function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
   if (interpret !== undefined) return interpret;
   assert(asked !== undefined, 'generator settings must include `interpret` or `asked`');
-  return (draft, context) => interpretWithStatements(asked, draft, context);
+  return (draft, context) => interpretWorkload(asked, draft, context);
 }
 
 /** Dense cases exceed the default size, but respect any other limits. */
@@ -184,15 +189,17 @@ export function generateCase(
   const { replicas, faults, hasSockets = false, asked, guarantees } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
-  const { arm, strategy, draft } = plan ?? defaultPlan(generator, seed, index);
+  const { arm, strategy, draft, assigned } = plan ?? defaultPlan(generator, seed, index);
+  const isRandom = assigned !== undefined;
   return {
     arbitrary: generator.arbitrary,
     draft: draft ?? generateDraft(generator, seed, index),
     strategy,
     arm,
     interpret(candidate) {
+      if (assigned?.scenario) return assigned.scenario;
       const scenario = {
-        ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense }),
+        ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense, isRandom }),
         ...(guarantees && { guarantees }),
       };
       return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;

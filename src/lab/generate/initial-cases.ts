@@ -46,7 +46,7 @@ export interface InitialFault {
 
 /** Returns the fault of each initial case. */
 export function initialFaults(
-  { faults: allowed, replicas }: InterpretContext,
+  { faults: allowed, replicas }: Pick<InterpretContext, 'faults' | 'replicas'>,
   roleNodes: readonly number[] = [],
 ): InitialFault[] {
   const faults = allowed.filter((kind) => kind in COMMON_FAULTS);

@@ -3,7 +3,7 @@
 
 import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
-import type { Fault, TriggerKind } from '../faults/fault.ts';
+import type { Fault, FaultKind, TriggerKind } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import type {
   ClientOperation,
@@ -42,7 +42,7 @@ import {
 } from './schedules.ts';
 import type { Strategy } from './strategies.ts';
 import { KNOBS_MAX } from './draft.ts';
-import type { Survey } from './survey.ts';
+import { allowsFault } from './scripts.ts';
 
 /** The information needed to generate cases for a system other than kvpaxos. */
 export interface WorkloadSettings {
@@ -67,8 +67,11 @@ export interface WorkloadSettings {
   readonly roleNodes?: readonly number[] | undefined;
   /** Whether the host has crash points and the other faults of servers. Default: `false`. */
   readonly hasServerFaults?: boolean | undefined;
-  /** The crash points and timers found in simulated runs. Default: none. */
-  readonly survey?: Survey | undefined;
+  /** The only fault kinds that may target each node, by index. Default: all kinds. */
+  readonly nodeFaults?: readonly (readonly FaultKind[] | undefined)[] | undefined;
+  /** @deprecated Ignored. A campaign learns the crash points and timers from its own cases. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- Programs may still pass the released type.
+  readonly survey?: any;
 }
 
 /**
@@ -299,8 +302,14 @@ export function denseScenario(
 
 /** Turns the clients and faults of a case into a scenario for the given workload. */
 export function completeScenario(workload: WorkloadSettings, parts: ScenarioParts): Scenario {
-  const { operations, progressWithinMs = null, hasServerFaults = false } = workload;
-  const scenario = withExpectedValues({ ...BASE_SCENARIO, ...parts, progressWithinMs }, operations);
+  const { operations, progressWithinMs = null, hasServerFaults = false, nodeFaults } = workload;
+  const faults = parts.faults.filter((fault) =>
+    allowsFault({ faults: [fault.kind], nodeFaults }, fault),
+  );
+  const scenario = withExpectedValues(
+    { ...BASE_SCENARIO, ...parts, faults, progressWithinMs },
+    operations,
+  );
   return hasServerFaults ? withServerDisks(scenario) : scenario;
 }
 
@@ -313,8 +322,10 @@ export function interpretWorkload(
   const { isRealTime = false, hasServerFaults = false, roleNodes } = workload;
   const pooled = withArgumentPool(workload, context);
   const stage = stageOf(workload, context.replicas, context.faults);
-  let parts: ScenarioParts | null = isRealTime ? initialScenario(pooled, draft, context) : null;
-  if (hasServerFaults && context.index !== undefined)
+  const { isRandom = false } = context;
+  let parts: ScenarioParts | null =
+    isRealTime && !isRandom ? initialScenario(pooled, draft, context) : null;
+  if (hasServerFaults && !isRandom && context.index !== undefined)
     parts ??= directedParts(
       workload,
       stage,
@@ -323,11 +334,8 @@ export function interpretWorkload(
     );
   if (parts === null) {
     const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
-    parts = withServerFaults(
-      workload,
-      stage,
-      denseScenario(pooled, draft, context, random) ?? random,
-    );
+    const scenario = denseScenario(pooled, draft, context, random) ?? random;
+    parts = isRandom ? withServerFaults(stage, scenario) : scenario;
   }
   return completeScenario(workload, parts);
 }

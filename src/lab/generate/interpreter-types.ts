@@ -14,6 +14,8 @@ export interface InterpretContext {
   readonly index?: number;
   /** Whether the size limits allow a dense case, which has 40 to 200 operations. Default: `false`. */
   readonly mayBeDense?: boolean;
+  /** Whether the case must be random, because a plan supplies the scripted ones. Default: `false`. */
+  readonly isRandom?: boolean;
 }
 
 /** Converts a draft into a scenario. */

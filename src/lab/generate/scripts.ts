@@ -1,7 +1,7 @@
-// The fault schedules of directed cases on servers, other than those with crash points.
+// Decides which faults apply to each server, and scripts those that strike a whole node under load.
 
-import type { Fault, FaultKind } from '../faults/fault.ts';
-import { cutsPower } from '../faults/fault.ts';
+import type { Fault, FaultKind, Target } from '../faults/fault.ts';
+import { cutsPower, targetOf } from '../faults/fault.ts';
 import type { Dice } from './dice.ts';
 import { WARM_MS } from './steady-load.ts';
 
@@ -15,7 +15,26 @@ export interface Stage {
   readonly targets: readonly number[];
   /** The duration of a fault that outlasts a failover. */
   readonly outageMs: number;
+  readonly hasLeader: boolean;
+  /** The only fault kinds that may target each node. Default: all of `faults`. */
+  readonly nodeFaults?: readonly (readonly FaultKind[] | undefined)[] | undefined;
 }
+
+type AllowedFaults = Pick<Stage, 'faults' | 'nodeFaults'>;
+
+export const allowsKind = (
+  { faults, nodeFaults }: AllowedFaults,
+  kind: FaultKind,
+  target: Target | null,
+): boolean =>
+  faults.includes(kind) &&
+  (typeof target !== 'number' || (nodeFaults?.[target]?.includes(kind) ?? true));
+
+export const allowsFault = (allowed: AllowedFaults, fault: Fault): boolean =>
+  allowsKind(allowed, fault.kind, targetOf(fault));
+
+/** This many writes make many stores compact their log or take a snapshot. */
+export const MANY_WRITES = 130;
 
 export interface Script {
   /** The faults, which the workload is stretched to cover. */
@@ -23,7 +42,7 @@ export interface Script {
   /** Further faults, which leave the workload unchanged. A start of `Infinity` follows the workload. */
   readonly added?: readonly Fault[];
   readonly writes?: number;
-  /** Default: the seed of the survey. */
+  /** Default: `0`. */
   readonly seed?: number;
 }
 
@@ -33,8 +52,8 @@ export type Recipe = (dice: Dice | null) => Script;
 const CRASHES = ['crash', 'tear', 'power-loss', 'silent-crash'] as const;
 export type CrashKind = (typeof CRASHES)[number];
 
-export const crashKindsOf = ({ faults }: Stage): CrashKind[] =>
-  CRASHES.filter((kind) => faults.includes(kind));
+export const crashKindsOf = (stage: Stage, target: number | null = null): CrashKind[] =>
+  CRASHES.filter((kind) => allowsKind(stage, kind, target));
 
 export const DOWN_MS = 50;
 
@@ -52,18 +71,10 @@ export const finalRestart = (
   kind = crashKindsOf(stage)[0],
 ): Fault[] => (kind === undefined ? [] : [crashOf(kind, target, Infinity, DOWN_MS)]);
 
-export const outageOf = (
-  kind: CrashKind | 'partition' | 'pause',
-  target: number,
-  forMs: number,
-): Fault =>
+const outageOf = (kind: CrashKind | 'partition' | 'pause', target: number, forMs: number): Fault =>
   kind === 'partition'
     ? { kind, shape: { kind: 'isolate', target }, connections: 'hold', atMs: WARM_MS, forMs }
     : { kind, target, atMs: WARM_MS, forMs };
-
-export const idleScript = (forMs: number): Script => ({
-  faults: [{ kind: 'idle', atMs: WARM_MS, forMs }],
-});
 
 const startOf = (dice: Dice | null): number => WARM_MS - Math.floor(60 * (dice?.random() ?? 0));
 
@@ -93,27 +104,23 @@ function clientLinkRecipes({ targets }: Stage): Recipe[] {
   );
 }
 
-/** An outage can be this long, because a cluster that retries takes more steps than an idle one. */
-export const OUTAGE_MS_MAX = 150_000;
+/** Real processes spend their idle periods in real time. */
+const IDLE_MS = 3000;
 
-function idleRecipes(stage: Stage, periods: readonly number[]): Recipe[] {
+function idleRecipes(stage: Stage): Recipe[] {
   const { targets, faults } = stage;
-  const [longestMs = 0] = periods;
-  const rests = periods.map((ms): Recipe => (dice) => ({
-    ...idleScript(ms),
+  const rest: Recipe = (dice) => ({
+    faults: [{ kind: 'idle', atMs: WARM_MS, forMs: IDLE_MS }],
     added: finalRestart(stage, dice?.oneOf(...targets) ?? targets.at(-1) ?? 0),
-  }));
+  });
   const kinds = (['partition', 'pause', 'crash'] as const).filter((kind) => faults.includes(kind));
-  if (kinds.length === 0 || targets.length === 1) return rests;
+  if (kinds.length === 0 || targets.length === 1) return [rest];
   // Leases and retries run out during the outage. The cluster then has as long again to recover.
   const outages = targets.map((target): Recipe => (dice) => {
-    const forMs = Math.ceil(
-      Math.min(OUTAGE_MS_MAX, longestMs / 2, dice?.oneOf(...periods) ?? Infinity),
-    );
-    const outage = outageOf(dice?.oneOf(...kinds) ?? kinds[0] ?? 'crash', target, forMs);
-    return { faults: [outage, { kind: 'idle', atMs: WARM_MS + 60, forMs: 2 * forMs }] };
+    const outage = outageOf(dice?.oneOf(...kinds) ?? kinds[0] ?? 'crash', target, IDLE_MS / 2);
+    return { faults: [outage, { kind: 'idle', atMs: WARM_MS + 60, forMs: IDLE_MS }] };
   });
-  return [...rests.slice(0, 1), ...outages, ...rests.slice(1)];
+  return [rest, ...outages];
 }
 
 /** Kills a node again and again while it starts. This needs no knowledge of its system calls. */
@@ -146,7 +153,7 @@ function ioErrorRecipes(stage: Stage): Recipe[] {
 }
 
 /** Returns one list of recipes for each kind of fault that the cluster allows. */
-export function recipesFor(stage: Stage, idleMs: readonly number[]): Recipe[][] {
+export function recipesFor(stage: Stage): Recipe[][] {
   const { faults, targets, replicas, outageMs } = stage;
   const ofEach = (kind: 'silent-crash' | 'slow-reader'): Recipe[] =>
     targets.toReversed().map((target) => (dice) => ({
@@ -169,7 +176,7 @@ export function recipesFor(stage: Stage, idleMs: readonly number[]): Recipe[][] 
   });
   const byKind: Partial<Record<FaultKind, Recipe[]>> = {
     'client-link': clientLinkRecipes(stage),
-    idle: idleRecipes(stage, idleMs),
+    idle: idleRecipes(stage),
     'silent-crash': ofEach('silent-crash'),
     'slow-reader': ofEach('slow-reader'),
     restart: [rollingRestart],

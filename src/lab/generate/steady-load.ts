@@ -38,7 +38,7 @@ export function steadyClients(
     ...ends.map((ms) => Math.ceil((ms - WARM_MS) / (LATER_TURNS - 3))),
   );
   // The request or response that a fault interrupts should be that of a write.
-  const writesFirst = faults.some((fault) => fault.kind === 'client-link' || 'statement' in fault);
+  const writesFirst = faults.some((fault) => fault.kind === 'client-link');
   const turnOf = (client: number, turn: number): PlannedOperation[] => {
     const nth = turn * clients + client;
     const [read, write] = [readKinds, writeKinds].map((kinds, offset) => {
@@ -57,14 +57,8 @@ export function steadyClients(
         operation: operation as unknown as ClientOperation,
       }));
   };
-  // Writes that queue up at a paused server could overwrite its stale write before anyone has read it.
-  const turnsOf = (client: number): number => {
-    const stall = faults.find((fault) => 'statement' in fault && fault.target === client);
-    if (stall === undefined || client >= servers) return turns;
-    return Math.min(turns, Math.max(writeKinds.length, 1 + Math.ceil(stall.atMs / TURN_MS)));
-  };
   return Array.from({ length: clients }, (_, client) => ({
     firstReplica: client % servers,
-    operations: Array.from({ length: turnsOf(client) }, (_, turn) => turnOf(client, turn)).flat(),
+    operations: Array.from({ length: turns }, (_, turn) => turnOf(client, turn)).flat(),
   }));
 }

@@ -1,6 +1,10 @@
 // Formats findings as GitHub Actions workflow commands, which GitHub displays as annotations.
 
-import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
+import {
+  corpusResultsWith,
+  campaignVerdict,
+  describePartialPass,
+} from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { escapeInvisible } from '../view/format.ts';
 import {
@@ -47,9 +51,11 @@ export function formatGitHubAnnotations(
     return `::error title=${title}::${escapeMessage(escapeInvisible(`${scenario} fails again`))}`;
   });
   const lines = [...corpusErrors, ...errors, ...warnings];
-  const level = { violation: 'error', unknown: 'warning', linearizable: null }[
-    campaignVerdict(campaign)
-  ];
+  const level = {
+    violation: 'error',
+    unknown: 'warning',
+    linearizable: describePartialPass(campaign) && 'notice',
+  }[campaignVerdict(campaign)];
   if (level === null || lines.some((line) => line.startsWith(`::${level}`))) return lines;
   return [`::${level}::${escapeMessage(formatCampaignHeadline(campaign))}`, ...lines];
 }

@@ -6,6 +6,7 @@ import { sortFindings } from '../campaign/findings.ts';
 import { describeCorpusResults } from '../campaign-section.ts';
 import { formatSummarySentence } from '../verdict.ts';
 import { count, escapeInvisible } from '../view/format.ts';
+import { describePartialPass } from '../../lab/campaign/verdict.ts';
 
 /** A finding paired with its saved run. */
 export interface FindingWithReport {
@@ -28,7 +29,8 @@ export function formatCampaignHeadline(campaign: CampaignSummary): string {
     verdicts.unknown === 0 ? '' : `, ${verdicts.unknown.toLocaleString('en')} unknown`;
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
   const subject = `${escapeInvisible(system)} over ${host}, seed ${String(seed)}`;
-  return `${subject}: ${findingCount} in ${count(cases, 'case')}${unknown}${corpus}`;
+  const partial = describePartialPass(campaign);
+  return `${subject}: ${findingCount} in ${count(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
 }
 
 export function formatFindingSize({ shrunk }: CampaignFinding): string {

@@ -2,7 +2,7 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
-import { campaignVerdict, overallResult } from '../../lab/campaign/verdict.ts';
+import { campaignVerdict, describePartialPass, overallResult } from '../../lab/campaign/verdict.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
@@ -73,9 +73,13 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
   // A violation must show even if no finding describes it.
   const lacksFailure = campaignVerdict(campaign) === 'violation' && !details.some(isFailure);
   const failure = `<failure type="violation" message="${escapeXml(formatCampaignHeadline(campaign))}"/>`;
+  const partial = describePartialPass(campaign);
   return [
     ...details,
     { name: passedTestName, outcome: lacksFailure ? failure : '' },
+    ...(partial === null
+      ? []
+      : [{ name: 'every planned case ran', outcome: `<skipped message="${partial}"/>` }]),
     ...(verdicts.unknown === 0
       ? []
       : [{ name: 'every case has a verdict', outcome: `<skipped message="${unknown}"/>` }]),

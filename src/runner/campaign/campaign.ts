@@ -56,6 +56,7 @@ export interface CampaignConfig
       | 'secondsMax'
       | 'plateauCases'
       | 'plateauChance'
+      | 'untilPlan'
       | 'findingsMax'
       | 'replicas'
       | 'shard'
@@ -264,6 +265,7 @@ async function runCases(
     host,
     seed,
     ...limits,
+    untilPlan: config.untilPlan,
     replicas,
     shard,
     guarantees,

@@ -35,6 +35,7 @@ export type CampaignSettings = Pick<
   | 'findingsMax'
   | 'plateauCases'
   | 'plateauChance'
+  | 'untilPlan'
   | 'statesMax'
   | 'allowInconclusive'
   | 'shrink'
@@ -77,10 +78,19 @@ export function newCheckpointer(
   let last: CampaignState | null = null;
   const save = (state: CampaignState): void => {
     const spentMs = earlierMs + performance.now() - startedAt;
-    const { sum, runningMs, knowledge, others } = state;
+    const { sum, runningMs, knowledge, observations, others } = state;
     const findings = findingOutputs(io, folder);
     const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
-    const progress = { spentMs, runningMs, sum, knowledge, findings, others, unknowns };
+    const progress = {
+      spentMs,
+      runningMs,
+      sum,
+      knowledge,
+      observations,
+      findings,
+      others,
+      unknowns,
+    };
     const { commits } = folder;
     const file = { format: 'linlab/progress@1', ...settings, commits, ...progress };
     try {
@@ -148,6 +158,7 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     runningMs,
     sum,
     knowledge,
+    observations,
     findings: savedFindings,
     others,
     unknowns: savedUnknowns,
@@ -157,6 +168,6 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
   const unknowns = await Promise.all(
     savedUnknowns.map((entry) => loadUnknownCase(io, folder, entry)),
   );
-  const before = { sum, runningMs, findings, others, unknowns, knowledge };
+  const before = { sum, runningMs, findings, others, unknowns, knowledge, observations };
   return { settings, spentMs, commits, before };
 }

@@ -1,7 +1,11 @@
 // Summarizes a campaign in any state for use in lists, filters and headlines.
 
 import { pluralize, formatDecimal } from '../../../base/numbers.ts';
-import { corpusResultsWith, campaignVerdict } from '../../../lab/campaign/verdict.ts';
+import {
+  corpusResultsWith,
+  campaignVerdict,
+  describePartialPass,
+} from '../../../lab/campaign/verdict.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
 import type { Campaign } from '../campaigns.ts';
@@ -113,18 +117,19 @@ function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' 
   const name = escapeInvisible(system);
   const kind = campaignVerdict(campaign);
   const passed = verdicts.linearizable + (verdicts.holds ?? 0);
+  const partial = describePartialPass(campaign);
   const interrupted = ended?.kind === 'interrupt' ? ', interrupted' : '';
   const label =
     kind === 'violation'
       ? failureLabel(findings.length, corpusFailures, violation)
       : kind === 'unknown'
         ? 'inconclusive'
-        : 'no findings';
+        : `no findings${partial === null ? '' : ', but partial'}`;
   const caseCount = `${cases.toLocaleString('en')} ${cases === 1 ? 'case' : 'cases'}`;
   const sentence =
     violation > 0
       ? `${name} failed in ${violation.toLocaleString('en')} of ${caseCount}.`
-      : `${name} passed ${passed.toLocaleString('en')} of ${caseCount}.`;
+      : `${name} passed ${passed.toLocaleString('en')} of ${caseCount}.${partial === null ? '' : ` This is a ${partial}.`}`;
   return {
     kind,
     label,

@@ -1,0 +1,112 @@
+// Runs the cases of a plan on any backend. Only the campaign's own process holds the plan. Workers
+// receive finished scenarios, and return what the probes observed.
+
+import type { Generator, Plan } from '../generate/generate.ts';
+import { defaultPlan } from '../generate/generate.ts';
+import type { Observation } from '../plan/observation.ts';
+import { NO_OBSERVATION } from '../plan/observation.ts';
+import type { PlannedCase, Planner } from '../plan/planner.ts';
+import { rowOf } from '../plan/planner.ts';
+import type { Backend } from './backend.ts';
+import type { BatchResult } from './batch.ts';
+
+interface Settings {
+  readonly backend: Backend;
+  readonly planner: Planner;
+  readonly generator: Generator;
+  readonly seed: number;
+  /** The observation of each finished probe, by case number. New ones are added. */
+  readonly observations: Record<string, Observation>;
+  readonly endsWithPlan: boolean;
+  readonly shouldStop: () => boolean;
+}
+
+export class PlannedBackend implements Backend {
+  readonly batchSize = 1;
+  readonly #settings: Settings;
+  readonly #probes = new Map<number, Promise<BatchResult | null>>();
+  /** Resolves when the latest case has been chosen and dispatched. */
+  #dispatched: Promise<unknown> = Promise.resolve();
+  #isStopped = false;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  get width(): number {
+    return this.#settings.backend.width;
+  }
+
+  get ahead(): number {
+    return this.#settings.backend.ahead;
+  }
+
+  async run(
+    [index = 0]: readonly number[],
+    plans: readonly Plan[] | null,
+  ): Promise<BatchResult | null> {
+    const dispatched = this.#dispatched.then(async () => {
+      const planned = await this.#caseAt(index);
+      return { result: planned && this.#start(index, planned, plans?.[0]) };
+    });
+    this.#dispatched = dispatched;
+    return (await dispatched).result;
+  }
+
+  /** Resolves to null if the campaign ends before this case. */
+  async #caseAt(index: number): Promise<PlannedCase | null> {
+    const { planner, observations, endsWithPlan, shouldStop } = this.#settings;
+    while (!this.#isStopped && !shouldStop()) {
+      const { dueProbe } = planner;
+      if (dueProbe !== undefined) {
+        const [number, entry] = dueProbe;
+        // The probe of another shard runs here too, but only that shard counts it.
+        if (observations[number] === undefined)
+          await (this.#probes.get(number) ??
+            this.#start(number, { entry, scenario: () => entry.scenario(null) }));
+        const seen = observations[number];
+        if (seen === undefined) return null;
+        planner.learn(number, seen);
+        this.#probes.delete(number);
+      } else if (endsWithPlan && planner.isFinished) return null;
+      else if (planner.index === index) return planner.next();
+      else planner.next();
+    }
+    return null;
+  }
+
+  #start(
+    index: number,
+    { entry, scenario }: PlannedCase,
+    given?: Plan,
+  ): Promise<BatchResult | null> {
+    const { backend, generator, seed, observations } = this.#settings;
+    const isProbe = entry?.expand !== undefined;
+    const plan: Plan = {
+      ...(given ?? defaultPlan(generator, seed, index)),
+      assigned: { scenario: scenario?.() ?? null, isProbe },
+    };
+    const pending = backend.run([index], [plan]).then((result): BatchResult | null => {
+      if (result === null) return null;
+      const { sum, observation = NO_OBSERVATION, missedPoint = false } = result;
+      if (isProbe) observations[index] ??= observation;
+      const rows = entry ? [{ ...rowOf(entry), run: 1, missed: Number(missedPoint) }] : [];
+      const evidence = sum.evidence && {
+        ...sum.evidence,
+        plan: { rows, isGrowing: true, gaps: [] },
+      };
+      return { ...result, sum: { ...sum, evidence }, plans: [plan] };
+    });
+    if (isProbe) this.#probes.set(index, pending);
+    return pending;
+  }
+
+  withdraw(): void {
+    this.#settings.backend.withdraw();
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#settings.backend.stop();
+  }
+}

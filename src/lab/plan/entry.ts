@@ -1,0 +1,40 @@
+// The entries of a plan, and the settings from which they are written.
+
+import type { Fault } from '../faults/fault.ts';
+import type { Dice } from '../generate/dice.ts';
+import type { Stage } from '../generate/scripts.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import type { Observation } from './observation.ts';
+import type { PlanWorkload } from './workload.ts';
+
+/** One planned case. */
+export interface Entry {
+  /** The point or the dependency, as the report names it. */
+  readonly place: string;
+  /** The fault, with its duration if that was learned. */
+  readonly fault: string;
+  /** Entries with a lower rank run first. */
+  readonly rank: number;
+  /** The estimated cost, as a multiple of the cheapest case. */
+  readonly cost: number;
+  /** `dice` is null for the planned case, and set for its later variations. */
+  readonly scenario: (dice: Dice | null) => Scenario;
+  /** Makes the entry a probe, whose run shows which further entries the plan needs. */
+  readonly expand?: ((seen: Observation) => Entry[]) | undefined;
+}
+
+export interface PlanSettings {
+  readonly stage: Stage;
+  readonly workload: PlanWorkload;
+  /** Whether runs end with a wait for convergence, delivery or rules. */
+  readonly settles: boolean;
+  readonly nameOf: (node: number) => string;
+  readonly scenarioOf: (clients: readonly ClientPlan[], faults: readonly Fault[]) => Scenario;
+}
+
+/** Returns a rounded duration such as `2.5 s` or `11 min`. */
+export function formatDuration(ms: number): string {
+  const [unitMs, unit] =
+    ms < 120_000 ? [1000, 's'] : ms < 7_200_000 ? [60_000, 'min'] : [3_600_000, 'h'];
+  return `${String(Number((ms / unitMs).toPrecision(2)))} ${unit}`;
+}

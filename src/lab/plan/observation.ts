@@ -1,0 +1,145 @@
+// Reduces a run to the facts from which the plan grows. They are plain data, so that a worker can send
+// them and a checkpoint can store them.
+
+import { isTooSmallToTear, tornStatesOf } from '../faults/disk-loss.ts';
+import type { CrashPoint, DiskLoss } from '../faults/fault.ts';
+import { CRASH_KINDS } from '../faults/fault.ts';
+import type { SeenCall, SeenRequest } from '../run/activity.ts';
+import type { Operation } from '../run/operations.ts';
+import type { RunOutcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { shapeOf } from './workload.ts';
+
+export const PHASES = ['operation', 'background', 'recovery', 'first-start'] as const;
+
+/** One occurrence of a system call, at which a fault can start. */
+export interface Step {
+  readonly node: number;
+  readonly phase: (typeof PHASES)[number];
+  /** A fault that waits for `point` from `atMs` starts at `timeMs`. */
+  readonly point: CrashPoint;
+  readonly atMs: number;
+  readonly timeMs: number;
+  /** The number of operations that have started by then. */
+  readonly operations: number;
+  /** The shape of the latest of them. */
+  readonly shape: string;
+  readonly request?: SeenRequest | undefined;
+  /** If present, the step stands for this one state in which a power loss can leave the disk. */
+  readonly lost?: DiskLoss | undefined;
+}
+
+export interface Observation {
+  readonly nodeNames: readonly string[];
+  readonly steps: readonly Step[];
+  /** The longest delay of the timers at each line. */
+  readonly timersMs: Readonly<Record<string, number>>;
+  /** The number of simulated events, which measures the cost of the run. */
+  readonly events: number;
+  /** The time at which the clients finished. */
+  readonly endMs: number;
+  /** Whether a write spanned two sectors. Null if nothing was written. */
+  readonly canTear: boolean | null;
+}
+
+export const NO_OBSERVATION: Observation = {
+  nodeNames: [],
+  steps: [],
+  timersMs: {},
+  events: 0,
+  endMs: 0,
+  canTear: null,
+};
+
+/** A fault begins to wait at most this long before its step, so that it counts few calls. */
+const LEAD_MS = 250;
+/** Paths may contain random words, and would then make every request look new. */
+const CONTEXTS_MAX = 24;
+
+function stepsOf(
+  { faults }: Scenario,
+  { history, faultPeriods, virtualMs }: RunOutcome,
+  { replica: node, timesMs, requests, unsynced = [], call, stack, reply }: SeenCall,
+): Step[] {
+  const restarts = faultPeriods.filter(
+    ({ replica, fault }) =>
+      replica === node && CRASH_KINDS.some((kind) => kind === faults[fault]?.kind),
+  );
+  const all = timesMs.map((timeMs, index): Step | null => {
+    const restart = restarts.find(
+      ({ fromMs, toMs }) => fromMs < timeMs && timeMs <= (toMs ?? Infinity),
+    );
+    const isFirstStart = timeMs <= 0;
+    if (isFirstStart ? call === 'send' : restart === undefined && timeMs > virtualMs) return null;
+    const past = history.filter(({ time }) => time < timeMs);
+    const invoked = past.filter(({ type }) => type === 'invoke');
+    const { time: invokedMs = 0, input } = invoked.at(-1) ?? {};
+    const fromMs = restart ? restart.fromMs + 2 : Math.max(invokedMs - 2, timeMs - LEAD_MS);
+    // A timer of 0 ms takes 1 ms.
+    const atMs = isFirstStart ? 0 : Math.max(1, Math.floor(fromMs));
+    const nth = timesMs.slice(0, index + 1).filter((ms) => isFirstStart || ms >= atMs).length;
+    if (nth === 0) return null;
+    const isBusy = past.at(-1)?.type === 'invoke';
+    return {
+      node,
+      phase: isFirstStart
+        ? 'first-start'
+        : restart
+          ? 'recovery'
+          : isBusy
+            ? 'operation'
+            : 'background',
+      point: {
+        call,
+        stack,
+        ...(nth > 1 && { nth }),
+        ...(reply && { reply }),
+        ...(isFirstStart && { firstStart: true }),
+      },
+      atMs,
+      timeMs,
+      operations: invoked.length,
+      shape: input === undefined ? '' : shapeOf(input as Operation),
+      request: requests?.[index] ?? undefined,
+    };
+  });
+  // During the first operation, there is no acknowledged write to lose.
+  const isEarly = ({ phase, operations }: Step): boolean =>
+    operations < (phase === 'operation' ? 2 : 1);
+  const candidates = all
+    .flatMap((step, index) => (step === null ? [] : { step, disk: unsynced[index] }))
+    .sort((left, right) => Number(isEarly(left.step)) - Number(isEarly(right.step)));
+  const byContext = new Map<string, Step>();
+  for (const { step } of candidates) {
+    const context = JSON.stringify([step.phase, step.shape, step.request]);
+    if (!byContext.has(context) && byContext.size < CONTEXTS_MAX) byContext.set(context, step);
+  }
+  const torn = PHASES.flatMap((phase) => {
+    const own = candidates.filter(({ step }) => step.phase === phase);
+    return tornStatesOf(
+      own.flatMap(({ disk }) => disk ?? []),
+      'tear',
+    ).map(({ occurrence, lost }) => ({
+      ...(own[occurrence]?.step as Step),
+      lost,
+    }));
+  });
+  return [...byContext.values(), ...torn];
+}
+
+export function observe(scenario: Scenario, outcome: RunOutcome): Observation {
+  const { calls = [], timers = [] } = outcome.activity ?? {};
+  const byDelay = timers.toSorted((left, right) => left.ms - right.ms);
+  return {
+    nodeNames: outcome.nodeNames ?? [],
+    steps: calls.flatMap((call) => stepsOf(scenario, outcome, call)),
+    timersMs: Object.fromEntries(byDelay.map(({ place, ms }) => [place, ms])),
+    events: outcome.steps,
+    endMs: outcome.virtualMs,
+    canTear: calls.some(({ call }) => call === 'write') ? !isTooSmallToTear(calls) : null,
+  };
+}
+
+/** A planned case exists for its first fault. */
+export const missedPoint = ({ faults: [first] }: Scenario, { faultPeriods }: RunOutcome): boolean =>
+  first !== undefined && 'point' in first && !faultPeriods.some(({ fault }) => fault === 0);

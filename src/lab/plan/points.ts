@@ -1,0 +1,241 @@
+// Turns the steps of a probe into entries: each new point, times its faults, times their durations.
+
+import { describeCrashPoint } from '../faults/server-faults.ts';
+import { allowsFault } from '../generate/scripts.ts';
+import { isStatementSite } from '../run/activity.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Durations } from './durations.ts';
+import { SHORT_MS } from './durations.ts';
+import type { Entry, PlanSettings } from './entry.ts';
+import { formatDuration } from './entry.ts';
+import type { Observation, Step } from './observation.ts';
+import type { Outage, Treatment } from './step-faults.ts';
+import {
+  crashesAt,
+  diskErrorsAt,
+  disturbancesAt,
+  failuresAt,
+  outageOf,
+  OUTAGES,
+  pausesAt,
+} from './step-faults.ts';
+import { TURN_MS } from './workload.ts';
+
+/** These amounts are added to the rank of a point's entries. */
+const LATER = { library: 3, repeatedLine: 1, otherShape: 2, underFault: 1 } as const;
+
+/** One line gets entries for at most this many different requests. */
+const REQUESTS_MAX = 8;
+
+const PHASE_NOTES = {
+  operation: '',
+  background: ', in the background',
+  recovery: ', during recovery',
+  'first-start': ', in the first start',
+} as const;
+
+/** Statements and HTTP requests are the user's, whichever library sends them. */
+const isOwnCode = ({ point: { stack = [] }, request }: Step): boolean =>
+  Boolean(request?.label) ||
+  stack.some((frame) =>
+    frame.endsWith('`') ? isStatementSite(frame) : !frame.includes('node_modules'),
+  );
+
+export class Points {
+  readonly #settings: PlanSettings;
+  readonly #durations: Durations;
+  /** The members of each named group that already have entries. */
+  readonly #groups = new Map<string, string[]>();
+  /** The roles that change files, and those that receive requests from other nodes. */
+  readonly #fileWriters = new Set<number>();
+  readonly #dependencies = new Set<number>();
+
+  constructor(settings: PlanSettings, durations: Durations) {
+    [this.#settings, this.#durations] = [settings, durations];
+  }
+
+  /** Adds a member to a group. Returns its position, or null if the group already has it. */
+  #add(group: readonly unknown[], member: unknown = null): number | null {
+    const [name, key] = [JSON.stringify(group), JSON.stringify(member)];
+    const members = this.#groups.get(name) ?? [];
+    this.#groups.set(name, members);
+    return members.includes(key) ? null : members.push(key) - 1;
+  }
+
+  /** Nodes that run the same program share their points. A leader counts as a role of its own. */
+  #roleOf(node: number): number {
+    const { targets, servers, hasLeader } = this.#settings.stage;
+    return node < servers && !hasLeader ? 0 : (targets.findLast((first) => first <= node) ?? 0);
+  }
+
+  #placeOf({ node, point, request, phase }: Step): string {
+    const { nameOf } = this.#settings;
+    const call = request?.label
+      ? `${point.reply ? 'the reply to ' : ''}${request.label}`
+      : describeCrashPoint(point);
+    return `${nameOf(node)}${request ? ` → ${nameOf(request.peer)}` : ''}: ${call}${PHASE_NOTES[phase]}`;
+  }
+
+  /** The case keeps the faults and the operations of `probe` that lead to the step. */
+  #entryOf(
+    probe: Scenario,
+    { node, timeMs, operations }: Pick<Step, 'node' | 'timeMs' | 'operations'>,
+    place: string,
+    { name, rank, faults, continues, witnessMs }: Treatment,
+  ): Entry {
+    const { workload, stage, scenarioOf } = this.#settings;
+    const cost =
+      this.#durations.costOf(Math.max(0, timeMs) + (faults[0]?.forMs ?? 0)) + (operations >> 4);
+    const scenario = (): Scenario => {
+      const count = Math.max(1, operations) + (continues ? workload.roundLength - 1 : 0);
+      const clients = probe.clients.slice(0, 1).map((client) => ({
+        ...client,
+        operations: client.operations
+          .slice(0, count)
+          .filter(({ afterMs }, nth) => nth < operations || afterMs <= TURN_MS),
+      }));
+      const other = node < stage.servers ? (node + 1) % stage.servers : 0;
+      const earlier = probe.faults.filter(({ kind, atMs }) => kind !== 'idle' && atMs <= timeMs);
+      return scenarioOf(
+        witnessMs === undefined
+          ? clients
+          : workload.withWitness(clients, other, Math.max(0, timeMs) + witnessMs),
+        [...faults, ...earlier],
+      );
+    };
+    return { place, fault: name, rank: rank + Math.floor(Math.log2(cost) / 2), cost, scenario };
+  }
+
+  /** Returns the entries for the steps that no earlier probe has reached. */
+  entriesFor(probe: Scenario, { steps }: Observation): Entry[] {
+    for (const { node, point } of steps)
+      if (point.call !== 'send') this.#fileWriters.add(this.#roleOf(node));
+    for (const { request } of steps)
+      if (request) this.#dependencies.add(this.#roleOf(request.peer));
+    // No client notices when a worker is interrupted, so workers hide the most bugs.
+    const ordered = steps.toSorted(
+      (left, right) => this.#roleOf(right.node) - this.#roleOf(left.node),
+    );
+    return ordered.flatMap((step) => {
+      const { node, phase, request } = step;
+      const isRunning = phase === 'operation' || phase === 'background';
+      if (node < this.#settings.stage.servers || !isRunning) return this.#entriesAt(probe, step);
+      // A supporting node serves other nodes or works on its own, whatever the clients are doing.
+      const isServing = request === undefined && this.#dependencies.has(this.#roleOf(node));
+      return this.#entriesAt(probe, {
+        ...step,
+        phase: isServing ? 'operation' : 'background',
+        shape: '',
+      });
+    });
+  }
+
+  #entriesAt(probe: Scenario, step: Step): Entry[] {
+    const [{ stage }, durations] = [this.#settings, this.#durations];
+    const {
+      node,
+      phase,
+      request,
+      lost,
+      shape,
+      point: { call, stack = [], reply },
+    } = step;
+    const [role, peer] = [this.#roleOf(node), request && this.#roleOf(request.peer)];
+    const site = [role, phase, call, stack, reply, lost];
+    const isHealthy =
+      phase !== 'first-start' &&
+      probe.faults.every(({ kind, atMs }) => kind === 'idle' || atMs > step.timeMs);
+    // Each kind of operation may use a shared line in its own way.
+    const variant = this.#add(
+      [site, peer, request?.label],
+      phase === 'operation' && !lost ? shape : '',
+    );
+    if (variant === null || (variant > 0 && !isHealthy)) return [];
+    if ((this.#add(site, [peer, request?.label]) ?? 0) >= REQUESTS_MAX) return [];
+    const isRepeat = (this.#add(['line', phase, call, stack[0], reply, lost], site) ?? 0) > 0;
+    const delay =
+      (isOwnCode(step) ? 0 : LATER.library) +
+      (isRepeat ? LATER.repeatedLine : 0) +
+      (variant > 0 ? LATER.otherShape : 0) +
+      (isHealthy ? 0 : LATER.underFault);
+    const treatments = crashesAt(stage, step, this.#fileWriters.has(role));
+    const outages: Entry[] = [];
+    // A supporting node that only answers is covered by the requests to it.
+    const isAnswer = call === 'send' && phase === 'operation' && node >= stage.servers;
+    if (isAnswer) treatments.splice(this.#fileWriters.has(role) ? 2 : 1);
+    else if (isHealthy && !lost) {
+      treatments.push(
+        ...failuresAt(stage, step, durations),
+        ...pausesAt(step, durations),
+        ...diskErrorsAt(stage, step),
+      );
+      if (!reply && this.#add(['activity', role, phase, peer, request?.label]) !== null) {
+        if (phase === 'background') treatments.push(...disturbancesAt(step));
+        if (request !== undefined) outages.push(...this.#outagesOf(probe, request.peer, step));
+      }
+    }
+    const entries = treatments
+      .filter(({ faults }) => faults.every((fault) => allowsFault(stage, fault)))
+      .map((treatment) => this.#entryOf(probe, step, this.#placeOf(step), treatment));
+    return [...entries.map((entry) => ({ ...entry, rank: entry.rank + delay })), ...outages];
+  }
+
+  /** Returns outages of the nodes that got no request, such as leaders, workers and peers over UDP. */
+  remainingOutages(probe: Scenario): Entry[] {
+    const { targets } = this.#settings.stage;
+    if (targets.length === 1) return [];
+    return targets.flatMap((node) =>
+      this.#add(['outages'], this.#roleOf(node)) === null ? [] : this.#outagesOf(probe, node),
+    );
+  }
+
+  /** Each outage is short at first. A longer one follows for as long as the delays between retries grow. */
+  #outagesOf(probe: Scenario, target: number, step?: Step): Entry[] {
+    const { stage, nameOf, settles } = this.#settings;
+    const { timeMs = 1.5 * TURN_MS, operations = 2 } = step ?? {};
+    const place = step ? this.#placeOf(step) : `${nameOf(target)}: all connections`;
+    this.#add(['outages'], this.#roleOf(target));
+    const entriesOf = (
+      way: Outage,
+      forMs: number,
+      rank: number,
+      retryMs: number | null,
+    ): Entry[] => {
+      const fault = outageOf(stage, way, target, step ?? timeMs, forMs);
+      if (fault === undefined) return [];
+      const isFirst = forMs === SHORT_MS;
+      const entry = this.#entryOf(probe, { node: target, timeMs, operations }, place, {
+        name: `${way} for ${formatDuration(forMs)}`,
+        rank,
+        faults: [fault],
+        continues: true,
+        // A later write could restart a delivery that the program has given up.
+        witnessMs: isFirst || settles ? undefined : forMs - SHORT_MS,
+      });
+      if (retryMs === null) return [entry];
+      const expand = (seen: Observation): Entry[] => {
+        const [nextMs, seenMs] = [
+          this.#durations.nextOutageMs(seen, timeMs, forMs),
+          this.#durations.retryMs(seen),
+        ];
+        // A silence starts no retry before its first timeout.
+        const mayGrow = seenMs > retryMs || (isFirst && way === 'silent');
+        return [
+          ...(nextMs === null
+            ? []
+            : entriesOf(
+                way,
+                nextMs,
+                isFirst ? rank - Number(seenMs > 0) : rank + 3,
+                mayGrow ? seenMs : null,
+              )),
+          ...(isFirst ? this.entriesFor(entry.scenario(null), seen) : []),
+        ];
+      };
+      return [{ ...entry, expand }];
+    };
+    return OUTAGES.flatMap((way) =>
+      entriesOf(way, SHORT_MS, (way === 'refused' ? 0 : 2) + (step ? 0 : 1), 0),
+    );
+  }
+}

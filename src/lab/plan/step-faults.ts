@@ -1,0 +1,182 @@
+// Lists the faults that apply at one step of a program.
+
+import type { Fault } from '../faults/fault.ts';
+import { cutsPower } from '../faults/fault.ts';
+import type { CrashKind, Stage } from '../generate/scripts.ts';
+import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/scripts.ts';
+import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import type { Durations } from './durations.ts';
+import { SHORT_MS } from './durations.ts';
+import { formatDuration } from './entry.ts';
+import type { Step } from './observation.ts';
+
+/** The faults of one case, and the operations that follow its step. */
+export interface Treatment {
+  readonly name: string;
+  readonly rank: number;
+  readonly faults: readonly Fault[];
+  /** Whether the client goes on to the next steps of its workflow. */
+  readonly continues?: boolean;
+  /** The time after the step at which a second client reads and writes. */
+  readonly witnessMs?: number | undefined;
+}
+
+/** A node has this long to recover, and then to serve a few operations. */
+const RECOVERY_MS = 1500;
+/** A fault that cannot wait for a call starts this long before it, which covers a TCP handshake. */
+const LEAD_MS = 4;
+
+const justBefore = ({ timeMs }: Step): number => Math.max(0, Math.floor(timeMs - LEAD_MS));
+
+const totalLoss = (kind: CrashKind) => cutsPower(kind) && { seed: TOTAL_LOSS_SEED };
+
+/** Damage on disk shows only when the node reads its files again. */
+export const restartOf = (kind: CrashKind | undefined, node: number, atMs: number): Fault[] =>
+  kind === undefined
+    ? []
+    : [{ ...crashOf(kind, node, Math.ceil(atMs), DOWN_MS), ...totalLoss(kind) }];
+
+function crashAt(
+  stage: Stage,
+  step: Step,
+  kind: CrashKind,
+  rank: number,
+  goesOn: boolean,
+): Treatment {
+  const { node, atMs, point, timeMs, lost, phase } = step;
+  const crash = {
+    ...crashOf(kind, node, atMs, DOWN_MS),
+    point,
+    ...(lost ? { lost } : totalLoss(kind)),
+  };
+  if (!goesOn) return { name: kind, rank, faults: [crash] };
+  // The second crash interrupts the recovery from the first one.
+  const again =
+    phase === 'recovery' ? [{ ...crash, point: { ...point, nth: (point.nth ?? 1) + 1 } }] : [];
+  const witnessMs = stage.outageMs + RECOVERY_MS;
+  const last =
+    point.call === 'send'
+      ? []
+      : restartOf(kind, node, Math.max(0, timeMs) + witnessMs + RECOVERY_MS);
+  return { name: kind, rank, faults: [crash, ...again, ...last], witnessMs };
+}
+
+/** Later writes can repair the damage of a crash or build on it, so there is a case with and one without. */
+export function crashesAt(stage: Stage, step: Step, writesFiles: boolean): Treatment[] {
+  const kinds = crashKindsOf(stage, step.node);
+  const {
+    lost,
+    point: { call, reply },
+  } = step;
+  if (lost !== undefined) {
+    const kind = kinds.findLast((each) => (lost.changes ? each === 'tear' : cutsPower(each)));
+    return kind === undefined ? [] : [crashAt(stage, step, kind, lost.sectors?.[0] ? 0 : 1, true)];
+  }
+  const [first] = kinds;
+  if (first === undefined) return [];
+  const plain = crashAt(stage, step, first, Number(reply === true), false);
+  if (call !== 'send') return [plain, crashAt(stage, step, first, 2, true)];
+  const silent = writesFiles ? (kinds.find(cutsPower) ?? kinds.at(-1)) : kinds.at(-1);
+  return reply
+    ? [plain]
+    : [plain, crashAt(stage, step, silent ?? first, writesFiles ? 1 : 2, true)];
+}
+
+/** A node that resumes acts on what it knew before. By then, another one has taken its lease and written. */
+export function pausesAt(
+  { node, atMs, point, phase, request }: Step,
+  durations: Durations,
+): Treatment[] {
+  // A pause after a request has the same effect as one at its reply.
+  if (request ? !point.reply : phase !== 'background') return [];
+  return durations.pausesMs.map((forMs, nth) => ({
+    name: `pause for ${formatDuration(forMs)}`,
+    rank: 1 + 3 * nth,
+    faults: [{ kind: 'pause', target: node, point, atMs, forMs }],
+    witnessMs: Math.max(forMs - SHORT_MS, forMs / 2),
+  }));
+}
+
+/** A dependency can reject connections, break them after it has received a request, or not answer. */
+export const OUTAGES = ['refused', 'reset', 'silent'] as const;
+export type Outage = (typeof OUTAGES)[number];
+
+/** Returns the first allowed fault that makes `target` fail in this way, from a step or a time on. */
+export function outageOf(
+  stage: Stage,
+  way: Outage,
+  target: number,
+  from: Step | number,
+  forMs: number,
+): Fault | undefined {
+  const timed = { atMs: typeof from === 'number' ? from : justBefore(from), forMs };
+  const exact =
+    typeof from === 'number'
+      ? timed
+      : { point: { ...from.point, node: from.node }, atMs: from.atMs, forMs };
+  const cut = { kind: 'partition', shape: { kind: 'isolate', target } } as const;
+  // For a node that serves the clients, `client-link` does not affect the other nodes.
+  const link = (connections: 'hold' | 'reset'): Fault[] =>
+    target < stage.servers
+      ? []
+      : [{ kind: 'client-link', target, direction: 'out', connections, ...exact }];
+  const candidates: Record<Outage, Fault[]> = {
+    refused: [
+      { ...cut, connections: 'reset', ...timed },
+      { kind: 'crash', target, ...timed },
+    ],
+    reset: [...link('reset'), { ...cut, connections: 'reset', ...exact }],
+    silent: [
+      { ...cut, connections: 'hold', ...exact },
+      ...link('hold'),
+      { kind: 'pause', target, ...timed },
+    ],
+  };
+  return candidates[way].find((fault) => allowsFault(stage, fault));
+}
+
+/** Makes one request fail in each way. */
+export function failuresAt(stage: Stage, step: Step, durations: Durations): Treatment[] {
+  const { request, point } = step;
+  if (request === undefined || point.reply) return [];
+  return OUTAGES.flatMap((way) => {
+    const forMs = way === 'silent' ? durations.silenceMs : stage.outageMs;
+    const fault = outageOf(stage, way, request.peer, step, forMs);
+    const name = `${way} for ${formatDuration(forMs)}`;
+    return fault ? { name, rank: way === 'reset' ? 0 : 2, faults: [fault], continues: true } : [];
+  });
+}
+
+export function diskErrorsAt(stage: Stage, step: Step): Treatment[] {
+  const {
+    node: target,
+    point: { call },
+  } = step;
+  if (call !== 'write' && call !== 'fsync') return [];
+  const fields = { target, atMs: justBefore(step), forMs: 5 * LEAD_MS };
+  const kinds = crashKindsOf(stage, target);
+  // Only a power loss reveals what a failed sync did not store.
+  const restart = restartOf(kinds.find(cutsPower) ?? kinds[0], target, step.timeMs + RECOVERY_MS);
+  const faults: Fault[] = [{ kind: 'io-error', call, ...fields }];
+  if (call === 'write') faults.push({ kind: 'disk-full', ...fields });
+  return faults.map((fault) => ({ name: fault.kind, rank: 1, faults: [fault, ...restart] }));
+}
+
+/** Returns the remaining kinds of fault, which otherwise occur only while clients are active. */
+export function disturbancesAt(step: Step): Treatment[] {
+  const { node: target, request } = step;
+  const timing = { atMs: justBefore(step), forMs: SHORT_MS };
+  const link = { only: { target, direction: 'out' }, perMille: 1000, ...timing } as const;
+  const faults: Fault[] = [
+    { kind: 'restart', target, atMs: Math.ceil(step.timeMs), forMs: DOWN_MS },
+    { kind: 'wipe', target, ...timing },
+    { kind: 'clock', target, byMs: 60_000, ...timing },
+  ];
+  if (request !== undefined)
+    faults.push(
+      { kind: 'drop', ...link },
+      { kind: 'delay', maxMs: SHORT_MS / 2, steady: true, ...link },
+      { kind: 'slow-reader', target: request.peer, ...timing },
+    );
+  return faults.map((fault) => ({ name: fault.kind, rank: 3, faults: [fault] }));
+}

@@ -1,0 +1,114 @@
+// The operations of planned cases. One client performs them in sequence, so a case that keeps only the
+// first few repeats the run in which a point was seen, up to that point.
+
+import type { Operation, Operations } from '../run/operations.ts';
+import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+
+/** The pause before each operation. */
+export const TURN_MS = 40;
+
+/** Each kind of write is drawn this often, to find up to `SHAPES_MAX` of its shapes. */
+const [DRAWS, SHAPES_MAX] = [12, 3];
+
+/** Numbers the `fresh()` values of later operations, apart from those of the first rounds. */
+const FIRST_VALUE = { followUp: 400, witness: 700 } as const;
+
+/** Operations of one kind with the same flags usually run the same code. */
+export const shapeOf = (operation: Operation): string =>
+  [
+    operation.kind,
+    ...Object.values(operation).filter((value) => typeof value === 'boolean'),
+  ].join();
+
+const stepOf = (operation: Operation, afterMs = TURN_MS): PlannedOperation => ({
+  afterMs,
+  operation: operation as unknown as ClientOperation,
+});
+
+const onKeyOf = (model: Operation | undefined, operation: Operation): Operation =>
+  typeof operation['key'] === 'string' && typeof model?.['key'] === 'string'
+    ? { ...operation, key: model['key'] }
+    : operation;
+
+export class PlanWorkload {
+  /** The number of kinds of write. A workflow has at most this many steps. */
+  readonly roundLength: number;
+  readonly #operations: Operations;
+  readonly #seed: number;
+  readonly #readKinds: readonly string[];
+  readonly #writeKinds: readonly string[];
+
+  constructor(operations: Operations, seed: number) {
+    const isRead = (kind: string): boolean => operations.isReadOnly(operations.draw(kind, 0, 0));
+    [this.#operations, this.#seed] = [operations, seed];
+    this.#readKinds = operations.kinds.filter(isRead);
+    this.#writeKinds = operations.kinds.filter((kind) => !isRead(kind));
+    this.roundLength = this.#writeKinds.length;
+  }
+
+  /** Returns one seed for each shape of a kind. */
+  #seedsOf(kind: string): number[] {
+    const seeds = Array.from({ length: DRAWS }, (_, nth) => this.#seed + DRAWS - 1 - nth);
+    const byShape = new Map(
+      seeds.map((seed) => [shapeOf(this.#operations.draw(kind, seed, 0)), seed]),
+    );
+    return [...byShape.values()].sort((left, right) => left - right).slice(0, SHAPES_MAX);
+  }
+
+  /** Performs each kind of write once, in the order of the definition. */
+  #round(firstValue: number, seedOf: (kind: string) => number = () => this.#seed): Operation[] {
+    return this.#writeKinds.map((kind, nth) =>
+      this.#operations.draw(kind, seedOf(kind), firstValue + nth),
+    );
+  }
+
+  #readsOf(write: Operation | undefined): Operation[] {
+    return this.#readKinds.map((kind) =>
+      onKeyOf(write, this.#operations.draw(kind, this.#seed, 0)),
+    );
+  }
+
+  /** The first round leaves data that a fault could lose. The others cover each shape of write. */
+  basic(): PlannedOperation[] {
+    const seeds = new Map(this.#writeKinds.map((kind) => [kind, this.#seedsOf(kind)]));
+    const length = 1 + Math.max(0, ...[...seeds.values()].map((list) => list.length));
+    const writes = Array.from({ length }).flatMap((_, round) =>
+      this.#round(round * this.roundLength, (kind) => seeds.get(kind)?.[round - 1] ?? this.#seed),
+    );
+    return [...writes, ...this.#readsOf(writes.at(-1))].map((operation) => stepOf(operation));
+  }
+
+  /** Returns at least `count` writes. Two rounds share their arguments, so that data is overwritten. */
+  manyWrites(count: number): PlannedOperation[] {
+    return Array.from({ length: Math.ceil(count / Math.max(1, this.roundLength)) })
+      .flatMap((_, round) => this.#round(round * this.roundLength, () => this.#seed + (round >> 1)))
+      .map((operation) => stepOf(operation));
+  }
+
+  /**
+   * Returns operations that start after `afterMs`, and use the key of the last of `earlier`. They read
+   * first, so that their writes cannot hide a loss.
+   */
+  followUp(
+    earlier: readonly PlannedOperation[],
+    afterMs: number,
+    firstValue: number = FIRST_VALUE.followUp,
+  ): PlannedOperation[] {
+    const last = earlier.at(-1)?.operation as Operation | undefined;
+    const writes = this.#round(firstValue).map((write) => onKeyOf(last, write));
+    return [...this.#readsOf(last), ...writes].map((operation, nth) =>
+      stepOf(operation, nth === 0 ? Math.ceil(afterMs) : TURN_MS),
+    );
+  }
+
+  /** Adds a client that follows up on the first one at `atMs`. */
+  withWitness(clients: readonly ClientPlan[], firstReplica: number, atMs: number): ClientPlan[] {
+    return [
+      ...clients,
+      {
+        firstReplica,
+        operations: this.followUp(clients[0]?.operations ?? [], atMs, FIRST_VALUE.witness),
+      },
+    ];
+  }
+}

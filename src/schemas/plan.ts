@@ -1,0 +1,44 @@
+// Schemas for a campaign's plan: how much of it ran, and the observations from which it grew.
+
+import * as z from 'zod';
+import { crashPointSchema, diskLossSchema } from '../lab/faults/server-faults.ts';
+import { PHASES } from '../lab/plan/observation.ts';
+import { count } from '../lab/scenario/schema-parts.ts';
+
+const rowSchema = z.strictObject({
+  place: z.string().describe('The point in the program, or the dependency.'),
+  fault: z.string().describe('The fault, with its duration if that was learned.'),
+  planned: count('Planned cases.'),
+  run: count('Cases that ran.'),
+  missed: count('Cases that ran, but did not reach their point.'),
+  cost: count('Estimated cost of one case, as a multiple of the cheapest case.'),
+});
+
+export const planCoverageSchema = z
+  .strictObject({
+    rows: z.array(rowSchema).readonly(),
+    isGrowing: z.boolean().describe('Whether the remaining cases may add further rows.'),
+    gaps: z.array(z.string()).readonly().describe('Faults that even the finished plan lacks.'),
+  })
+  .describe('The plan of a campaign on simulated servers.');
+
+const stepSchema = z.strictObject({
+  node: count('The node that made the call.'),
+  phase: z.enum(PHASES),
+  point: crashPointSchema,
+  atMs: z.number(),
+  timeMs: z.number(),
+  operations: count('Operations that had started.'),
+  shape: z.string(),
+  request: z.strictObject({ peer: count('The receiver.'), label: z.string() }).optional(),
+  lost: diskLossSchema.optional(),
+});
+
+export const observationSchema = z.strictObject({
+  nodeNames: z.array(z.string()),
+  steps: z.array(stepSchema),
+  timersMs: z.record(z.string(), z.number()),
+  events: count('Simulated events.'),
+  endMs: z.number(),
+  canTear: z.boolean().nullable(),
+});
