@@ -104,8 +104,7 @@ function stepsOf(
     };
   });
   // During the first operation, there is no acknowledged write to lose.
-  const isEarly = ({ phase, operations }: Step): boolean =>
-    operations < (phase === 'operation' ? 2 : 1);
+  const isEarly = ({ operations }: Step): boolean => operations < 2;
   const candidates = all
     .flatMap((step, index) => (step === null ? [] : { step, disk: unsynced[index] }))
     .sort((left, right) => Number(isEarly(left.step)) - Number(isEarly(right.step)));

@@ -22,7 +22,7 @@ import {
 import { TURN_MS } from './workload.ts';
 
 /** These amounts are added to the rank of a point's entries. */
-const LATER = { library: 3, repeatedLine: 1, otherShape: 2, underFault: 1 } as const;
+const LATER = { library: 3, read: 2, repeatedLine: 1, otherShape: 2, underFault: 1 } as const;
 
 /** One line gets entries for at most this many different requests. */
 const REQUESTS_MAX = 8;
@@ -40,6 +40,9 @@ const isOwnCode = ({ point: { stack = [] }, request }: Step): boolean =>
   stack.some((frame) =>
     frame.endsWith('`') ? isStatementSite(frame) : !frame.includes('node_modules'),
   );
+
+const postpone = (entries: readonly Entry[], ranks: number): Entry[] =>
+  entries.map((entry) => ({ ...entry, rank: entry.rank + ranks }));
 
 export class Points {
   readonly #settings: PlanSettings;
@@ -125,13 +128,13 @@ export class Points {
       return this.#entriesAt(probe, {
         ...step,
         phase: isServing ? 'operation' : 'background',
-        shape: '',
+        shape: isServing ? '' : step.shape,
       });
     });
   }
 
   #entriesAt(probe: Scenario, step: Step): Entry[] {
-    const [{ stage }, durations] = [this.#settings, this.#durations];
+    const [{ stage, workload }, durations] = [this.#settings, this.#durations];
     const {
       node,
       phase,
@@ -146,13 +149,14 @@ export class Points {
       phase !== 'first-start' &&
       probe.faults.every(({ kind, atMs }) => kind === 'idle' || atMs > step.timeMs);
     // Each kind of operation may use a shared line in its own way.
-    const variant = this.#add(
-      [site, peer, request?.label],
-      phase === 'operation' && !lost ? shape : '',
-    );
+    const isRead = workload.isRead(shape);
+    const followsShape =
+      phase === 'operation' || (request !== undefined && workload.roundLength > 1 && !isRead);
+    const variant = this.#add([site, peer, request?.label], followsShape && !lost ? shape : '');
     if (variant === null || (variant > 0 && !isHealthy)) return [];
     if ((this.#add(site, [peer, request?.label]) ?? 0) >= REQUESTS_MAX) return [];
     const isRepeat = (this.#add(['line', phase, call, stack[0], reply, lost], site) ?? 0) > 0;
+    const readDelay = isRead && phase === 'operation' ? LATER.read : 0;
     const delay =
       (isOwnCode(step) ? 0 : LATER.library) +
       (isRepeat ? LATER.repeatedLine : 0) +
@@ -177,7 +181,7 @@ export class Points {
     const entries = treatments
       .filter(({ faults }) => faults.every((fault) => allowsFault(stage, fault)))
       .map((treatment) => this.#entryOf(probe, step, this.#placeOf(step), treatment));
-    return [...entries.map((entry) => ({ ...entry, rank: entry.rank + delay })), ...outages];
+    return [...postpone(entries, delay + readDelay), ...postpone(outages, readDelay)];
   }
 
   /** Returns outages of the nodes that got no request, such as leaders, workers and peers over UDP. */

@@ -58,7 +58,13 @@ function crashAt(
     point.call === 'send'
       ? []
       : restartOf(kind, node, Math.max(0, timeMs) + witnessMs + RECOVERY_MS);
-  return { name: kind, rank, faults: [crash, ...again, ...last], witnessMs };
+  return {
+    name: kind,
+    rank,
+    faults: [crash, ...again, ...last],
+    witnessMs,
+    continues: point.call === 'send',
+  };
 }
 
 /** Later writes can repair the damage of a crash or build on it, so there is a case with and one without. */
@@ -91,7 +97,7 @@ export function pausesAt(
   if (request ? !point.reply : phase !== 'background') return [];
   return durations.pausesMs.map((forMs, nth) => ({
     name: `pause for ${formatDuration(forMs)}`,
-    rank: 1 + 3 * nth,
+    rank: 4 * nth + Number(phase !== 'background'),
     faults: [{ kind: 'pause', target: node, point, atMs, forMs }],
     witnessMs: Math.max(forMs - SHORT_MS, forMs / 2),
   }));

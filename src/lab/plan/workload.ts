@@ -46,6 +46,10 @@ export class PlanWorkload {
     this.roundLength = this.#writeKinds.length;
   }
 
+  isRead(shape: string): boolean {
+    return this.#readKinds.includes(shape.split(',')[0] ?? '');
+  }
+
   /** Returns one seed for each shape of a kind. */
   #seedsOf(kind: string): number[] {
     const seeds = Array.from({ length: DRAWS }, (_, nth) => this.#seed + DRAWS - 1 - nth);

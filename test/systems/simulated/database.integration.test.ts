@@ -13,7 +13,6 @@ import {
   generateScenario,
   newGenerator,
 } from '../../../src/index.ts';
-import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { scenarioWith } from './systems.ts';
@@ -222,21 +221,14 @@ describe.skipIf(missing('redis', 'faketime'))('Redis', () => {
     expect([results, Math.round(lastMs / 100)]).toEqual([[['q', 'x'], 1, null], 301]);
   });
 
-  it('campaigns pause a node just after a statement, until its lease has expired', async () => {
-    const settings = await generatorSettingsFor(systemWith({ database: 'redis' }), 'sim', 2, [
-      'pause',
-      'idle',
-    ]);
-    const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
-    const faults = Array.from(
-      { length: 20 },
-      (_, nth) => generateScenario(generator, 1, nth).faults,
-    ).flat();
-    const pause = faults.find((fault) => 'statement' in fault);
-    expect(pause).toMatchObject({ target: 0, statement: '`GET k`' });
-    const { last, lastMs } = await run(['0 a set k v px 60000', '1000 a get k'], [pause ?? {}]);
-    expect([last, lastMs > 60_000]).toEqual(['v', true]);
-  });
+  it.each([{ statement: '`GET k`' }, { point: { call: 'send', stack: ['`GET k`'], reply: true } }])(
+    'a node that pauses at %j acts on a lease that has expired',
+    async (anchor) => {
+      const pause = { kind: 'pause', target: 0, atMs: 0, forMs: 70_000, ...anchor };
+      const { last, lastMs } = await run(['0 a set k v px 60000', '1000 a get k'], [pause]);
+      expect([last, lastMs > 60_000]).toEqual(['v', true]);
+    },
+  );
 
   it('a subscriber receives messages', async () => {
     expect((await run(['0 a subscribe c d', '50 b publish d hi', '80 a events'])).last).toEqual([

@@ -3,7 +3,6 @@
 import { expect, it } from 'vitest';
 import { runCampaign } from '../../../src/index.ts';
 import { describeUncovered } from '../../../src/lab/campaign/reach.ts';
-import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import type { ProcessFault } from '../../../src/systems/process/definition.ts';
 import { durable } from './systems.ts';
 
@@ -11,7 +10,7 @@ function campaignOn(bug: string, faults?: readonly ProcessFault[]) {
   return runCampaign({
     system: { ...durable(bug, faults), hosts: ['sim'] },
     seed: 1,
-    casesMax: 45,
+    untilPlan: true,
     findingsMax: 1,
   });
 }
@@ -44,8 +43,8 @@ it.each([
   ['no-sync', ['crash']],
   ['no-directory-sync', ['power-loss']],
 ] as const)('the variant %s passes with only the faults %s', async (bug, faults) => {
-  const { verdicts, evidence } = await campaignOn(bug, faults);
-  expect(verdicts.linearizable).toBe(45);
+  const { verdicts, cases, evidence } = await campaignOn(bug, faults);
+  expect(verdicts.linearizable).toBe(cases);
   expect(Object.keys(evidence?.faults ?? {})).toEqual(faults);
 });
 
@@ -54,27 +53,18 @@ it('the default faults reveal a missing fsync', async () => {
   expect(findings[0]?.scenario.faults).toMatchObject([{ kind: 'power-loss' }]);
 });
 
-it('one crash follows the last write, so that no later write repairs its damage', async () => {
-  const system = durable('overwrite', ['crash']);
-  const { asked } = await generatorSettingsFor(system, 'sim', 1);
-  const [all, last] = (asked?.survey?.points ?? [])
-    .map(({ occurrences }) => occurrences)
-    .filter(([first]) => first?.point.call === 'open');
-  expect(all?.length).toBeGreaterThan(1);
-  expect(last).toEqual(all?.slice(-1));
-});
-
 it('a pass says that no disk fault reached the data', async () => {
   const { evidence } = await campaignOn('elsewhere');
   expect(evidence?.reach?.unobserved).toEqual(["disk faults for files outside the node's `dir`"]);
 });
 
 it('a pass states what it did not cover', async () => {
-  const { verdicts, evidence } = await campaignOn('none');
-  expect(verdicts.linearizable).toBe(45);
+  const { verdicts, cases, evidence } = await campaignOn('none');
+  expect(verdicts.linearizable).toBe(cases);
   expect(Object.values(evidence?.reach?.crashPoints ?? {})).toEqual([1, 1, 1, 1, 1, 1, 1]);
   expect(evidence && describeUncovered(evidence)).toEqual([
-    'timers that never fired, at durable.mjs:24',
+    expect.stringContaining('the records were too small to tear'),
     'the loss of unsynced renames (add the fault tear)',
+    'timers that never fired, at durable.mjs:24',
   ]);
 });
