@@ -6,13 +6,7 @@ import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Role, RunningSystem } from '../../../src/index.ts';
-import {
-  DEFAULT_LIMITS,
-  defineSystem,
-  fc,
-  generateScenario,
-  newGenerator,
-} from '../../../src/index.ts';
+import { defineSystem, fc } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { scenarioWith } from './systems.ts';

@@ -63,8 +63,8 @@ it('a pass states what it did not cover', async () => {
   expect(verdicts.linearizable).toBe(cases);
   expect(Object.values(evidence?.reach?.crashPoints ?? {})).toEqual([1, 1, 1, 1, 1, 1, 1]);
   expect(evidence && describeUncovered(evidence)).toEqual([
-    expect.stringContaining('the records were too small to tear'),
     'the loss of unsynced renames (add the fault tear)',
+    expect.stringContaining('the records were too small to tear'),
     'timers that never fired, at durable.mjs:24',
   ]);
 });

@@ -1,0 +1,156 @@
+// Campaigns on simulated servers work through a plan of points, faults and durations.
+
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type {
+  CampaignOptions,
+  CampaignResult,
+  CampaignState,
+  Scenario,
+} from '../../../src/index.ts';
+import { runCampaign, testSystem } from '../../../src/index.ts';
+import { sumAll } from '../../../src/lab/campaign/batch.ts';
+import { isPlanFinished } from '../../../src/lab/plan/coverage.ts';
+import { withStart } from '../../../src/lab/run/system.ts';
+import { observationSchema } from '../../../src/schemas/plan.ts';
+import { createCliHarness } from '../../cli/cli-harness.ts';
+import { courier, system } from './fixtures/courier-system.ts';
+import { runAgents } from './systems.ts';
+
+/** Also returns every scenario that the host was given. */
+async function campaign(options: Partial<CampaignOptions> = {}, subject = system) {
+  const scenarios: Scenario[] = [];
+  const watched = withStart({ ...subject, hosts: ['sim'] }, async (host) => {
+    const running = await subject.start(host);
+    return {
+      stop: () => running.stop(),
+      execute: (scenario, how) => (scenarios.push(scenario), running.execute(scenario, how)),
+    };
+  });
+  const defaults = { seed: 1, untilPlan: true, findingsMax: 1, shrink: false };
+  return { ...(await runCampaign({ ...defaults, ...options, system: watched })), scenarios };
+}
+
+const above = (limit: number): unknown => expect.toSatisfy((value: number) => value > limit);
+
+it.each([
+  ['gives-up', 'partition', [{ forMs: above(255_000) }]],
+  ['late', 'partition', [{ atMs: above(9000) }]],
+  ['timeout', 'partition', [{ connections: 'hold' }]],
+  ['torn-tail', 'power-loss', [{ lost: { sectors: [1, 2] } }, { kind: 'power-loss' }]],
+] as const)('a case with few operations finds the bug %s', async (bug, fault, faults) => {
+  const [finding] = (await campaign({}, courier(bug, fault))).findings;
+  expect(finding).toMatchObject({ anomaly: 'lost', scenario: { faults } });
+  expect(finding?.scenario.clients.flatMap(({ operations }) => operations).length).toBeLessThan(12);
+});
+
+describe('the plan of a correct system', () => {
+  let whole: Awaited<ReturnType<typeof campaign>>;
+  beforeAll(async () => void (whole = await campaign()));
+  const planOf = ({ evidence }: Pick<CampaignResult, 'evidence'>) => evidence?.plan;
+
+  it('passes, although its retries back off beyond `settleMs`', () => {
+    const plan = planOf(whole);
+    expect(whole).toMatchObject({ verdicts: { holds: whole.cases }, ended: { kind: 'cases' } });
+    expect(plan && isPlanFinished(plan)).toBe(true);
+    expect(plan?.rows.filter(({ missed }) => missed > 0)).toEqual([]);
+    expect(plan?.rows.map(({ fault }) => fault)).toEqual(
+      expect.arrayContaining(['refused for 60 s', 'reset for 60 s', 'silent for 60 s']),
+    );
+  });
+
+  it('needs no run other than its cases', () => {
+    expect(whole.scenarios).toHaveLength(whole.cases);
+  });
+
+  it('is the same in every shard', async () => {
+    const shards = [
+      await campaign({ shard: { index: 1, of: 2 } }),
+      await campaign({ shard: { index: 2, of: 2 } }),
+    ];
+    for (const scenario of shards.flatMap(({ scenarios }) => scenarios))
+      expect(scenario).toEqual(whole.scenarios[scenario.provenance?.case ?? -1]);
+    expect(planOf(sumAll(shards))).toEqual(planOf(whole));
+  });
+
+  it('resumes without repeating a probe', async () => {
+    const states: CampaignState[] = [];
+    await campaign({ casesMax: 7, onState: (state) => void states.push(state) });
+    const before = JSON.parse(JSON.stringify(states.at(-1))) as CampaignState;
+    for (const seen of Object.values(before.observations ?? {})) observationSchema.parse(seen);
+    expect((await campaign({ casesMax: 12, before })).scenarios).toEqual(
+      whole.scenarios.slice(7, 12),
+    );
+  });
+
+  describe('on the command line', () => {
+    const cli = createCliHarness();
+    afterAll(cli.clear);
+    const run = (...flags: string[]) =>
+      cli.runWith(
+        { env: { GITHUB_ACTIONS: 'true' } },
+        'run',
+        '--system',
+        `${import.meta.dirname}/fixtures/courier-system.ts`,
+        '--seed',
+        '1',
+        ...flags,
+      );
+
+    it('is finished by workers with --until plan', async () => {
+      const { code, stdout } = await run('--until', 'plan', '--workers', '2', '--out', 'all');
+      expect([code, stdout.includes('partial')]).toEqual([0, false]);
+      expect(planOf(JSON.parse(cli.read('all/campaign.json')))).toEqual(planOf(whole));
+    });
+
+    it('is called partial in every output until it is finished', async () => {
+      const { code, stdout } = await run('--cases', '5', '--out', 'some');
+      const lines = stdout.split('\n');
+      const files = ['report.html', 'summary.md', 'junit.xml'].map((name) =>
+        cli.read(`some/${name}`),
+      );
+      expect(code).toBe(0);
+      for (const text of [lines[0], lines.find((line) => line.startsWith('::notice')), ...files])
+        expect(text).toMatch(
+          /partial pass: 5 of at least \d+ planned cases ran, about .* to finish/,
+        );
+      expect(files[0]).toContain('n0 → sink0: GET /add/?');
+    });
+
+    it('does not exist without faults', async () => {
+      expect((await run('--until', 'plan', '--faults', 'none')).stderr).toContain(
+        '--until: courier has no plan',
+      );
+    });
+  });
+
+  it('makes testSystem warn only if it is unfinished', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    await testSystem(courier('', 'power-loss'), { seed: 1, until: 'plan' });
+    await testSystem(system, { seed: 1, cases: 3 });
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('partial pass: 3 of'), 'LinlabWarning'],
+    ]);
+    warn.mockRestore();
+  });
+});
+
+it.each([
+  [{}, [[1, 0, 3]]],
+  [
+    { backgroundMs: 0 },
+    [
+      [0, 10, 20],
+      [1, 30, 40],
+    ],
+  ],
+])('with %j, the faults after the last operation have the periods %j', async (field, periods) => {
+  const faults = [
+    { kind: 'pause', target: 0, atMs: 10_000, forMs: 10_000 },
+    { kind: 'crash', target: 1, atMs: 30_000, forMs: 10_000 },
+  ];
+  const { faultPeriods } = await runAgents([[0, 'pid']], { faults, ...field });
+  const seconds = (ms: number | null): number => Math.round((ms ?? NaN) / 1000);
+  expect(
+    faultPeriods.map(({ fault, fromMs, toMs }) => [fault, seconds(fromMs), seconds(toMs)]),
+  ).toEqual(periods);
+});
