@@ -13,7 +13,7 @@ const environments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
 /** The variables with which each process started. */
 const initialEnvironments = new WeakMap<SimulatedProcess, NodeJS.ProcessEnv>();
 
-/** Finds a variable by its value. `origin` is a clause that says who set it. */
+/** Finds a variable by its value. `origin` is a clause that names its source. */
 export function findVariable(
   owner: SimulatedProcess,
   pattern: RegExp,
