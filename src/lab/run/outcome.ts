@@ -86,8 +86,8 @@ export interface FaultPeriod {
    * report targets.
    */
   readonly replica?: number | null;
-  /** The system call after which a server crashed, if the fault waited for one. */
-  readonly point?: CrashPoint;
+  /** The system call after which the fault started, if it waited for one. */
+  readonly point?: Omit<CrashPoint, 'node'>;
 }
 
 /** A fault that the host injected and then found to have had no effect. */
