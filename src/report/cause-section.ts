@@ -146,7 +146,7 @@ export function renderCauseSection(record: ReportedRun, run: number): Markup {
     <div>
       <h2>Evidence</h2>
       <dl class="evidence">${facts}</dl>
-      <h2>What happens${subject}</h2>
+      <h2>What happens<span>${subject}</span></h2>
       ${renderSequence(record, cause, run)}
       <p class="note">
         ${cause.omitted === 0 ? '' : `${count(cause.omitted, 'more step')} did not fit.`} Polling,

@@ -3,6 +3,7 @@
 export const CAUSE_STYLE = `
 .cause{display:grid;grid-template-columns:minmax(0,4fr) minmax(0,3fr);gap:0 24px;font-size:13.5px;line-height:1.4}
 .finding:has(.cause)>header h3,.finding[open]:has(.cause)>summary .faults{display:none}
+.finding:has(.cause)>header{border:0;padding:0;margin-bottom:0}.cause h2 span{text-transform:none}
 .cause h2{margin:10px 0 5px}.cause summary{padding:4px 0}
 .evidence{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:3px 12px;margin:0}
 .evidence dt{font-weight:650}.evidence dd{margin:0}.evidence code{background:var(--lane);border-radius:3px;padding:0 2px}

@@ -10,8 +10,11 @@ import type { TargetFailure } from '../shrink/state.ts';
 import type { Finding } from './finding-types.ts';
 import { SETTLE_MS } from '../scenario/guarantee.ts';
 import { formatTime } from '../../base/numbers.ts';
+import type { Fault } from '../faults/fault.ts';
+import type { FaultPeriod } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 
-/** The runs alternate between the scenario's delays and the order of events in the simulator. */
+/** The runs alternate between the scenario's delays, longer outages and the simulator's order of events. */
 const LIVE_RUNS = 4;
 
 /** The limit on the planned duration of all runs together. */
@@ -19,6 +22,17 @@ const LIVE_MS_MAX = 60_000;
 
 /** Real processes get this much more time than the simulated ones needed. */
 const WAIT_MARGIN_MS = 2000;
+
+/** Real processes may reach a step only after a short network fault has ended. Returns null without one. */
+function withLongerOutages(scenario: Scenario, periods: readonly FaultPeriod[]): Scenario | null {
+  const isOutage = ({ kind }: Fault): boolean => kind === 'partition' || kind === 'client-link';
+  const faults = scenario.faults.map((fault, index) => {
+    const { fromMs = 0 } = periods.find((period) => period.fault === index) ?? {};
+    const delayMs = Math.max(0, Math.ceil(fromMs) - fault.atMs);
+    return isOutage(fault) ? { ...fault, forMs: delayMs + fault.forMs + WAIT_MARGIN_MS } : fault;
+  });
+  return faults.some(isOutage) ? { ...scenario, faults } : null;
+}
 
 const TOO_SLOW = 'a run takes';
 
@@ -48,6 +62,9 @@ export async function confirmLive(
     history: record.history,
     faultPeriods,
   });
+  const variants = [scenario, withLongerOutages(scenario, faultPeriods), ordered].filter(
+    (variant) => variant !== null,
+  );
   const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / liveMs));
   if (runs === 0) return { live: null, liveError: `${TOO_SLOW} ${formatTime(liveMs)}` };
   let running: RunningSystem | null = null;
@@ -57,10 +74,7 @@ export async function confirmLive(
       // As in the simulator, each run starts with empty disks.
       await running?.stop();
       running = await system.start('live');
-      const outcome = await running.execute(
-        nth % 2 === 0 ? scenario : (ordered ?? scenario),
-        options,
-      );
+      const outcome = await running.execute(variants[nth % variants.length] ?? scenario, options);
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
       if (signature === 'liveness' && outcome.undecided?.endsWith(DAMAGE_ADVICE))

@@ -91,7 +91,9 @@ export function compareRuns(
       other.recording.statements.has(key) || atMs > untilMs ? [] : place,
     );
     // If the other run lost a reply, the news is what this run did after it.
-    const unanswered = rowsOf(other).filter(({ step }) => step.problem === 'reply lost');
+    const unanswered = rowsOf(other).filter(({ step }) =>
+      /^(?:reply lost|no reply)/.test(step.problem ?? ''),
+    );
     const rows = foldRepeats(subtract(rowsOf(run), rowsOf(other))).filter(
       ({ step }) =>
         !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),

@@ -8,6 +8,7 @@ import type { Trail } from './trail.ts';
 import { blur, indexOfValue } from './trail.ts';
 
 const TEXT_MAX = 72;
+const TAIL_LENGTH = 28;
 /** A healthy network is much faster than this. */
 const LATE_MS = 50;
 /** Two equal steps are shown in full, because the second one may be the bug. */
@@ -21,19 +22,31 @@ export interface Row {
   readonly carries: boolean;
 }
 
-/** Shortens text to its start and to the surroundings of a followed value. */
-function excerptOf(trail: Trail, { label, text }: Transfer): string {
+function toLine({ label, text }: Transfer): string {
   const isRedundant = /^(?:TCP|UDP|ZeroMQ)$/.test(label) || text.includes(`"${label}"`);
-  const line = `${isRedundant ? '' : label} ${text}`
+  return `${isRedundant ? '' : label} ${text}`
     .replace(/[\s\p{Cc}\uFFFD]+/gu, ' ')
     .replace(/"(\w+)":/g, '$1:')
     .replace(/\b([\da-f]{4})[\da-f-]{28,}/g, '$1…')
     .trim();
-  if (line.length <= TEXT_MAX) return line;
+}
+
+/** Keeps the start of the text, and either its first change since `previous` or a followed value. */
+function excerptOf(trail: Trail, transfer: Transfer, previous?: Transfer): string {
+  const [line, old] = [toLine(transfer), previous && toLine(previous)];
   const [value] = trail.valuesIn(line);
-  const end = value === undefined ? 0 : indexOfValue(line, value) + value.length + 2;
-  if (end <= TEXT_MAX) return `${line.slice(0, TEXT_MAX)}…`;
-  return `${line.slice(0, (2 * TEXT_MAX) / 3)}…${line.slice(end - TEXT_MAX / 3, end)}${end < line.length ? '…' : ''}`;
+  const change =
+    old === undefined ? -1 : line.split('').findIndex((character, at) => character !== old[at]);
+  const valueEnd = value === undefined ? 0 : indexOfValue(line, value) + value.length + 2;
+  const end = Math.min(
+    line.length,
+    Math.max(TEXT_MAX, change < 0 ? valueEnd : change + TAIL_LENGTH - 10),
+  );
+  const kept =
+    end <= TEXT_MAX
+      ? line.slice(0, end)
+      : `${line.slice(0, TEXT_MAX - TAIL_LENGTH)}…${line.slice(end - TAIL_LENGTH, end)}`;
+  return end < line.length ? `${kept}…` : kept;
 }
 
 function problemOf({ kind, peer, isRefused, atMs, arrivedMs, reply }: RecordedStep): string | null {
@@ -48,14 +61,15 @@ function problemOf({ kind, peer, isRefused, atMs, arrivedMs, reply }: RecordedSt
   return replyMs >= LATE_MS ? `reply ${formatTime(replyMs)} late` : null;
 }
 
-export function toRow(trail: Trail, recorded: RecordedStep): Row {
+/** `previous` is the node's last file call of the same kind. */
+export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedStep): Row {
   const { atMs, node, peer, label, text, reply } = recorded;
   const [place, problem] = [trail.placeOf(recorded), problemOf(recorded)];
   const step = {
     atMs,
     node,
     ...(peer !== undefined && { peer }),
-    text: excerptOf(trail, recorded),
+    text: excerptOf(trail, recorded, previous),
     ...(reply && { reply: excerptOf(trail, reply) }),
     ...(problem !== null && { problem }),
     ...(place !== undefined && { place }),
@@ -98,10 +112,16 @@ function joinFileCalls(trail: Trail, steps: readonly RecordedStep[]): RecordedSt
 }
 
 /** The history already has the exchanges with clients. */
-export const toRows = (trail: Trail, steps: readonly RecordedStep[]): Row[] =>
-  joinFileCalls(trail, steps)
+export function toRows(trail: Trail, steps: readonly RecordedStep[]): Row[] {
+  const latest = new Map<string, RecordedStep>();
+  return joinFileCalls(trail, steps)
     .filter(({ node, peer }) => node !== CLIENTS && peer !== CLIENTS && node !== peer)
-    .map((step) => toRow(trail, step));
+    .map((step) => {
+      const row = toRow(trail, step, latest.get(step.node + step.label));
+      if (step.kind === 'file') latest.set(step.node + step.label, step);
+      return row;
+    });
+}
 
 /** Replaces each series of equal rows, such as retries, with its first row and a count. */
 export function foldRepeats(rows: readonly Row[]): Row[] {

@@ -10,11 +10,11 @@ import type { NarratedRun } from './narrator.ts';
 import { describeFault, describeNoise } from './descriptions.ts';
 import { faultEvents } from './untraced.ts';
 
-const CODE_MAX = 56;
+const CODE_MAX = 76;
 const FAULTS_MAX = 3;
 
-function quote(text: string, lengthMax = CODE_MAX): string {
-  const short = text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+function quote(text: string): string {
+  const short = text.length > CODE_MAX ? `${text.slice(0, CODE_MAX)}…` : text;
   return `\`${short.replaceAll('`', "'")}\``;
 }
 
@@ -36,10 +36,10 @@ export const describeRepeats = ({ repeats }: CauseStep): string =>
 const locate = (cause: Cause, { place }: CauseStep): string =>
   place === undefined ? '' : ` (${shortPlace(cause, place)})`;
 
-function describeStep(cause: Cause, step: CauseStep, lengthMax?: number): string {
+function describeStep(cause: Cause, step: CauseStep): string {
   const { node, peer, text, reply, problem } = step;
   const actors = peer === undefined ? node : `${node} → ${peer}`;
-  const exchange = quote(text, lengthMax) + (reply ? ` ⇒ ${quote(reply, lengthMax)}` : '');
+  const exchange = quote(text) + (reply ? ` ⇒ ${quote(reply)}` : '');
   const notes = [exchange, problem, describeRepeats(step)].filter(Boolean);
   return escapeInvisible(`${actors} ${notes.join(', ')}${locate(cause, step)}`);
 }
@@ -50,7 +50,7 @@ export function stepEvents({ cause }: NarratedRun): RunEvent[] {
   return cause.steps.map((step) => ({
     kind: 'other',
     atMs: step.atMs,
-    text: describeStep(cause, step, Infinity),
+    text: describeStep(cause, step),
     isFailure: false,
     step,
   }));
@@ -67,7 +67,7 @@ function describeWindow(
     const name = step.peer === CLIENTS ? `response at ${formatTime(step.atMs)}` : quote(step.text);
     return `${side} ${step.node}'s ${name}${locate(cause, step)}`;
   });
-  return `the ${faults.length > 1 ? `${String(faults[window.fault]?.kind)} ` : ''}fault starts ${limits.join(' and ')}`;
+  return `the ${faults.length > 1 ? `${String(faults[window.fault]?.kind)} ` : ''}fault must start ${limits.join(' and ')}`;
 }
 
 function describeFaults(record: NarratedRun): string {
@@ -115,7 +115,7 @@ export function evidenceOf(record: NarratedRun): Evidence[] {
   const facts: Evidence[] = [['Fault', describeFaults(record)]];
   if (cause !== undefined) {
     const windows = cause.windows.map((window) => describeWindow(record, cause, window));
-    facts.push(['Fails if', windows.join(', and ')], ...describeComparison(cause));
+    facts.push(['Window', windows.join(', and ')], ...describeComparison(cause));
   }
   return facts.flatMap(([label, text]) => (text === '' ? [] : [[label, escapeInvisible(text)]]));
 }

@@ -39,7 +39,7 @@ describe('a worker that crashes during an acknowledged job', () => {
   it('has a window and a comparison that name its own lines', () => {
     expect(causeLines(record)).toEqual([
       expect.stringMatching(/^Fault: worker0 crashes/),
-      "Fails if: the fault starts after worker0's `POST /ack/1.` (jobs-worker.mjs:16) and before worker0's `POST /record/1.` (jobs-worker.mjs:18)",
+      "Window: the fault must start after worker0's `POST /ack/1.` (jobs-worker.mjs:16) and before worker0's `POST /record/1.` (jobs-worker.mjs:18)",
       expect.stringMatching(
         /^A run passes: without the crash fault, and has worker0 → n0 `POST \/record\/1\.`/,
       ),

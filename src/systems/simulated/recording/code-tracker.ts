@@ -40,15 +40,19 @@ export class CodeTracker {
 
   /** Returns the user's frames of the current stack, or else those that started the current work. */
   origin(readsStack = true): readonly string[] {
-    const own = (readsStack ? captureFrames(STACK_DEPTH) : []).flatMap(
-      (frame) =>
-        this.places.at(
-          frame.getFileName() ?? '',
-          frame.getLineNumber() ?? 0,
-          frame.getColumnNumber() ?? 0,
-        ) ?? [],
-    );
-    return own.length > 0 ? own : (this.#origins.get(executionAsyncResource()) ?? own);
+    const inherited = this.#origins.get(executionAsyncResource()) ?? [];
+    const own: string[] = [];
+    for (const frame of readsStack ? captureFrames(STACK_DEPTH) : []) {
+      // The functions that merely await this work are an incomplete list of its callers.
+      if (frame.isAsync() && own.length === 0 && inherited.length > 0) break;
+      const place = this.places.at(
+        frame.getFileName() ?? '',
+        frame.getLineNumber() ?? 0,
+        frame.getColumnNumber() ?? 0,
+      );
+      if (place !== null) own.push(place);
+    }
+    return own.length > 0 ? own : inherited;
   }
 
   /** Returns a version of a module's function that reports its statements, or null for a package. */
