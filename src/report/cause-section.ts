@@ -77,7 +77,7 @@ function renderSequence(record: ReportedRun, cause: Cause, run: number): Markup 
     </thead>
     <tbody>
       ${storyLines(record).map((line) => renderRow(line, kindOf(line)))}
-      ${instead.length === 0 ? NOTHING : renderRow({ text: `Only in the passing run, ${change}:` }, 'only-pass decisive')}
+      ${instead.length === 0 ? NOTHING : renderRow({ text: `Instead, in the run that passes ${change}:` }, 'only-pass decisive')}
       ${instead}
     </tbody>
   </table>`;
@@ -141,12 +141,15 @@ export function renderCauseSection(record: ReportedRun, run: number): Markup {
       html`<dt>${label}</dt>
         <dd>${withCode(text)}</dd>`,
   );
-  const subject = cause.values.length === 0 ? '' : ` to ${joinWithAnd(cause.values.map(showText))}`;
+  const subject =
+    cause.values.length === 0
+      ? NOTHING
+      : html` to <span>${joinWithAnd(cause.values.map(showText))}</span>`;
   return html`<div class="cause">
     <div>
       <h2>Evidence</h2>
       <dl class="evidence">${facts}</dl>
-      <h2>What happens<span>${subject}</span></h2>
+      <h2>What happens${subject}</h2>
       ${renderSequence(record, cause, run)}
       <p class="note">
         ${cause.omitted === 0 ? '' : `${count(cause.omitted, 'more step')} did not fit.`} Polling,

@@ -17,7 +17,7 @@ const step = z.strictObject({
 });
 
 const difference = z.strictObject({
-  steps: z.array(step).describe('First steps that the other run did not take.'),
+  steps: z.array(step).describe('Steps from the first difference on.'),
   places: z.array(z.string()).describe('First statements that the other run did not execute.'),
 });
 

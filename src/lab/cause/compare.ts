@@ -82,10 +82,12 @@ export function compareRuns(
   // One run may wait longer for its verdict, and then runs periodic work that has nothing to do with it.
   const untilMs = Math.max(Math.min(endOf(failing), endOf(passing)), healedMs + RECOVERY_MS);
   // Only a failure has final reads that its verdict names.
-  const rowsOf = (run: RecordedRun): Row[] =>
+  const findRows = (run: RecordedRun): Row[] =>
     toRows(trail, trail.stepsOf({ ...run, judgement: passing.judgement })).filter(
       ({ step, carries }) => carries || step.atMs <= untilMs,
     );
+  const [failingRows, passingRows] = [findRows(failing), findRows(passing)];
+  const rowsOf = (run: RecordedRun): Row[] => (run === failing ? failingRows : passingRows);
   const differenceOf = (run: RecordedRun, other: RecordedRun): Comparison['failing'] => {
     const places = [...run.recording.statements].flatMap(([key, { place, atMs }]) =>
       other.recording.statements.has(key) || atMs > untilMs ? [] : place,
@@ -107,6 +109,14 @@ export function compareRuns(
     failing: differenceOf(failing, passing),
     passing: differenceOf(passing, failing),
   };
+  const [first] = sides.failing.steps;
+  // The failure may have taken all steps of the pass, but later.
+  if (first !== undefined && sides.passing.steps.length === 0) {
+    const next = rowsOf(passing)
+      .map(({ step }) => step)
+      .filter(({ node, atMs }) => node === first.node && atMs >= first.atMs);
+    sides.passing = { ...sides.passing, steps: next.slice(0, STEPS_MAX) };
+  }
   return Object.values(sides).some(({ steps, places }) => steps.length + places.length > 0)
     ? { change, ...sides }
     : null;

@@ -8,6 +8,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { FailedRun } from '../shrink/state.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
+import { isStatementSite } from '../run/activity.ts';
 
 export interface RecordedRun extends FailedRun {
   readonly recording: Recording;
@@ -78,8 +79,11 @@ export const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boole
   peer !== undefined && (kind === 'request' ? reply?.arrivedMs : arrivedMs) === undefined;
 
 const originOf = ({ node, peer, places }: RecordedStep): string => [node, peer, ...places].join();
-const shapeOf = (step: RecordedStep): string =>
-  [originOf(step), blur(step.label), blur(step.text)].join();
+
+function shapeOf(step: RecordedStep): string {
+  const [site = ''] = step.point?.stack ?? [];
+  return `${originOf(step)} ${isStatementSite(site) ? site : blur(`${step.label} ${step.text}`)}`;
+}
 
 /** Drops the first start, and the work for those final reads that the verdict does not name. */
 function stepsOfScenario({
@@ -173,7 +177,9 @@ export class Trail {
     const others = run.outcome.history
       .flatMap(({ input }) => stringsIn(input))
       .filter((value) => FRESH_VALUE.test(value));
+    const startupMs = Math.min(this.#firstMs, run.outcome.history[0]?.time ?? 0);
     const isUnrelated = (step: RecordedStep): boolean =>
+      step.atMs < startupMs ||
       this.#polls.has(step.kind === 'connect' ? originOf(step) : shapeOf(step)) ||
       (step.atMs < this.#firstMs &&
         others.some((value) => indexOfValue(`${step.label} ${step.text}`, value) >= 0));
@@ -185,6 +191,7 @@ export class Trail {
     for (const step of steps.filter(({ kind }) => kind === 'request' || kind === 'local')) {
       const pair = [latest.get(step.node) ?? step, step] as const;
       latest.set(step.node, step);
+      if (originOf(pair[0]) === originOf(step)) continue;
       if (step.atMs - pair[0].atMs > NEIGHBOR_MS || !pair.some((each) => this.carries(each)))
         continue;
       for (const each of pair) if (!carriers.has(shapeOf(each))) kept.add(each);

@@ -24,7 +24,7 @@ export interface FaultWindow {
   readonly before?: CauseStep;
 }
 
-/** What only one of two runs did, from their first difference on. */
+/** What one of two runs did, from their first difference on. */
 export interface RunDifference {
   readonly steps: readonly CauseStep[];
   /** The places of the statements that the other run never executed. */
@@ -73,8 +73,8 @@ export function placesAround(place: string): string[] {
 export function placesOf({ steps, windows, comparison }: Omit<Cause, 'source'>): string[] {
   const sides = comparison === undefined ? [] : [comparison.failing, comparison.passing];
   const places = [
-    ...(comparison?.failing.places ?? []),
     ...sides.map((side) => side.steps[0]?.place),
+    ...(comparison?.failing.places ?? []),
     ...windows.flatMap(({ after, before }) => [after?.place, before?.place]),
     ...(comparison?.passing.places ?? []),
     ...[...sides.flatMap((side) => side.steps), ...steps.toReversed()].map(({ place }) => place),

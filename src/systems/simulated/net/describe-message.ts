@@ -22,8 +22,14 @@ const TYPE_FIELD = /"(?:type|kind|method|op|cmd)"\s*:\s*"([\w .:/-]{1,40})"/;
 export function describeMessage(parts: readonly Buffer[], protocol: string): Description {
   const text = parts.map((part) => part.toString('utf8', 0, 2 * EXCERPT_BYTES)).join(' ');
   const httpType = HTTP_REQUEST.exec(text)?.[1] ?? HTTP_RESPONSE.exec(text)?.[0];
-  const body = httpType === undefined ? text : text.replace(/^[^]*?\r\n\r\n/, '');
+  const body =
+    httpType === undefined
+      ? text
+      : Buffer.concat(parts)
+          .toString('utf8', 0, HEADER_BYTES_MAX)
+          .replace(/^[^]*?\r\n\r\n/, '');
   const excerpt = body
+    .slice(0, parts.length * 2 * EXCERPT_BYTES)
     .replace(/[\p{Cc}\uFFFD]+/gu, ' ')
     .trim()
     .slice(0, EXCERPT_BYTES);
