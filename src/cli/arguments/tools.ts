@@ -45,6 +45,7 @@ function addInit(program: Command, context: Context): void {
         'http',
         'cluster',
         'deployment',
+        'orders',
         'sync',
         'jobs',
         'redis',
