@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { TEMPLATES } from '../../src/cli/commands/init.ts';
+import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();
@@ -24,6 +24,17 @@ it.each(Object.entries(TEMPLATES))(
     if (!isProgram) expect(cli.read(template.file)).toContain('export const system =');
   },
 );
+
+it('init without an argument describes each template once, under its way in', async () => {
+  const { code, stdout } = await cli.run('init');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^My code:\n {2}object .*\n {2}service .*\n\nMy servers:\n {2}cluster /);
+  expect(stdout).toMatch(/^A history file:\n.*npx linlab check FILE$/m);
+  const rows = [...stdout.matchAll(/^ {2}(\S+) {2,}(.*)$/gm)].map((match) => match.slice(1));
+  expect(rows).toEqual(
+    Object.entries(TEMPLATES).map(([name, { description }]) => [name, description]),
+  );
+});
 
 it('init does not overwrite an existing file', async () => {
   cli.write('cache.ts', 'mine');

@@ -4,7 +4,7 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { TEMPLATES } from '../../src/cli/commands/init.ts';
+import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { installOffline } from '../docs/install.ts';
 import { Project } from './project.ts';

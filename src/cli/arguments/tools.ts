@@ -3,7 +3,6 @@
 
 import type { Command } from 'commander';
 import { Argument, Option } from 'commander';
-import type { TemplateName } from '../commands/init.ts';
 import type { MutantsFlags } from '../mutants/mutants.ts';
 import type { Context } from '../io/context.ts';
 import {
@@ -18,6 +17,8 @@ import {
 } from './flags.ts';
 import { examples } from './help.ts';
 import { addCompletion } from './completion.ts';
+import type { TemplateName } from './templates.ts';
+import { TEMPLATES } from './templates.ts';
 
 function addSystems(program: Command, context: Context): void {
   program
@@ -36,32 +37,12 @@ function addInit(program: Command, context: Context): void {
     .command('init')
     .description('create a runnable example system that you can adapt')
     .addArgument(
-      new Argument(
-        '<kind>',
-        'template: an in-process object (object), a server (http, postgres), a simulated Node.js cluster (cluster), a real cluster (redis, etcd) or a Maelstrom node (maelstrom)',
-      ).choices([
-        'object',
-        'service',
-        'http',
-        'cluster',
-        'deployment',
-        'orders',
-        'sync',
-        'jobs',
-        'redis',
-        'redis-failover',
-        'redis-lock',
-        'redlock',
-        'zookeeper',
-        'etcd',
-        'postgres',
-        'postgres-isolation',
-        'mysql-isolation',
-        'maelstrom',
-      ]),
+      new Argument('[kind]', 'the template; omit it for a description of each one').choices(
+        Object.keys(TEMPLATES),
+      ),
     )
-    .addHelpText('after', examples('linlab init object', 'linlab init http'))
-    .action(async (kind: TemplateName) => {
+    .addHelpText('after', examples('linlab init', 'linlab init cluster'))
+    .action(async (kind: TemplateName | undefined) => {
       const { initCommand } = await import('../commands/init.ts');
       initCommand(context, kind);
     });
