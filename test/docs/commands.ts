@@ -26,17 +26,20 @@ import { CODE_BLOCK, MANUAL, readPage } from './markdown.ts';
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
 type Group = 'lab' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
 
-/** Pages that are not listed belong to the group `lab` and need only a shell. */
+/**
+ * Pages that are not listed belong to the group `lab` and need only a shell. A section that is
+ * listed as `PAGE#Heading` runs apart from its page, in its own project.
+ */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/campaigns.md': ['lab', 'redis'],
   'docs/guides/cluster.md': ['lab', 'postgres', 'redis', 'faketime'],
-  'docs/guides/etcd.md': ['etcd', 'etcd', 'nftables'],
+  'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables'],
+  'docs/guides/examples.md#PostgreSQL': ['servers', 'postgres'],
+  'docs/guides/examples.md#Redis': ['redis', 'redis'],
   'docs/guides/http.md': ['servers', 'fuse'],
   'docs/kvpaxos/usage.md': ['kvpaxos'],
   'docs/guides/isolation.md': ['servers', 'postgres'],
-  'docs/guides/postgres.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
-  'docs/guides/redis.md': ['redis', 'redis'],
   'docs/kvpaxos/runbook.md': ['kvpaxos', 'systemd'],
 };
 
@@ -56,10 +59,10 @@ function commandsIn(block: string): string[] {
     .filter((line) => /^[^\s#]/.test(line) && !/^npm (ci|test|run (test|bench))/.test(line));
 }
 
-function stepsOf(page: string): Step[] {
+function stepsOf(markdown: string): Step[] {
   const steps: Step[] = [];
   const pendingFiles: [string, string][] = [];
-  for (const [, marker = '', language, text = ''] of readPage(page).matchAll(CODE_BLOCK)) {
+  for (const [, marker = '', language, text = ''] of markdown.matchAll(CODE_BLOCK)) {
     if (marker.startsWith('file: ')) pendingFiles.push([marker.slice('file: '.length), text]);
     else if (marker === 'output') steps.at(-1)?.expectedOutput.push(...text.split(/\n|\.\.\./));
     else if (language === 'sh') {
@@ -69,6 +72,19 @@ function stepsOf(page: string): Step[] {
     }
   }
   return steps;
+}
+
+/** Returns the text of each page, and of each section that `PAGES` lists. */
+function readParts(): Map<string, string> {
+  const parts = new Map<string, string>();
+  for (const page of MANUAL) {
+    for (const section of readPage(page).split(/^## /m)) {
+      const sectionName = `${page}#${section.slice(0, section.indexOf('\n'))}`;
+      const name = sectionName in PAGES ? sectionName : page;
+      parts.set(name, (parts.get(name) ?? '') + section);
+    }
+  }
+  return parts;
 }
 
 const collapseSpaces = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
@@ -139,9 +155,9 @@ function testPage(steps: readonly Step[]): void {
 }
 
 export function testDocumentedCommands(group: Group): void {
-  for (const page of MANUAL) {
+  for (const [page, markdown] of readParts()) {
     const [pageGroup, ...prerequisites] = PAGES[page] ?? ['lab'];
-    const steps = stepsOf(page);
+    const steps = stepsOf(markdown);
     if (pageGroup !== group || steps.length === 0) continue;
     describe.skipIf(missing('bash', ...prerequisites))(page, () => testPage(steps));
   }
