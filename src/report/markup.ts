@@ -39,6 +39,8 @@ export function html(parts: TemplateStringsArray, ...contents: readonly Content[
 
 export const NOTHING: Markup = { html: '' };
 
-/** Renders text, with the parts between backticks as code. */
-export const withCode = (text: string): Markup =>
-  html`${text.split(/`([^`]+)`/).map((part, nth) => (nth % 2 === 0 ? part : html`<code>${part}</code>`))}`;
+/** Renders text with Markdown's code spans. Double backticks enclose code that has a backtick. */
+export function withCode(text: string): Markup {
+  const parts: (string | undefined)[] = text.split(/`` (.+?) ``|`([^`]+)`/);
+  return html`${parts.map((part = '', nth) => (nth % 3 === 0 || part === '' ? part : html`<code>${part}</code>`))}`;
+}

@@ -15,7 +15,7 @@ const WAIT_MS = 1000;
 const takesPoint = ({ kind }: Fault): boolean =>
   'point' in SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS].schema.shape;
 
-/** Returns the steps that a fault can follow: messages, responses to clients, and its target's file calls. */
+/** Returns the steps that a fault can follow: messages, responses to clients, and its target's replies and file calls. */
 export function anchorsOf(
   trail: Trail,
   run: RecordedRun,
@@ -24,11 +24,15 @@ export function anchorsOf(
   const target = run.outcome.nodeNames?.[replica ?? -1];
   return trail
     .stepsOf(run)
-    .map((step): RecordedStep =>
-      step.node === CLIENTS && step.reply
-        ? { ...step.reply, kind: 'message', peer: CLIENTS }
-        : step,
-    )
+    .flatMap((step): RecordedStep[] => {
+      const { reply, node, label, text } = step;
+      if (reply === undefined || (node !== CLIENTS && reply.node !== (target ?? reply.node)))
+        return [step];
+      return [
+        step,
+        { ...reply, kind: 'message', peer: node, label: 'reply to', text: `${label} ${text}` },
+      ];
+    })
     .filter(
       ({ point, kind, node, peer }) =>
         point !== undefined && node !== peer && (kind !== 'file' || node === target),

@@ -26,10 +26,12 @@ export const isSmall = (scenario: Scenario): boolean =>
   countPlannedOperations(scenario) <= SIZE_MAX.operations &&
   scenario.faults.length <= SIZE_MAX.faults;
 
+/** A recorded step has only the start of a longer value. */
+const VALUE_MAX = 200;
 const FRESH_VALUE = /^\d+\.$/;
 
 function stringsIn(value: unknown): string[] {
-  if (typeof value === 'string') return value === '' ? [] : [value];
+  if (typeof value === 'string') return value === '' || value.length > VALUE_MAX ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
 

@@ -4,7 +4,6 @@ import { escapeInvisible } from '../../base/escape-invisible.ts';
 import { formatTime } from '../../base/numbers.ts';
 import type { Cause, CauseStep, FaultWindow } from '../run/cause.ts';
 import { splitPlace } from '../run/cause.ts';
-import { CLIENTS } from '../run/recording.ts';
 import type { RunEvent } from './events.ts';
 import type { NarratedRun } from './narrator.ts';
 import { describeFault, describeNoise } from './descriptions.ts';
@@ -15,7 +14,7 @@ const FAULTS_MAX = 3;
 
 function quote(text: string): string {
   const short = text.length > CODE_MAX ? `${text.slice(0, CODE_MAX)}…` : text;
-  return `\`${short.replaceAll('`', "'")}\``;
+  return short.includes('`') ? `\`\` ${short} \`\`` : `\`${short}\``;
 }
 
 /** Leaves out the directory, unless another file in the evidence has the same name. */
@@ -64,7 +63,7 @@ function describeWindow(
   const limits = (['after', 'before'] as const).flatMap((side) => {
     const step = window[side];
     if (step === undefined) return [];
-    const name = step.peer === CLIENTS ? `response at ${formatTime(step.atMs)}` : quote(step.text);
+    const name = quote(step.text).replace(/^(`+ ?)(reply to )/, '$2$1');
     return `${side} ${step.node}'s ${name}${locate(cause, step)}`;
   });
   return `the ${faults.length > 1 ? `${String(faults[window.fault]?.kind)} ` : ''}fault must start ${limits.join(' and ')}`;

@@ -44,7 +44,7 @@ export const nodeName = ({ nodeNames }: Pick<RunRecord, 'nodeNames'>, index: num
  */
 export function withNodeNames(record: Pick<RunRecord, 'nodeNames'>, text: string): string {
   if (record.nodeNames === undefined) return text;
-  return text.replace(/"[^"]*"|\br(\d+)\b|\breplica(?=s?\b)/g, (match, index?: string) => {
+  return text.replace(/"[^"]*"|`[^`]*`|\br(\d+)\b|\breplica(?=s?\b)/g, (match, index?: string) => {
     if (index !== undefined) return nodeName(record, Number(index));
     return match === 'replica' ? 'node' : match;
   });

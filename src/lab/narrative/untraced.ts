@@ -18,6 +18,7 @@ import { nodeName, withNodeNames } from './names.ts';
 import { faultPeriodsOf } from '../run/record.ts';
 import { faultAsApplied } from '../run/unapplied.ts';
 import { describeUnstartedFault, describeUnusedOverride } from './unapplied.ts';
+import type { FaultPeriod } from '../run/outcome.ts';
 
 function clientEvents(record: NarratedRun, operations: readonly RunOperation[]): RunEvent[] {
   const timeOf = (index: number): number => record.history[index]?.time ?? 0;
@@ -48,6 +49,16 @@ const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
   text,
   isFailure: false,
 });
+
+/** A send that Node.js makes later has no stack, so its recorded step names it. */
+function withNamedSend({ cause }: NarratedRun, period: FaultPeriod): FaultPeriod {
+  const { point, fromMs } = period;
+  const [step, other] =
+    cause?.steps.filter(({ atMs, peer }) => atMs === fromMs && peer !== undefined) ?? [];
+  if (step === undefined || other !== undefined || point?.stack?.length !== 0 || point.reply)
+    return period;
+  return { ...period, point: { ...point, stack: [`\`${step.text}\``] } };
+}
 
 export function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs, judgement } = record;
@@ -80,7 +91,11 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
     const fault = scenario.faults[index];
     if (fault === undefined) return [];
     const forMs = replica === undefined ? fault.forMs : Math.round((toMs ?? virtualMs) - fromMs);
-    return toEvent({ ...faultAsApplied(fault, period), atMs: fromMs, forMs }, replica, fault);
+    return toEvent(
+      { ...faultAsApplied(fault, withNamedSend(record, period)), atMs: fromMs, forMs },
+      replica,
+      fault,
+    );
   });
   // A fault that did not occur plays no part in a violation.
   if (judgement.verdict === 'violation') return started;

@@ -70,5 +70,6 @@ it('times are rounded for reading', () => {
 });
 
 it('backticks become code, and their content stays text', () => {
+  expect(withCode('`` f(`a`) ``').html).toBe('<code>f(`a`)</code>');
   expect(withCode('set `<b>` or ` <i>').html).toBe('set <code>&lt;b&gt;</code> or ` &lt;i&gt;');
 });

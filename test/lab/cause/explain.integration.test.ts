@@ -43,7 +43,7 @@ describe('a worker that crashes during an acknowledged job', () => {
       expect.stringMatching(
         /^A run passes: without the crash fault, and has worker0 → n0 `POST \/record\/1\.`/,
       ),
-      expect.stringMatching(/^Only the pass ran: jobs-worker.mjs:18 `await call/),
+      expect.stringMatching(/^Only the pass ran: jobs-worker.mjs:18 `` await call/),
     ]);
     expect(narrateRun(record)).toEqual(expect.arrayContaining(causeLines(record)));
   });
@@ -164,6 +164,22 @@ describe('replicas of a list', () => {
       });
     },
   );
+
+  it('name the request that a partition cuts, and the reply that ends its window', async () => {
+    writeFileSync(`${cwd}/list.mjs`, source);
+    const [shape, point] = [
+      { kind: 'isolate', target: 1 },
+      { call: 'send', stack: [], node: 0 },
+    ] as const;
+    const faults = [
+      { kind: 'partition', shape, point, connections: 'reset', atMs: 0, forMs: 100 },
+    ] as const;
+    const [fault, window] = causeLines(
+      await explain(systemOf('list.mjs'), { ...outage, faults, backgroundMs: 100 }),
+    );
+    expect(fault).toContain('just after `POST /sync 1.`');
+    expect(window).toContain("before n1's reply to `POST /sync 1.` (list.mjs:29)");
+  });
 
   it('follow the value that a rule names, and show no comparison if no similar run passes', async () => {
     writeFileSync(`${cwd}/list.mjs`, source);
