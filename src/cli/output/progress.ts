@@ -53,9 +53,13 @@ export function shortProgressLine(progress: Progress): string {
   const hasLimit = casesMax !== null || secondsMax !== null;
   const limitText = casesMax === null ? '' : ` of ${casesMax.toLocaleString('en')}`;
   const left = secondsLeft(progress);
+  const unexamined =
+    verdicts.violation === 0
+      ? 'nothing found'
+      : `${verdicts.violation.toLocaleString('en')} failed`;
   const parts = [
     `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
-    findings === 0 ? 'nothing found' : `${pluralize(findings, 'bug')} found`,
+    findings === 0 ? unexamined : `${pluralize(findings, 'bug')} found`,
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
     ...(left === null || phase === 'stopping' ? [] : [timeLeft(left)]),
     ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),

@@ -51,7 +51,7 @@ export async function confirmLive(
   if (settleMs === undefined && waitedMs > SETTLE_MS.live)
     return {
       live: null,
-      liveError: `${TOO_SLOW} as long as \`settleMs\`, which you must set first`,
+      liveError: `${TOO_SLOW} as long as \`settleMs\`, which is not set`,
     };
   // Only an irreversible failure ends the wait early. Anything else must outlast the whole wait again.
   const options = waitedMs < (settleMs ?? Infinity) ? { waitMsMax: waitedMs + WAIT_MARGIN_MS } : {};

@@ -77,15 +77,8 @@ export function valuesOf({ outcome, judgement }: FailedRun): string[] {
 export const blur = (text: string): string =>
   text.replace(/[\w:+-]{6,}(?:\.\d+)?/g, (word) => (/\d/.test(word) ? '…' : word));
 
-export const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boolean =>
+const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boolean =>
   peer !== undefined && (kind === 'request' ? reply?.arrivedMs : arrivedMs) === undefined;
-
-const originOf = ({ node, peer, places }: RecordedStep): string => [node, peer, ...places].join();
-
-function shapeOf(step: RecordedStep): string {
-  const [site = ''] = step.point?.stack ?? [];
-  return `${originOf(step)} ${isStatementSite(site) ? site : blur(`${step.label} ${step.text}`)}`;
-}
 
 /** Drops the first start, and the work for those final reads that the verdict does not name. */
 function stepsOfScenario({
@@ -141,20 +134,28 @@ export class Trail {
         ...outcome.faultPeriods.map(({ fromMs }) => fromMs - NEIGHBOR_MS),
       ]),
     );
+    for (const { places } of runs.flatMap(({ recording }) => recording.steps)) {
+      const stacks = this.#stacks.get(places[0] ?? '') ?? new Map<string, readonly string[]>();
+      this.#stacks.set(places[0] ?? '', stacks.set(places.join(), places));
+    }
     for (const run of runs) {
       const counts = new Map<string, number>();
       for (const step of stepsOfScenario(run)) {
         if (hasFailed(step) || this.carries(step) || step.kind === 'file') continue;
-        const shape = shapeOf(step);
+        const shape = this.#shapeOf(step);
         counts.set(shape, (counts.get(shape) ?? 0) + 1);
-        if (counts.get(shape) === POLLS_MIN) this.#polls.add(shape).add(originOf(step));
-      }
-      for (const { places } of run.recording.steps) {
-        const stacks = this.#stacks.get(places[0] ?? '') ?? new Map<string, readonly string[]>();
-        this.#stacks.set(places[0] ?? '', stacks.set(places.join(), places));
+        if (counts.get(shape) === POLLS_MIN) this.#polls.add(shape).add(this.#originOf(step));
       }
     }
   }
+
+  readonly #originOf = (step: RecordedStep): string =>
+    [step.node, step.peer, this.placeOf(step)].join();
+
+  readonly #shapeOf = (step: RecordedStep): string => {
+    const [site = ''] = step.point?.stack ?? [];
+    return `${this.#originOf(step)} ${isStatementSite(site) ? site : blur(`${step.label} ${step.text}`)}`;
+  };
 
   valuesIn(text: string): string[] {
     return this.values.filter((value) => indexOfValue(text, value) >= 0);
@@ -182,21 +183,21 @@ export class Trail {
     const startupMs = Math.min(this.#firstMs, run.outcome.history[0]?.time ?? 0);
     const isUnrelated = (step: RecordedStep): boolean =>
       step.atMs < startupMs ||
-      this.#polls.has(step.kind === 'connect' ? originOf(step) : shapeOf(step)) ||
+      this.#polls.has(step.kind === 'connect' ? this.#originOf(step) : this.#shapeOf(step)) ||
       (step.atMs < this.#firstMs &&
         others.some((value) => indexOfValue(`${step.label} ${step.text}`, value) >= 0));
     const kept = new Set(
       steps.filter((step) => step.node === CLIENTS || this.carries(step) || !isUnrelated(step)),
     );
-    const carriers = new Set(steps.filter((step) => this.carries(step)).map(shapeOf));
+    const carriers = new Set(steps.filter((step) => this.carries(step)).map(this.#shapeOf));
     const latest = new Map<string, RecordedStep>();
     for (const step of steps.filter(({ kind }) => kind === 'request' || kind === 'local')) {
       const pair = [latest.get(step.node) ?? step, step] as const;
       latest.set(step.node, step);
-      if (originOf(pair[0]) === originOf(step)) continue;
+      if (this.#originOf(pair[0]) === this.#originOf(step)) continue;
       if (step.atMs - pair[0].atMs > NEIGHBOR_MS || !pair.some((each) => this.carries(each)))
         continue;
-      for (const each of pair) if (!carriers.has(shapeOf(each))) kept.add(each);
+      for (const each of pair) if (!carriers.has(this.#shapeOf(each))) kept.add(each);
     }
     return steps.filter((step) => kept.has(step));
   }

@@ -2,7 +2,7 @@
 
 import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
-import { cutsPower } from '../faults/fault.ts';
+import { CRASH_KINDS, cutsPower } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
 import type { NarratedRun } from './narrator.ts';
@@ -297,6 +297,7 @@ export function summarizeVerdict(record: NarratedRun): string {
     const kind = record.scenario.faults[fault]?.kind ?? '';
     const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;
     if (moment === '' && kind !== 'power-loss') return [];
+    if (kind !== 'pause' && !CRASH_KINDS.some((crash) => crash === kind)) return [];
     const node = nodeName(record, replica ?? 0);
     return cutsPower(kind)
       ? `${node} lost power${moment}, which can discard writes that have had no fsync.`

@@ -5,7 +5,12 @@ import { models } from 'linlab/porcupine';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { system as jobs } from '../../../examples/jobs.ts';
 import { formatScenario, parseRun, parseScenario } from '../../../src/builtin/formats.ts';
-import { causeLines, narrateRun, renderRunReport } from '../../../src/builtin/reports.ts';
+import {
+  causeLines,
+  narrateRun,
+  renderRunReport,
+  summarizeVerdict,
+} from '../../../src/builtin/reports.ts';
 import type { RunRecord, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import { defineSystem, fresh } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
@@ -174,9 +179,9 @@ describe('replicas of a list', () => {
     const faults = [
       { kind: 'partition', shape, point, connections: 'reset', atMs: 0, forMs: 100 },
     ] as const;
-    const [fault, window] = causeLines(
-      await explain(systemOf('list.mjs'), { ...outage, faults, backgroundMs: 100 }),
-    );
+    const record = await explain(systemOf('list.mjs'), { ...outage, faults, backgroundMs: 100 });
+    const [[fault, window], { cause: _, ...unexplained }] = [causeLines(record), record];
+    expect(summarizeVerdict(unexplained)).not.toContain('crashed');
     expect(fault).toContain('just after `POST /sync 1.`');
     expect(window).toContain("before n1's reply to `POST /sync 1.` (list.mjs:29)");
   });

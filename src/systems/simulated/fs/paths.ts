@@ -100,7 +100,8 @@ export function afterChange(
   { name = '', inode: modified }: Partial<Pick<Place, 'name' | 'inode'>> = {},
   data?: Buffer,
 ): void {
-  caller.environment.recorder?.local(caller, 'file', call, name, data);
+  const label = call === 'open' && modified !== undefined ? 'open and truncate' : call;
+  caller.environment.recorder?.local(caller, 'file', label, name, data);
   notifyWatchers(caller, modified);
   caller.afterCall(call);
   if (caller.isDead) throw new Error('the process has exited');
