@@ -40,8 +40,11 @@ export async function checkUnreadable(
   }
   const forMs = Math.max(HOUR_MS, ...(activity?.timers ?? []).map(({ ms }) => 2 * ms));
   const wait = { kind: 'idle', atMs: Math.ceil(virtualMs), forMs } as const;
-  if (!isUnreadable(await run({ faults: [...scenario.faults, wait] }))) return outcome;
-  const detail = `a crash has left the data unreadable: ${undecided.replace(DAMAGE_ADVICE, '')}. It succeeds without the crash, and still fails an hour later`;
-  const atMs = outcome.history.at(-1)?.time ?? virtualMs;
+  const later = await run({ faults: [...scenario.faults, wait] });
+  const crash = later.failures.find(({ kind }) => kind === 'crash');
+  if (crash === undefined && !isUnreadable(later)) return outcome;
+  const sequel = crash ? `In a longer run, ${crash.detail}` : 'It still fails an hour later';
+  const detail = `a crash has left the data unreadable: ${undecided.replace(DAMAGE_ADVICE, '')}. It succeeds without the crash. ${sequel}`;
+  const atMs = Math.ceil(outcome.history.at(-1)?.time ?? virtualMs);
   return { ...outcome, failures: [{ kind: 'liveness', atMs, detail }] };
 }

@@ -17,6 +17,7 @@ const SCENARIO = scenarioWith(
 
 it.each([
   ['violation', 'it stays unreadable', ''],
+  ['violation', 'a periodic job crashes on it', `setInterval(() => handle('x'), 120_000)`],
   ['unknown', 'the node repairs it later', `setTimeout(() => handle('x', 'a'), 7_200_000)`],
   ['unknown', 'a read of no data fails too', 'missing = null'],
   ['unknown', 'a read of intact data fails too', 'parse = null'],
