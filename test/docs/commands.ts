@@ -49,7 +49,8 @@ interface Step {
   readonly line: string;
   /** The name and content of each file to write before the command runs. */
   readonly files: readonly (readonly [string, string])[];
-  readonly expectedOutput: string[];
+  /** The fragments of each output block that follows the command. */
+  readonly outputs: string[][];
 }
 
 function commandsIn(block: string): string[] {
@@ -64,10 +65,10 @@ function stepsOf(markdown: string): Step[] {
   const pendingFiles: [string, string][] = [];
   for (const [, marker = '', language, text = ''] of markdown.matchAll(CODE_BLOCK)) {
     if (marker.startsWith('file: ')) pendingFiles.push([marker.slice('file: '.length), text]);
-    else if (marker === 'output') steps.at(-1)?.expectedOutput.push(...text.split(/\n|\.\.\./));
+    else if (marker === 'output') steps.at(-1)?.outputs.push(text.split(/\n|\.\.\./));
     else if (language === 'sh') {
       for (const line of commandsIn(text)) {
-        steps.push({ line, files: pendingFiles.splice(0), expectedOutput: [] });
+        steps.push({ line, files: pendingFiles.splice(0), outputs: [] });
       }
     }
   }
@@ -85,6 +86,21 @@ function readParts(): Map<string, string> {
     }
   }
   return parts;
+}
+
+/** The tutorial continues the README's project, so a command that both pages show runs once. */
+function readSessions(): Map<string, Step[]> {
+  const sessions = new Map([...readParts()].map(([name, markdown]) => [name, stepsOf(markdown)]));
+  const pages = ['README.md', 'docs/tutorial.md'];
+  const [readme = [], tutorial = []] = pages.map((page) => sessions.get(page));
+  const steps = [...readme];
+  for (const step of tutorial) {
+    const shared = readme.find(({ line }) => line === step.line);
+    if (shared === undefined) steps.push(step);
+    else shared.outputs.push(...step.outputs);
+  }
+  for (const page of pages) sessions.delete(page);
+  return sessions.set(pages.join(' and '), steps);
 }
 
 const collapseSpaces = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
@@ -132,16 +148,19 @@ function testPage(steps: readonly Step[]): void {
     for (const [name, content] of step.files) project.write(name, content);
     const [command = '', comment = ''] = line.split(/\s+# /);
     const running = start(project, command.replace(/ &$/, ''));
+    const checkOutput = (): void => {
+      for (const fragments of step.outputs) expectInOrder(running.output(), fragments);
+    };
     if (command.endsWith(' &')) {
       servers.unshift(running);
       await expect.poll(running.output, { timeout: 60_000 }).not.toBe('');
-      await vi.waitFor(() => expectInOrder(running.output(), step.expectedOutput), 60_000);
+      await vi.waitFor(checkOutput, 60_000);
       return;
     }
     onTestFinished(() => running.kill('SIGKILL'));
     const expected = Number(/exit (\d+)/.exec(comment)?.[1] ?? 0);
     expect(await running.exitCode, running.output()).toBe(expected);
-    expectInOrder(running.output(), step.expectedOutput);
+    checkOutput();
   });
 
   if (!steps.some(({ line }) => / &(\s|$)/.test(line))) return;
@@ -155,9 +174,8 @@ function testPage(steps: readonly Step[]): void {
 }
 
 export function testDocumentedCommands(group: Group): void {
-  for (const [page, markdown] of readParts()) {
+  for (const [page, steps] of readSessions()) {
     const [pageGroup, ...prerequisites] = PAGES[page] ?? ['lab'];
-    const steps = stepsOf(markdown);
     if (pageGroup !== group || steps.length === 0) continue;
     describe.skipIf(missing('bash', ...prerequisites))(page, () => testPage(steps));
   }

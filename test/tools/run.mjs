@@ -7,7 +7,6 @@ const bench = (file) => [...TSX, `test/bench/${file}.ts`];
 const simulatorBench = (file) => [...TSX, '--max-semi-space-size=64', `test/bench/${file}.ts`];
 const checkerBench = (file) => ['node', 'checker/tools/bench.mjs', `${file}.ts`];
 const tool = (file) => [...TSX, `test/tools/${file}.ts`];
-const sampleReport = `${TSX.join(' ')} src/cli/linlab.ts report scenarios/mutants/local-reads.json`;
 
 const COMMANDS = {
   bench: {
@@ -58,11 +57,7 @@ const COMMANDS = {
       '-c',
       "RUNS_SHARE=1 LINLAB_REFERENCES=renew vitest run --project 'integration*' report/references report/large -t 'reference screenshot'",
     ],
-    sample: [
-      'sh',
-      '-c',
-      `${sampleReport} --out reports/sample/report.html && ${sampleReport} --svg reports/sample/story.svg`,
-    ],
+    sample: tool('sample'),
     scenarios: tool('mutant-scenarios'),
     transcripts: tool('transcripts'),
   },
