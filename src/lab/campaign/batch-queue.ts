@@ -123,3 +123,26 @@ export function newBatchQueue(request: DispatchLimits, backend: Backend, tally: 
   };
   return { first, dequeue: () => void pendingBatches.shift(), end: () => void (isEnded = true) };
 }
+
+/** The longest delay that `setTimeout` supports. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/**
+ * Withdraws unstarted batches as soon as the campaign is aborted or times out. Returns a cleanup
+ * function.
+ */
+export function withdrawAtEnd(request: DispatchLimits, backend: Backend, tally: Tally): () => void {
+  const { signal, secondsMax } = request;
+  const onEnd = (): void => {
+    if (shouldStopCampaign(request, tally)) backend.withdraw();
+    else timer?.refresh();
+  };
+  signal.addEventListener('abort', onEnd);
+  // Add a margin, because timers can fire slightly early.
+  const ms = secondsMax === null ? null : Math.min(secondsMax * 1000 + 20, TIMER_MS_MAX);
+  const timer = ms === null ? null : setTimeout(onEnd, ms);
+  return () => {
+    signal.removeEventListener('abort', onEnd);
+    if (timer !== null) clearTimeout(timer);
+  };
+}

@@ -11,7 +11,7 @@ import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { capabilitiesOf, guaranteesField, hasPlan, waitsToSettle } from '../run/system.ts';
+import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -27,7 +27,7 @@ import {
 import type { ExaminationResult, Finding, OtherFailure } from './finding.ts';
 import { examineFailure } from './finding.ts';
 import type { BatchQueue, Shard, PendingBatch } from './batch-queue.ts';
-import { shouldStopCampaign, newBatchQueue } from './batch-queue.ts';
+import { shouldStopCampaign, newBatchQueue, withdrawAtEnd } from './batch-queue.ts';
 import { addEvidence, emptyEvidence } from './evidence.ts';
 import type { StartedHosts } from './hosts.ts';
 import { startHosts } from './hosts.ts';
@@ -48,7 +48,7 @@ import type { UnknownCase } from './unknown.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
 import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
-import { Planner } from '../plan/planner.ts';
+import { plannerFor } from '../plan/planner.ts';
 import { PlannedBackend } from './planned-backend.ts';
 
 export type { Shard } from './batch-queue.ts';
@@ -320,29 +320,6 @@ async function runCases(
   }
 }
 
-/** The longest delay that `setTimeout` supports. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-/**
- * Withdraws unstarted batches as soon as the campaign is aborted or times out. Returns a cleanup
- * function.
- */
-function withdrawAtEnd(request: CampaignRequest, backend: Backend, tally: Tally): () => void {
-  const { signal, secondsMax } = request;
-  const onEnd = (): void => {
-    if (shouldStopCampaign(request, tally)) backend.withdraw();
-    else timer?.refresh();
-  };
-  signal.addEventListener('abort', onEnd);
-  // Add a margin, because timers can fire slightly early.
-  const ms = secondsMax === null ? null : Math.min(secondsMax * 1000 + 20, TIMER_MS_MAX);
-  const timer = ms === null ? null : setTimeout(onEnd, ms);
-  return () => {
-    signal.removeEventListener('abort', onEnd);
-    if (timer !== null) clearTimeout(timer);
-  };
-}
-
 /** The batch size in the simulator. This many simulated cases take about one yield interval. */
 const SIMULATED_BATCH_SIZE = 8;
 
@@ -390,15 +367,6 @@ async function examineFailingCase(
 function explorerFor({ seed, before }: CampaignRequest, generator: Generator): Explorer | null {
   if (!isCoverageGuided(generator)) return null;
   return newExplorer(generator, seed, before?.knowledge ?? INITIAL_EXPLORER_STATE);
-}
-
-function plannerFor(
-  { system, host, seed, guarantees }: CampaignRequest,
-  generator: Generator,
-): Planner | null {
-  const { asked, faults } = generator.settings;
-  if (asked === undefined || !hasPlan(system, host, faults)) return null;
-  return new Planner(generator, asked, seed, waitsToSettle(system, guarantees));
 }
 
 function backendFor(

@@ -5,6 +5,7 @@ import type { Fault } from '../faults/fault.ts';
 import { cutsPower, stopPointOf, withStopPoint } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
 import { newDice } from '../generate/dice.ts';
+import type { ScenarioParts } from '../generate/directed.ts';
 import { interleave, partsOfScript, randomSeed, stageOf } from '../generate/directed.ts';
 import type { Generator } from '../generate/generate.ts';
 import { generateScenario } from '../generate/generate.ts';
@@ -12,6 +13,9 @@ import { initialFaults } from '../generate/initial-cases.ts';
 import type { WorkloadSettings } from '../generate/interpret.ts';
 import { completeScenario } from '../generate/interpret.ts';
 import { allowsFault, allowsKind, recipesFor } from '../generate/scripts.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
+import { hasPlan, waitsToSettle } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { PlanCoverage, PlanRow } from './coverage.ts';
 import { mergeRows } from './coverage.ts';
@@ -79,7 +83,7 @@ export class Planner {
     const { replicas, faults: kinds, guarantees } = generator.settings;
     const stage = stageOf(asked, replicas, kinds);
     const caseSeed = (this.#seed = randomSeed(newDice(seed, 0x91a)));
-    const complete: (parts: Parameters<typeof completeScenario>[1]) => Scenario = (parts) => ({
+    const complete = (parts: ScenarioParts): Scenario => ({
       ...completeScenario(asked, parts),
       ...(guarantees && { guarantees }),
     });
@@ -179,4 +183,21 @@ export class Planner {
       gaps: gaps.filter((gap) => gap !== false),
     };
   }
+}
+
+interface PlanRequest {
+  readonly system: SystemUnderTest;
+  readonly host: HostName;
+  readonly seed: number;
+  readonly guarantees: readonly Guarantee[];
+}
+
+/** Returns null if the campaign has no plan. */
+export function plannerFor(
+  { system, host, seed, guarantees }: PlanRequest,
+  generator: Generator,
+): Planner | null {
+  const { asked, faults } = generator.settings;
+  if (asked === undefined || !hasPlan(system, host, faults)) return null;
+  return new Planner(generator, asked, seed, waitsToSettle(system, guarantees));
 }
