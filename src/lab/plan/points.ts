@@ -22,7 +22,14 @@ import {
 import { TURN_MS } from './workload.ts';
 
 /** These amounts are added to the rank of a point's entries. */
-const LATER = { library: 3, read: 2, repeatedLine: 1, otherShape: 2, underFault: 1 } as const;
+const LATER = {
+  library: 3,
+  furtherOutage: 2,
+  read: 2,
+  repeatedLine: 1,
+  otherShape: 2,
+  underFault: 1,
+} as const;
 
 /** One line gets entries for at most this many different requests. */
 const REQUESTS_MAX = 8;
@@ -167,16 +174,24 @@ export class Points {
     // A supporting node that only answers is covered by the requests to it.
     const isAnswer = call === 'send' && phase === 'operation' && node >= stage.servers;
     if (isAnswer) treatments.splice(this.#fileWriters.has(role) ? 2 : 1);
+    // Most further sends from one line of a library belong to a handshake.
+    else if (call === 'send' && !request && isRepeat && !isOwnCode(step)) treatments.splice(1);
     else if (isHealthy && !lost) {
       treatments.push(
         ...failuresAt(stage, step, durations),
         ...pausesAt(step, durations),
         ...diskErrorsAt(stage, step),
       );
-      if (!reply && this.#add(['activity', role, phase, peer, request?.label]) !== null) {
-        if (phase === 'background') treatments.push(...disturbancesAt(step));
-        if (request !== undefined) outages.push(...this.#outagesOf(probe, request.peer, step));
-      }
+      const isFirst = !reply && this.#add(['activity', role, phase, peer, request?.label]) !== null;
+      if (isFirst && phase === 'background') treatments.push(...disturbancesAt(step));
+      // Each request may have a retry loop of its own, which one kind of long outage exhausts.
+      if (request !== undefined && !reply)
+        outages.push(
+          ...postpone(
+            this.#outagesOf(probe, request.peer, isFirst ? OUTAGES : ['refused'], step),
+            isFirst ? 0 : delay + LATER.furtherOutage,
+          ),
+        );
     }
     const entries = treatments
       .filter(({ faults }) => faults.every((fault) => allowsFault(stage, fault)))
@@ -189,12 +204,14 @@ export class Points {
     const { targets } = this.#settings.stage;
     if (targets.length === 1) return [];
     return targets.flatMap((node) =>
-      this.#add(['outages'], this.#roleOf(node)) === null ? [] : this.#outagesOf(probe, node),
+      this.#add(['outages'], this.#roleOf(node)) === null
+        ? []
+        : this.#outagesOf(probe, node, OUTAGES),
     );
   }
 
   /** Each outage is short at first. A longer one follows for as long as the delays between retries grow. */
-  #outagesOf(probe: Scenario, target: number, step?: Step): Entry[] {
+  #outagesOf(probe: Scenario, target: number, ways: readonly Outage[], step?: Step): Entry[] {
     const { stage, nameOf, settles } = this.#settings;
     const { timeMs = 1.5 * TURN_MS, operations = 2 } = step ?? {};
     const place = step ? this.#placeOf(step) : `${nameOf(target)}: all connections`;
@@ -238,7 +255,7 @@ export class Points {
       };
       return [{ ...entry, expand }];
     };
-    return OUTAGES.flatMap((way) =>
+    return ways.flatMap((way) =>
       entriesOf(way, SHORT_MS, (way === 'refused' ? 0 : 2) + (step ? 0 : 1), 0),
     );
   }

@@ -5,6 +5,7 @@ import { cutsPower } from '../faults/fault.ts';
 import type { CrashKind, Stage } from '../generate/scripts.ts';
 import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/scripts.ts';
 import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';
 import { formatDuration } from './entry.ts';
@@ -126,9 +127,11 @@ export function outageOf(
     target < stage.servers
       ? []
       : [{ kind: 'client-link', target, direction: 'out', connections, ...exact }];
+  // Statements follow each other so closely that an earlier start would hit the previous one.
+  const isStatement = typeof from !== 'number' && isStatementSite(from.point.stack?.[0] ?? '');
   const candidates: Record<Outage, Fault[]> = {
     refused: [
-      { ...cut, connections: 'reset', ...timed },
+      { ...cut, connections: 'reset', ...(isStatement ? exact : timed) },
       { kind: 'crash', target, ...timed },
     ],
     reset: [...link('reset'), { ...cut, connections: 'reset', ...exact }],
@@ -141,11 +144,11 @@ export function outageOf(
   return candidates[way].find((fault) => allowsFault(stage, fault));
 }
 
-/** Makes one request fail in each way. */
+/** Makes one request fail after it was sent. */
 export function failuresAt(stage: Stage, step: Step, durations: Durations): Treatment[] {
   const { request, point } = step;
   if (request === undefined || point.reply) return [];
-  return OUTAGES.flatMap((way) => {
+  return (['reset', 'silent'] as const).flatMap((way) => {
     const forMs = way === 'silent' ? durations.silenceMs : stage.outageMs;
     const fault = outageOf(stage, way, request.peer, step, forMs);
     const name = `${way} for ${formatDuration(forMs)}`;
