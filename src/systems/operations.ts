@@ -113,6 +113,11 @@ export function createOperations(generators: OperationGenerators, model: AnyMode
       return { kind, ...(Object.fromEntries(entries) as object) };
     },
     valueArguments: (kind) => valueArgumentsOf(argumentsOf(kind)),
+    mayShareKey(kind, other) {
+      const { key } = argumentsOf(kind);
+      if (key === undefined || freshArbitraries.has(key)) return false;
+      return key === argumentsOf(other.kind)['key'] || key.canShrinkWithoutContext(other['key']);
+    },
     *simpler({ kind, ...args }) {
       const shrinkable = randomArguments(argumentsOf(kind)).filter(
         ([name]) => referencesIn(args[name]).length === 0,

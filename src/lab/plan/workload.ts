@@ -10,9 +10,6 @@ export const TURN_MS = 40;
 /** Each kind of write is drawn this often, to find up to `SHAPES_MAX` of its shapes. */
 const [DRAWS, SHAPES_MAX] = [12, 3];
 
-/** The keys of a kind of write are sampled this often, with a `fresh()` value that no case has. */
-const KEY_SAMPLES = { count: 256, nth: 99_999 } as const;
-
 /** Numbers the `fresh()` values of later operations, apart from those of the first rounds. */
 const FIRST_VALUE = { followUp: 400, witness: 700 } as const;
 
@@ -40,7 +37,6 @@ export class PlanWorkload {
   readonly #seed: number;
   readonly #readKinds: readonly string[];
   readonly #writeKinds: readonly string[];
-  readonly #keys = new Map<string, ReadonlySet<unknown>>();
 
   constructor(operations: Operations, seed: number) {
     const isRead = (kind: string): boolean => operations.isReadOnly(operations.draw(kind, 0, 0));
@@ -68,15 +64,6 @@ export class PlanWorkload {
     return this.#writeKinds.map((kind, nth) =>
       this.#operations.draw(kind, seedOf(kind), firstValue + nth),
     );
-  }
-
-  /** A write may reuse only a key that it could generate. That excludes a unique idempotency key. */
-  #mayWrite({ kind }: Operation, key: unknown): boolean {
-    const draw = (_: unknown, nth: number): unknown =>
-      this.#operations.draw(kind, this.#seed + nth, KEY_SAMPLES.nth)['key'];
-    const keys = this.#keys.get(kind) ?? new Set(Array.from({ length: KEY_SAMPLES.count }, draw));
-    this.#keys.set(kind, keys);
-    return keys.has(key);
   }
 
   #readsOf(write: Operation | undefined): Operation[] {
@@ -113,7 +100,9 @@ export class PlanWorkload {
   ): PlannedOperation[] {
     const last = earlier.at(-1)?.operation as Operation | undefined;
     const writes = this.#round(firstValue).map((write) =>
-      this.#mayWrite(write, last?.['key']) ? onKeyOf(last, write) : write,
+      last && this.#operations.mayShareKey?.(write.kind, last) === false
+        ? write
+        : onKeyOf(last, write),
     );
     return [...this.#readsOf(last), ...writes].map((operation, nth) =>
       stepOf(operation, nth === 0 ? Math.ceil(afterMs) : TURN_MS),

@@ -46,6 +46,11 @@ export interface Operations {
    * conditional writes can expect values that other operations write.
    */
   valueArguments?(kind: string): ValueArguments;
+  /**
+   * Returns whether an operation of `kind` may be given the `key` of `other`. A unique key, such as an
+   * idempotency key, is never shared. Default: always.
+   */
+  mayShareKey?(kind: string, other: Operation): boolean;
   /** Returns shrink candidates for an operation, simplest first. */
   simpler(operation: Operation): Iterable<Operation>;
   /**

@@ -13,6 +13,7 @@ import { minimize } from 'linlab/porcupine';
 import type { Part } from './parts.ts';
 import { partsOf, sizeOf, withParts } from './parts.ts';
 import { renumberOverrides } from './processes.ts';
+import type { Operation } from '../run/operations.ts';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
 import { removePreservingTimes } from './times.ts';
@@ -183,7 +184,13 @@ export async function reduceKeys(state: ShrinkState): Promise<void> {
       operations: plan.operations.filter(({ operation }) => operation.key !== key),
     }));
     if (await tryCandidate(state, { ...state.current, clients })) continue;
-    if (key === first) continue;
+    const all = state.current.clients.flatMap((plan) =>
+      plan.operations.map(({ operation }) => operation),
+    );
+    const owner = all.find((operation) => operation.key === first) as Operation;
+    const mustKeepKey = (operation: ClientOperation): boolean =>
+      operation.key === key && state.operations?.mayShareKey?.(operation.kind, owner) === false;
+    if (key === first || all.some(mustKeepKey)) continue;
     const moved = mapOperations(state.current, (operation) =>
       operation.key === key ? { ...operation, key: first } : operation,
     );

@@ -108,7 +108,10 @@ test('a planned case reuses a key only in writes that can generate it', () => {
   const workload = new PlanWorkload(generatorOf({ pay, put }), 1);
   const reusers = (key: string) =>
     workload
-      .followUp([{ afterMs: 0, operation: { kind: 'get', key } }], 0)
+      .followUp(
+        [{ afterMs: 0, operation: { kind: key === '0.' ? 'pay' : 'put', key } as never }],
+        0,
+      )
       .flatMap(({ operation }) => (operation.key === key ? operation.kind : []));
   expect(['0.', 'x', 'y'].map(reusers)).toEqual([[], ['put'], ['put']]);
 });

@@ -15,6 +15,9 @@ import {
   testSystem,
 } from '../../../src/index.ts';
 import { executeOnce, withSystem } from '../../../src/lab/replay/execute.ts';
+import { shrink } from '../../../src/lab/shrink/shrink.ts';
+import { loadShrinkOptions } from '../../../src/lab/shrink/system-options.ts';
+import { operationsIn } from '../../../src/systems/shared/probes.ts';
 import { scenarioWith } from '../simulated/systems.ts';
 
 type Input = Record<string, unknown>;
@@ -269,6 +272,24 @@ describe('a workflow step', () => {
 });
 
 describe('a client that retries', () => {
+  test('keeps its idempotency keys unique while a workflow is shrunk', async () => {
+    const system = define(({ acknowledged }) => acknowledged('pay').length === 0, {
+      operations: { open: { key: fresh() }, pay: { key: fresh(), account: resultOf('open') } },
+      perform: () => 'id',
+    });
+    const pay = { kind: 'pay', key: 'c', account: { $result: 'open', path: '', nth: -1 } };
+    const original = scenarioWith([{ kind: 'open', key: 'a' }, { kind: 'open', key: 'b' }, pay]);
+    const { scenario } = await withSystem(system, 'sim', async (running) =>
+      shrink({
+        ...(await loadShrinkOptions(system)),
+        scenario: original,
+        signature: 'rule:paid',
+        execute: (candidate, options) => running.execute(candidate, options),
+      }),
+    );
+    expect(operationsIn(scenario)).toMatchObject([{ kind: 'open' }, pay]);
+  });
+
   test.each([
     ['lost ok', 2, 'acknowledged', 2],
     ['lost', { place: 2 }, 'unknown', 3],
