@@ -80,6 +80,10 @@ export type CompletedOperation<I extends Operation = Operation> = I extends unkn
       readonly result?: Json;
       /** The error as a string, if the operation was not acknowledged. */
       readonly error?: string;
+      /** The milliseconds from the start of the run to the first attempt. */
+      readonly startMs: number;
+      /** When the operation ended. Absent if its outcome is unknown, because it may take effect later. */
+      readonly endMs?: number;
     }
   : never;
 

@@ -151,7 +151,12 @@ describe('a rule', () => {
       ['a', 'lost', 'aborted'].map(place),
       options,
     );
-    expect(operations).toEqual([
+    expect(operations.map(({ startMs, endMs }) => [startMs, endMs])).toEqual([
+      [0, 10],
+      [10, undefined],
+      [20, 30],
+    ]);
+    expect(operations).toMatchObject([
       {
         kind: 'place',
         args: { cart: 'a' },

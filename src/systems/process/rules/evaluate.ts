@@ -33,11 +33,15 @@ export interface RuleTarget {
 
 /** Lists the operations that the clients sent. */
 export function completedOperations(history: readonly ClientEvent[]): CompletedOperation[] {
-  return pairEvents(history).flatMap(({ input: { kind, ...args }, outcome, completeIndex }) => {
-    const { output: result, note: error = '' } = history[completeIndex ?? -1] ?? {};
+  return pairEvents(history).flatMap(({ input, outcome, invokeIndex, completeIndex }) => {
+    const [{ kind, ...args }, status] = [input, STATUSES[outcome]];
+    const { output: result, note: error = '', time = 0 } = history[completeIndex ?? -1] ?? {};
     if (wasSkipped({ type: outcome, note: error })) return [];
     const details = outcome === 'ok' ? { result } : { error };
-    return [{ kind, args, status: STATUSES[outcome], ...details }];
+    const startMs = history[invokeIndex]?.time ?? 0;
+    return [
+      { kind, args, status, ...details, startMs, ...(status !== 'unknown' && { endMs: time }) },
+    ];
   });
 }
 
