@@ -1,8 +1,15 @@
 // Enumerates the states in which a power loss can leave a disk. A disk writes each sector atomically,
 // and in any order. The file system keeps a prefix of appended data, and of directory changes.
 
-import type { SeenCall, Unsynced } from '../run/activity.ts';
 import type { DiskLoss } from './fault.ts';
+
+/** The data on a node's disk that a power loss could destroy. */
+export interface Unsynced {
+  /** The number of directory changes and truncations. */
+  readonly changes: number;
+  /** The files with unsynced sectors, oldest first. `overwrites` is false if a file has only grown. */
+  readonly files: readonly { readonly sectors: number; readonly overwrites: boolean }[];
+}
 
 /** A write of up to 4 KiB is cut at every sector. A longer one is cut at this many, evenly spaced. */
 const CUTS_MAX = 8;
@@ -61,7 +68,9 @@ export function tornStatesOf(
 }
 
 /** Returns whether the programs wrote to files, but never had two unsynced sectors in one. */
-export function isTooSmallToTear(calls: readonly SeenCall[]): boolean {
+export function isTooSmallToTear(
+  calls: readonly { readonly unsynced?: readonly Unsynced[] }[],
+): boolean {
   const files = calls.flatMap(({ unsynced = [] }) => unsynced.flatMap((state) => state.files));
   return files.length > 0 && files.every(({ sectors }) => sectors === 1);
 }

@@ -1,6 +1,7 @@
 // What the programs of a cluster did in one run: the places where they could have crashed, and the
 // timers that they set.
 
+import type { Unsynced } from '../faults/disk-loss.ts';
 import type { CrashPoint } from '../faults/fault.ts';
 
 /** This many stack frames tell the callers of a shared helper apart. */
@@ -17,14 +18,6 @@ export interface SeenRequest {
   readonly peer: number;
   /** The method and path of an HTTP request, without IDs. Empty for other protocols. */
   readonly label: string;
-}
-
-/** The data on a node's disk that a power loss could destroy. */
-export interface Unsynced {
-  /** The number of directory changes and truncations. */
-  readonly changes: number;
-  /** The files with unsynced sectors, oldest first. `overwrites` is false if a file has only grown. */
-  readonly files: readonly { readonly sectors: number; readonly overwrites: boolean }[];
 }
 
 export interface SeenCall extends CallSite {

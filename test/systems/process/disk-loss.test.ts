@@ -92,6 +92,5 @@ it.each([
   [[1, 1], true],
   [[1, 2], false],
 ])('writes of %j sectors are too small to tear: %s', (sizes, expected) => {
-  const call = { call: 'write', stack: [], replica: 0, timesMs: [] } as const;
-  expect(isTooSmallToTear([{ ...call, unsynced: appends(...sizes) }])).toBe(expected);
+  expect(isTooSmallToTear([{ unsynced: appends(...sizes) }])).toBe(expected);
 });

@@ -3,7 +3,7 @@
 // once.
 
 import type { DiskLoss } from '../../../lab/faults/fault.ts';
-import type { Unsynced } from '../../../lab/run/activity.ts';
+import type { Unsynced } from '../../../lab/faults/disk-loss.ts';
 import type { RandomInt } from './content.ts';
 import { FileContent } from './content.ts';
 
