@@ -11,7 +11,7 @@ const step = z.strictObject({
   peer: optionalText('Name of the receiver.'),
   text: z.string(),
   reply: optionalText('Excerpt of the reply.'),
-  problem: optionalText('What went wrong, such as refused.'),
+  problem: optionalText('The problem, such as refused.'),
   place: optionalText("The user's code that started the step, as file:line."),
   repeats: z.exactOptional(z.strictObject({ times: count('Equal steps.'), untilMs: z.number() })),
 });

@@ -92,7 +92,7 @@ export function compareRuns(
     const places = [...run.recording.statements].flatMap(([key, { place, atMs }]) =>
       other.recording.statements.has(key) || atMs > untilMs ? [] : place,
     );
-    // If the other run lost a reply, the news is what this run did after it.
+    // If the other run lost a reply, only the steps after that reply are of interest.
     const unanswered = rowsOf(other).filter(({ step }) =>
       /^(?:reply lost|no reply)/.test(step.problem ?? ''),
     );

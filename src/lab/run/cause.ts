@@ -9,7 +9,7 @@ export interface CauseStep {
   readonly peer?: string;
   readonly text: string;
   readonly reply?: string;
-  /** What went wrong, such as `refused` or `reply lost`. */
+  /** The problem, such as `refused` or `reply lost`. */
   readonly problem?: string;
   readonly place?: string;
   /** Present if the step stands for several equal ones. */
@@ -24,7 +24,7 @@ export interface FaultWindow {
   readonly before?: CauseStep;
 }
 
-/** What one of two runs did, from their first difference on. */
+/** The steps of one of two runs, from their first difference on. */
 export interface RunDifference {
   readonly steps: readonly CauseStep[];
   /** The places of the statements that the other run never executed. */

@@ -1,4 +1,4 @@
-// What the programs of a cluster did in one run, step by step. A place is a `file:line` of the user's code.
+// The steps of the programs of a cluster in one run. A place is a `file:line` of the user's code.
 
 import type { CallSite } from './activity.ts';
 
