@@ -80,6 +80,10 @@ export const blur = (text: string): string =>
 const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boolean =>
   peer !== undefined && (kind === 'request' ? reply?.arrivedMs : arrivedMs) === undefined;
 
+/** A poll with an unusual reply has found work, which it may name only by an ID. */
+const replyShapeOf = ({ reply }: RecordedStep): string =>
+  reply === undefined ? '' : ` ⇒ ${blur(reply.text).replace(/\d+/g, '0')}`;
+
 /** Drops the first start, and the work for those final reads that the verdict does not name. */
 function stepsOfScenario({
   recording,
@@ -142,9 +146,10 @@ export class Trail {
       const counts = new Map<string, number>();
       for (const step of stepsOfScenario(run)) {
         if (hasFailed(step) || this.carries(step) || step.kind === 'file') continue;
-        const shape = this.#shapeOf(step);
+        const shape = this.#shapeOf(step) + replyShapeOf(step);
         counts.set(shape, (counts.get(shape) ?? 0) + 1);
-        if (counts.get(shape) === POLLS_MIN) this.#polls.add(shape).add(this.#originOf(step));
+        if (counts.get(shape) === POLLS_MIN)
+          this.#polls.add(shape).add(this.#shapeOf(step)).add(this.#originOf(step));
       }
     }
   }
@@ -183,7 +188,9 @@ export class Trail {
     const startupMs = Math.min(this.#firstMs, run.outcome.history[0]?.time ?? 0);
     const isUnrelated = (step: RecordedStep): boolean =>
       step.atMs < startupMs ||
-      this.#polls.has(step.kind === 'connect' ? this.#originOf(step) : this.#shapeOf(step)) ||
+      this.#polls.has(
+        step.kind === 'connect' ? this.#originOf(step) : this.#shapeOf(step) + replyShapeOf(step),
+      ) ||
       (step.atMs < this.#firstMs &&
         others.some((value) => indexOfValue(`${step.label} ${step.text}`, value) >= 0));
     const kept = new Set(

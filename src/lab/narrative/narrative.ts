@@ -20,6 +20,7 @@ import { describeNoise, describeOperation } from './descriptions.ts';
 import { verdictLabel } from '../run/check-run.ts';
 import { formatTime } from '../../base/numbers.ts';
 import { causeLines, stepEvents } from './cause.ts';
+import { RULE_PREFIX } from '../run/custom-violation.ts';
 
 /** The default limit on the number of event lines in a narrative. */
 const NARRATIVE_LINES_MAX = 60;
@@ -251,7 +252,13 @@ export function storyLines(record: NarratedRun, linesMax = NARRATIVE_LINES_MAX):
     core.includes(event.operation);
   const shown =
     record.cause === undefined || core.length === 0 ? events : events.filter(isRelevant);
-  return shortenNarrative(formatEventLines(record, shown, new Set(core)), linesMax);
+  const lines = formatEventLines(record, shown, new Set(core));
+  // A rule fails at the end of the run, so the work after its operations is part of the story.
+  const isRule = record.judgement.anomaly?.startsWith(RULE_PREFIX) === true;
+  return shortenNarrative(
+    isRule ? lines.map((line) => ({ ...line, isFailure: false })) : lines,
+    linesMax,
+  );
 }
 
 /**

@@ -1,10 +1,11 @@
 import { compileFunction } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { formatTime } from '../../../src/base/numbers.ts';
-import { indexOfValue } from '../../../src/lab/cause/trail.ts';
+import { indexOfValue, Trail } from '../../../src/lab/cause/trail.ts';
 import { findEdge } from '../../../src/lab/cause/window.ts';
 import { withCode } from '../../../src/report/markup.ts';
 import { insertProbes, PROBE } from '../../../src/systems/simulated/recording/probes.ts';
+import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 
 it.each([
   ['POST /ack/1.', true],
@@ -14,6 +15,21 @@ it.each([
   ['10.1.0.7', false],
 ])('the value 1. occurs in %s: %s', (text, occurs) => {
   expect(indexOfValue(text, '1.') >= 0).toBe(occurs);
+});
+
+it('a trail keeps the poll that found work, although its reply has only an ID', () => {
+  const steps = ['nil', 'nil', '7', 'nil'].map((text, nth) => {
+    const sent = { atMs: 100 * nth, arrivedMs: 100 * nth, node: 'worker0', label: '', places: [] };
+    return {
+      ...sent,
+      kind: 'request',
+      peer: 'redis0',
+      text: 'RPOP jobs',
+      reply: { ...sent, text },
+    };
+  });
+  const run = { recording: { steps }, outcome: EMPTY_OUTCOME, judgement: { core: [] } } as never;
+  expect(new Trail(['1.'], [run]).stepsOf(run)).toEqual([steps[2]]);
 });
 
 describe('findEdge', () => {

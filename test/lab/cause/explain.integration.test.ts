@@ -67,6 +67,11 @@ describe('a worker that crashes during an acknowledged job', () => {
     expect(narrateRun(record).filter((line) => /s {2}final-n0/.test(line))).toHaveLength(1);
   });
 
+  it('keeps the steps after the last operation that a rule names', () => {
+    const judgement = { ...record.judgement, anomaly: 'rule:jobs run', core: [0] };
+    expect(narrateRun({ ...record, judgement }, 60, false).join()).toContain('worker0 crashes');
+  });
+
   it('has the same trace hash while it is recorded', async () => {
     const outcome = await withSystem(jobs, 'sim', (sim) =>
       sim.execute(scenario, { recording: true }),
