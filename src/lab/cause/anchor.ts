@@ -37,7 +37,7 @@ export function anchorsOf(
       ({ point, kind, node, peer }) =>
         point !== undefined && node !== peer && (kind !== 'file' || node === target),
     )
-    .sort((left, right) => left.atMs - right.atMs);
+    .sort((left, right) => left.order - right.order);
 }
 
 /**

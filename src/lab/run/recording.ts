@@ -8,6 +8,8 @@ export const CLIENTS = 'clients';
 /** Something that a program sent or wrote. */
 export interface Transfer {
   readonly atMs: number;
+  /** Increases with each transfer, even within one instant. */
+  readonly order: number;
   /** The name of the node. */
   readonly node: string;
   /** A short name, such as `POST /jobs` or `rename`. Empty for a statement. */

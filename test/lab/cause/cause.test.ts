@@ -6,6 +6,7 @@ import { findEdge } from '../../../src/lab/cause/window.ts';
 import { withCode } from '../../../src/report/markup.ts';
 import { insertProbes, PROBE } from '../../../src/systems/simulated/recording/probes.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
+import { describeRequest } from '../../../src/systems/process/database/statements.ts';
 
 it.each([
   ['POST /ack/1.', true],
@@ -88,4 +89,11 @@ it('times are rounded for reading', () => {
 it('backticks become code, and their content stays text', () => {
   expect(withCode('`` f(`a`) ``').html).toBe('<code>f(`a`)</code>');
   expect(withCode('set `<b>` or ` <i>').html).toBe('set <code>&lt;b&gt;</code> or ` &lt;i&gt;');
+});
+
+it('a long WITH clause does not hide the write of a statement', () => {
+  const sql = `WITH next as (SELECT id FROM job WHERE ${'(a) AND '.repeat(40)}b FOR UPDATE) UPDATE job SET a = 1`;
+  expect(describeRequest({ describe: () => sql } as never)).toBe(
+    'WITH next as (SELECT …) UPDATE job SET a = 1',
+  );
 });

@@ -72,6 +72,16 @@ describe('a worker that crashes during an acknowledged job', () => {
     expect(narrateRun({ ...record, judgement }, 60, false).join()).toContain('worker0 crashes');
   });
 
+  it('has a window between two file calls if the queue crashes, although it replies in the same instant', async () => {
+    const faults = scenario.faults.map((fault) => ({ ...fault, target: 0 }));
+    expect((await explain(jobs, { ...scenario, faults })).cause?.windows).toMatchObject([
+      {
+        after: { place: 'examples/jobs-server.mjs:25' },
+        before: { place: 'examples/jobs-server.mjs:26' },
+      },
+    ]);
+  });
+
   it('has the same trace hash while it is recorded', async () => {
     const outcome = await withSystem(jobs, 'sim', (sim) =>
       sim.execute(scenario, { recording: true }),

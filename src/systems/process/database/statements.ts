@@ -37,8 +37,11 @@ function nameOf({ content = { sql: '' } }: Request): string {
   return `\`${shorten(foldStatement(toOneLine(text)), SITE_LENGTH_MAX)}\``;
 }
 
+/** A long query in a `WITH` clause would hide the write that follows it. */
+const QUERY_BEFORE_WRITE = /^(with \S+ as \( ?select) .{40,}?\) ?(?=update |delete |insert )/i;
+
 export const describeRequest = (request: Request): string =>
-  shorten(foldStatement(toOneLine(request.describe())));
+  shorten(foldStatement(toOneLine(request.describe()).replace(QUERY_BEFORE_WRITE, '$1 …) ')));
 
 /** Returns a function that must see every request of one connection, and returns its site. */
 export function createSiteNamer(): (request: Request) => string | null {

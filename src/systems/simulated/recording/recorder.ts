@@ -46,6 +46,7 @@ export class Recorder {
   readonly #counts = new Map<string, number>();
   /** The transfer that the next system call completes. */
   #latest: Transfer | null = null;
+  #order = 0;
   #startedMs = Infinity;
 
   constructor(world: World, cwd: string, machines: readonly Actor['machine'][]) {
@@ -59,7 +60,14 @@ export class Recorder {
 
   #transfer({ machine }: Actor, label: string, text: string): Transfer {
     const [atMs, places] = [this.#world.nowMs, this.code.origin()];
-    return { atMs, node: machine.name, label, text: text.slice(0, TEXT_MAX), places };
+    return {
+      atMs,
+      order: this.#order++,
+      node: machine.name,
+      label,
+      text: text.slice(0, TEXT_MAX),
+      places,
+    };
   }
 
   #add(kind: RecordedStep['kind'], transfer: Transfer, to?: number): RecordedStep {
