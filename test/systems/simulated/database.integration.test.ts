@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import type { Role, RunningSystem } from '../../../src/index.ts';
 import { defineSystem, fc } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { snapshotOf } from '../../../src/systems/process/database/snapshot.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { scenarioWith } from './systems.ts';
 
@@ -325,6 +326,25 @@ it.skipIf(missing('redis'))('a Redis user from setup logs in with its password',
     'app',
   );
 });
+
+it.skipIf(missing('postgres'))(
+  'a connection that outlives setup closes without an error',
+  async () => {
+    let closed: Promise<string> | undefined;
+    async function finish(client: pg.Client) {
+      for (let nth = 0; nth < 100; nth++) await client.query('select 1');
+      await client.end();
+      return 'closed';
+    }
+    async function setup({ url }: { url: string }) {
+      const client = new pg.Client(url).on('error', () => undefined);
+      await client.connect();
+      closed = finish(client).catch(String);
+    }
+    await snapshotOf({ database: 'postgres', setup }, null);
+    expect(await closed).toBe('closed');
+  },
+);
 
 it('a missing server names the package to install', async () => {
   vi.stubEnv('PATH', '');

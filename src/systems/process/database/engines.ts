@@ -24,6 +24,8 @@ export interface Engine {
   command(data: string, port: number): readonly string[];
   /** Returns the server's time in seconds since 1970. */
   readClock(monitor: Monitor): Promise<number>;
+  /** Returns the number of connections, including the monitor's. */
+  countClients(monitor: Monitor): Promise<number>;
   /** Returns whether data or code that `setup` stored may depend on the clock. */
   storesClockUse(monitor: Monitor): Promise<boolean>;
 }
@@ -106,6 +108,9 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
     },
     readClock: async (monitor) =>
       parseInt(await readText(monitor, 'select extract(epoch from now())')),
+    countClients: async (monitor) =>
+      (await monitor.read(["select 1 from pg_stat_activity where backend_type = 'client backend'"]))
+        .length,
     storesClockUse: async (monitor) => usesSqlClock(await readText(monitor, STORED_SQL)),
   },
   redis: {
@@ -136,6 +141,8 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
       return [program, file, '--dir', data, '--port', String(port)];
     },
     readClock: async (monitor) => parseInt(await readText(monitor, 'time')),
+    countClients: async (monitor) =>
+      (await readText(monitor, 'client', 'list')).trim().split('\n').length,
     storesClockUse: async (monitor) =>
       /expires=[1-9]/.test(await readText(monitor, 'info', 'keyspace')),
   },

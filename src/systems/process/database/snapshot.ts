@@ -1,7 +1,7 @@
 // Runs the `setup` of a database role once, and keeps the files from which every case starts.
 
 import type { Monitor } from '#wire';
-import { withinTime } from '#wire';
+import { Alarm, withinTime } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES, saveRedisUsers, SEED_EXTENSION_UUIDS, SEED_UUIDS } from './engines.ts';
@@ -17,6 +17,7 @@ export interface Snapshot {
 }
 
 const SETUP_WITHIN_MS = 300_000;
+const DISCONNECT = { pollMs: 10, pollsMax: 500 } as const;
 
 async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise<void> {
   const work = async (): Promise<unknown> =>
@@ -28,6 +29,17 @@ async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise
   await withinTime(work(), SETUP_WITHIN_MS, timeout).catch((error: unknown) => {
     throw new HostError('setup', `the \`setup\` of a database failed: ${String(error)}`, error);
   });
+}
+
+/**
+ * A call such as `pool.end()` resolves before its connections have closed. A shutdown would then send
+ * them an error that no code handles.
+ */
+async function untilDisconnected(kind: DatabaseKind, monitor: Monitor): Promise<void> {
+  for (let polls = 0; polls < DISCONNECT.pollsMax; polls++) {
+    if ((await ENGINES[kind].countClients(monitor)) <= 1) return;
+    await new Alarm().sleep(DISCONNECT.pollMs);
+  }
 }
 
 /** Completes the replacement of PostgreSQL's clock. Resolves to true if a schema still uses the real one. */
@@ -57,6 +69,7 @@ async function createSnapshot(role: Role, epochMs: number | null): Promise<Snaps
       await server.inDatabase(name, (database) => database.read([REPLACE_CLOCK]));
     if (seedsUuids) await monitor.read([SEED_UUIDS]);
     await runSetup(role, server.url);
+    await untilDisconnected(kind, monitor);
     if (seedsUuids) await monitor.read([SEED_EXTENSION_UUIDS]);
     if (kind === 'redis') await saveRedisUsers(monitor, server.files.data);
     const storesClockUse = replacesClock
