@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
+import { pluralize } from './base/numbers.ts';
 import { formatScenario } from './builtin/formats.ts';
 import { narrateRun } from './builtin/reports.ts';
 import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
@@ -11,7 +12,7 @@ import { replayScenario } from './lab/replay/replay.ts';
 import { addFinding, campaignOutput, closeFolder, openFolder } from './runner/campaign/folder.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
-import type { CampaignResult } from './lab/campaign/campaign.ts';
+import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
 import { runCampaign } from './lab/campaign/campaign.ts';
 import { InconclusiveError, withUndecidedCases } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
@@ -19,7 +20,7 @@ import type { CampaignStrategy } from './lab/generate/strategies.ts';
 import { describeRate } from './lab/run/rate.ts';
 import type { RunRecord } from './lab/run/record.ts';
 import type { HostName, SystemUnderTest } from './lab/run/system.ts';
-import { defaultHost } from './lab/run/system.ts';
+import { defaultHost, hasPlan } from './lab/run/system.ts';
 import { warnIgnoredOption, warnUnknownOptions } from './lab/run/warnings.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
@@ -171,6 +172,20 @@ const workspace = (): Workspace => ({
   readStdin: () => Promise.resolve(new Uint8Array()),
 });
 
+const PROGRESS_SECONDS = 15;
+
+/** A plan can take minutes, and test runners show nothing until a test ends. */
+function progressPrinter({ name }: SystemUnderTest): (progress: Progress) => void {
+  let dueSeconds = PROGRESS_SECONDS;
+  return ({ phase, cases, seconds }) => {
+    if (seconds < dueSeconds) return;
+    dueSeconds = seconds + PROGRESS_SECONDS;
+    process.stderr.write(
+      `testSystem: ${name}: ${phase}, ${pluralize(cases, 'case')} in ${seconds.toFixed(0)} s\n`,
+    );
+  };
+}
+
 /** Writes the same files as `linlab run`, and returns the paths of the first scenario and the report. */
 async function saveFailure(
   result: CampaignResult,
@@ -315,7 +330,11 @@ export async function testSystem(
         warnIgnoredOption('testSystem', value === undefined ? option : `${option}: ${value}`, why),
     },
   );
-  const result = await runCampaign(request);
+  const isSlow = hasPlan(request.system, request.host, request.limits.faults);
+  const result = await runCampaign({
+    ...request,
+    ...(isSlow && { onProgress: progressPrinter(system) }),
+  });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options);
   signal?.throwIfAborted();

@@ -14,6 +14,9 @@ import { processSystem } from './process/system.ts';
 /** Each run starts a whole cluster, which takes tens of milliseconds. */
 const SHRINK_RUNS_MAX = 500;
 
+/** These faults act on the links between nodes. */
+const PEER_FAULTS: readonly FaultKind[] = ['partition', 'drop', 'delay'];
+
 /** Null until the simulator is needed. It is loaded late, because it brings a compiler. */
 let importSimulated: ((specifier: string, parent: string | URL) => Promise<unknown> | null) | null =
   null;
@@ -24,6 +27,8 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   if (nodeRolesOf(definition).some(({ node, database }) => (node ?? database) === undefined))
     return live;
   const faults = definition.faults ?? [...new Set<FaultKind>([...live.faults, 'silent-crash'])];
+  const hasPeers = nodeRolesOf(definition).length > 1;
+  const simulatedFaults = faults.filter((kind) => hasPeers || !PEER_FAULTS.includes(kind));
   let needsNamespaces = false;
   return {
     ...live,
@@ -42,7 +47,7 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
     isServer: true,
     noise: ['delayMsMax'],
     faults,
-    faultsOn: (hostName) => (hostName === 'sim' ? faults : live.faults),
+    faultsOn: (hostName) => (hostName === 'sim' ? simulatedFaults : live.faults),
     otherFaults: PROCESS_FAULTS,
     shrinkRunsMax: SHRINK_RUNS_MAX,
     shrinking: () => Promise.resolve({ ...DEFAULT_SHRINK_HOOKS, hasFixedSize: true }),

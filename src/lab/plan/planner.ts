@@ -169,7 +169,7 @@ export class Planner {
         'torn writes, because the records were too small to tear (write values of more than 512 bytes)',
       this.#canTear !== null &&
         !faults.includes('tear') &&
-        `the loss of unsynced ${faults.includes('power-loss') ? 'renames' : 'writes'} (add the fault tear)`,
+        `the loss of unsynced ${faults.includes('power-loss') ? 'renames (add the fault tear)' : 'writes (add the fault power-loss)'}`,
       targets.length > 1 &&
         !allowsLongFaults(this.#settings) &&
         `outages of more than ${formatDuration(SHORT_MS)} (add the fault idle)`,

@@ -48,6 +48,10 @@ it.each([
   expect(Object.keys(evidence?.faults ?? {})).toEqual(faults);
 });
 
+it('a single node gets no faults between nodes', () => {
+  expect(durable('none', ['crash', 'partition']).faultsOn?.('sim')).toEqual(['crash']);
+});
+
 it('the default faults reveal a missing fsync', async () => {
   const { findings } = await campaignOn('no-sync');
   expect(findings[0]?.scenario.faults).toMatchObject([{ kind: 'power-loss' }]);
