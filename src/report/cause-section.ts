@@ -88,9 +88,10 @@ function markOf(cause: Cause, place: string): readonly [kind: string, note: stri
   const { comparison, windows } = cause;
   if (comparison?.failing.places.includes(place)) return ['only-failure', 'only in the failure'];
   if (comparison?.passing.places.includes(place)) return ['only-pass', 'only in the pass'];
-  const [opens, closes] = (['after', 'before'] as const).map((side) =>
-    windows.some((window) => window[side]?.place === place),
-  );
+  const [opens, closes] =
+    windows
+      .map(({ after, before }) => [after?.place === place, before?.place === place])
+      .find((sides) => sides.includes(true)) ?? [];
   if (opens || closes)
     return ['injected', `fault ${opens && closes ? 'during' : opens ? 'after' : 'before'} this`];
   if (comparison?.failing.steps[0]?.place === place) return ['injected', 'first difference'];
