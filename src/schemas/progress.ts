@@ -85,6 +85,14 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       .default([]),
   });
 
+const observationsSchema = z
+  .record(z.string(), observationSchema)
+  .optional()
+  .describe('What each probe of the plan observed, by case number.');
+
+const otherFailureSchema = (scenario: z.ZodType<Scenario>) =>
+  z.strictObject({ signature: z.string(), case: count('Case number.'), scenario });
+
 export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
     format: z.literal('linlab/progress@1'),
@@ -137,21 +145,12 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
     sum: totalsSchema(scenarioSchema),
     knowledge: explorationStateSchema.nullable().default(null),
-    observations: z
-      .record(z.string(), observationSchema)
-      .optional()
-      .describe('What each probe of the plan observed, by case number.'),
+    observations: observationsSchema,
     findings: z
       .array(findingSchema)
       .describe('Findings so far. Their files are in the campaign directory.'),
     others: z
-      .array(
-        z.strictObject({
-          signature: z.string(),
-          case: count('Case number.'),
-          scenario: scenarioSchema,
-        }),
-      )
+      .array(otherFailureSchema(scenarioSchema))
       .default([])
       .describe('Failures that were not shrunk.'),
     unknowns: z

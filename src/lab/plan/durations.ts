@@ -96,11 +96,22 @@ export class Durations {
     );
   }
 
-  /** Returns the duration to try after an outage from `atMs` for `forMs`, or null if that was long enough. */
-  nextOutageMs(seen: Observation, atMs: number, forMs: number): number | null {
+  /**
+   * Returns the duration to try after an outage from `atMs` for `forMs`, or null if that was the last.
+   * `isCapped` means that outlasting the retries would cost too much.
+   */
+  nextOutage(
+    seen: Observation,
+    atMs: number,
+    forMs: number,
+  ): { nextMs: number | null; isCapped: boolean } {
     const attemptsMs = OUTAGE.attempts * (this.#timeoutMs + this.retryMs(seen));
     const wantedMs = Math.min(OUTAGE.maxMs, Math.max(OUTAGE.minMs, attemptsMs));
     const events = seen.events - this.#healthy.events - atMs * this.#eventsPerMs;
-    return distinct([this.#limit(wantedMs, events / forMs)], forMs)[0] ?? null;
+    const limitedMs = this.#limit(wantedMs, events / forMs);
+    return {
+      nextMs: distinct([limitedMs], forMs)[0] ?? null,
+      isCapped: this.#allowsLong && Math.max(limitedMs, forMs) < wantedMs,
+    };
   }
 }

@@ -28,6 +28,8 @@ export interface PlanSettings {
   readonly workload: PlanWorkload;
   /** Whether runs end with a wait for convergence, delivery or rules. */
   readonly settles: boolean;
+  /** Receives the length of each outage that ends before the retries do, because of its cost. */
+  readonly onCappedOutage: (ms: number) => void;
   readonly nameOf: (node: number) => string;
   readonly scenarioOf: (clients: readonly ClientPlan[], faults: readonly Fault[]) => Scenario;
 }

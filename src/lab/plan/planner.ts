@@ -77,6 +77,7 @@ export class Planner {
   /** The probes whose observations are outstanding, by case number. */
   readonly #probes = new Map<number, Entry>();
   #canTear: boolean | null = null;
+  #cappedOutageMs = Infinity;
   #names: readonly string[] = [];
 
   constructor(generator: Generator, asked: WorkloadSettings, seed: number, settles: boolean) {
@@ -90,6 +91,7 @@ export class Planner {
     this.#settings = {
       stage,
       settles,
+      onCappedOutage: (ms) => (this.#cappedOutageMs = Math.min(this.#cappedOutageMs, ms)),
       workload: new PlanWorkload(asked.operations, caseSeed),
       nameOf: (node) => this.#names[node] ?? `node ${String(node)}`,
       scenarioOf: (clients, faults) => ({
@@ -164,6 +166,8 @@ export class Planner {
   coverage(): PlanCoverage {
     const [{ load, point }, { faults, targets }] = [this.#queues, this.#settings.stage];
     const gaps = [
+      this.#cappedOutageMs < Infinity &&
+        `outages that outlast all retries, because some took too many steps and ended after ${formatDuration(this.#cappedOutageMs)} (make the programs poll or reconnect less often)`,
       this.#canTear === false &&
         faults.some(cutsPower) &&
         'torn writes, because the records were too small to tear (write values of more than 512 bytes)',

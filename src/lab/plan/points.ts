@@ -212,7 +212,7 @@ export class Points {
 
   /** Each outage is short at first. A longer one follows for as long as the delays between retries grow. */
   #outagesOf(probe: Scenario, target: number, ways: readonly Outage[], step?: Step): Entry[] {
-    const { stage, nameOf, settles } = this.#settings;
+    const { stage, nameOf, settles, onCappedOutage } = this.#settings;
     const { timeMs = 1.5 * TURN_MS, operations = 2 } = step ?? {};
     const place = step ? this.#placeOf(step) : `${nameOf(target)}: all connections`;
     this.#add(['outages'], this.#roleOf(target));
@@ -235,12 +235,11 @@ export class Points {
       });
       if (retryMs === null) return [entry];
       const expand = (seen: Observation): Entry[] => {
-        const [nextMs, seenMs] = [
-          this.#durations.nextOutageMs(seen, timeMs, forMs),
-          this.#durations.retryMs(seen),
-        ];
+        const { nextMs, isCapped } = this.#durations.nextOutage(seen, timeMs, forMs);
+        const seenMs = this.#durations.retryMs(seen);
         // A silence starts no retry before its first timeout.
         const mayGrow = seenMs > retryMs || (isFirst && way === 'silent');
+        if (isCapped && (nextMs === null || !mayGrow)) onCappedOutage(nextMs ?? forMs);
         return [
           ...(nextMs === null
             ? []
@@ -255,8 +254,12 @@ export class Points {
       };
       return [{ ...entry, expand }];
     };
+    // Jobs that call a service often give up after a few attempts, so this outage precedes the crashes.
+    const callsService =
+      step?.phase === 'background' && Boolean(step.request?.label) && target >= stage.servers;
+    const refusedRank = callsService ? -4 : 0;
     return ways.flatMap((way) =>
-      entriesOf(way, SHORT_MS, (way === 'refused' ? 0 : 2) + (step ? 0 : 1), 0),
+      entriesOf(way, SHORT_MS, (way === 'refused' ? refusedRank : 2) + (step ? 0 : 1), 0),
     );
   }
 }
