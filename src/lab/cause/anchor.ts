@@ -5,7 +5,6 @@ import { targetOf, withStopPoint } from '../faults/fault.ts';
 import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { RecordedStep } from '../run/recording.ts';
-import { CLIENTS } from '../run/recording.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { RecordedRun, Trail } from './trail.ts';
 
@@ -15,7 +14,7 @@ const WAIT_MS = 1000;
 const takesPoint = ({ kind }: Fault): boolean =>
   'point' in SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS].schema.shape;
 
-/** Returns the steps that a fault can follow: messages, responses to clients, and its target's replies and file calls. */
+/** Returns the steps that a fault can follow: messages, replies, and its target's file calls. */
 export function anchorsOf(
   trail: Trail,
   run: RecordedRun,
@@ -26,8 +25,7 @@ export function anchorsOf(
     .stepsOf(run)
     .flatMap((step): RecordedStep[] => {
       const { reply, node, label, text } = step;
-      if (reply === undefined || (node !== CLIENTS && reply.node !== (target ?? reply.node)))
-        return [step];
+      if (reply === undefined) return [step];
       return [
         step,
         { ...reply, kind: 'message', peer: node, label: 'reply to', text: `${label} ${text}` },

@@ -1,7 +1,7 @@
 // Compares a failure with the most similar run that passes.
 
 import type { Comparison } from '../run/cause.ts';
-import type { RunOutcome } from '../run/outcome.ts';
+import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { spansOf } from '../shrink/times.ts';
 import type { Row } from './rows.ts';
@@ -20,12 +20,14 @@ export interface Variant {
   readonly scenario: Scenario;
 }
 
-export function withoutFault(scenario: Scenario, index: number): Variant {
+/** A brief idle period postpones the final reads as the fault did, so that they do not shift the steps. */
+export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Variant {
   const { faults } = scenario;
   const kind = faults[index]?.kind ?? '';
   const isOnly = faults.filter((fault) => fault.kind === kind).length === 1;
   const change = isOnly ? `without the ${kind} fault` : `without fault ${String(index + 1)}`;
-  return { change, scenario: { ...scenario, faults: faults.toSpliced(index, 1) } };
+  const idle = { kind: 'idle', atMs: Math.ceil(fromMs) + APART_MS, forMs: 1 } as const;
+  return { change, scenario: { ...scenario, faults: faults.with(index, idle) } };
 }
 
 /** Returns the variants for a failure that needs no particular fault, the most similar first. */

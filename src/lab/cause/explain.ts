@@ -69,9 +69,9 @@ async function findPasses(
   { outcome }: RecordedRun,
 ): Promise<Pass[]> {
   const passes: Pass[] = [];
-  const faults = outcome.faultPeriods.map(({ fault }) => ({
-    ...withoutFault(scenario, fault),
-    fault,
+  const faults = outcome.faultPeriods.map((period) => ({
+    ...withoutFault(scenario, period),
+    fault: period.fault,
   }));
   for (const variant of [...faults, ...calmerVariants(scenario, outcome)]) {
     if (!('fault' in variant) && passes.length > 0) break;

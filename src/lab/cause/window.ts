@@ -55,9 +55,10 @@ export async function findWindow(
   const failsAfter = async (position: number): Promise<boolean | null> => {
     const moved = await run(withAnchor(scenario, period, anchors[position], passing.outcome));
     if (moved === null) return null;
-    // A fault that starts at another time says nothing about this step. One without any effect has no period.
+    // A fault that starts at another time says nothing about this step.
+    // A `client-link` fault that meets no data has no period.
     const atMs = anchors[position]?.atMs ?? 0;
-    const { fromMs = atMs } =
+    const { fromMs = scenario.faults[period.fault]?.kind === 'client-link' ? atMs : Infinity } =
       moved.outcome.faultPeriods.find(({ fault }) => fault === period.fault) ?? {};
     if (Math.abs(fromMs - atMs) > 2) return null;
     return (

@@ -78,7 +78,7 @@ export async function removeTimingProps(state: ShrinkState): Promise<boolean> {
   );
   const keys = new Set(usable.slice(-ANCHORS_MAX).reverse().map(keyOf));
   for (const smaller of keys.size === 0 ? [] : reductionsOf(current, trail)) {
-    const calm = await record(state, withoutFault(smaller, period.fault).scenario);
+    const calm = await record(state, withoutFault(smaller, period).scenario);
     if (calm === null) return false;
     const anchors = anchorsOf(trail, calm, period);
     for (const key of keys) {

@@ -73,8 +73,15 @@ describe('a worker that crashes during an acknowledged job', () => {
   });
 
   it('has a window between two file calls if the queue crashes, although it replies in the same instant', async () => {
-    const faults = scenario.faults.map((fault) => ({ ...fault, target: 0 }));
-    expect((await explain(jobs, { ...scenario, faults })).cause?.windows).toMatchObject([
+    const faults = [
+      { kind: 'crash', target: 0, point: { call: 'rename', nth: 2 }, atMs: 0, forMs: 300 },
+    ] as const;
+    const background = scenarioWith([{ ...add('1.'), afterMs: 80 }], {
+      replicas: 2,
+      faults,
+      backgroundMs: 2000,
+    });
+    expect((await explain(jobs, background)).cause?.windows).toMatchObject([
       {
         after: { place: 'examples/jobs-server.mjs:25' },
         before: { place: 'examples/jobs-server.mjs:26' },
