@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { CASES, classify, packagesOf, TESTS } from './known-bugs/cases.ts';
+import { changedSource, CHANGES } from './known-bugs/changes.ts';
 import { loop } from './known-bugs/loop.ts';
 import { GENERATED, PAGE, parseResults, renderResults } from './known-bugs/page.ts';
 
@@ -39,6 +40,11 @@ describe('the benchmark of known bugs', () => {
       expect(source, file).not.toMatch(/\b(runs|cases|seed|clients|thorough|exhaustive|lateMs):/);
       expect(source.includes('env.FIXED'), file).toBe(fix === 'caller');
     }
+  });
+
+  test('can apply every blind change in exactly one place', () => {
+    expect(CHANGES).toHaveLength(24);
+    for (const change of CHANGES) expect(changedSource(change)).not.toContain(change.find);
   });
 
   test('has a baseline that finds a lost update and accepts an atomic one', async () => {

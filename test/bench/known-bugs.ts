@@ -2,15 +2,15 @@
  * Runs the tests of publicly reported bugs in npm packages. docs/known-bugs.md describes the method.
  *
  * Usage: npm run bench -- known-bugs [NAME or KIND...] [--seed N] [--runs N] [--no-build] [--check-loop] [--write]
+ *        npm run bench -- known-bugs --blind [NAME...] [--cpu SECONDS] [--jobs N] [--only linlab|loop|proof]
  */
 
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { KnownBug, Outcome, Verdict } from './known-bugs/cases.ts';
+import type { KnownBug, Verdict } from './known-bugs/cases.ts';
 import { CASES, CHECKOUT, classify, isSimulated, packagesOf } from './known-bugs/cases.ts';
+import { measureBlind } from './known-bugs/measure-blind.ts';
 import type { Result } from './known-bugs/page.ts';
 import {
   GENERATED,
@@ -21,9 +21,8 @@ import {
   renderTotals,
 } from './known-bugs/page.ts';
 import { CACHE, installDriver, npm, projectWith } from './known-bugs/projects.ts';
-import { openService, stopSharedServers } from './known-bugs/services.ts';
-
-const TIMEOUT_MS = 1_800_000;
+import { runScript } from './known-bugs/script.ts';
+import { stopSharedServers } from './known-bugs/services.ts';
 
 const { values: flags, positionals: filters } = parseArgs({
   allowPositionals: true,
@@ -32,10 +31,19 @@ const { values: flags, positionals: filters } = parseArgs({
     runs: { type: 'string' },
     'no-build': { type: 'boolean' },
     'check-loop': { type: 'boolean' },
+    blind: { type: 'boolean' },
+    cpu: { type: 'string', default: '60' },
+    jobs: { type: 'string', default: '1' },
+    only: { type: 'string' },
     write: { type: 'boolean' },
   },
 });
 const logs = join(CACHE, `logs-${flags.seed}`);
+const env = {
+  SEED: flags.seed,
+  RUNS: flags.runs,
+  RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
+};
 
 async function run(
   bug: KnownBug,
@@ -43,35 +51,15 @@ async function run(
 ): Promise<Verdict> {
   const isFixed = mode.startsWith('fixed');
   const cwd = projectWith(packagesOf(bug, isFixed));
-  const service = await openService(bug.kind);
-  const env = {
-    PATH: process.env['PATH'],
-    SEED: flags.seed,
-    RUNS: flags.runs,
-    RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
-    SERVICE: service?.url,
-    FIXED: isFixed ? '1' : '',
-    LOOP: mode.endsWith('loop') ? '1' : '',
-  };
   const start = performance.now();
-  const child = fork(bug.kind === 'store' ? 'durability.mjs' : bug.file, [bug.file], {
+  const { outcome } = await runScript({
+    file: bug.kind === 'store' ? 'durability.mjs' : bug.file,
+    argument: bug.file,
     cwd,
-    env,
-    execArgv: [],
-    silent: true,
-    timeout: TIMEOUT_MS,
-    killSignal: 'SIGKILL',
+    env: { ...env, FIXED: isFixed ? '1' : '', LOOP: mode.endsWith('loop') ? '1' : '' },
+    service: bug.kind,
+    log: join(logs, `${bug.name}.${mode}.txt`),
   });
-  let output = '';
-  let outcome: Outcome = { name: 'Error', message: 'The test exited without a result.' };
-  for (const stream of [child.stdout, child.stderr]) stream?.on('data', (text) => (output += text));
-  child.once('message', (message: { outcome: Outcome }) => (outcome = message.outcome));
-  await once(child, 'close').finally(() => service?.stop());
-  if (child.killed) outcome = { name: 'Timeout', message: `No result after ${TIMEOUT_MS} ms.` };
-  writeFileSync(
-    join(logs, `${bug.name}.${mode}.txt`),
-    `${outcome?.message ?? 'Passed.'}\n${output}`,
-  );
   const verdict = classify(outcome, bug.symptom, isFixed);
   const seconds = ((performance.now() - start) / 1000).toFixed(1);
   console.log(`${bug.name.padEnd(24)}${mode.padEnd(12)}${verdict.padEnd(15)}${seconds} s`);
@@ -92,17 +80,19 @@ const matches = (bug: KnownBug, filter: string): boolean =>
   bug.kind === filter || bug.name.startsWith(filter);
 
 for (const filter of filters) {
-  if (!CASES.some((bug) => matches(bug, filter)))
+  if (!flags.blind && !CASES.some((bug) => matches(bug, filter)))
     throw new Error(`No case matches "${filter}". See examples/known-bugs/cases.yaml.`);
 }
 if (flags.runs && flags.write)
   throw new Error('The page shows results with default settings. Remove --runs or --write.');
+if (flags.blind && flags.write)
+  throw new Error('The page keeps the first run of the blind benchmark. Remove --write.');
 if (!flags['no-build']) npm(CHECKOUT, 'run', 'build');
 mkdirSync(logs, { recursive: true });
 await installDriver();
 
-const results = new Map<string, Result>();
-try {
+async function measureKnown(): Promise<string> {
+  const results = new Map<string, Result>();
   for (const bug of CASES) {
     if (filters.length > 0 && !filters.some((filter) => matches(bug, filter))) continue;
     if (flags.runs && isSimulated(bug)) continue;
@@ -116,7 +106,18 @@ try {
       page.replace(GENERATED, () => renderResults(merged)),
     );
   }
-} finally {
-  await stopSharedServers();
+  return renderTotals(results);
 }
-console.log(`\n${renderTotals(results)}\n\nThe messages of the tests are in ${logs}`);
+
+const measurement = flags.blind
+  ? measureBlind({
+      filters,
+      logs,
+      env,
+      budget: Number(flags.cpu),
+      jobs: Number(flags.jobs),
+      only: flags.only,
+    })
+  : measureKnown();
+const summary = await measurement.finally(stopSharedServers);
+console.log(`\n${summary}\n\nThe messages of the tests are in ${logs}`);

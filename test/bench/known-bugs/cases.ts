@@ -54,7 +54,8 @@ export function classify(outcome: Outcome, symptom: string, isFixed: boolean): V
   if (outcome === null) return isFixed ? 'passes' : 'missed';
   if (outcome.name === 'InconclusiveError') return 'inconclusive';
   if (outcome.name === 'Timeout') return 'timeout';
-  if (!['RaceError', 'ViolationError', 'LoopError'].includes(outcome.name)) return 'error';
+  if (!['RaceError', 'ViolationError', 'LoopError', 'ProofError'].includes(outcome.name))
+    return 'error';
   if (isFixed) return 'fails';
   return new RegExp(symptom).test(outcome.message) ? 'found' : 'other failure';
 }

@@ -14,6 +14,12 @@ export interface LoopTest {
   object(slow: typeof withLatency): Methods | Promise<Methods>;
   readonly calls: Calls;
   readonly then?: Calls;
+  /** If set, the results are compared even though there is an invariant. */
+  readonly reference?: unknown;
+  /** Returns the stored data, which is then compared like the result of a last call. */
+  readData?(): unknown;
+  /** Ends the loop, in place of the time limit. */
+  readonly signal?: AbortSignal;
   reset?(): unknown;
   close?(object: Methods): unknown;
   invariant?(object: Methods, calls: readonly Completion[]): unknown;
@@ -30,6 +36,7 @@ export class LoopError extends Error {
   override readonly name = 'LoopError';
 }
 
+const READ_DATA: Call = ['readData'];
 const BUDGET_MS = 5000;
 const ROUNDS_MIN = 20;
 const HANG_MS = 15_000;
@@ -69,9 +76,12 @@ async function execute(test: LoopTest, steps: Steps): Promise<Completion[][]> {
   await test.reset?.();
   const object = await test.object(withLatency);
   if (test.close) await sleep(SETTLE_MS);
+  const reader = { readData: () => test.readData?.() };
   const history: Completion[][] = [];
   for (const step of steps) {
-    const completions = await Promise.all(step.map((call) => perform(object, call)));
+    const completions = await Promise.all(
+      step.map((call) => perform(call === READ_DATA ? reader : object, call)),
+    );
     history.push(completions.filter(({ result }) => !test.mayRefuse?.(result)));
   }
   if (test.close) await sleep(SETTLE_MS);
@@ -110,7 +120,7 @@ const anyCall = (calls: Calls): fc.Arbitrary<Call> =>
     ...Object.entries(calls).map(([method, args]) => fc.tuple(fc.constant(method), ...args)),
   );
 
-/** Rejects with a `LoopError` on the first wrong round. Checking results uses none of the budget. */
+/** Rejects with a `LoopError` on the first wrong round. Checking results uses none of the time limit. */
 export async function loop(test: LoopTest, seed: number, numRuns = 1000): Promise<void> {
   const call = anyCall(test.calls);
   const round = fc.tuple(
@@ -121,10 +131,10 @@ export async function loop(test: LoopTest, seed: number, numRuns = 1000): Promis
   const expected = new Map<string, string>();
   let elapsedMs = 0;
   for (const [index, steps] of fc.sample(round, { seed, numRuns, unbiased: true }).entries()) {
-    if (index >= ROUNDS_MIN && elapsedMs > BUDGET_MS) return;
+    if (test.signal?.aborted ?? (index >= ROUNDS_MIN && elapsedMs > BUDGET_MS)) return;
     const start = performance.now();
-    const history = await execute(test, steps);
+    const history = await execute(test, test.readData ? [...steps, [READ_DATA]] : steps);
     elapsedMs += performance.now() - start;
-    if (!test.invariant) await checkResults(test, history, expected);
+    if (!test.invariant || test.reference) await checkResults(test, history, expected);
   }
 }

@@ -21,7 +21,7 @@ const GROUPS: Readonly<Record<string, (bug: KnownBug) => boolean>> = {
 };
 
 /** Aligns the columns as the formatter does. */
-function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = header.map((title, column) =>
     Math.max(3, title.length, ...rows.map((row) => row[column]?.length ?? 0)),
   );

@@ -32,6 +32,8 @@ export async function installDriver(): Promise<void> {
       'linlab/porcupine': built('checker/dist'),
       'linlab/porcupine/race': built('checker/dist/race'),
       'fast-check': import.meta.resolve('fast-check'),
+      ioredis: import.meta.resolve('ioredis'),
+      pg: import.meta.resolve('pg'),
     },
     external: ['file:*'],
   });

@@ -14,7 +14,7 @@ import {
 import type { KnownBug } from './cases.ts';
 
 /** These servers start slowly, so tests share them and get a new database each. */
-const shared: { postgres?: TestServer; mongodb?: TestServer } = {};
+const shared: { postgres?: Promise<TestServer>; mongodb?: Promise<TestServer> } = {};
 
 export async function openService(kind: KnownBug['kind']): Promise<TestServer | null> {
   if (kind === 'redis') return startRedis();
@@ -23,7 +23,7 @@ export async function openService(kind: KnownBug['kind']): Promise<TestServer | 
     return { url, stop: () => rm(url, { recursive: true }) };
   }
   if (kind !== 'postgres' && kind !== 'mongodb') return null;
-  const server = (shared[kind] ??= await (kind === 'postgres' ? startPostgres() : startMongodb()));
+  const server = await (shared[kind] ??= kind === 'postgres' ? startPostgres() : startMongodb());
   const database = randomUUID();
   if (kind === 'postgres') {
     const admin = new pg.Pool({ connectionString: server.url });
@@ -35,5 +35,5 @@ export async function openService(kind: KnownBug['kind']): Promise<TestServer | 
 }
 
 export async function stopSharedServers(): Promise<void> {
-  for (const server of Object.values(shared)) await server.stop();
+  for (const server of Object.values(shared)) await (await server).stop();
 }
