@@ -137,6 +137,14 @@ describe.skipIf(missing('postgres', 'faketime'))('PostgreSQL', () => {
     expect(lastMs).toSatisfy((actual: number) => actual >= ms && actual < 1.11 * ms);
   });
 
+  it('a timeout for idle transactions costs no steps outside a transaction', async () => {
+    const stepsWith = async (setting: string) =>
+      (await run([`0 a set ${setting} = '20s'`, `5000 a ${READ}`])).steps;
+    const plain = await stepsWith('lock_timeout');
+    expect(await stepsWith('idle_in_transaction_session_timeout')).toBe(plain);
+    expect(await stepsWith('idle_session_timeout')).toBeGreaterThan(plain);
+  });
+
   it('now() follows virtual time and clock faults', async () => {
     const skew = 'select round(extract(epoch from now()) - $now / 1000.0)::int';
     const { results } = await run(

@@ -34,11 +34,8 @@ const SUSPECT_MS = 2;
 /** The timeouts of a PostgreSQL session are unknown, so it checks them at growing intervals. */
 const TICK = { minMs: 10, share: 0.1 } as const;
 
-const IDLE_TIMEOUTS = [
-  'idle_in_transaction_session_timeout',
-  'idle_session_timeout',
-  'transaction_timeout',
-];
+const IDLE_IN_TRANSACTION = 'idle_in_transaction_session_timeout';
+const IDLE_TIMEOUTS = [IDLE_IN_TRANSACTION, 'idle_session_timeout', 'transaction_timeout'];
 const IDLE_TIMEOUT_VALUES = IDLE_TIMEOUTS.map((name) => `current_setting('${name}', true)`).join();
 
 export class Link {
@@ -56,11 +53,19 @@ export class Link {
   #response: Promise<Received<Response>> | undefined;
   #id: number | null = null;
   #blockers = '';
-  #hasIdleTimeout = false;
+  /** The idle timeouts that the session may have set. */
+  readonly #timeouts = new Set<string>();
 
   constructor(host: LinkHost, client: Client) {
     [this.#host, this.#client] = [host, client];
     this.session = new SocketClient({ protocol: ENGINES[host.kind].protocol, url: host.url });
+  }
+
+  /** Checking a timeout wakes the server's process, which costs as much as a statement. */
+  get #hasIdleTimeout(): boolean {
+    return [...this.#timeouts].some(
+      (name) => name !== IDLE_IN_TRANSACTION || this.session.codec.rollback?.() !== null,
+    );
   }
 
   /** The virtual time at which a timeout may expire. */
@@ -84,7 +89,7 @@ export class Link {
       await session.link.query(encodeCommand('auth', PASSWORD));
       this.#id = Number((await session.link.query(encodeCommand('client', 'id'))).rows?.[0]?.[0]);
     }
-    this.#hasIdleTimeout ||= IDLE_TIMEOUTS.some((name) => request.bytes.includes(name));
+    for (const name of IDLE_TIMEOUTS) if (request.bytes.includes(name)) this.#timeouts.add(name);
     [this.request, this.sinceMs] = [request, this.#host.nowMs()];
     this.#response = session.link.send(request, bytes).finally(() => this.#alarm.wake());
     if (session.link.isWaiting && request.blocking === undefined)
@@ -154,10 +159,12 @@ export class Link {
       ? await this.session.link.query(encodeMessage('p', `${PASSWORD}\0`))
       : reply;
     if (welcome.error !== undefined || welcome.continuesHandshake === true) return welcome;
-    const sql = `select pg_backend_pid(), concat(${IDLE_TIMEOUT_VALUES}), setseed(${String(this.#client.seed)})`;
-    const [pid, timeouts] = (await this.session.link.query(encodeStatements(sql))).rows?.[0] ?? [];
+    const sql = `select pg_backend_pid(), ${IDLE_TIMEOUT_VALUES}, setseed(${String(this.#client.seed)})`;
+    const [pid, ...values] = (await this.session.link.query(encodeStatements(sql))).rows?.[0] ?? [];
     if (pid) this.backend = new Backend((this.#id = Number(pid)));
-    this.#hasIdleTimeout = /[1-9]/.test(timeouts ?? '');
+    this.#timeouts.clear();
+    for (const [index, name] of IDLE_TIMEOUTS.entries())
+      if (/[1-9]/.test(values[index] ?? '')) this.#timeouts.add(name);
     return welcome;
   }
 
