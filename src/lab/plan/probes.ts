@@ -9,6 +9,7 @@ import { formatDuration } from './entry.ts';
 import type { Observation } from './observation.ts';
 import { Points } from './points.ts';
 import { restartOf } from './step-faults.ts';
+import { sweepsOf } from './sweeps.ts';
 import { TURN_MS } from './workload.ts';
 
 /** A system that leaves out `idle` may let its data expire, unless its checks wait for long anyway. */
@@ -102,6 +103,7 @@ export function firstProbe(settings: PlanSettings): Entry {
       const durations = new Durations(busy, idle, allowsLongFaults(settings));
       const points = new Points(settings, durations);
       return [
+        ...sweepsOf(settings, idle),
         ...points.entriesFor(quiet, idle),
         ...laterProbes(settings, { ...idle, endMs: busy.endMs }, durations, points),
         ...points.remainingOutages(quiet),

@@ -23,7 +23,7 @@ export interface Treatment {
 }
 
 /** A node has this long to recover, and then to serve a few operations. */
-const RECOVERY_MS = 1500;
+export const RECOVERY_MS = 1500;
 /** A fault that cannot wait for a call starts this long before it, which covers a TCP handshake. */
 const LEAD_MS = 4;
 

@@ -82,6 +82,13 @@ export class PlanWorkload {
     return [...writes, ...this.#readsOf(writes.at(-1))].map((operation) => stepOf(operation));
   }
 
+  /** Returns one round of writes with values of its own, which starts at `atMs`. */
+  turnOfSweep(turn: number, atMs: number): PlannedOperation[] {
+    return this.#round(turn * this.roundLength, () => this.#seed + turn).map((operation, nth) =>
+      stepOf(operation, nth === 0 ? atMs : TURN_MS),
+    );
+  }
+
   /** Returns at least `count` writes. Two rounds share their arguments, so that data is overwritten. */
   manyWrites(count: number): PlannedOperation[] {
     return Array.from({ length: Math.ceil(count / Math.max(1, this.roundLength)) })

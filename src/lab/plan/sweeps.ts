@@ -1,0 +1,51 @@
+// A case with a real database costs a second or more, whatever it tests. A sweep therefore tries one kind
+// of fault at many statements in a single case. Later faults can hide what an earlier one did, so each
+// statement still gets its own cases afterward.
+
+import type { Fault } from '../faults/fault.ts';
+import { isStatementSite } from '../run/activity.ts';
+import type { Entry, PlanSettings } from './entry.ts';
+import type { Observation, Step } from './observation.ts';
+import { crashesAt, outageOf, RECOVERY_MS } from './step-faults.ts';
+import { TURN_MS } from './workload.ts';
+
+/** A shorter sweep saves nothing, and a longer one is slow to shrink. */
+const LENGTH = { min: 4, max: 12 } as const;
+const [RANK, COST] = [-5, 3];
+
+/** Returns the first occurrence of each statement, because nodes of one role send the same ones. */
+function statementsIn({ steps }: Observation): Step[] {
+  const sites = new Set<string>();
+  return steps.filter(({ point: { stack: [site = ''] = [], reply }, request }) => {
+    return request && !reply && isStatementSite(site) && !sites.has(site) && sites.add(site);
+  });
+}
+
+export function sweepsOf(
+  { stage, workload, scenarioOf }: PlanSettings,
+  seen: Observation,
+): Entry[] {
+  const periodMs = stage.outageMs + RECOVERY_MS;
+  const kinds: Record<string, (step: Step) => Fault | undefined> = {
+    crash: (step) => crashesAt(stage, step, false)[0]?.faults[0],
+    refused: (step) => outageOf(stage, 'refused', step.request?.peer ?? 0, step, stage.outageMs),
+  };
+  return Object.entries(kinds).flatMap(([fault, faultAt]) => {
+    const waiting = statementsIn(seen).flatMap(
+      ({ point: { nth: _, ...point }, ...step }) => faultAt({ ...step, point }) ?? [],
+    );
+    const entries: Entry[] = [];
+    while (waiting.length >= LENGTH.min) {
+      const faults = waiting
+        .splice(0, LENGTH.max)
+        .map((each, turn) => ({ ...each, atMs: 1 + turn * periodMs }));
+      const clients = faults.map(({ atMs }, turn) => ({
+        firstReplica: 0,
+        operations: workload.turnOfSweep(turn, atMs + TURN_MS),
+      }));
+      const scenario: Entry['scenario'] = () => scenarioOf(clients, faults);
+      entries.push({ place: 'each statement in turn', fault, rank: RANK, cost: COST, scenario });
+    }
+    return entries;
+  });
+}

@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import type { Stage } from '../../../src/lab/generate/scripts.ts';
+import type { Step } from '../../../src/lab/plan/observation.ts';
+import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
+import { sweepsOf } from '../../../src/lab/plan/sweeps.ts';
+import { PlanWorkload } from '../../../src/lab/plan/workload.ts';
+import type { Operations } from '../../../src/lab/run/operations.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+
+const operations = {
+  kinds: ['add'],
+  isReadOnly: () => false,
+  draw: (kind: string, _: number, value: number) => ({ kind, value }),
+} as unknown as Operations;
+
+const statements = (count: number) =>
+  Array.from({ length: count }, (_, nth) => `\`table t${nth}\``);
+
+function sweep(sites: string[], nodeFaults?: Stage['nodeFaults']) {
+  const steps = sites.map(
+    (site) =>
+      ({
+        node: 0,
+        point: { call: 'send', stack: [site], nth: 3 },
+        request: { peer: 1 },
+      }) as unknown as Step,
+  );
+  const stage = { faults: ['crash', 'partition'], servers: 1, outageMs: 500, nodeFaults };
+  const settings = {
+    stage,
+    workload: new PlanWorkload(operations, 1),
+    scenarioOf: (clients: unknown, faults: unknown) => ({ clients, faults }) as Scenario,
+  };
+  return sweepsOf(settings as never, { ...NO_OBSERVATION, steps }).map(({ scenario }) =>
+    scenario(null),
+  );
+}
+
+it('gives each statement a fault and a write of its own, one after another', () => {
+  const [crashes, refusals, ...others] = sweep([...statements(4), ...statements(4), 'app.mjs:3']);
+  expect(crashes?.faults).toEqual(
+    statements(4).map((site, turn) => ({
+      kind: 'crash',
+      target: 0,
+      atMs: 1 + 2000 * turn,
+      forMs: 50,
+      point: { call: 'send', stack: [site] },
+    })),
+  );
+  expect(refusals?.clients.flatMap((client) => client.operations)).toEqual(
+    [0, 1, 2, 3].map((value) => ({
+      afterMs: 41 + 2000 * value,
+      operation: { kind: 'add', value },
+    })),
+  );
+  expect(others).toEqual([]);
+});
+
+it('splits a long sweep, and omits a short one', () => {
+  expect(sweep(statements(17)).map(({ faults }) => faults.length)).toEqual([12, 5, 12, 5]);
+  expect(sweep(statements(3))).toEqual([]);
+});
+
+it('uses only the faults that a role allows', () => {
+  expect(sweep(statements(4), [[], undefined]).map(({ faults }) => faults[0]?.kind)).toEqual([
+    'partition',
+  ]);
+});
