@@ -72,6 +72,7 @@ const PROJECTS: readonly InlineConfig[] = [
     include: filesContaining(/@module-tag\s+slow|\btags:[^}]*['"]slow['"]/),
     exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES],
     provide: { slowTests: 'only' },
+    setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
     isolate: false,
   },
   { name: 'integration', include: filesEndingIn('.integration') },

@@ -109,8 +109,10 @@ function describeCodec<T>(name: string, codec: Codec<T>): void {
           for (let length = 0; length < bytes.length; length++) {
             expect(() => codec.decode(bytes.slice(0, length))).toThrow(DecodeError);
           }
+          // A nack may end with a digest, so its decoder rejects the byte as an incomplete one.
+          const isNack = (value as Partial<Message>).kind === 'nack';
           expect(() => codec.decode(new Uint8Array([...bytes, 0]))).toThrow(
-            `unexpected trailing data at byte ${String(bytes.length)}`,
+            isNack ? DecodeError : `unexpected trailing data at byte ${String(bytes.length)}`,
           );
         }),
         { numRuns: runs(200) },
