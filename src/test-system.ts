@@ -345,4 +345,6 @@ export async function testSystem(
       `testSystem: ${system.name}: ${partial}. Use \`until: 'plan'\` in place of other limits`,
       'LinlabWarning',
     );
+  for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? [])
+    process.stderr.write(`testSystem: ${system.name}: not tested: ${gap}\n`);
 }

@@ -90,7 +90,9 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
     const { fault: index, fromMs, toMs, replica } = period;
     const fault = scenario.faults[index];
     if (fault === undefined) return [];
-    const forMs = replica === undefined ? fault.forMs : Math.round((toMs ?? virtualMs) - fromMs);
+    // `virtualMs` ends with the last operation, which may precede a fault that never ended.
+    const lastedMs = Math.round((toMs ?? virtualMs) - fromMs);
+    const forMs = replica === undefined || lastedMs < 0 ? fault.forMs : lastedMs;
     return toEvent(
       { ...faultAsApplied(fault, withNamedSend(record, period)), atMs: fromMs, forMs },
       replica,

@@ -125,7 +125,10 @@ describe('the plan of a correct system', () => {
 
   it('makes testSystem warn only if it is unfinished', async () => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const write = vi.spyOn(process.stderr, 'write');
     await testSystem(courier('', 'power-loss'), { seed: 1, until: 'plan' });
+    expect(String(write.mock.calls)).toContain('not tested: the loss of unsynced renames');
+    write.mockRestore();
     await testSystem(system, { seed: 1, cases: 3 });
     expect(warn.mock.calls).toEqual([
       [expect.stringContaining('partial pass: 3 of'), 'LinlabWarning'],
