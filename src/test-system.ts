@@ -235,7 +235,7 @@ async function violationError(
     '',
   ];
   if (finding !== undefined) lines.push(...narrateRun(finding.record), '');
-  if (first.rate !== null) lines.push(`Reproduced in ${describeRate(first.rate)}.`);
+  if (first.rate?.runs) lines.push(`Reproduced in ${describeRate(first.rate)}.`);
   const { scenario, report } = await saveFailure(result, options).catch((error: unknown) => {
     // A read-only directory must not hide the violation.
     lines.push(
