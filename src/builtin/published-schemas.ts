@@ -55,7 +55,7 @@ export function publishedSchemas(): ReadonlyMap<string, string> {
     Object.entries(SCHEMAS).map(([name, schema]) => {
       // Describe the input form, in which fields with a default are optional.
       const json = z.toJSONSchema(schema, { io: 'input' });
-      return [`${name}.schema.json`, `${JSON.stringify(json, null, 2)}\n`];
+      return [`${name}.schema.json`, `${JSON.stringify(json)}\n`];
     }),
   );
 }
