@@ -34,6 +34,8 @@ let sinceMs = 0;
 let isInspecting = false;
 /** Whether the main thread's stack has been inspected since the last heartbeat. */
 let hasInspected = false;
+/** Whether the main thread has run JavaScript since it came near its limit. */
+let hasResponded = false;
 /** The call stacks in which the watchdog has already terminated an infinite loop. */
 const loops = new Set();
 
@@ -43,14 +45,30 @@ const isBusy = () =>
 setInterval(() => {
   if (isInspecting) return;
   const busyMs = cpuTimeMs() - sinceMs;
+  const limitMs = Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax;
   if (!isBusy()) {
     lastHeartbeat = Atomics.load(counts, HEARTBEATS);
     sinceMs = cpuTimeMs();
-    hasInspected = false;
-  } else if (busyMs >= (Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax))
-    inspectMainThread(true);
+    hasInspected = hasResponded = false;
+  } else if (!hasResponded && busyMs >= limitMs - againMsMax) awaitResponse(limitMs);
+  else if (busyMs >= limitMs) inspectMainThread(true);
   else if (busyMs >= againMsMax && loops.size > 0 && !hasInspected) inspectMainThread(false);
 }, POLL_INTERVAL_MS);
+
+/**
+ * One garbage collection or native call can use up the limit without being a loop. The main thread
+ * responds only after it, and then gets the last part of its limit.
+ */
+function awaitResponse(limitMs) {
+  isInspecting = true;
+  const session = new Session();
+  session.connectToMainThread();
+  session.post('Runtime.getHeapUsage', () => {
+    session.disconnect();
+    sinceMs = cpuTimeMs() - (limitMs - againMsMax);
+    [hasResponded, isInspecting] = [true, false];
+  });
+}
 
 /**
  * Returns the original file and 1-based line of a location, using the script's inline source map if
