@@ -44,7 +44,7 @@ it.each([
     'ids-from-first-node',
     '-w unique-ids --nemesis partition --availability total',
     1,
-    /--availability is total.*\n +1 operation, 1 fault/,
+    /--availability is total.*\n +Fault: .*\n +1 operation, 1 fault/,
   ],
   [
     'ids-from-first-node',
