@@ -1,5 +1,5 @@
-// A case with a real database costs a second or more, whatever it tests. A sweep therefore tries one kind
-// of fault at many statements in a single case. Later faults can hide what an earlier one did, so each
+// Every case with a real database costs a second or more. A sweep therefore tries one kind
+// of fault at many statements in a single case. Later faults can hide the damage of an earlier one, so each
 // statement still gets its own cases afterward.
 
 import type { Fault } from '../faults/fault.ts';
