@@ -1,7 +1,7 @@
 // Classifies incoming messages and converts them to replica inputs.
 
 import type { ReplicaId } from '../protocol/ids.ts';
-import type { ClientMessage, ClientReply, Message, PeerMessage } from '../protocol/message.ts';
+import type { ClientMessage, ClientReply, Message } from '../protocol/message.ts';
 import type { Input } from './io.ts';
 
 /** The kinds of messages that replicas send to clients. */
@@ -29,7 +29,7 @@ export function isReply(message: Message): message is ClientReply {
   return REPLY_KINDS.has(message.kind);
 }
 
-function isClientMessage(message: PeerMessage | ClientMessage): message is ClientMessage {
+export function isClientMessage(message: Message): message is ClientMessage {
   return REQUEST_KINDS.has(message.kind);
 }
 

@@ -3,25 +3,9 @@
 import { DecodeError, newWriter } from '../../../base/bytes.ts';
 import { decodeMessage, encodeMessage } from '../protocol/codec/message.ts';
 import type { Format } from '../protocol/configuration.ts';
-import type { ClientMessage, ClientReply, Message, PeerMessage } from '../protocol/message.ts';
+import type { Message, PeerMessage } from '../protocol/message.ts';
+import { isClientMessage, isReply } from '../replica/inputs.ts';
 import { copyPart } from './frame.ts';
-
-const CLIENT_KINDS: ReadonlySet<Message['kind']> = new Set<ClientMessage['kind']>([
-  'register',
-  'request',
-  'read',
-  'change',
-]);
-const REPLY_KINDS: ReadonlySet<Message['kind']> = new Set<ClientReply['kind']>([
-  'registered',
-  'reply',
-  'redirect',
-  'busy',
-  'refused',
-  'expired',
-  'changed',
-  'unchanged',
-]);
 
 const scratch = newWriter(4096);
 
@@ -40,16 +24,8 @@ export function encodePart(message: Message, format: Format): Uint8Array {
   return lastPart;
 }
 
-export function isClientMessage(message: Message): message is ClientMessage {
-  return CLIENT_KINDS.has(message.kind);
-}
-
-export function isClientReply(message: Message): message is ClientReply {
-  return REPLY_KINDS.has(message.kind);
-}
-
 export function isPeerMessage(message: Message): message is PeerMessage {
-  return !isClientMessage(message) && !isClientReply(message);
+  return !isClientMessage(message) && !isReply(message);
 }
 
 /**

@@ -36,7 +36,6 @@ export class FrameQueue<Receiver> {
   #isSending = false;
   #isClosed = false;
   #dropped = 0;
-  #sent = 0;
 
   constructor(send: Send<Receiver>, limits: QueueLimits = DEFAULT_LIMITS) {
     this.#send = send;
@@ -46,11 +45,6 @@ export class FrameQueue<Receiver> {
   /** Total number of messages dropped. */
   get dropped(): number {
     return this.#dropped;
-  }
-
-  /** Total number of frames that the socket accepted. */
-  get sent(): number {
-    return this.#sent;
   }
 
   get waitingBytes(): number {
@@ -124,7 +118,6 @@ export class FrameQueue<Receiver> {
     for (let next = this.#dequeue(); next !== null; next = this.#dequeue()) {
       try {
         await this.#send(next.receiver, next.parts);
-        this.#sent++;
       } catch {
         this.#dropped += next.parts.length;
       }

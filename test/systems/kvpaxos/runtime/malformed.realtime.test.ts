@@ -14,10 +14,8 @@ import { runs } from '../../../../checker/test/trust/runs.ts';
 import { encodeFrame, NO_REPLICA } from '../../../../src/systems/kvpaxos/runtime/frame.ts';
 import type { KeyPair } from '../../../../src/systems/kvpaxos/runtime/keys.ts';
 import { curveClientOptions, newKeyPair } from '../../../../src/systems/kvpaxos/runtime/keys.ts';
-import {
-  encodePart,
-  isClientMessage,
-} from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
+import { isClientMessage } from '../../../../src/systems/kvpaxos/replica/inputs.ts';
+import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
 import type {
   ReplicaAddress,
   RunningReplica,

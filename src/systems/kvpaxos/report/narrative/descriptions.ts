@@ -4,7 +4,7 @@ import * as generic from '../../../../lab/narrative/descriptions.ts';
 import type { Wording } from '../../../../lab/narrative/narrator.ts';
 import { asCommit } from '../../kv/commit.ts';
 import { describeCommit, describeCommitResult } from '../../kv/describe-commit.ts';
-import type { KvOperation, KvResult } from '../../kv/operation.ts';
+import type { KvResult } from '../../kv/operation.ts';
 import { asStream, describeStream, describeStreamResult } from '../../kv/stream-operations.ts';
 import { STORE_FAULTS } from '../../testing/fault-descriptors.ts';
 
@@ -22,14 +22,8 @@ export const STORE_WORDING: Wording = {
   },
 };
 
+export const describeOperation = generic.describeOperation.bind(null, STORE_WORDING);
 export const describeOperationResult = generic.describeOperationResult.bind(null, STORE_WORDING);
 export const describeFaultEffect = generic.describeFaultEffect.bind(null, STORE_WORDING);
 export const describeFaultInFull = generic.describeFaultInFull.bind(null, STORE_WORDING);
 export const describeFaultDuration = generic.describeFaultDuration.bind(null, STORE_WORDING);
-
-/** Describes an operation, with its result if `output` is given: `get x: x is "1"`. */
-export function describeOperation(operation: KvOperation, output?: KvResult): string {
-  const invocation = generic.describeOperation(STORE_WORDING, operation);
-  if (output === undefined) return invocation;
-  return `${invocation}: ${describeOperationResult(operation, output)}`;
-}

@@ -9,7 +9,8 @@ import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
 import { ANY_CLUSTER, decodeFrame, encodeFrame, NO_REPLICA } from '../frame.ts';
 import { FrameQueue } from '../frame-queue.ts';
 import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
-import { decodeParts, encodePart, isClientReply } from '../frame-parts.ts';
+import { decodeParts, encodePart } from '../frame-parts.ts';
+import { isReply } from '../../replica/inputs.ts';
 import { receiveAll } from '../receive-loop.ts';
 import { connectWithRetry, reconnect, REPLICA_IS_FULL } from '../reconnecting.ts';
 import { StallDetector } from '../stall-detection.ts';
@@ -180,7 +181,7 @@ export class Connection {
       const { cluster, onReply } = this.#options;
       if (cluster !== ANY_CLUSTER && header.cluster !== cluster)
         this.#setState({ kind: 'foreign', cluster: header.cluster });
-      else if (header.kind === 'reply') decodeParts(parts, isClientReply, onReply, () => undefined);
+      else if (header.kind === 'reply') decodeParts(parts, isReply, onReply, () => undefined);
       else if (header.kind === 'answer') for (const part of parts) this.#onResponse(part);
     } catch (error) {
       if (!(error instanceof DecodeError || error instanceof SyntaxError)) throw error;

@@ -49,8 +49,8 @@ export class LiveClient {
    * Executes an operation. Never rejects: the outcome states whether the operation succeeded,
    * failed or is indeterminate.
    */
-  invoke(operation: KvOperation, read: ReadMode = 'leader'): Promise<OperationOutcome> {
-    return new Promise((settle) => this.begin(operation, read, undefined, settle));
+  invoke(operation: KvOperation): Promise<OperationOutcome> {
+    return new Promise((settle) => this.begin(operation, 'leader', undefined, settle));
   }
 
   /** The callback form of `invoke`, for callers that create their own promise. */

@@ -16,7 +16,7 @@ import { LiveClient } from '../client/live-client.ts';
 import { nowMs } from '../clock.ts';
 import { LIVE_SETTINGS } from '../config.ts';
 import { nextAcceptorGeneration, randomRequestIdBase } from '../startup-ids.ts';
-import { isClientMessage, isClientReply } from '../frame-parts.ts';
+import { isClientMessage, isReply } from '../../replica/inputs.ts';
 import { Timers } from '../timers.ts';
 import { openDisk } from './disk.ts';
 import type { Body } from './lin-kv.ts';
@@ -119,7 +119,7 @@ class Member {
   }
 
   #receive(from: ReplicaId, message: Message): void {
-    if (isClientReply(message)) {
+    if (isReply(message)) {
       for (const session of this.#sessions.values()) session.core.onReply(from, message);
     } else if (isClientMessage(message)) {
       this.#replyRoutes.set(message.client, from);

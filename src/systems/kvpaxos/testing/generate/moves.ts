@@ -4,7 +4,7 @@ import type { Fault } from '../../../../lab/faults/fault.ts';
 import type { Dice } from '../../../../lab/generate/dice.ts';
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import { isFullStack } from '../full-stack.ts';
-import { clusterSize } from '../world/size.ts';
+import { clusterSize } from '../../../../lab/scenario/size.ts';
 
 /** Moves one replica, or several in turn. */
 export function moves(scenario: Scenario, { random, oneOf }: Dice): Fault[] {

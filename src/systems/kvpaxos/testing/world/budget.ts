@@ -4,7 +4,7 @@
 // livelock.
 
 import type { Scenario } from '../../../../lab/scenario/scenario.ts';
-import { clusterSize } from './size.ts';
+import { clusterSize } from '../../../../lab/scenario/size.ts';
 
 /** The base step budget of every run. */
 const STEPS_MIN = 500_000;

@@ -19,7 +19,7 @@ import type { Node } from './node.ts';
 import { leaderOf } from './leader.ts';
 import type { LivenessCheck } from './liveness-state.ts';
 import { initialLeaseMs, raisedLeaseMs } from './recovery.ts';
-import { clusterSize } from './size.ts';
+import { clusterSize } from '../../../../lab/scenario/size.ts';
 import type { World } from './world.ts';
 import { recordFailure, schedule, scheduleNextOperation } from './world.ts';
 

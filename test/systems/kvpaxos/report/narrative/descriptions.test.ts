@@ -15,6 +15,7 @@ import {
 import {
   describeFaultEffect,
   describeOperation,
+  describeOperationResult,
   describeFaultDuration,
 } from '../../../../../src/systems/kvpaxos/report/narrative/descriptions.ts';
 
@@ -153,26 +154,22 @@ describe('narrative descriptions', () => {
     ]);
   });
 
-  it('describes operations with and without their results', () => {
-    expect([
-      describeOperation({ kind: 'get', key: 'x' }),
-      describeOperation({ kind: 'get', key: 'x' }, null),
-      describeOperation({ kind: 'get', key: 'x' }, ''),
-      describeOperation({ kind: 'put', key: 'a key', value: '1' }, null),
-      describeOperation({ kind: 'append', key: 'x', value: '1' }),
-      describeOperation({ kind: 'delete', key: 'x' }, null),
-      describeOperation({ kind: 'cas', key: 'x', from: null, to: '1' }, true),
-      describeOperation({ kind: 'cas', key: 'x', from: '1', to: '2' }, false),
-    ]).toStrictEqual([
-      'get x',
-      'get x: x is absent',
-      'get x: x is ""',
-      'put "a key" = "1": ok',
-      'append "1" to x',
-      'delete x: ok',
-      'cas x from absent to "1": done',
-      'cas x from "1" to "2": not done, x is not "1"',
-    ]);
+  it.each([
+    [{ kind: 'get', key: 'x' }, null, 'get x', 'x is absent'],
+    [{ kind: 'get', key: 'x' }, '', 'get x', 'x is ""'],
+    [{ kind: 'put', key: 'a key', value: '1' }, null, 'put "a key" = "1"', 'ok'],
+    [{ kind: 'append', key: 'x', value: '1' }, null, 'append "1" to x', 'ok'],
+    [{ kind: 'delete', key: 'x' }, null, 'delete x', 'ok'],
+    [{ kind: 'cas', key: 'x', from: null, to: '1' }, true, 'cas x from absent to "1"', 'done'],
+    [
+      { kind: 'cas', key: 'x', from: '1', to: '2' },
+      false,
+      'cas x from "1" to "2"',
+      'not done, x is not "1"',
+    ],
+  ] as const)('describes %j and its result %j', (operation, output, invocation, result) => {
+    expect(describeOperation(operation)).toBe(invocation);
+    expect(describeOperationResult(operation, output)).toBe(result);
   });
 
   it('escapes terminal control characters and truncates long values', () => {
