@@ -1,6 +1,9 @@
 // Hashes up to eight strings in parallel with four-lane SIMD instructions. Each hash step depends
 // on the previous step, so hashing one string at a time leaves most of the CPU idle. JavaScript has
 // no SIMD, so this module assembles a small WebAssembly program.
+//
+// Without it, the state machine needs two to three times the CPU time to store long ASCII values
+// under new keys.
 
 /**
  * These globals exist in Node and in browsers. They are declared here because platform-independent
