@@ -34,6 +34,7 @@ it('exits with code 2 and suggests a remedy for an inconclusive campaign, unless
 it('merge exits with code 2 for an inconclusive campaign, unless --allow-inconclusive is set', async () => {
   expect((await run('--faults none --shard 1/2 --out a')).code).toBe(0);
   expect((await run('--faults none --shard 2/2 --out b')).code).toBe(0);
+  expect(cli.read('b/again.txt')).toContain('--replicas 1');
   expect((await cli.run('merge', 'a', 'b', '--out', 'ab')).code).toBe(2);
   expect((await cli.run('merge', 'a', 'b', '--out', 'ab', '--allow-inconclusive')).code).toBe(0);
 });
@@ -53,6 +54,7 @@ function ignoredFlags({ stderr }: { readonly stderr: string }): unknown[] {
 it('warns about flags that do not apply to the system or to the input', async () => {
   const result = await run('--replicas 3 --verbose --json --out flags');
   expect([result.code, ...ignoredFlags(result)]).toEqual([0, '--replicas', '--verbose']);
+  expect(cli.read('flags/again.txt')).not.toContain('--replicas');
   const report = await cli.run('report', 'flags', '--system', SYSTEM, '--check-budget', '5');
   expect(ignoredFlags(report)).toEqual(['--system', '--check-budget']);
   const tables = await cli.run('tables', 'flags', '--system', SYSTEM, '--format', 'json');
