@@ -123,3 +123,12 @@ it('shows where a stalled run stopped, and folds the retries of its final reader
   const view = failureView(buildRunView(withPlugin(record)));
   expect(view?.operations.map(({ lane }) => lane)).toEqual(['c0', 'c0', 'final-n0']);
 });
+
+it('shows the planned duration of a fault that started after the last operation and never ended', () => {
+  const record = recordOf([['put', '1.']], {
+    scenario: { ...base.scenario, faults: [{ kind: 'pause', target: 0, atMs: 40, forMs: 700 }] },
+    faultPeriods: [{ fault: 0, replica: 0, fromMs: 40, toMs: null }],
+    virtualMs: 5,
+  });
+  expect(narrateRun(record).join('\n')).toContain('for 700 ms');
+});
