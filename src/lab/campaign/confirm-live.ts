@@ -2,7 +2,6 @@
 
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import { DAMAGE_ADVICE } from '../run/outcome.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { HostError } from '../run/system.ts';
 import { withRecordedOrder } from '../shrink/order.ts';
@@ -77,8 +76,7 @@ export async function confirmLive(
       const outcome = await running.execute(variants[nth % variants.length] ?? scenario, options);
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
-      if (signature === 'liveness' && outcome.undecided?.endsWith(DAMAGE_ADVICE))
-        return { live: true };
+      if (signature === 'liveness' && outcome.mayBeDamaged) return { live: true };
       // Real processes that exit have no verdict, because linlab cannot tell why they did.
       if (signature === 'crash' && /\bexited\b/.test(outcome.undecided ?? ''))
         return { live: true };

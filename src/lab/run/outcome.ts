@@ -159,6 +159,8 @@ export interface RunOutcome extends RunLog, Observations {
    * If present, the reason why the run cannot count as a pass although no violation was observed.
    */
   readonly undecided?: string;
+  /** Present if the run is undecided because a server failed its final read after a crash. */
+  readonly mayBeDamaged?: true;
   /** The virtual time of the last response to a client, in milliseconds. */
   readonly virtualMs: number;
   /** The number of times each coverage point was reached. */
@@ -229,7 +231,7 @@ export interface RunOptions {
   readonly stepsMax?: number;
 }
 
-/** Ends `undecided` if a server failed its final read after a crash. */
+/** Ends `undecided` if `mayBeDamaged` is set. */
 export const DAMAGE_ADVICE =
   ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)';
 

@@ -140,18 +140,20 @@ async function checkRecovery(
   return runProbes(driver, progressWritesFor(operations), options);
 }
 
+type Problem = Pick<RunOutcome, 'undecided' | 'mayBeDamaged'>;
+
 function explainRead(
   { node, note }: ProbeFailure,
   cluster: Cluster,
   { faults, progressWithinMs }: Scenario,
   { history }: ClientDriver,
-): string {
+): Problem {
   const mayBeDamaged =
     progressWithinMs === null &&
     history.some(({ type }) => type === 'ok') &&
     faults.some(({ kind }) => CRASH_KINDS.includes(kind));
-  const advice = mayBeDamaged ? DAMAGE_ADVICE : '';
-  return `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}${advice}`;
+  const undecided = `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}`;
+  return mayBeDamaged ? { undecided: undecided + DAMAGE_ADVICE, mayBeDamaged } : { undecided };
 }
 
 function livenessFailure(
@@ -204,15 +206,18 @@ async function judgeRecovery(
     driver,
   }: { scenario: Scenario; cluster: Cluster; faults: FaultInjector; driver: ClientDriver },
   failedAtMs: number,
-): Promise<Pick<RunOutcome, 'undecided'> & { stall: RunFailure[] }> {
+): Promise<Problem & { stall: RunFailure[] }> {
   // A process's exit is reported slightly after its connections close, so wait before checking for exits.
   if (failed !== null)
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
-  const isStalled = failed !== null && hostProblem === null && scenario.progressWithinMs !== null;
-  const undecided = hostProblem ?? (failed && explainRead(failed, cluster, scenario, driver));
-  const stall = isStalled ? [livenessFailure(failed, scenario, cluster, failedAtMs)] : [];
-  return { stall, ...(undecided !== null && { undecided }) };
+  if (hostProblem !== null) return { stall: [], undecided: hostProblem };
+  if (failed === null) return { stall: [] };
+  const stall =
+    scenario.progressWithinMs === null
+      ? []
+      : [livenessFailure(failed, scenario, cluster, failedAtMs)];
+  return { stall, ...explainRead(failed, cluster, scenario, driver) };
 }
 
 interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax'> {

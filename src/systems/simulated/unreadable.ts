@@ -12,9 +12,6 @@ const HOUR_MS = 3_600_000;
 /** A node that needs more steps than this for the wait gets no verdict. */
 const WAIT_STEPS_MAX = 100_000;
 
-const isUnreadable = ({ undecided }: RunOutcome): boolean =>
-  undecided?.endsWith(DAMAGE_ADVICE) === true;
-
 /** Adds a failure if three further runs rule out the other explanations. */
 export async function checkUnreadable(
   scenario: Scenario,
@@ -23,7 +20,7 @@ export async function checkUnreadable(
   execute: (scenario: Scenario, options: RunOptions) => Promise<RunOutcome>,
 ): Promise<RunOutcome> {
   const { undecided = '', nodeNames, failures, virtualMs, steps, activity } = outcome;
-  if (!isUnreadable(outcome) || nodeNames?.length !== 1 || failures.length > 0) return outcome;
+  if (!outcome.mayBeDamaged || nodeNames?.length !== 1 || failures.length > 0) return outcome;
   const run = (changes: Partial<Scenario>): Promise<RunOutcome> =>
     execute({ ...scenario, ...changes }, { callSites: false, stepsMax: steps + WAIT_STEPS_MAX });
   const reads = finalReadsFor(operationsIn(scenario), operations).map((read) => ({
@@ -42,7 +39,7 @@ export async function checkUnreadable(
   const wait = { kind: 'idle', atMs: Math.ceil(virtualMs), forMs } as const;
   const later = await run({ faults: [...scenario.faults, wait] });
   const crash = later.failures.find(({ kind }) => kind === 'crash');
-  if (crash === undefined && !isUnreadable(later)) return outcome;
+  if (crash === undefined && !later.mayBeDamaged) return outcome;
   const sequel = crash ? `In a longer run, ${crash.detail}` : 'It still fails an hour later';
   const detail = `a crash has left the data unreadable: ${undecided.replace(DAMAGE_ADVICE, '')}. It succeeds without the crash. ${sequel}`;
   const atMs = Math.ceil(outcome.history.at(-1)?.time ?? virtualMs);
