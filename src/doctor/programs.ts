@@ -35,13 +35,10 @@ export function captureOutput(program: string, ...argv: readonly string[]): Prom
 }
 
 /** Checks that a program is installed, and reports the version that it prints. */
-export async function probeProgramVersion(
-  program: string,
-  flag = '--version',
-): Promise<ProbeResult> {
-  const text = await captureOutput(program, flag);
+export async function probeProgramVersion(program: string): Promise<ProbeResult> {
+  const text = await captureOutput(program, '--version');
   const version = /\d+(?:\.\d+)+/.exec(text)?.[0];
   return version === undefined
-    ? probeFailed(`${program} ${flag} did not print a version number`)
+    ? probeFailed(`${program} --version did not print a version number`)
     : probePassed(version);
 }

@@ -1,6 +1,7 @@
 // Renders the body of a campaign report: the overall result, each finding with its run, and
 // statistics.
 
+import { formatDecimal } from '../base/numbers.ts';
 import { describeUncovered } from '../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
@@ -67,9 +68,6 @@ export function commitFacts({ commits = [] }: Pick<CampaignSummary, 'commits'>):
   return commits.length === 0 ? [] : [[label, commits.map(escapeInvisible).join(', ')]];
 }
 
-const formatNumber = (value: number): string =>
-  value.toLocaleString('en', { maximumFractionDigits: value < 100 ? 1 : 0 });
-
 function renderHeadline(
   campaign: CampaignSummary,
   reports: readonly (ReportedFinding | null)[],
@@ -98,8 +96,8 @@ function renderHeadline(
   const causePrefix = findings.length > 1 ? 'Cause of all findings: ' : 'Cause: ';
   const sentence =
     verdicts.violation > 0
-      ? `${systemTitle(system)} failed in ${formatNumber(verdicts.violation)} of ${count(cases, 'case')}${distinctSuffix}.`
-      : `${systemTitle(system)} passed ${formatNumber(countPassedCases(campaign))} of ${count(cases, 'case')}.`;
+      ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${count(cases, 'case')}${distinctSuffix}.`
+      : `${systemTitle(system)} passed ${formatDecimal(countPassedCases(campaign))} of ${count(cases, 'case')}.`;
   return html`<header class="verdict ${kind}">
     <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
     <h1>${sentence}</h1>
@@ -128,7 +126,7 @@ function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary):
   const names = kinds.map(
     (kind) =>
       html`<li>
-        <span class="key ${kind}" aria-hidden="true"></span>${formatNumber(verdicts[kind] ?? 0)}
+        <span class="key ${kind}" aria-hidden="true"></span>${formatDecimal(verdicts[kind] ?? 0)}
         ${verdictLabel(kind, property)}
       </li>`,
   );
@@ -146,7 +144,7 @@ function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary):
 }
 
 const formatPercent = (part: number, whole: number): string =>
-  `${formatNumber(Math.floor((100 * part) / Math.max(1, whole)))} %`;
+  `${formatDecimal(Math.floor((100 * part) / Math.max(1, whole)))} %`;
 
 function renderEvidence(campaign: CampaignSummary): Markup {
   const { evidence, verdicts } = campaign;
@@ -172,9 +170,9 @@ function renderGuaranteeTable({ guarantees = [] }: CampaignSummary): Markup {
     ({ guarantee, holds, violation, unknown }) =>
       html`<tr>
         <th scope="row">${guarantee}</th>
-        <td>${formatNumber(holds)}</td>
-        <td>${formatNumber(violation)}</td>
-        <td>${formatNumber(unknown)}</td>
+        <td>${formatDecimal(holds)}</td>
+        <td>${formatDecimal(violation)}</td>
+        <td>${formatDecimal(unknown)}</td>
       </tr>`,
   );
   const headers = ['Guarantee', 'Holds', 'Violated', 'Unknown'].map(
@@ -200,12 +198,12 @@ function coverageSection(campaign: CampaignSummary): Markup {
   const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
   const all = ok + fail + info;
   const facts = factList([
-    ['Operations that succeeded', `${formatNumber(ok)} (${formatPercent(ok, all)})`],
-    ['Failed without effect', `${formatNumber(fail)} (${formatPercent(fail, all)})`],
-    ['Indeterminate', `${formatNumber(info)} (${formatPercent(info, all)})`],
+    ['Operations that succeeded', `${formatDecimal(ok)} (${formatPercent(ok, all)})`],
+    ['Failed without effect', `${formatDecimal(fail)} (${formatPercent(fail, all)})`],
+    ['Indeterminate', `${formatDecimal(info)} (${formatPercent(info, all)})`],
     [
       'Cases with a fault during a write',
-      `${formatNumber(faultyWrites)} (${formatPercent(faultyWrites, cases)})`,
+      `${formatDecimal(faultyWrites)} (${formatPercent(faultyWrites, cases)})`,
     ],
     // `leaderChanges` is null if the system has no leader or the leader cannot be observed.
     ...(leaderChanges === null
@@ -213,7 +211,7 @@ function coverageSection(campaign: CampaignSummary): Markup {
       : [
           [
             'Cases in which the leader changed',
-            `${formatNumber(leaderChanges)} (${formatPercent(leaderChanges, cases)})`,
+            `${formatDecimal(leaderChanges)} (${formatPercent(leaderChanges, cases)})`,
           ] as const,
         ]),
   ]);
@@ -245,12 +243,12 @@ function findingFacts(finding: CampaignFinding, report: ReportedFinding | null):
   const isShrunk = finding.shrinkRuns > 0;
   return factList([
     ['Signature', escapeInvisible(finding.signature)],
-    ['First seen', `case ${formatNumber(finding.firstCase)}`],
+    ['First seen', `case ${formatDecimal(finding.firstCase)}`],
     [isShrunk ? 'Shrunk to' : 'Size', describeShrunkSize(finding, report)],
     [
       'Shrinking',
       isShrunk
-        ? `${formatNumber(finding.shrinkRuns)} runs in ${formatNumber(finding.shrinkMs)} ms`
+        ? `${formatDecimal(finding.shrinkRuns)} runs in ${formatDecimal(finding.shrinkMs)} ms`
         : 'not shrunk; run linlab shrink on the scenario',
     ],
     ...(finding.rate !== undefined
@@ -348,7 +346,7 @@ export function campaignSection(
     ...commitFacts(campaign),
     [
       'Cases',
-      `${formatNumber(campaign.cases)}, ${formatNumber(campaign.casesPerSecond)} per second`,
+      `${formatDecimal(campaign.cases)}, ${formatDecimal(campaign.casesPerSecond)} per second`,
     ],
     ...(campaign.ended === undefined
       ? []
@@ -356,18 +354,18 @@ export function campaignSection(
     ...(campaign.corpus === undefined
       ? []
       : [['Corpus', describeCorpusResults(campaign)] as const]),
-    ['Operations', formatNumber(campaign.operations)],
+    ['Operations', formatDecimal(campaign.operations)],
     ...describeMeasurements(campaign.measurements),
     [
       campaign.host === 'live' ? 'Time in cases' : 'Simulated time',
-      `${formatNumber(campaign.virtualSeconds)} s`,
+      `${formatDecimal(campaign.virtualSeconds)} s`,
     ],
     ...(campaign.realSeconds === undefined
       ? []
       : [
           [
             'Real time',
-            `${formatNumber(campaign.realSeconds)} s, including startup and shrinking`,
+            `${formatDecimal(campaign.realSeconds)} s, including startup and shrinking`,
           ] as const,
         ]),
     ['linlab', extra.version],

@@ -14,7 +14,7 @@ const PATTERNS = `<svg class="patterns" width="0" height="0" aria-hidden="true">
 <pattern id="hatch-fold" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(60)"><rect class="fold-line" width="1.2" height="6"/></pattern>
 </defs></svg>`;
 
-const hashSource = (text: string): string =>
+export const hashSource = (text: string): string =>
   `'sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}'`;
 
 function contentSecurityPolicy(script: string): string {

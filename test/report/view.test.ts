@@ -6,7 +6,7 @@ import { EVERY_MESSAGE } from '../../src/report/view/message-filter.ts';
 import type { DisplayOptions, Window } from '../../src/report/draw/layout.ts';
 import { computeLayout } from '../../src/report/draw/layout.ts';
 import { drawDiagram } from '../../src/report/draw/diagram.ts';
-import { msAt, axisTicks, timeScale, unitsAt } from '../../src/report/draw/scale.ts';
+import { msAt, axisTicks, buildScale, findIdleGaps, unitsAt } from '../../src/report/draw/scale.ts';
 import type { Shape } from '../../src/report/draw/shapes.ts';
 import {
   DEFAULT_VIEW_SETTINGS,
@@ -243,17 +243,17 @@ describe('buildRunView', () => {
 
 describe('time axis', () => {
   it('compresses idle time with a monotonic, invertible scale', () => {
-    const scale = timeScale([10, 15, 600, 605], 700, true);
+    const scale = buildScale(findIdleGaps([10, 15, 600, 605], 700), 700, true);
     expect(scale.units).toBeLessThan(150);
     expect(scale.folds).toContainEqual({ fromMs: 15, toMs: 600 });
     for (const ms of [0, 3, 10, 14, 300, 601, 700])
       expect(msAt(scale, unitsAt(scale, ms))).toBeCloseTo(ms);
     expect(unitsAt(scale, 300)).toBeLessThan(unitsAt(scale, 301));
-    expect(timeScale([10, 600], 700, false).units).toBe(700);
+    expect(buildScale(findIdleGaps([10, 600], 700), 700, false).units).toBe(700);
   });
 
   it('keeps the minimum spacing between ticks', () => {
-    const scale = timeScale([10, 15, 100, 103, 200, 202, 600, 605], 700, true);
+    const scale = buildScale(findIdleGaps([10, 15, 100, 103, 200, 202, 600, 605], 700), 700, true);
     const px = axisTicks(scale, 0, 700, 2, 60).map((ms) => unitsAt(scale, ms) * 2);
     expect(px.length).toBeGreaterThan(1);
     for (let index = 1; index < px.length; index++) {

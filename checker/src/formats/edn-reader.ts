@@ -39,9 +39,10 @@ const KEYWORD_TABLE_SIZE = 4096;
 const PROBES = 4;
 const keywords = new Array<Keyword | undefined>(KEYWORD_TABLE_SIZE).fill(undefined);
 
-/** Parses all forms between two offsets. Throws `FormatError` for invalid EDN. */
-export function readForms(source: Source, from = 0, to = source.text.length): Edn[] {
-  const cursor: Cursor = { source, text: source.text, end: to, offset: from, depth: 0 };
+/** Parses all forms. Throws `FormatError` for invalid EDN. */
+export function readForms(source: Source): Edn[] {
+  const { text } = source;
+  const cursor: Cursor = { source, text, end: text.length, offset: 0, depth: 0 };
   const forms: Edn[] = [];
   for (skipBlank(cursor); cursor.offset < cursor.end; skipBlank(cursor))
     forms.push(readForm(cursor));

@@ -8,6 +8,7 @@ import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
 import { jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { isMap } from './json-stream.ts';
 import { nonBlankLines } from './lines.ts';
 import { newRoleCache, toReports } from './reports.ts';
 import type { RoleCache } from './reports.ts';
@@ -256,12 +257,9 @@ function* csvCells(source: Source, tally: Tally): Generator<readonly [at: number
   }
 }
 
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Lifts the fields of a nested request or response into the row. */
 function flatten([column, value]: Cells[number], roleOf: RoleCache): Cells {
-  if (!isObject(value)) return [[column, value]];
+  if (!isMap(value)) return [[column, value]];
   const field = fieldOf(column);
   const entries = Object.entries(value);
   const fields = entries.map(([name]) => fieldOf(name));
@@ -289,7 +287,7 @@ function* jsonCells(
   const window = windowOf(source);
   window.skip('\ufeff');
   for (const [at, row] of window.read(() => streamEvents(window, tally))) {
-    if (!isObject(row))
+    if (!isMap(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');
     yield [at, Object.entries(row).flatMap((cell) => flatten(cell, roleOf))];
   }

@@ -56,11 +56,9 @@ function shapeOf({ changes, files }: Unsynced): string {
  */
 export function tornStatesOf(
   states: readonly Unsynced[],
-  kind: string,
 ): { readonly occurrence: number; readonly lost: DiskLoss }[] {
   const shapes = new Set<string>();
-  return states.flatMap((state, occurrence) => {
-    const unsynced = kind === 'tear' ? state : { ...state, changes: 0 };
+  return states.flatMap((unsynced, occurrence) => {
     if (shapes.has(shapeOf(unsynced))) return [];
     shapes.add(shapeOf(unsynced));
     return lossesOf(unsynced).map((lost) => ({ occurrence, lost }));

@@ -31,8 +31,7 @@ interface GuessedPoint {
   readonly script: Script;
   readonly target: number;
   readonly isInRecovery: boolean;
-  /** The fields that make a fault start at each occurrence of the point. */
-  readonly occurrences: readonly { readonly atMs: number; readonly point: CrashPoint }[];
+  readonly occurrences: readonly CrashPoint[];
 }
 
 export function stageOf(
@@ -80,11 +79,10 @@ const pointRecipe =
     lossSeed: number,
   ): Recipe =>
   (dice) => {
-    const { atMs = 0, point = {} } =
-      dice?.oneOf(...occurrences) ?? occurrences[occurrences.length >> 1] ?? {};
+    const point = dice?.oneOf(...occurrences) ?? occurrences[occurrences.length >> 1] ?? {};
     const forMs = dice?.oneOf(DOWN_MS, stage.outageMs) ?? DOWN_MS;
     const crash = {
-      ...crashOf(kind, target, atMs, forMs),
+      ...crashOf(kind, target, WARM_MS + 2, forMs),
       point,
       ...(cutsPower(kind) && { seed: lossSeed }),
     };
@@ -116,7 +114,7 @@ function guessedPoints({ targets }: Stage, kind: CrashKind): GuessedPoint[] {
       script: isInRecovery
         ? { faults: [crashOf(kind, target, WARM_MS, DOWN_MS)] }
         : { faults: [], ...(point.distinct && { writes: MANY_WRITES }) },
-      occurrences: nths.map((nth) => ({ atMs: WARM_MS + 2, point: { ...point, nth } })),
+      occurrences: nths.map((nth) => ({ ...point, nth })),
     }));
   const byKind = (
     ['open', 'write', null, 'truncate', 'rename', 'unlink', 'send', 'fsync'] as const

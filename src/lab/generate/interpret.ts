@@ -5,6 +5,7 @@ import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, FaultKind, TriggerKind } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
+import { readKindsOf } from '../run/operations.ts';
 import type {
   ClientOperation,
   ClientPlan,
@@ -108,9 +109,6 @@ function clientPlans({ operations: drafts, knobs }: Draft, operations: Operation
   });
   return plans.filter((plan) => plan.length > 0).map((planned) => ({ operations: planned }));
 }
-
-const readKindsOf = (operations: Operations): string[] =>
-  operations.kinds.filter((kind) => operations.isReadOnly(operations.draw(kind, 0, 0)));
 
 /**
  * Returns generators for the operations of a scripted case. If `hasOneKey` is true, they try to

@@ -3,6 +3,7 @@
 
 import type { Fault } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
+import { readKindsOf } from '../run/operations.ts';
 import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 
 /** By this time, every client has completed several writes. */
@@ -24,9 +25,8 @@ export function steadyClients(
   { operations, servers, seed, writes }: LoadSettings,
   faults: readonly Fault[],
 ): ClientPlan[] {
-  const isRead = (kind: string): boolean => operations.isReadOnly(operations.draw(kind, 0, 0));
-  const readKinds = operations.kinds.filter(isRead);
-  const writeKinds = operations.kinds.filter((kind) => !isRead(kind));
+  const readKinds = readKindsOf(operations);
+  const writeKinds = operations.kinds.filter((kind) => !readKinds.includes(kind));
   const clients = Math.max(2, servers);
   const turns = writes === undefined ? WARM_TURNS + LATER_TURNS : Math.ceil(writes / clients);
   // An idle period postpones the remaining operations by itself.

@@ -115,10 +115,7 @@ function stepsOf(
   }
   const torn = PHASES.flatMap((phase) => {
     const own = candidates.filter(({ step }) => step.phase === phase);
-    return tornStatesOf(
-      own.flatMap(({ disk }) => disk ?? []),
-      'tear',
-    ).map(({ occurrence, lost }) => ({
+    return tornStatesOf(own.flatMap(({ disk }) => disk ?? [])).map(({ occurrence, lost }) => ({
       ...(own[occurrence]?.step as Step),
       lost,
     }));

@@ -2,6 +2,7 @@
 // first few repeats the run in which a point was seen, up to that point.
 
 import type { Operation, Operations } from '../run/operations.ts';
+import { readKindsOf } from '../run/operations.ts';
 import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 
 /** The pause before each operation. */
@@ -39,10 +40,9 @@ export class PlanWorkload {
   readonly #writeKinds: readonly string[];
 
   constructor(operations: Operations, seed: number) {
-    const isRead = (kind: string): boolean => operations.isReadOnly(operations.draw(kind, 0, 0));
     [this.#operations, this.#seed] = [operations, seed];
-    this.#readKinds = operations.kinds.filter(isRead);
-    this.#writeKinds = operations.kinds.filter((kind) => !isRead(kind));
+    this.#readKinds = readKindsOf(operations);
+    this.#writeKinds = operations.kinds.filter((kind) => !this.#readKinds.includes(kind));
     this.roundLength = this.#writeKinds.length;
   }
 

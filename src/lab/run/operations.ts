@@ -64,3 +64,6 @@ export interface Operations {
    */
   isReadOnly(operation: Operation): boolean;
 }
+
+export const readKindsOf = (operations: Operations): string[] =>
+  operations.kinds.filter((kind) => operations.isReadOnly(operations.draw(kind, 0, 0)));

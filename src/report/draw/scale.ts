@@ -67,11 +67,6 @@ export function buildScale(idleGaps: readonly Fold[], endMs: number, fold: boole
   return { knots, folds, units: last.units };
 }
 
-/** Builds a scale from 0 to `endMs`, treating the gaps between `times` as idle. */
-export function timeScale(times: readonly number[], endMs: number, fold: boolean): TimeScale {
-  return buildScale(findIdleGaps(times, endMs), endMs, fold);
-}
-
 /**
  * Returns the index of the last breakpoint (knot) of the piecewise linear scale for which
  * `knot[field] <= value`.

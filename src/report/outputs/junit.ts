@@ -7,8 +7,7 @@ import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
-import { escapeText } from '../markup.ts';
-import { escapeInvisible } from '../view/format.ts';
+import { xmlText } from '../svg/serialize-shape.ts';
 import type { FindingWithReport } from './campaign-text.ts';
 import {
   explainFinding,
@@ -17,13 +16,7 @@ import {
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 
-/**
- * Escapes text for XML. Invisible characters become escape sequences, and U+FFFE and U+FFFF are
- * replaced because XML forbids them.
- */
-const escapeXml = (text: string): string =>
-  escapeText(escapeInvisible(text).replace(/[\ufffe\uffff]/g, '\ufffd'));
-const escapeLines = (lines: readonly string[]): string => lines.map(escapeXml).join('\n');
+const escapeLines = (lines: readonly string[]): string => lines.map(xmlText).join('\n');
 
 interface Test {
   readonly name: string;
@@ -37,20 +30,20 @@ function findingTest(entry: FindingWithReport): Test {
   const { finding, report } = entry;
   const { anomaly, firstCase, signature } = finding;
   const narrative = report === null ? [] : [...narrateRun(report.record), '', report.extra.command];
-  const message = escapeXml(explainFinding(entry));
+  const message = xmlText(explainFinding(entry));
   return {
     name: `${signature}, first in case ${String(firstCase)}`,
-    outcome: `<failure type="${escapeXml(anomaly)}" message="${message}">${escapeLines(narrative)}</failure>`,
+    outcome: `<failure type="${xmlText(anomaly)}" message="${message}">${escapeLines(narrative)}</failure>`,
   };
 }
 
 function corpusTest({ scenario, verdict, signature, broken }: CorpusSummary): Test {
-  const failure = `<failure type="${escapeXml(signature ?? '')}" message="the corpus scenario fails again"/>`;
+  const failure = `<failure type="${xmlText(signature ?? '')}" message="the corpus scenario fails again"/>`;
   const outcome = {
     linearizable: '',
     holds: '',
     violation: failure,
-    unknown: `<skipped message="${escapeXml(broken === undefined ? 'unknown' : `unknown: ${broken.message}`)}"/>`,
+    unknown: `<skipped message="${xmlText(broken === undefined ? 'unknown' : `unknown: ${broken.message}`)}"/>`,
   };
   return { name: scenario, outcome: outcome[verdict] };
 }
@@ -72,7 +65,7 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
   ];
   // A violation must show even if no finding describes it.
   const lacksFailure = campaignVerdict(campaign) === 'violation' && !details.some(isFailure);
-  const failure = `<failure type="violation" message="${escapeXml(formatCampaignHeadline(campaign))}"/>`;
+  const failure = `<failure type="violation" message="${xmlText(formatCampaignHeadline(campaign))}"/>`;
   const partial = describePartialPass(campaign);
   return [
     ...details,
@@ -86,7 +79,7 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
     ...describeGaps(campaign).map((reason) => ({
       // CI systems identify a test by its name, so this name must not change.
       name: 'the campaign exercised what it is for',
-      outcome: `<${allowInconclusive ? 'skipped' : 'failure type="vacuous"'} message="${escapeXml(reason)}"/>`,
+      outcome: `<${allowInconclusive ? 'skipped' : 'failure type="vacuous"'} message="${xmlText(reason)}"/>`,
     })),
   ];
 }
@@ -98,7 +91,7 @@ export function formatJUnit(
   campaign: CampaignSummary,
   reports: readonly (ReportedFinding | null)[],
 ): string {
-  const suite = escapeXml(`linlab: ${campaign.system} over ${campaign.host}`);
+  const suite = xmlText(`linlab: ${campaign.system} over ${campaign.host}`);
   const seconds = campaign.casesPerSecond === 0 ? 0 : campaign.cases / campaign.casesPerSecond;
   const tests = testsOf(campaign, pairFindingsWithReports(campaign, reports));
   const failures = tests.filter(isFailure).length;
@@ -109,7 +102,7 @@ export function formatJUnit(
     '<testsuites>',
     `  <testsuite name="${suite}" ${counts} time="${seconds.toFixed(3)}">`,
     ...tests.map(({ name, outcome }) => {
-      const openingTag = `    <testcase classname="${suite}" name="${escapeXml(name)}"`;
+      const openingTag = `    <testcase classname="${suite}" name="${xmlText(name)}"`;
       return outcome === '' ? `${openingTag}/>` : `${openingTag}>${outcome}</testcase>`;
     }),
     '  </testsuite>',

@@ -84,9 +84,9 @@ function readStatus(folder: string, now: number): CampaignStatus {
 }
 
 /** Returns the status of the campaign in `folder`, which must be an absolute path. */
-export function campaignStatus(folder: string, now = Date.now()): CampaignStatus {
+export function campaignStatus(folder: string): CampaignStatus {
   try {
-    return readStatus(folder, now);
+    return readStatus(folder, Date.now());
   } catch (error) {
     if (error instanceof InputError || error instanceof TextError) {
       return { kind: 'unreadable', why: error.message };

@@ -2,6 +2,7 @@
 
 import { inspect, types } from 'node:util';
 import type { Operations } from '../../lab/run/operations.ts';
+import { readKindsOf } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { progressWritesFor } from './probes.ts';
 
@@ -52,10 +53,7 @@ export function declareChecks(
   if (progressWithinMs === undefined) return declared;
   if (!Number.isInteger(progressWithinMs) || progressWithinMs <= 0)
     fail(`\`progressWithinMs\` must be a positive integer, but is ${inspect(progressWithinMs)}`);
-  const hasRead = operations.kinds.some((kind) =>
-    operations.isReadOnly(operations.draw(kind, 0, 0)),
-  );
-  if (!hasRead && progressWritesFor(operations).length === 0)
+  if (readKindsOf(operations).length === 0 && progressWritesFor(operations).length === 0)
     fail(
       '`progressWithinMs` needs a read-only operation or one that writes a fresh() value. Add one, or remove the option',
     );

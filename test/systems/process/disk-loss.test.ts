@@ -22,7 +22,11 @@ function statesAfter(synced: string, change: (tree: InodeTree) => unknown, kind 
     change(tree);
     return tree;
   };
-  return tornStatesOf([build().unsynced()], kind).map(({ lost }) => {
+  // Only `tear` undoes directory changes.
+  const states = tornStatesOf([build().unsynced()]).filter(
+    ({ lost }) => kind === 'tear' || !lost.changes,
+  );
+  return states.map(({ lost }) => {
     const tree = build();
     tree.lose(lost);
     expect(tree.unsynced()).toEqual({ changes: 0, files: [] });
@@ -73,7 +77,7 @@ const appends = (...sizes: number[]) =>
   sizes.map((sectors) => ({ changes: 0, files: [{ sectors, overwrites: false }] }));
 
 it('small records are torn at the first one that crosses a sector boundary', () => {
-  const states = tornStatesOf(appends(1, 1, 2, 1, 2), 'tear');
+  const states = tornStatesOf(appends(1, 1, 2, 1, 2));
   expect(states.map(({ occurrence, lost }) => [occurrence, describeDiskLoss(lost)])).toEqual([
     [0, 'unsynced sector 1 is lost'],
     [2, 'unsynced sectors 1 to 2 are lost'],
@@ -82,7 +86,7 @@ it('small records are torn at the first one that crosses a sector boundary', () 
 });
 
 it('a long write is cut at a few sectors, including the first and the last', () => {
-  expect(tornStatesOf(appends(72), 'tear').map(({ lost }) => lost.sectors?.[0])).toEqual([
+  expect(tornStatesOf(appends(72)).map(({ lost }) => lost.sectors?.[0])).toEqual([
     0, 1, 11, 21, 31, 41, 51, 61, 71,
   ]);
 });

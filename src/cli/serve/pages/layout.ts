@@ -1,8 +1,8 @@
 // The HTML layout shared by the server's pages: breadcrumbs, a stylesheet, one script, and a
 // Content Security Policy that allows only that stylesheet and script.
 
-import { createHash } from 'node:crypto';
 import { pageScript } from '../../../report/bundle.ts';
+import { hashSource } from '../../../report/document.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { escapeText, html, NOTHING } from '../../../report/markup.ts';
 import { PAGE_STYLE } from '../../../report/style.ts';
@@ -21,14 +21,11 @@ export interface Page {
   readonly wide?: boolean;
 }
 
-const cspHash = (text: string): string =>
-  `'sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}'`;
-
 function policyOf(script: string): string {
   return [
     "default-src 'none'",
-    `script-src ${cspHash(script)}`,
-    `style-src ${cspHash(STYLE)}`,
+    `script-src ${hashSource(script)}`,
+    `style-src ${hashSource(STYLE)}`,
     "connect-src 'self'",
     "frame-src 'self'",
     'img-src data:',
