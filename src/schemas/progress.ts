@@ -88,7 +88,7 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
 const observationsSchema = z
   .record(z.string(), observationSchema)
   .optional()
-  .describe('What each probe of the plan observed, by case number.');
+  .describe('The observation of each probe of the plan, by case number.');
 
 const otherFailureSchema = (scenario: z.ZodType<Scenario>) =>
   z.strictObject({ signature: z.string(), case: count('Case number.'), scenario });

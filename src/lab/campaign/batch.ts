@@ -117,7 +117,7 @@ export interface BatchResult {
   readonly undecided: readonly UndecidedCase[];
   /** The artifacts of the last case that had any. */
   readonly artifacts?: RunArtifacts;
-  /** What the batch's probe observed, if it has one. */
+  /** The observation of the batch's probe, if it has one. */
   readonly observation?: Observation | undefined;
   /** Whether a planned case did not reach the point of its first fault. Default: `false`. */
   readonly missedPoint?: boolean | undefined;

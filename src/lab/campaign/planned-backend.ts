@@ -1,5 +1,5 @@
 // Runs the cases of a plan on any backend. Only the campaign's own process holds the plan. Workers
-// receive finished scenarios, and return what the probes observed.
+// receive finished scenarios, and return the observations of the probes.
 
 import type { Generator, Plan } from '../generate/generate.ts';
 import { defaultPlan } from '../generate/generate.ts';

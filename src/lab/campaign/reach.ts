@@ -86,7 +86,7 @@ export function describeReach(
 const LISTED_MAX = 3;
 
 /**
- * Lists what a campaign on servers did not cover, starting with the gaps that the user can close.
+ * Lists the coverage gaps of a campaign on servers, starting with those that the user can close.
  * `faults` counts the applied faults by kind.
  */
 export function describeUncovered({

@@ -24,7 +24,7 @@ export interface CampaignState {
   readonly unknowns: readonly UnknownCase[];
   /** The state of coverage-guided case generation, or null if the campaign does not use it. */
   readonly knowledge: ExplorerState | null;
-  /** For simulated servers: what each probe of the plan observed, by case number. Default: none. */
+  /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
   readonly observations?: Readonly<Record<string, Observation>> | undefined;
 }
 

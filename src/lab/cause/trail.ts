@@ -1,5 +1,5 @@
 // Selects the steps of a recorded run that handled the values of a failure. These are guesses, which
-// decide only what a report shows.
+// affect only the report.
 
 import { operationsOf } from 'linlab/porcupine';
 import type { RecordedStep, Recording } from '../run/recording.ts';
@@ -121,7 +121,7 @@ function stepsOfScenario({
   return steps.filter((step) => !reads.includes(step) && (isInConflict(step) || !servesRead(step)));
 }
 
-/** Follows values through similar runs, which together show what is routine. */
+/** Follows values through similar runs, which together reveal the routine steps. */
 export class Trail {
   readonly values: readonly string[];
   /** From this time on, the work on another value may disturb a followed one. */

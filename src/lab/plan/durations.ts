@@ -3,7 +3,7 @@
 
 import type { Observation } from './observation.ts';
 
-/** The first duration of an outage or an idle period. Its run shows what a longer one would cost. */
+/** The first duration of an outage or an idle period. Its run shows the cost of a longer one. */
 export const SHORT_MS = 2500;
 
 /** The number of simulated events that a long fault may add to a case. */

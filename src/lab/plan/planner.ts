@@ -1,5 +1,5 @@
-// Assigns the entries of a plan to case numbers. The order depends only on the seed and on what the
-// probes have observed, so every shard and every resumed campaign finds the same order.
+// Assigns the entries of a plan to case numbers. The order depends only on the seed and on the
+// probes' observations, so every shard and every resumed campaign finds the same order.
 
 import type { Fault } from '../faults/fault.ts';
 import { cutsPower, stopPointOf, withStopPoint } from '../faults/fault.ts';
@@ -52,7 +52,7 @@ export const rowOf = ({ place, fault, cost }: Entry): PlanRow => ({
   cost,
 });
 
-/** Changes the timing, the occurrence of each point, and what a power loss destroys. */
+/** Changes the timing, the occurrence of each point, and the data that a power loss destroys. */
 function vary(scenario: Scenario, dice: Dice): Scenario {
   const faults = scenario.faults.map((fault): Fault => {
     const point = stopPointOf(fault);

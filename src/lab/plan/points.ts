@@ -130,7 +130,7 @@ export class Points {
       const { node, phase, request } = step;
       const isRunning = phase === 'operation' || phase === 'background';
       if (node < this.#settings.stage.servers || !isRunning) return this.#entriesAt(probe, step);
-      // A supporting node serves other nodes or works on its own, whatever the clients are doing.
+      // A supporting node serves other nodes or works on its own, independently of the clients.
       const isServing = request === undefined && this.#dependencies.has(this.#roleOf(node));
       return this.#entriesAt(probe, {
         ...step,

@@ -16,7 +16,7 @@ export interface Treatment {
   readonly name: string;
   readonly rank: number;
   readonly faults: readonly Fault[];
-  /** Whether the client goes on to the next steps of its workflow. */
+  /** Whether the client continues with the next steps of its workflow. */
   readonly continues?: boolean;
   /** The time after the step at which a second client reads and writes. */
   readonly witnessMs?: number | undefined;
@@ -89,7 +89,7 @@ export function crashesAt(stage: Stage, step: Step, writesFiles: boolean): Treat
     : [plain, crashAt(stage, step, silent ?? first, writesFiles ? 1 : 2, true)];
 }
 
-/** A node that resumes acts on what it knew before. By then, another one has taken its lease and written. */
+/** A node that resumes acts on stale state. By then, another one has taken its lease and written. */
 export function pausesAt(
   { node, atMs, point, phase, request }: Step,
   durations: Durations,
@@ -164,7 +164,7 @@ export function diskErrorsAt(stage: Stage, step: Step): Treatment[] {
   if (call !== 'write' && call !== 'fsync') return [];
   const fields = { target, atMs: justBefore(step), forMs: 5 * LEAD_MS };
   const kinds = crashKindsOf(stage, target);
-  // Only a power loss reveals what a failed sync did not store.
+  // Only a power loss reveals the data that a failed sync did not store.
   const restart = restartOf(kinds.find(cutsPower) ?? kinds[0], target, step.timeMs + RECOVERY_MS);
   const faults: Fault[] = [{ kind: 'io-error', call, ...fields }];
   if (call === 'write') faults.push({ kind: 'disk-full', ...fields });

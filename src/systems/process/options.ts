@@ -161,7 +161,7 @@ export function validateOptions(definition: ProcessDefinition): void {
 export const hasRules = ({ rules = {} }: ProcessDefinition): boolean =>
   Object.keys(rules).length > 0;
 
-/** Names what a pass shows if the definition has no model. */
+/** Names the checked property if the definition has no model. */
 export const propertyField = (definition: ProcessDefinition): { property?: string } =>
   definition.model === NO_MODEL
     ? { property: hasRules(definition) ? 'its rules' : 'its invariants' }

@@ -58,7 +58,7 @@ export class RulePhase {
   async run(): Promise<void> {
     // Noise could make every retry time out.
     this.#target.cluster.network.endNoise?.();
-    // The rules come first, because another operation could repair what a failed one left behind.
+    // The rules come first, because another operation could repair the damage from a failed one.
     const problem = await this.#settle();
     this.outcome = problem ?? (this.#hasEvidence() ? null : await this.#addEvidence()) ?? {};
   }
