@@ -118,7 +118,7 @@ class RedisCodec implements Codec<RedisRequest> {
     this.#isMonitoring ||= name === 'monitor';
     this.#hasSubscribed ||=
       name.endsWith('subscribe') || (name === 'client' && command[1]?.toLowerCase() === 'tracking');
-    const base = { name, isOwn, database: () => this.#database, keys: [], numbers: [] };
+    const base = { name, database: () => this.#database, keys: [], numbers: [] };
     if (isOwn || LOGIN.test(name)) return Object.assign(base, HANDSHAKE);
     if (name === 'multi') this.#queued = [];
     this.#queued?.push(command);
@@ -128,7 +128,6 @@ class RedisCodec implements Codec<RedisRequest> {
     const isSilent = this.#queued !== null || SILENT.test(name);
     return {
       name,
-      isOwn,
       database: base.database,
       keys: [],
       numbers: [],

@@ -37,7 +37,6 @@ export interface RecordedStep extends Transfer {
 /** The first execution of a statement in the user's code. */
 export interface ExecutedStatement {
   readonly place: string;
-  readonly node: string;
   readonly atMs: number;
 }
 

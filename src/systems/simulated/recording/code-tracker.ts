@@ -87,7 +87,6 @@ export class CodeTracker {
       if (place !== null)
         this.statements.set([filename, index].join(), {
           place,
-          node: actor.machine.name,
           atMs: this.#world.nowMs,
         });
     };
