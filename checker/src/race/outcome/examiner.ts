@@ -15,7 +15,7 @@ import type { FailedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 import { REAL_REPEATS, SAMPLES } from '../runner.ts';
 import type { CaseGenerator } from '../search/generate.ts';
-import { findUnfinishedJobs } from '../search/unfinished-jobs.ts';
+import { findUnfinishedJobs, mayHaveEndedEarly } from '../search/unfinished-jobs.ts';
 import { copyPlaces } from '../services/message-text.ts';
 import type { Services } from '../services/services.ts';
 import { distinct, groupByCause } from './decide.ts';
@@ -199,12 +199,23 @@ export class Examiner {
     failure: FailedRun,
   ): Promise<'retry' | null> {
     if (await this.#runner.isExplained(failure)) return null;
-    if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && hasOtherUsers))) {
+    // A job that is due by a server's clock finishes only in the runs that happen to take long enough.
+    const isEarly = !failure.run.isConcurrent && mayHaveEndedEarly(failure);
+    if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && (hasOtherUsers || isEarly)))) {
       this.#runner.useRealTime();
       return 'retry';
     }
+    if (isEarly && this.#raiseLimits(failure)) return 'retry';
     const finding = { ...(await this.describe(failure, 'not-reproducible')), caveats: [] };
     return this.#doubt({ code: 'unrepeated-failure', finding });
+  }
+
+  /** Gives later runs more steps than a failure had. Returns false if its limits are already raised. */
+  #raiseLimits({ run }: FailedRun): boolean {
+    const { limits } = this.#runner;
+    const raisable = limits.raisable(run.limitsReached);
+    limits.raise(raisable);
+    return raisable.length > 0;
   }
 
   /** Rules out that only skipped time or unfinished jobs cause a failure. */
@@ -220,7 +231,7 @@ export class Examiner {
       caveats: [...finding.caveats, caveat],
     });
     if (runner.isPremature(failure)) return this.#doubt({ code: 'unfinished-jobs', finding });
-    const [{ skippedMs, isConcurrent, limitsReached }, { isRealTime }] = [failure.run, clock];
+    const [{ skippedMs, isConcurrent }, { isRealTime }] = [failure.run, clock];
     const needsReplay = clock.hasSkipped && !isRealTime;
     const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
     const isVirtual = needsReplay && isLong && usesOneClock(failure, hasOnlyFiles);
@@ -229,11 +240,10 @@ export class Examiner {
       if (!clock.hasGivenUp && !(await this.#recursInRealTime(finding))) return 'retry';
     }
     const names = await findUnfinishedJobs(runner, failure);
+    if (names === null) return this.#blameTiming(services, failure);
     if (names.length > 0) {
-      const limits = runner.limits.raisable(limitsReached);
-      runner.limits.raise(limits);
       const passesLater =
-        limits.length > 0 && !isConcurrent && (await this.#repeat(failure)) === null;
+        this.#raiseLimits(failure) && !isConcurrent && (await this.#repeat(failure)) === null;
       return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
     }
     // Skipped time has caused no false alarm, so the search can continue to skip it.

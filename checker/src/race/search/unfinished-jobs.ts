@@ -24,24 +24,35 @@ function controlsOf({ history, plan }: Run): Plan[] {
   }));
 }
 
-/**
- * Returns the tables, keys and services whose unfinished jobs may explain a failure. Data that a
- * passing run also leaves behind, such as a schedule or a reminder, explains nothing.
- */
-export async function findUnfinishedJobs(
-  runner: Runner,
-  { run, fault }: FailedRun,
-): Promise<string[]> {
-  const { plan, limitsReached } = run;
+/** Returns whether a failure concerns the final state of a run that ended while work was pending. */
+export function mayHaveEndedEarly({ run: { plan, limitsReached }, fault }: FailedRun): boolean {
   const isFinalState =
     fault.kind === 'invariant' ||
     fault.kind === 'data' ||
     (fault.kind === 'violation' && plan.last.length > 0);
-  if (!isFinalState || !(limitsReached.has('idle') || limitsReached.has('background'))) return [];
-  const probe = withMode(plan, 'backlog');
-  const repeat = async (): Promise<CheckedRun> =>
-    (await runner.repeat(probe, fault.kind)) ?? runner.attemptOnce(probe);
-  return findSurplus(runner, repeat, controlsOf(run));
+  return isFinalState && (limitsReached.has('idle') || limitsReached.has('background'));
+}
+
+/**
+ * Returns the tables, keys and services whose unfinished jobs may explain a failure. Data that a
+ * passing run also leaves behind, such as a schedule or a reminder, explains nothing. Returns null
+ * if a scheduled failure no longer recurs, because the jobs of a passing run prove nothing about it.
+ */
+export async function findUnfinishedJobs(
+  runner: Runner,
+  failure: FailedRun,
+): Promise<string[] | null> {
+  if (!mayHaveEndedEarly(failure)) return [];
+  const { run, fault } = failure;
+  const probe = withMode(run.plan, 'backlog');
+  let recurs = false;
+  const repeat = async (): Promise<CheckedRun> => {
+    const repeated = await runner.repeat(probe, fault.kind);
+    recurs = repeated !== null;
+    return repeated ?? runner.attemptOnce(probe);
+  };
+  const places = await findSurplus(runner, repeat, controlsOf(run));
+  return recurs || run.isConcurrent || places.length > 0 ? places : null;
 }
 
 /** Names the places in which the run of `probe` leaves a backlog that no passing control leaves. */

@@ -189,6 +189,14 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     expect(await search(object, ONE_CALL)).toBe(PASSED);
   });
 
+  // On a slow machine, a delay passes in some runs and not in others. The fourth run confirms the
+  // failure, and the sixth begins the search for unfinished jobs.
+  it.each([3, 5])('passes if only the first %i runs end before a job is due', async (count) => {
+    const app = inTable({});
+    const object = (): App => ({ ...app(), op: () => enqueue(count-- > 0 ? HOUR : 0) });
+    expect(await search(object, ONE_CALL)).toBe(PASSED);
+  });
+
   it.each([
     [HOUR, true],
     [0, false],
