@@ -1,5 +1,6 @@
 /** Tests the parts of the directed search separately, because random runs hide their defects. */
 
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Arguments } from '../../src/race/search/directed/arguments.ts';
 import { Planner } from '../../src/race/search/directed/planner.ts';
@@ -14,10 +15,15 @@ import { createStore } from './store.ts';
 
 /** Finishes the plan for an object, and returns only the planned runs. */
 async function plan(
-  create: (db: Store) => Record<string, () => unknown>,
+  create: (db: Store) => Record<string, (...keys: string[]) => unknown>,
   { clients = 2, fails = false, isChecked = true, hasFailures = false, hasReaders = false } = {},
 ) {
-  const calls = Object.fromEntries(Object.keys(create(createStore())).map((name) => [name, []]));
+  const calls = Object.fromEntries(
+    Object.entries(create(createStore())).map(([name, { length }]) => [
+      name,
+      Array.from({ length }, () => fc.constantFrom('a', 'b', 'c', 'd')),
+    ]),
+  );
   const runner = new Runner({
     seed: 1,
     object: (slow) => create(slow(createStore(), { name: 'db', fails })),
@@ -86,6 +92,29 @@ describe('the plan', { tags: 'slow' }, () => {
       update: async () => (await db.get('version')) === 1 && db.cas('version', 1, 2),
     }));
     expect(runs.filter(isInOnePause).map(caseOf)).toContain('create A:update B:remove B:create');
+  });
+
+  it('creates enough entities to race two calls at a quota', async () => {
+    const { cases } = await plan((db) => ({
+      buy: (book) => db.put(`book:${book}`, 1),
+      borrow: async (book) =>
+        (await db.cas(`book:${book}`, 1, 2)) &&
+        Number(await db.get('loans')) < 3 &&
+        db.incr('loans'),
+    }));
+    expect(cases).toContain('buy buy buy borrow borrow buy A:borrow B:borrow');
+  });
+
+  it('creates each entity that one call names', async () => {
+    const { cases } = await plan((db) => ({
+      open: (account) => db.put(`account:${account}`, 1),
+      async pay(from, to, agent) {
+        if (new Set([from, to, agent]).size < 3) return false;
+        for (const each of [from, to, agent]) if (!(await db.get(`account:${each}`))) return false;
+        return counter(db).add();
+      },
+    }));
+    expect(cases).toContain('open open open A:pay B:pay');
   });
 
   it('uses methods that change only memory, in setups and during a pause', async () => {

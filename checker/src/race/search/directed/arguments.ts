@@ -77,6 +77,23 @@ export class Arguments {
     ]).slice(1);
   }
 
+  /**
+   * Extends `setup` for the keys that only `calls` name, which would otherwise be rejected as unknown.
+   * The first call of the setup that accepts such a key is taken to create it.
+   */
+  withKeysOf(calls: readonly Call[], setup: readonly Call[]): Call[] {
+    const extended = [...setup];
+    for (const [method, ...args] of calls)
+      for (const key of args) {
+        const creator = setup.find(([name]) => indexIn(this.#of(name)[0] ?? [], key) >= 0);
+        if (creator === undefined || creator[0] === method) continue;
+        const [name, , ...rest] = creator;
+        const created = extended.filter(([other]) => other === name).map(([, each]) => each);
+        if (indexIn(created, key) < 0) extended.push([name, key, ...rest]);
+      }
+    return extended;
+  }
+
   /** Returns a call for each key that `others` use, or for two keys if they use none. */
   forKeysOf(method: string, others: readonly Call[]): Call[] {
     const [keys] = this.#of(method);

@@ -285,7 +285,8 @@ export class Learner {
       const repeated = Array.from({ length: REPETITIONS }, (_, count) =>
         args.shift(call, (at) => (at === changed ? count : 0)),
       );
-      this.#add(path.hasSucceeded ? RANKS.repetition : RANKS.variety, setup, [
+      const rank = path.hasSucceeded ? RANKS.repetition : RANKS.variety;
+      this.#add(rank, args.withKeysOf(repeated, setup), [
         ...repeated,
         ...followers,
         // A second read reveals a cache.
@@ -298,6 +299,11 @@ export class Learner {
     const vary = (distance: (position: number) => number): Call[] =>
       calls.map((call) => this.#args.shift(call, distance));
     this.#add(RANKS.state, setup, calls);
+    // A call such as a transfer needs two entities of one kind.
+    for (const call of calls) {
+      const extended = this.#args.withKeysOf([call], setup);
+      if (extended.length > setup.length) this.#add(RANKS.repetition, extended, [call]);
+    }
     this.#add(setup.length === 0 ? RANKS.state : RANKS.reverse, setup, calls.toReversed());
     this.#add(
       RANKS.reverse,

@@ -164,7 +164,8 @@ export class Planner {
     const write = findStaleWrite(last, last);
     const rank = write === undefined || !isFirst ? COSTS.unsuspicious : -COSTS.otherArguments;
     const [group, pauses] = [this.#groupOf([last.method, last.method]), write ? [write] : []];
-    this.#addCase({ group, pauses, setup: last.setup, clients: [[last.call], [call]] }, rank);
+    const setup = this.#context.args.withKeysOf([call], last.setup);
+    this.#addCase({ group, pauses, setup, clients: [[last.call], [call]] }, rank);
   }
 
   #rankOfPair(x: Path, y: Path, hasPause: boolean): number {
