@@ -32,6 +32,7 @@ async function plan(
   });
   const cases = new CaseGenerator(calls, {}, []);
   const plannerStep = vi.spyOn(Planner.prototype, 'step');
+  const learning = vi.spyOn(runner, 'executeSequence');
   const runs: Run[] = [];
   const runBlind = vi.fn(async () => ({ calls: [], last: [], order: [] }));
   const search = new DirectedSearch({
@@ -56,10 +57,11 @@ async function plan(
     for (; search.hasWork; plannerStep.mockClear()) await search.step();
   });
   plannerStep.mockRestore();
-  return { runs, cases: runs.map(caseOf), progress: search.progress, runBlind };
+  const sequences = learning.mock.calls.map(([plan]) => caseOf({ plan }));
+  return { runs, sequences, cases: runs.map(caseOf), progress: search.progress, runBlind };
 }
 
-const caseOf = (run: Run) =>
+const caseOf = (run: Pick<Run, 'plan'>) =>
   run.plan.calls
     .map((each) => `${isSetup(each) ? '' : `${each.client}:`}${each.call[0]}`)
     .join(' ');
@@ -115,6 +117,14 @@ describe('the plan', { tags: 'slow' }, () => {
       },
     }));
     expect(cases).toContain('open open open A:pay B:pay');
+  });
+
+  it('soon drops a setup that a method does not need', async () => {
+    const { sequences } = await plan((db) => {
+      const { add } = counter(db);
+      return { first: add, middle: add, last: add };
+    });
+    expect(sequences.slice(0, 4)).toContain('middle');
   });
 
   it('uses methods that change only memory, in setups and during a pause', async () => {

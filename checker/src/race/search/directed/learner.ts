@@ -173,7 +173,8 @@ export class Learner {
 
   #keep(path: Path): void {
     const old = this.#paths.get(path.key);
-    if (old !== undefined && old.setup.length <= path.setup.length) return;
+    if (old !== undefined && old.setup.length <= path.setup.length)
+      return this.#intersect(old, path);
     const count = this.paths.filter(({ method }) => method === path.method).length;
     const isTooLong = path.setup.length > SETUP_CALLS_MAX && !path.readsMemory;
     if (old === undefined && (count >= PATHS_PER_METHOD || isTooLong)) {
@@ -182,6 +183,17 @@ export class Learner {
     }
     this.#paths.set(path.key, path);
     this.#effects.clear();
+  }
+
+  /**
+   * If two setups lead to one path, the calls that they share may be enough. A needless call in a setup
+   * can hide a race, because its repetition by another client has no effect.
+   */
+  #intersect(path: Path, other: Path): void {
+    if (path.readsMemory || !path.hasSucceeded || path.writes.length === 0) return;
+    const shared = path.setup.filter(([method]) => other.setup.some(([name]) => name === method));
+    if (shared.length < path.setup.length)
+      this.#add(RANKS.shortening, shared, [path.call], () => this.isCurrent(path));
   }
 
   /** Only experiments can tell which calls of its setup a path needs for their effect on memory. */
