@@ -178,7 +178,8 @@ const PROGRESS_SECONDS = 15;
 function progressPrinter({ name }: SystemUnderTest): (progress: Progress) => void {
   let dueSeconds = PROGRESS_SECONDS;
   return ({ phase, cases, seconds }) => {
-    if (seconds < dueSeconds) return;
+    // Shrinking reports nothing until it ends, and the test may time out before then.
+    if (seconds < dueSeconds && phase !== 'shrinking') return;
     dueSeconds = seconds + PROGRESS_SECONDS;
     process.stderr.write(
       `testSystem: ${name}: ${phase}, ${pluralize(cases, 'case')} in ${seconds.toFixed(0)} s\n`,

@@ -43,6 +43,19 @@ it.each([
   expect(finding?.scenario.clients.flatMap(({ operations }) => operations).length).toBeLessThan(12);
 });
 
+it('testSystem announces a finding before it shrinks it', async () => {
+  const [cli, stop] = [createCliHarness(), new AbortController()];
+  const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    if (String(text).includes('courier: shrinking')) stop.abort();
+    return true;
+  });
+  const options = { seed: 1, until: 'plan', signal: stop.signal, out: cli.folder } as const;
+  await expect(testSystem(courier('timeout', 'partition'), options)).rejects.toThrow('lost');
+  write.mockRestore();
+  cli.clear();
+  expect(stop.signal.aborted).toBe(true);
+});
+
 describe('the plan of a correct system', () => {
   let whole: Awaited<ReturnType<typeof campaign>>;
   beforeAll(async () => void (whole = await campaign()));
