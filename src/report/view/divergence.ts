@@ -22,8 +22,6 @@ export interface RunDivergence {
    * run.
    */
   readonly baselineSentence: string | null;
-  /** The effects of the step that occurred in both runs. */
-  readonly sharedEffects: readonly string[];
   /** The effects that occurred only in the mutant's run. */
   readonly mutantEffects: readonly string[];
   /** The effects that occurred only on the unmodified system. */

@@ -64,7 +64,6 @@ export function buildDivergence(
     sentence: mutantView?.sentence ?? 'the run has ended',
     detail: mutantView?.detail ?? '',
     baselineSentence: isSame ? null : (baselineView?.sentence ?? 'the run has ended'),
-    sharedEffects: without(effects, without(effects, baselineEffects)),
     mutantEffects: without(effects, baselineEffects),
     baselineEffects: without(baselineEffects, effects),
     rows: diffStates(mutant, baseline),
