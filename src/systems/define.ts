@@ -162,7 +162,9 @@ export type ServerDefinition<
 
 /** The signatures of `command` and `ready` for callbacks that need no roles or peers. */
 export interface BasicCallbacks {
+  /** The command that starts a node. See `ServerDefinition`. */
   readonly command: string | ((node: ProcessNode) => string | readonly string[]);
+  /** Decides when a node is ready. See `ServerDefinition`. */
   readonly ready?: string | RegExp | ((node: TargetNode) => unknown);
 }
 
