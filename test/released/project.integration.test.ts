@@ -59,6 +59,31 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
     }
   });
 
+  if (existsSync(join(cwd, 'killed-plan'))) {
+    it('finishes the plan of a killed campaign', async () => {
+      const { code, stdout, stderr } = await linlab([
+        'run',
+        '--resume',
+        'killed-plan',
+        '--workers',
+        '1',
+      ]);
+      expect(code, stderr).toBe(0);
+      expect(stdout).not.toContain('partial pass');
+      expect(readJson('killed-plan/campaign.json')).toMatchObject({
+        seed: 1,
+        verdicts: { violation: 0, unknown: 0 },
+      });
+    });
+  }
+
+  if (existsSync(join(cwd, 'race-accepted'))) {
+    it('passes a race test only with the file that accepts its finding', async () => {
+      await expect(raceCache({ keep: false, runs: 100 })).rejects.toThrow('not linearizable');
+      await raceCache({ keep: join(cwd, 'race-accepted'), runs: 100 });
+    });
+  }
+
   for (const [name, raceWith] of Object.entries({ cache: raceCache, shop: raceShop })) {
     if (!existsSync(join(cwd, `race-failures/${name}.json`))) continue;
     it(`reproduces the stored race failure of the ${name} without a search`, async () => {

@@ -16,19 +16,23 @@ program() { find "$checkout"/{,checker/}dist/cli -maxdepth 1 -name "$1.js"; }
 record() { node "$here/record.mjs" "$transcript" "$(program "$1")" "${@:2}"; }
 # found COMMAND...: succeeds only if the command finds a violation and exits with code 1.
 found() { "$@" && return 1 || [ $? -eq 1 ]; }
+# kill_campaign DIRECTORY TEXT FLAG...: starts a campaign, and kills it once its checkpoint has TEXT.
+kill_campaign() {
+  node "$checkout/dist/cli/linlab.js" run "${@:3}" --workers 1 --out "$1" &
+  # Progress is saved every two seconds, which is longer than a short campaign runs unless it is paused.
+  until grep -qsF "$2" "$1/progress.json"; do
+    kill -STOP $!
+    sleep 0.3
+    kill -CONT $!
+    sleep 0.03
+  done
+  kill -9 $!
+}
 small="--system kvpaxos:minority-quorum --host sim --seed 1"
 
 # Create a finished campaign, a killed campaign and two shards of a third.
 found linlab run $small --cases 10 --out campaign --json >/dev/null
-node "$checkout/dist/cli/linlab.js" run --host sim --seed 3 --cases 40 --workers 1 --out killed &
-# Progress is saved every two seconds, which is longer than this campaign runs unless it is paused.
-until [ -s killed/progress.json ]; do
-  kill -STOP $!
-  sleep 0.3
-  kill -CONT $!
-  sleep 0.03
-done
-kill -9 $!
+kill_campaign killed cases --host sim --seed 3 --cases 40
 for part in 1 2; do
   found linlab run $small --cases 20 --shard $part/2 --out part-$part --json >/dev/null ||
     echo "shard $part found nothing"

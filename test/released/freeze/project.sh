@@ -5,7 +5,7 @@ cd project
 ln -s "$checkout" node_modules/linlab
 ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq,pg,ioredis} node_modules
 echo '{ "type": "module" }' >package.json
-cp "$here"/../0.{3,4}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
+cp "$here"/../0.{3,4,5}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
 cp "$checkout/examples/cluster.ts" cluster-system.ts
 cp "$checkout/examples/cluster-server.mjs" .
 cat >write-skew.edn <<'EDN'
@@ -27,7 +27,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 NODE
 chmod +x node.mjs
 
-for kind in object http cluster crash-point; do
+for kind in object http cluster crash-point notes; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
@@ -35,16 +35,24 @@ found "$checkout/node_modules/.bin/tsx" -e \
   "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
 found "$checkout/node_modules/.bin/tsx" -e \
   "import('./workflow.ts').then(({ raceShop }) => raceShop({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
+RACE_ACCEPT=1 "$checkout/node_modules/.bin/tsx" -e \
+  "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-accepted', runs: 1000 }))"
+kill_campaign killed-plan '"observations":{"' --system ./synced-notes-system.ts --seed 1 --until plan
+node -e 'const scenario = require(process.argv[1]);
+  delete scenario.expected;
+  scenario.faults[0].lost = { sectors: [0, 1] };
+  fs.writeFileSync("lost-sector.json", JSON.stringify(scenario));' ./notes/findings/*.json
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
 cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/restart-with-other-settings.json} .
 
 transcript=$PWD/transcript.jsonl
-for kind in object http cluster crash-point maelstrom; do
+for kind in object http cluster crash-point notes maelstrom; do
   system=$([ $kind = maelstrom ] || echo "--system ./$kind-system.ts")
   record linlab replay $kind/findings/*.json $system --json
-  record linlab recheck $kind/runs/*.run.json --json
+  [ $kind = notes ] || record linlab recheck $kind/runs/*.run.json --json
   record linlab report $kind $system
 done
+record linlab replay lost-sector.json --system ./notes-system.ts --exact --json
 record linlab replay commits.yaml --host sim --json
 record linlab replay commit-in-parts.json --host sim --json
 record linlab replay restart-with-other-settings.json --host sim --json
