@@ -8,6 +8,7 @@ import { generatorSettingsFor } from '../../lab/generate/settings.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
+import { withEventLoopYields } from '../event-loop-yield.ts';
 import type { CaseTask } from '../workers/case-worker.ts';
 
 const CASES = 8;
@@ -35,7 +36,8 @@ export async function fingerprintOf(
     ...(await generatorSettingsFor(system, 'sim', replicas, limits.faults)),
   });
   const hash = createHash('sha256');
-  const running = await system.start('sim');
+  // A worker holds job locks meanwhile, and loses them if its timers cannot run.
+  const running = withEventLoopYields(await system.start('sim'));
   try {
     for (let index = 0; index < CASES; index++) {
       const scenario = generateScenario(generator, seed, index);
