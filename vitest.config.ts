@@ -2,12 +2,19 @@
 // tag `slow`. CONTRIBUTING.md describes the three test tiers.
 
 import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
 import { JsonReporter } from 'vitest/node';
 import { LongestFirst } from './test/setup/longest-first.ts';
-import { MAIN_THREAD_JIT_FLAG, SHORT_LIVED_FLAGS } from './test/setup/own-program.ts';
+import { isInNodeShare } from './test/setup/node-versions.ts';
+import {
+  LAZY_JIT_FLAGS,
+  MAIN_THREAD_JIT_FLAG,
+  SHORT_LIVED_FLAGS,
+} from './test/setup/own-program.ts';
+import { ROUND } from './test/setup/round.ts';
 import { compiledSourcesPlugin } from './test/setup/sources.ts';
 import { SummaryReporter } from './test/setup/reporter.ts';
 
@@ -28,8 +35,8 @@ const sourceResolution = {
   },
 };
 
-const filesEndingIn = (suffix: string): string[] =>
-  ['test', 'checker/test'].map((directory) => `${directory}/**/*${suffix}.test.ts`);
+const filesEndingIn = (suffix: string, directories = ['test', 'checker/test']): string[] =>
+  directories.map((directory) => `${directory}/**/*${suffix}.test.ts`);
 
 const TEST_FILES = ['test', 'checker/test'].flatMap((directory) =>
   readdirSync(`${import.meta.dirname}/${directory}`, { recursive: true, encoding: 'utf8' })
@@ -41,7 +48,7 @@ const TEST_FILES = ['test', 'checker/test'].flatMap((directory) =>
 const filesContaining = (pattern: RegExp): string[] =>
   TEST_FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
 
-/** The deep tier repeats these files with their full samples and with random seeds. */
+/** The deep tier repeats these files with their full samples and with the seed of the round. */
 const SAMPLED_FILES = filesContaining(/\/runs\.ts'|\bfc\.assert\(/);
 
 const FILES_WITH_SUFFIX = filesEndingIn('.{integration,realtime,long}');
@@ -49,63 +56,99 @@ const FILES_WITH_SUFFIX = filesEndingIn('.{integration,realtime,long}');
 /** Simulated servers patch Node.js permanently, so their tests cannot share a process with others. */
 const ISOLATED_FILES = 'test/systems/simulated/*.test.ts';
 
+/** The integration tests of simulated servers share processes with each other. */
+const SIMULATOR_FILES = filesEndingIn('.integration', [
+  'test/lab/{cause,replay}',
+  'test/systems/{eventual,rules,simulated}',
+]);
+
+/** These integration tests share processes, and so load and optimize the sources only once. */
+const SHARED_FILES = filesEndingIn('.integration', [
+  'checker/test/{cli,formats,page,transactions}',
+  'test/{cli,report,schemas}',
+  'test/systems/{kvpaxos,maelstrom}',
+]);
+
+const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
+
+const filesOutside = (share: string | undefined): string[] =>
+  share
+    ? TEST_FILES.map(({ path }) => path).filter((path) => !isInNodeShare(path, share, ROUND))
+    : [];
+
 /**
  * Few objects outlive a simulated case, so a large young generation in V8's heap reduces garbage
  * collection work.
  */
 const LARGE_YOUNG_GENERATION = '--max-semi-space-size=64';
 
-/** The projects run one after another, in this order. */
-const PROJECTS: readonly InlineConfig[] = [
+/** A test that waits leaves its core to one that computes. */
+const INTEGRATION_WORKERS = Math.ceil(availableParallelism() * 1.5);
+
+const UNIT_PROJECTS: readonly InlineConfig[] = [
   {
     name: 'unit',
     include: filesEndingIn(''),
     exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES, ...filesContaining(/@module-tag\s+slow/)],
-    provide: { slowTests: 'none' },
-    setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
+    provide: { slowTests: 'none', seed: 1 },
     // Loading the sources again for each file would take longer than most of these tests.
     isolate: false,
   },
   { name: 'unit-isolated', include: [ISOLATED_FILES], exclude: FILES_WITH_SUFFIX },
+];
+
+const INTEGRATION_PROJECTS: readonly InlineConfig[] = [
+  {
+    name: 'integration',
+    include: filesEndingIn('.integration'),
+    exclude: [...SHARED_FILES, ...SIMULATOR_FILES],
+  },
+  {
+    name: 'integration-realtime',
+    include: filesEndingIn('.realtime'),
+    // The other flags pause the main thread, which would delay real timers.
+    execArgv: [LARGE_YOUNG_GENERATION, ...LAZY_JIT_FLAGS],
+  },
+  { name: 'integration-shared', include: SHARED_FILES, isolate: false },
+  { name: 'integration-simulator', include: SIMULATOR_FILES, isolate: false },
   {
     name: 'integration-slow',
     include: filesContaining(/@module-tag\s+slow|\btags:[^}]*['"]slow['"]/),
     exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES],
-    provide: { slowTests: 'only' },
-    setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
+    provide: { slowTests: 'only', seed: 1 },
     isolate: false,
-  },
-  { name: 'integration', include: filesEndingIn('.integration') },
-  {
-    // These tests mostly wait for real timers, which fire late next to CPU-bound tests.
-    name: 'integration-realtime',
-    include: filesEndingIn('.realtime'),
-    maxWorkers: 4,
-    execArgv: [LARGE_YOUNG_GENERATION],
-  },
-  {
-    name: 'long',
-    include: [...filesEndingIn('.long'), ...SAMPLED_FILES],
-    testTimeout: 1_800_000,
-    execArgv: [LARGE_YOUNG_GENERATION],
-    env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' },
   },
 ];
 
-function project(settings: InlineConfig, groupOrder: number): TestProjectInlineConfiguration {
+const DEEP_PROJECT: InlineConfig = {
+  name: 'long',
+  include: [...filesEndingIn('.long'), ...SAMPLED_FILES],
+  testTimeout: 1_800_000,
+  execArgv: [LARGE_YOUNG_GENERATION],
+  env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' },
+};
+
+/** The tiers run in turn, and the projects of one tier share a pool of workers. */
+function project(
+  settings: InlineConfig,
+  tier: number,
+  nodeShare?: string,
+): TestProjectInlineConfiguration {
   return {
     ...sourceResolution,
     test: {
       execArgv: [LARGE_YOUNG_GENERATION, ...SHORT_LIVED_FLAGS, MAIN_THREAD_JIT_FLAG],
-      sequence: { groupOrder },
+      sequence: { groupOrder: tier },
       runner: `${SETUP}/runner.ts`,
       tags: [{ name: 'slow', description: 'Searches, uses large inputs or needs real time.' }],
-      setupFiles: `${SETUP}/capture-stderr.ts`,
+      setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
+      provide: { seed: ROUND },
       // The timeouts only detect hangs, so they allow for a heavily loaded machine.
       testTimeout: 240_000,
       hookTimeout: 300_000,
       expect: { poll: { timeout: 20_000 } },
       ...settings,
+      exclude: ['**/node_modules/**', ...(settings.exclude ?? []), ...filesOutside(nodeShare)],
     },
   };
 }
@@ -121,7 +164,14 @@ export const config = defineConfig({
     sequence: { sequencer: LongestFirst },
     silent: 'passed-only',
     reporters: [new SummaryReporter(), ...(outputFile ? [new JsonReporter({ outputFile })] : [])],
-    projects: PROJECTS.map(project),
+    projects: [
+      // Unit tests are cheap, so they are not divided between the versions of Node.js.
+      ...UNIT_PROJECTS.map((settings) => project(settings, 1, NODE_SHARE && 'repeated')),
+      ...INTEGRATION_PROJECTS.map((settings) =>
+        project({ ...settings, maxWorkers: INTEGRATION_WORKERS }, 2, NODE_SHARE),
+      ),
+      project(DEEP_PROJECT, 3),
+    ],
   },
 });
 

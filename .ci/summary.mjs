@@ -1,20 +1,15 @@
 // Usage: summary.mjs EXIT_CODES_FILE VITEST_JSON...
-// Lists the slowest test files and prints the totals. A skipped test counts as a failure.
+// Lists the failed tests and prints the totals. A skipped test counts as a failure.
 
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
 /** Recorded third-party histories are not in the repository, so CI cannot install them. */
-const MAY_BE_SKIPPED = /skipped: no recorded histories|^recorded \w+ histories /;
+const MAY_BE_SKIPPED = /skipped: no recorded histories/;
 
 const [exitCodesFile, ...resultFiles] = process.argv.slice(2);
 const exitCodes = readFileSync(exitCodesFile, 'utf8').trim().split('\n');
 const files = resultFiles.flatMap((path) => JSON.parse(readFileSync(path, 'utf8')).testResults);
-
-const seconds = ({ startTime, endTime }) => (endTime - startTime) / 1000;
-for (const file of files.toSorted((a, b) => seconds(b) - seconds(a)).slice(0, 15)) {
-  console.log(`${seconds(file).toFixed(0).padStart(6)} s  ${relative('.', file.name)}`);
-}
 
 let passed = exitCodes.filter((code) => code === '0').length;
 let failed = exitCodes.length - passed;

@@ -6,7 +6,7 @@ on:
   workflow_dispatch:
     inputs:
       deep-share:
-        description: Share of the deep tier, such as 3/24
+        description: Share of the deep tier, such as 3/48
 permissions:
   contents: read
 concurrency:

@@ -1,5 +1,13 @@
-// Gives property tests the same inputs in every run. The deep tier repeats them with random seeds.
+// Gives property tests the same inputs in every run.
 
 import fc from 'fast-check';
+import { inject } from 'vitest';
 
-fc.configureGlobal({ seed: 1 });
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** The default seed of fast-check. */
+    seed: number;
+  }
+}
+
+fc.configureGlobal({ seed: inject('seed') });

@@ -19,11 +19,19 @@ export function runFolder(): string {
 }
 
 /**
- * V8 flags for short-lived test processes, which otherwise spend a quarter of their CPU time on JIT
- * optimization.
+ * These V8 flags make the JIT optimize less, because it otherwise takes a quarter of the CPU time of a
+ * short-lived process. The last two delay optimization tenfold, and exist only in Node.js 20.
  */
-export const SHORT_LIVED_FLAGS = [
+export const LAZY_JIT_FLAGS = [
   '--max-inlined-bytecode-size-cumulative=200',
+  ...(process.versions.v8.startsWith('11.3.')
+    ? ['--ticks-before-optimization=30', '--bytecode-size-allowance-per-tick=15']
+    : []),
+];
+
+/** V8 flags for short-lived test processes. */
+export const SHORT_LIVED_FLAGS = [
+  ...LAZY_JIT_FLAGS,
   '--single-threaded-gc',
   '--min-semi-space-size=16',
 ];

@@ -48,10 +48,6 @@ const PREREQUISITES = {
   redis: ['redis-server', succeeds('redis-server', '--version')],
   shell: ['a POSIX shell', succeeds('/bin/sh', '-c', ':')],
   systemd: ['systemd-analyze', succeeds('systemd-analyze', '--version')],
-  'transaction-histories': [
-    'outside histories in TRANSACTION_HISTORIES',
-    isSet('TRANSACTION_HISTORIES'),
-  ],
   'util-linux': ['util-linux (script, setsid, taskset)', succeeds('script', '--version')],
   wine: ['Wine, and node.exe in LINLAB_WINDOWS_NODE', isSet('LINLAB_WINDOWS_NODE')],
   zookeeper: ["Debian's ZooKeeper", () => existsSync('/usr/share/java/zookeeper.jar')],

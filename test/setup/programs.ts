@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { PROGRAMS_ENV } from './own-program.ts';
-import { sourceUrlsPlugin, compileSources, OWN_PROGRAM, ROOT } from './sources.ts';
+import { testSourcesPlugin, compileSources, OWN_PROGRAM, ROOT } from './sources.ts';
 
 const SOURCES = join(ROOT, 'src/cli');
 // The bundles must be inside the project to resolve external packages.
@@ -28,8 +28,9 @@ export async function setup(project?: TestProject): Promise<() => void> {
   // Loading extra CA certificates slows every process start, and tests connect only to this
   // machine.
   delete process.env['NODE_EXTRA_CA_CERTS'];
-  // A nested vitest must not overwrite the results of this run.
+  // A nested vitest must not overwrite the results of this run, or inherit its share.
   delete process.env['LINLAB_TEST_RESULTS'];
+  delete process.env['LINLAB_NODE_SHARE'];
   // A nested vitest reuses the programs of the outer run.
   if (process.env[PROGRAMS_ENV] !== undefined) return () => undefined;
   mkdirSync(CACHE, { recursive: true });
@@ -57,7 +58,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
     banner: {
       js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
     },
-    plugins: [replaceOwnProgram, sourceUrlsPlugin],
+    plugins: [replaceOwnProgram, testSourcesPlugin],
   });
   process.env[PROGRAMS_ENV] = directory;
   // In watch mode the sources change, so vitest must transform them itself.

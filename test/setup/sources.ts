@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin as VitestPlugin } from 'vitest/config';
+import { ROUND } from './round.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
 
@@ -25,14 +26,35 @@ const isSource = (path: string): boolean =>
  */
 const NEEDS_REAL_URL = /[\\/](check-worker|real-io)\.ts$/;
 
-/** Replaces `import.meta.url` in each module with the URL of its source file. */
-export const sourceUrlsPlugin: Plugin = {
-  name: 'source-urls',
+/** The expression with which each of these files chooses a seed if the caller gives none. */
+const RANDOM_SEEDS = new Map([
+  [join(ROOT, 'checker/src/race/runner.ts'), 'Math.floor(Math.random() * 1e6)'],
+  [join(ROOT, 'src/cli/commands/maelstrom.ts'), 'randomInt(SEED_LIMIT)'],
+  [join(ROOT, 'src/lab/campaign/options.ts'), 'randomInt(2 ** 32)'],
+]);
+
+function readWithFixedSeed(path: string): string {
+  const text = readFileSync(path, 'utf8');
+  const expression = RANDOM_SEEDS.get(path);
+  if (expression === undefined) return text;
+  if (text.includes(expression)) return text.replace(expression, String(ROUND));
+  throw new Error(
+    `${path} no longer contains ${expression}. Update RANDOM_SEEDS in test/setup/sources.ts.`,
+  );
+}
+
+/**
+ * Replaces `import.meta.url` in each module with the URL of its source file, and each random default
+ * seed with the round.
+ */
+export const testSourcesPlugin: Plugin = {
+  name: 'test-sources',
   setup(builder) {
     builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       if (!isSource(path)) return null;
-      const text = readFileSync(path, 'utf8');
-      if (!text.includes('import.meta.url') || NEEDS_REAL_URL.test(path)) return null;
+      const text = readWithFixedSeed(path);
+      if (!text.includes('import.meta.url') || NEEDS_REAL_URL.test(path))
+        return { contents: text, loader: 'ts' };
       const define = { 'import.meta.url': JSON.stringify(pathToFileURL(path).href) };
       const options = { loader: 'ts', sourcefile: path, sourcemap: 'inline' } as const;
       return { contents: (await transform(text, { ...options, define })).code, loader: 'js' };
@@ -82,7 +104,7 @@ export async function compileSources(directory: string): Promise<void> {
     format: 'esm',
     target: 'node20',
     conditions: ['@linlab/source'],
-    plugins: [redirectImportsPlugin, sourceUrlsPlugin],
+    plugins: [redirectImportsPlugin, testSourcesPlugin],
   });
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
   process.env[COMPILED_SOURCES_ENV] = directory;

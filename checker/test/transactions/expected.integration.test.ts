@@ -1,16 +1,16 @@
 /**
- * Checks public and recorded histories against their known verdicts. TRANSACTION_HISTORIES names a
- * directory with the histories and an `expected.tsv` whose columns are file, workload, level and validity.
+ * Checks public and recorded histories against their known verdicts. The columns of
+ * `transactions/expected.tsv` are file, workload, level and validity.
  */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { missing } from '../../../test/setup/prerequisites.ts';
 import { readTransactions } from '../../src/formats/index.ts';
 import type { IsolationLevel, MicroOperation, TransactionEvent } from '../../src/index.ts';
 import { checkTransactions } from '../../src/index.ts';
 import { bytesOfFile, decodeText } from '../../src/text/index.ts';
+import { recordedDir } from '../recorded.ts';
 
 /** In AWDIT's format, a line of `=` ends a session and a line of `-` ends a transaction. */
 const readAwdit = (text: string): TransactionEvent[] =>
@@ -24,10 +24,11 @@ const readAwdit = (text: string): TransactionEvent[] =>
     })),
   );
 
-it.skipIf(missing('transaction-histories'))(
-  'recorded transaction histories get their known verdicts',
-  () => {
-    const directory = String(process.env['TRANSACTION_HISTORIES']);
+if (recordedDir === null) {
+  it.skip('skipped: no recorded histories', () => undefined);
+} else {
+  const directory = join(recordedDir, 'transactions');
+  it('recorded transaction histories get their known verdicts', () => {
     const rows = readFileSync(join(directory, 'expected.tsv'), 'utf8').trim().split('\n').slice(1);
     const wrong = rows.filter((row) => {
       const [file = '', , level = '', isValid] = row.split('\t');
@@ -45,5 +46,5 @@ it.skipIf(missing('transaction-histories'))(
     });
     expect(rows.length).toBeGreaterThan(0);
     expect(wrong).toEqual([]);
-  },
-);
+  });
+}

@@ -8,7 +8,7 @@ import {
   writeCompiled,
 } from '../../../src/systems/kvpaxos/testing/zeromq/code-cache.ts';
 import { PROGRAMS_ENV } from '../../setup/own-program.ts';
-import { sourceUrlsPlugin, ROOT } from '../../setup/sources.ts';
+import { testSourcesPlugin, ROOT } from '../../setup/sources.ts';
 
 /** Returns the path of the compiled entry file. The global teardown deletes it. */
 export async function compileKvpaxos(): Promise<string> {
@@ -22,7 +22,7 @@ export async function compileKvpaxos(): Promise<string> {
     conditions: ['@linlab/source'],
     // The `maelstrom` command does not load these packages.
     external: ['zeromq', 'yaml', 'zod', 'hono', '@hono/node-server'],
-    plugins: [sourceUrlsPlugin],
+    plugins: [testSourcesPlugin],
   });
   const text = (outputFiles[0]?.text ?? '').replace(/^#!/, '//');
   const folder = mkdtempSync(join(process.env[PROGRAMS_ENV] ?? '', 'store-'));
