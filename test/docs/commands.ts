@@ -24,7 +24,7 @@ import { installOffline } from './install.ts';
 import { CODE_BLOCK, MANUAL, readPage } from './markdown.ts';
 
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
-type Group = 'lab' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
+type Group = 'lab' | 'simulator' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
 
 /**
  * Pages that are not listed belong to the group `lab` and need only a shell. A section that is
@@ -32,7 +32,9 @@ type Group = 'lab' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
  */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/campaigns.md': ['lab', 'redis'],
-  'docs/guides/cluster.md': ['lab', 'postgres', 'redis', 'faketime'],
+  'docs/guides/cluster.md': ['simulator', 'postgres', 'redis', 'faketime'],
+  'docs/guides/eventual.md': ['simulator'],
+  'docs/guides/rules.md': ['simulator'],
   'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables'],
   'docs/guides/examples.md#PostgreSQL': ['servers', 'postgres'],
   'docs/guides/examples.md#Redis': ['redis', 'redis'],

@@ -32,7 +32,7 @@ export class PlatformProject extends Project {
   }
 
   command(args: string): string {
-    return `env TMPDIR="$PWD/tmp" ${this.#runtime} ${args}`;
+    return `env -u NODE_OPTIONS TMPDIR="$PWD/tmp" ${this.#runtime} ${args}`;
   }
 
   async #resultOf(command: string): Promise<unknown> {

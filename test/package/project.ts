@@ -7,6 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import { lazyJitOptions } from './lazy-jit.ts';
 import { CHECKOUT } from './tarballs.ts';
 
 export const NEWEST_NODE = process.env['LINLAB_NEWEST_NODE'] ?? '';
@@ -102,7 +103,12 @@ export class Project {
     const PATH = [this.path('node_modules/.bin'), dirname(this.#node), ...outerPath].join(
       delimiter,
     );
-    return { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1' };
+    return {
+      ...Object.fromEntries(inherited),
+      PATH,
+      NO_COLOR: '1',
+      NODE_OPTIONS: lazyJitOptions(),
+    };
   }
 
   #spawn(command: string) {

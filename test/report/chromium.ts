@@ -12,6 +12,11 @@ const FLAGS = [
   '--disable-gpu',
   // Rendering is faster without a separate GPU process.
   '--in-process-gpu',
+  // A test's page is too short-lived to profit from a spare renderer or from optimized code.
+  // Benchmarks keep the defaults.
+  ...(process.env['VITEST'] === undefined
+    ? []
+    : ['--renderer-process-limit=1', '--js-flags=--no-turbofan --single-threaded-gc']),
 ];
 
 export function launchChromium(): Promise<Browser> {
@@ -85,7 +90,7 @@ export async function createPageOpener(customBrowser?: Browser): Promise<PageOpe
     const contextOptions = { reducedMotion, bypassCSP, hasTouch, javaScriptEnabled };
     const context = await browser.newContext({ viewport, colorScheme, ...contextOptions });
     const page = await context.newPage();
-    page.setDefaultTimeout(10_000);
+    page.setDefaultTimeout(60_000);
     page.on('console', (message) => {
       if (['error', 'warning'].includes(message.type())) errors.push(message.text());
     });

@@ -3,6 +3,7 @@
 // @module-tag slow
 
 import { describe, expect, it } from 'vitest';
+import { runs } from '../trust/runs.ts';
 import type { RaceResult } from '../../src/race/index.ts';
 import { RaceError } from '../../src/race/index.ts';
 import { SUBJECTS } from './subjects.ts';
@@ -19,7 +20,7 @@ const expectRaceError = async (search: Promise<RaceResult>): Promise<RaceError> 
 describe.each(Object.entries(SUBJECTS))('%s', (_, [raceBuggy, raceFixed]) => {
   it('finds the race, shrinks it to at most three calls and replays it', async () => {
     const { replay, message } = await expectRaceError(
-      raceBuggy({ seed: 1, runs: 1000, keep: false }),
+      raceBuggy({ seed: 1, runs: runs(1000, 200), keep: false }),
     );
     expect(replay).not.toBeNull();
     expect(replay?.split(' @')[0]?.match(/\["/g)?.length).toBeLessThanOrEqual(3);

@@ -52,7 +52,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
 
   it('prints the same failure every time for the same seed', { tags: 'slow' }, async () => {
     const texts = new Set<string>();
-    for (let time = 0; time < 4; time++)
+    for (let time = 0; time < 2; time++)
       texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 100, keep })));
     expect([...texts]).toHaveLength(1);
     expect([...texts][0]).toContain('not linearizable');

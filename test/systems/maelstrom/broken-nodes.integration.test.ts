@@ -36,6 +36,11 @@ const BUGGY_NODES = [
   ['primary.py', 'lin-kv', ['duplicate'], 'repeats', 'violation'],
 ] as const;
 
+const CASES_MAX = 1000;
+
+/** The search starts at these cases and wraps around, so an outdated number only costs time. */
+const FIRST_CASES: Record<string, number> = { forgets: 5, miscounts: 6, repeats: 5, truncates: 64 };
+
 it.for(BUGGY_NODES)(
   'the node %s with workload %s and faults %j fails with --bug %s, and the failure replays with the same trace hash',
   async ([file, workload, nemesis, bug, expectedFailure], { skip }) => {
@@ -44,7 +49,13 @@ it.for(BUGGY_NODES)(
     const system = fixtureSystem(file, { workload, nemesis, args });
     const running = await system.start('sim');
     try {
-      const failure = await firstFailure(running, await casesOf(system), 1000);
+      const caseAt = await casesOf(system);
+      const first = FIRST_CASES[bug ?? ''] ?? 0;
+      const failure = await firstFailure(
+        running,
+        (nth) => caseAt((first + nth) % CASES_MAX),
+        CASES_MAX,
+      );
       const { verdict, anomaly } = failure?.judgement ?? {};
       expect([verdict, anomaly]).toContain(expectedFailure);
       // A workload-specific anomaly must not be described as a linearizability violation.
@@ -90,7 +101,7 @@ it.each([3, 1, 2].slice(0, runs(3)))(
 );
 
 it('reports both the original and the new signature when shrinking changes it, if findingsMax allows', async () => {
-  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 3, 3);
+  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 3, runs(3, 2));
   const names = findings.map(({ signature }) => signature);
   expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
   expect(new Set(names).size).toBe(names.length);

@@ -1,6 +1,7 @@
 // Runs `linlab maelstrom` on nodes that Maelstrom accepts and on nodes that it would reject.
 
 import { afterAll, expect, it } from 'vitest';
+import { deepOnly } from '../../../checker/test/trust/runs.ts';
 import { runInProcess } from '../../../checker/test/cli/run.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { NODES_DIRECTORY } from './nodes.ts';
@@ -38,31 +39,52 @@ it.each([
   expect(code, stdout).toBe(0);
 });
 
-it.each([
+/** These failures need long runs, so only the deep tier shrinks them. */
+const LONG_FAILURES = [
   ['ids-wrap', '-w unique-ids --node-count 1', 1, /Issued the same ID twice/],
+  [
+    'ids-from-first-node',
+    '-w unique-ids --node-count 3 --nemesis partition --rate 20 --availability 0.999',
+    1,
+    /--availability is 0.999/,
+  ],
+  ['stale-counter', '-w g-counter --node-count 3', 1, /Returned an incorrect sum/],
+  ['later-pages-skip', '-w kafka --node-count 1', 1, /Lost a value: n0 acknowledged message/],
+] as const;
+
+it.each(LONG_FAILURES)(
+  'a campaign without shrinking fails the node %s with %s',
+  async (mode, flags, exitCode, message) => {
+    const system = `maelstrom --bin ${NODES_DIRECTORY}/modes.cjs ${flags} -- ${mode}`;
+    const limits = '--seed 1 --cases 12 --findings 1 --workers 1 --no-shrink'.split(' ');
+    const { code, stdout } = await cli.run('run', '--system', system, ...limits, '--out', mode);
+    expect(stdout).toMatch(message);
+    expect(code).toBe(exitCode);
+  },
+);
+
+it.each([
+  ...deepOnly(...LONG_FAILURES),
   [
     'ids-from-first-node',
     '-w unique-ids --nemesis partition --availability total',
     1,
     /--availability is total.*\n +Fault: .*\n +1 operation, 1 fault/,
   ],
-  [
-    'ids-from-first-node',
-    '-w unique-ids --nemesis partition --rate 20 --availability 0.999',
-    1,
-    /--availability is 0.999/,
-  ],
   ['gives-up', '-w broadcast --node-count 2 --nemesis partition --test-count 0', 1, /Lost a value/],
   ['ignores-topology', '-w broadcast', 1, /n0 did not respond to `topology`/],
-  ['stale-counter', '-w g-counter', 1, /Returned an incorrect sum/],
-  ['later-pages-skip', '-w kafka --node-count 1', 1, /Lost a value: n0 acknowledged message/],
   ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],
   ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
-  ['one-node-never-reads', '-w broadcast', 2, /n1 did not answer the final read \(error 13/],
-])('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
+] as const)('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
   const { code, stdout } = await test(mode, `${flags} --cases 12`);
   expect(stdout).toMatch(message);
   expect(code).toBe(exitCode);
+});
+
+it('has no verdict if one node never answers the final read', async () => {
+  const { code, stdout } = await test('one-node-never-reads', '-w broadcast --cases 2');
+  expect(stdout).toMatch(/n1 did not answer the final read \(error 13/);
+  expect(code).toBe(2);
 });
 
 it('reports and replays the storm of nodes that forward every value again', async () => {
