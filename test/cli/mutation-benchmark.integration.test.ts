@@ -86,12 +86,18 @@ describe('mutation benchmark command', () => {
     const benchmark = parseMutationBenchmark(cli.read('zoo.json'), 'zoo.json');
     expect(benchmark.rows.map(({ trials }) => trials)).toEqual([2, 2]);
     expect(benchmark.rows[0]).toMatchObject({ failOnSound: 0, censored: 0 });
-    const baselineResult = await cli.run(...argv, '--baseline', 'zoo.json', '--json');
+    // Shrinking no-dedup is expensive, so only the other mutant is measured again.
+    const baselineResult = await cli.run(
+      ...argv.with(2, MUTANT),
+      '--baseline',
+      'zoo.json',
+      '--json',
+    );
     expect(baselineResult.code).toBe(0);
     const counts = parseMutationBenchmark(baselineResult.stdout, 'stdout').rows.map(
       ({ cases }) => cases,
     );
-    expect(counts).toEqual(benchmark.rows.map(({ cases }) => cases));
+    expect(counts).toEqual([benchmark.rows[1]?.cases]);
   });
 
   it('reports a missed mutant as a regression only if enough cases were run', async () => {

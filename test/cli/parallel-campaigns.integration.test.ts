@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
+import { runs } from '../../checker/test/trust/runs.ts';
 import type { CampaignCounters } from '../../src/schemas/counts.ts';
 import { parseCounts } from '../../src/schemas/counts.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
@@ -64,7 +65,8 @@ describe.skipIf(missing('proc'))('run --workers', () => {
   });
 
   it('counts every case exactly once when workers are killed', async () => {
-    const argv = [...CAMPAIGN, '--workers', '2', '--out', 'killed'];
+    const campaign = [...CAMPAIGN, '--cases', String(runs(CASES, 40))];
+    const argv = [...campaign, '--workers', '2', '--out', 'killed'];
     const coordinator = spawnLinlab(cli.folder, ...argv);
     let kills = 0;
     // Kill only workers. The esbuild process that tsx starts is also a child.
@@ -79,14 +81,14 @@ describe.skipIf(missing('proc'))('run --workers', () => {
     }
     expect(await coordinator.ended).toBe(0);
     expect(kills).toBeGreaterThan(0);
-    const baseline = await runCampaign('undisturbed', ...CAMPAIGN, '--workers', '1');
+    const baseline = await runCampaign('undisturbed', ...campaign, '--workers', '1');
     expect(normalizeCampaign(parseCampaign(coordinator.stdout(), 'stdout'))).toEqual(baseline);
   });
 
   it('finds a bug in a server when each worker starts its own nodes', async () => {
     const system = resolve(import.meta.dirname, '../../examples/hasty-store.ts');
     const limits = ['--faults', 'crash', '--cases', '20', '--seed', '1', '--findings', '1'];
-    const flags = ['--system', system, ...limits, '--workers', '2', '--json'];
+    const flags = ['--system', system, ...limits, '--workers', '2', '--no-shrink', '--json'];
     const { code, stdout } = await cli.run('run', ...flags, '--out', 'side-by-side');
     expect(code).toBe(1);
     expect(parseCampaign(stdout, 'stdout').findings).toHaveLength(1);

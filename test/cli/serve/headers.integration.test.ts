@@ -4,6 +4,7 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { memoize } from '../../report/memoize.ts';
 import type { Io } from '../../../src/cli/io/io.ts';
 import { allowedHostHeaders } from '../../../src/cli/serve/guard.ts';
 import { listen } from '../../../src/cli/serve/listen.ts';
@@ -41,8 +42,10 @@ async function startReplay(campaign: string): Promise<string> {
   return locationOf(response);
 }
 
+const sharedReplay = memoize(() => startReplay('no-dedup'));
+
 async function replayReport(query: string): Promise<RawResponse> {
-  const report = (await startReplay('no-dedup')).replace('/replay?', '/replay/report?');
+  const report = (await sharedReplay()).replace('/replay?', '/replay/report?');
   await until(async () => (await get(report)).status === 200);
   return get(report + query);
 }
@@ -159,7 +162,7 @@ const RESPONSE_CASES: Readonly<Record<string, ResponseCase>> = {
   },
   'a zip file': { status: 200, send: () => get('/campaign/zip?name=no-dedup') },
   'an event stream': { status: 200, send: () => get('/campaign/events?name=no-dedup') },
-  'a replay': { status: 200, send: async () => get(await startReplay('no-dedup')) },
+  'a replay': { status: 200, send: async () => get(await sharedReplay()) },
   'the report of a replay': { status: 200, send: () => replayReport('') },
   'the report of a replay in a frame': {
     status: 200,

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { linlabFromSources } from '../../cli/child-processes.ts';
+import { linlabArgv } from '../../cli/child-processes.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { NODES_DIRECTORY, casesOf, fixtureSystem } from './nodes.ts';
@@ -49,7 +49,7 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
     const { status, stdout, stderr } = spawnSync(
       'unshare',
       [
-        ...['-Urpf', '--mount-proc', process.execPath, ...linlabFromSources('maelstrom')],
+        ...['-Urpf', '--mount-proc', process.execPath, ...linlabArgv('maelstrom')],
         ...'--bin ./wrapper.sh -w unique-ids --node-count 1 --cases 1 --seed 1'.split(' '),
       ],
       { cwd: cli.folder, encoding: 'utf8' },
