@@ -17,6 +17,6 @@ export const FAULT_COLOR_GROUPS = {
     'change-settings',
     'move',
   ],
-  learn: ['reconfigure', 'transfer', 'second-start'],
+  learn: ['reconfigure', 'transfer', 'second-start', 'diverge'],
   pause: ['pause', 'idle'],
 } as const;

@@ -187,7 +187,11 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       ...timed,
     }),
     holdingFault(replicas),
-    plainObject({ kind: fc.constantFrom('second-start', 'move'), target: replica, ...timed }),
+    plainObject({
+      kind: fc.constantFrom('second-start', 'move', 'diverge'),
+      target: replica,
+      ...timed,
+    }),
     plainObject({
       kind: fc.constant('reconfigure' as const),
       change: membershipChange(replicas),

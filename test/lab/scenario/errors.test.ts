@@ -36,7 +36,7 @@ const JSON_TEXT = `{
 describe('errors in a YAML scenario', () => {
   it('suggests the closest fault kind for a misspelled one', () => {
     expect(errorLines(`${YAML}  - kind: prtition\n`, 'scenario.yaml')).toStrictEqual([
-      'scenario.yaml:8:11: faults.1.kind: expected one of partition, crash, tear, damage, wipe, disk-full, upgrade, reconfigure, transfer, pause, drop, delay, duplicate, reorder, wrong-folder, second-start, change-settings, move; got "prtition"; did you mean "partition"?',
+      'scenario.yaml:8:11: faults.1.kind: expected one of partition, crash, tear, damage, wipe, disk-full, upgrade, reconfigure, transfer, pause, drop, delay, duplicate, reorder, wrong-folder, second-start, change-settings, move, diverge; got "prtition"; did you mean "partition"?',
     ]);
   });
 

@@ -3,10 +3,14 @@
 import { expect, it } from 'vitest';
 import { FAULT_BITS } from '../../../src/lab/faults/fault.ts';
 import { STORE_FAULTS } from '../../../src/systems/kvpaxos/testing/fault-descriptors.ts';
-import { FAULT_KINDS, FIRST_FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import {
+  FAULT_KINDS,
+  FIRST_FAULT_KINDS,
+  OPTIONAL_FAULTS,
+} from '../../../src/systems/kvpaxos/testing/faults.ts';
 
 it('STORE_FAULTS describes every fault kind, in the order of FAULT_KINDS', () => {
-  expect(Object.keys(STORE_FAULTS)).toEqual([...FAULT_KINDS]);
+  expect(Object.keys(STORE_FAULTS)).toEqual([...FAULT_KINDS, ...OPTIONAL_FAULTS]);
 });
 
 it('the bit that encodes each fault kind equals its index in FAULT_KINDS', () => {

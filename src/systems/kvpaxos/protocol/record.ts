@@ -70,3 +70,6 @@ export interface DiskContents {
   /** Set if a majority of the voters had contradicted the replica's state when it stopped. */
   readonly isDiverged?: boolean;
 }
+
+/** The evidence against a replica's state. A host saves it whenever it changes. */
+export type Evidence = Pick<DiskContents, 'isDiverged'>;

@@ -342,6 +342,15 @@ export const STORE_FAULTS = {
         `${targetName} goes down, and moves to a new address if another replica can tell the clients`,
     },
   ),
+  diverge: defineReplicaFault(
+    'diverge',
+    18,
+    'A running replica gets the key "stray", which no command wrote. The end of the fault does not remove it.',
+    {
+      tell: (_, targetName) => `${targetName} gets a key that no command wrote, if it is running`,
+      tellEnd: () => 'the stray key is not removed',
+    },
+  ),
 } as const satisfies FaultDescriptors;
 
 const ALL_FAULTS = { ...SERVER_FAULTS, ...STORE_FAULTS };

@@ -72,6 +72,8 @@ declare module '../../../lab/faults/fault.ts' {
     } & ReplicaFaultFields;
     /** A crash after which the replica restarts at a new address. */
     readonly move: ReplicaFaultFields;
+    /** A running replica gets a key that no command wrote, as after a bug in its state machine. */
+    readonly diverge: ReplicaFaultFields;
     /** An operator requests a membership change, retrying until it completes or the fault ends. */
     readonly reconfigure: { readonly change: Membership } & FaultTiming;
     /** An operator requests a leadership transfer to replica `to`. */
@@ -112,10 +114,13 @@ export const FIRST_FAULT_KINDS = [
   'reorder',
 ] as const satisfies readonly FaultKind[];
 
-/** All kvpaxos fault kinds, in display order. */
+/** The kvpaxos fault kinds that campaigns inject by default, in display order. */
 export const FAULT_KINDS = [...FIRST_FAULT_KINDS, ...FOLDER_FAULTS, ...OPERATOR_FAULTS] as const;
 
-export type StoreFaultKind = (typeof FAULT_KINDS)[number];
+/** The faults that Paxos does not promise to tolerate. Campaigns inject them only on request. */
+export const OPTIONAL_FAULTS = ['diverge'] as const satisfies readonly FaultKind[];
+
+export type StoreFaultKind = (typeof FAULT_KINDS | typeof OPTIONAL_FAULTS)[number];
 
 /**
  * Faults that can be injected into real-time processes from outside, without special privileges.

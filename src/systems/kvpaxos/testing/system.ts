@@ -12,7 +12,7 @@ import type { SessionRules } from '../client/outcome.ts';
 import type { ProtocolRules } from './protocol-rules.ts';
 import { CORRECT_CODE } from './protocol-rules.ts';
 import type { Rules } from '../paxos/rules.ts';
-import { FAULT_KINDS, LIVE_FAULTS } from './faults.ts';
+import { FAULT_KINDS, LIVE_FAULTS, OPTIONAL_FAULTS } from './faults.ts';
 import { warnUnknownOptions } from '../../../lab/run/warnings.ts';
 import { PROTOCOL_VERSION } from '../protocol/version.ts';
 import { COVERAGE_POINTS } from '../replica/coverage-points.ts';
@@ -162,6 +162,7 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     },
     version: PROTOCOL_VERSION,
     faults: FAULT_KINDS,
+    otherFaults: OPTIONAL_FAULTS,
     marks: COVERAGE_POINTS,
     vocabulary: STORE_VOCABULARY,
     faultsOn: (host) => (host === 'live' ? LIVE_FAULTS : FAULT_KINDS),

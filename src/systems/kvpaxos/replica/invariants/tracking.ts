@@ -135,6 +135,8 @@ export interface Invariants {
   readonly proposals: Proposal[][];
   readonly chosen: Command[];
   readonly digests: number[];
+  /** The amount by which a fault has changed the digests of some replicas, or 0. */
+  injectedDigest: number;
   /** The observed configurations, indexed by configuration number. */
   readonly configurations: Configuration[];
   /** The configuration of each leader's ballot, keyed by `round.replica`. */
@@ -168,6 +170,7 @@ export function newInvariants(replicas: number, hasEarlyWarnings = false): Invar
     proposals: [],
     chosen: [],
     digests: [],
+    injectedDigest: 0,
     configurations: [],
     ballotConfigurations: new Map(),
     lastProposed: null,

@@ -6,6 +6,7 @@ import type { Generator, GeneratorSettings } from '../../../../lab/generate/gene
 import { newGenerator as newCaseGenerator } from '../../../../lab/generate/generate.ts';
 import { draftArbitrary as genericDraftArbitrary } from '../../../../lab/generate/draft-arbitrary.ts';
 import type { GenerationHooks } from '../../../../lab/generate/interpreter-types.ts';
+import { divergenceCase } from './divergence.ts';
 import { features } from './features.ts';
 import { followUpCase } from './follow-up.ts';
 import { interpret, interpretWithSpecialCases } from './interpret.ts';
@@ -20,11 +21,12 @@ export const STORE_CASES: GenerationHooks = { interpret, features, knobs: CLUSTE
 
 /**
  * The case generator for the store and its variants. It adds swarm features, dense cases, special cases,
- * follow-up cases and operator actions.
+ * follow-up cases, divergence cases and operator actions.
  */
 export const EXTENDED_STORE_CASES: GenerationHooks = {
   ...STORE_CASES,
   interpret: (draft, context) =>
+    divergenceCase(draft, context) ??
     followUpCase(draft, context) ??
     withOperatorActions(
       interpretWithSpecialCases(draft, context),

@@ -4,6 +4,7 @@
 import type { Format } from '../../protocol/configuration.ts';
 import type { SessionEffect, SessionInput } from '../../client/session.ts';
 import type { Effect, Input } from '../../replica/io.ts';
+import type { Evidence } from '../../protocol/record.ts';
 import type { LinkEvent } from '../type-extensions.ts';
 import type { FrameId } from './event.ts';
 import type { ChangedSettings } from '../faults.ts';
@@ -60,8 +61,14 @@ export type ScheduledAction =
     }
   /** Kills this incarnation of a replica. Messages that it has already sent stay in flight. */
   | { readonly kind: 'kill'; readonly replica: number; readonly incarnation: number }
-  /** Reports a replica's state digest without changing the replica. */
-  | { readonly kind: 'digest'; readonly replica: number; readonly incarnation: number };
+  /** Reports a replica's state digest without stepping the replica. */
+  | {
+      readonly kind: 'digest';
+      readonly replica: number;
+      readonly incarnation: number;
+      /** Set if a `diverge` fault first damages the state. */
+      readonly addsStrayKey?: true;
+    };
 
 /** The result of a replica step. `digest` is null unless the action requested a checkpoint. */
 export interface ReplicaResult {
@@ -70,6 +77,8 @@ export interface ReplicaResult {
   readonly digest: string | null;
   /** The format that the replica's status shows after the step, or null if it shows none. */
   readonly statusFormat: Format | null;
+  /** The evidence against the replica's state that its host must save, if there is any. */
+  readonly evidence?: Evidence | undefined;
 }
 
 export interface ClientResult {

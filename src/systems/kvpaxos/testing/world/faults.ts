@@ -16,6 +16,8 @@ import type { Node } from './node.ts';
 import { crash, isDown } from './node.ts';
 import type { World } from './world.ts';
 import { markDisrupted, nodeAt, schedule, scheduleRelease } from './world.ts';
+import { COMPARISON_INTERVAL_MS } from '../../replica/compare-states.ts';
+import { strayDigest } from '../stray-key.ts';
 import { moveReplica } from './connections.ts';
 
 /**
@@ -207,6 +209,24 @@ const FAULT_HANDLERS: {
     },
   }),
   move: crashHandler({ letter: 'c', afterCrash: moveReplica }),
+  diverge: {
+    letter: 'd',
+    begin(world, resolvedFault) {
+      const node = targetNode(world, resolvedFault);
+      if (!node.started) return null;
+      node.wasCorrupted = true;
+      world.invariants.injectedDigest = strayDigest();
+      // Recovery begins only when the replicas notice.
+      markDisrupted(world, world.nowMs + COMPARISON_INTERVAL_MS);
+      return {
+        kind: 'digest',
+        replica: node.id,
+        incarnation: node.incarnation,
+        addsStrayKey: true,
+      };
+    },
+    end: () => undefined,
+  },
   reconfigure: operatorFaultHandler,
   transfer: operatorFaultHandler,
   pause: {

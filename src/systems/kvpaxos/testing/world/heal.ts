@@ -21,7 +21,7 @@ function hasFinalConfiguration(world: World, node: Node, newest: Configuration):
 }
 
 /**
- * Picks a random quorum of voters that have lost no data and know the newest configuration. Returns
+ * Picks a random quorum of voters that have intact data and know the newest configuration. Returns
  * null if there is no such quorum, or if a pending membership change may need other voters.
  */
 function chooseQuorumToHeal(world: World): ReadonlySet<number> | null {
@@ -29,6 +29,7 @@ function chooseQuorumToHeal(world: World): ReadonlySet<number> | null {
   const { progressBy, operatorProgress } = world.scenario;
   if (progressBy !== 'quorum' || operatorProgress !== undefined || newest === null) return null;
   const eligible = world.nodes.filter((node) => {
+    if (node.wasCorrupted) return false;
     const isVoter = newest.voters.some(({ replica }) => replica === node.id);
     return isVoter && isIntactVoter(node, newest) && hasFinalConfiguration(world, node, newest);
   });
