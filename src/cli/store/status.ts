@@ -33,6 +33,7 @@ const COLUMNS = [
 /** Operators wait for `follower`, so only a replica that is in service and has a leader shows it. */
 function describeRole(status: ReplicaStatus): string {
   if (status.isDiverged === true) return 'diverged';
+  if (status.isDisputed === true) return 'disputed';
   return status.role === 'follower' && status.leader === null ? 'waiting' : status.role;
 }
 
@@ -79,9 +80,13 @@ function describeProblems(status: ReplicaStatus): string[] {
     return `replica ${String(replica)} requests ${name}: ${String(value)}, but ${obstacle}`;
   });
   if (!hasDiverged(status)) return lines;
+  const reason =
+    status.isDiverged === true
+      ? 'a majority of the voters has other data'
+      : 'its data is disputed and no majority has confirmed it';
   const finding =
     comparison?.matches !== false
-      ? `replica ${String(replica)} is out of service, because a majority of the voters has other data`
+      ? `replica ${String(replica)} is out of service, because ${reason}`
       : `replicas ${String(replica)} and ${String(comparison.leader)} have different states at log position ${String(comparison.slot)}`;
   return [...lines, `DIVERGED: ${finding}; see "Repair a diverged replica" in the runbook`];
 }

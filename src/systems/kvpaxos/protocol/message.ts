@@ -84,8 +84,8 @@ export type PeerMessage =
     }
   /**
    * Rejects `ballot` because `promised` is higher, or because a lease or a newer configuration
-   * forbids it. With `state`, it instead disputes a peer's digest of the same slot. Versions up to
-   * 0.4.0 drop such a message.
+   * forbids it. With `state`, it instead reports the sender's digest and requests the receiver's.
+   * Versions up to 0.4.0 drop such a message.
    */
   | {
       readonly kind: 'nack';

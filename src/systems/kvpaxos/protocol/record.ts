@@ -40,6 +40,14 @@ export interface ChosenRange {
   readonly upTo: Slot;
 }
 
+/** A contradiction of a replica's state that no majority has refuted yet. */
+export interface Dispute {
+  /** The latest log position at which the state was contradicted. */
+  readonly slot: Slot;
+  /** The latest earlier position at which a peer confirmed the state, or 0. */
+  readonly agreedUpTo: Slot;
+}
+
 /** The data that the host recovered from a replica's disk. */
 export interface DiskContents {
   /** The records, in write order. */
@@ -69,7 +77,11 @@ export interface DiskContents {
   readonly settings?: ClusterSettings;
   /** Set if a majority of the voters had contradicted the replica's state when it stopped. */
   readonly isDiverged?: boolean;
+  /** Set if the replica's state was disputed when it stopped. */
+  readonly dispute?: Dispute | undefined;
+  /** The latest slot at which a voter had another digest, unless a majority has confirmed the state. */
+  readonly contestedSlot?: Slot | undefined;
 }
 
 /** The evidence against a replica's state. A host saves it whenever it changes. */
-export type Evidence = Pick<DiskContents, 'isDiverged'>;
+export type Evidence = Pick<DiskContents, 'isDiverged' | 'dispute' | 'contestedSlot'>;

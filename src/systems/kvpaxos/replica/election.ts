@@ -19,6 +19,7 @@ import {
   stepDown,
   observeBallot,
 } from './campaign.ts';
+import { startComparison } from './compare-states.ts';
 import type { Effect } from './io.ts';
 import type { CoveragePoint } from './coverage-points.ts';
 import { broadcastJoin, sendDecided, sendLatestDecisions } from './send-catch-up.ts';
@@ -122,6 +123,8 @@ export function onElectionTimeout(step: Step): void {
     // A backoff would make the reports too rare to count as recent.
     replica.lostElections = 0;
     broadcastJoin(step);
+    // A wrong leader may have left all others disputed. They must be able to confirm each other.
+    if (replica.dispute !== null && replica.leader === null) startComparison(step);
   } else if (!hasActiveLeader(step)) {
     if (replica.role.kind !== 'follower') replica.lostElections++;
     startPreVote(step);

@@ -10,7 +10,7 @@ import type { ClientReply } from '../protocol/message.ts';
 import { adoptConfiguration } from './adopt-configuration.ts';
 import type { Step } from './outbox.ts';
 import { recordCoverage, reply } from './outbox.ts';
-import { isServing, pendingKey } from './replica.ts';
+import { isDisputed, isServing, pendingKey } from './replica.ts';
 import { drainBufferedRequests } from './requests.ts';
 import { clearProposedSequence } from './request-order.ts';
 import { applyRegister, applyRequest, evictSessions } from './state-machine.ts';
@@ -20,7 +20,7 @@ import { applyRegister, applyRequest, evictSessions } from './state-machine.ts';
  */
 function replyToWaiter(step: Step, slot: Slot, message: ClientReply): void {
   const waiter = takeWaiter(step, slot, message.client, message.request);
-  if (waiter === undefined) return;
+  if (waiter === undefined || isDisputed(step.replica)) return;
   const { client, request } = waiter;
   const isSameRequest = client === message.client && request === message.request;
   reply(step, isSameRequest ? message : { ...message, client, request });

@@ -235,6 +235,11 @@ export function onChange(step: Step, message: ChangeMessage): void {
     reply(step, { kind: 'changed', client, request });
     return;
   }
+  const agreeing = next.voters.filter((voter) => !hasDisputed(replica, voter.replica));
+  if (agreeing.length < majority(next.voters.length))
+    return replyUnchanged(
+      "too few voters of that configuration have the leader's data; repair or remove the diverged replica first",
+    );
   role.changeRequester = { client, request, slot: proposeConfiguration(step, role, next) };
 }
 

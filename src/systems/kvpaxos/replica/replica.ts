@@ -12,9 +12,12 @@ import { newLog } from '../paxos/log.ts';
 import type { WaitingClient } from '../paxos/waiting-client.ts';
 import type { Role } from '../paxos/proposer.ts';
 import type { GrantedLease, Rules } from '../paxos/rules.ts';
+import type { Command } from '../protocol/command.ts';
+import type { Dispute, Evidence } from '../protocol/record.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
+import { slotAt } from '../protocol/ids.ts';
 import { LOG_UNITS, RETAINED_LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { ClientMessage, StateDigest } from '../protocol/message.ts';
 import type {
@@ -139,8 +142,22 @@ export interface StateComparison {
 export interface DigestTally {
   own: number | null;
   readonly peers: Map<ReplicaId, number>;
+  /** Whether a peer has requested this replica's digest and has not been answered. */
+  isRequested: boolean;
   /** Whether this replica has sent its digest to the other voters. */
   isShared: boolean;
+}
+
+/** An earlier snapshot and the log after it, from which a peer can compute the state itself. */
+export interface Baseline {
+  /** The snapshot that was the latest one at the last comparison but one. */
+  snapshot: Snapshot;
+  /** The snapshot that was the latest one at the last comparison. */
+  next: Snapshot;
+  /** The commands from `snapshot` up to `log.base`, which compaction has removed from the log. */
+  readonly commands: Command[];
+  /** The total size of `commands`, in UTF-16 code units. */
+  units: number;
 }
 
 export interface Replica extends ReplicatedState {
@@ -158,6 +175,12 @@ export interface Replica extends ReplicatedState {
   acceptor: Acceptor;
   /** The acceptor generation. It increases when the replica loses or cannot trust its disk. */
   life: number;
+  /** The latest slot at which any voter had another digest, until a majority confirms the state. */
+  contestedSlot: Slot | null;
+  /** Set while the replica must neither serve nor lead. It is replaced if `isDiverged` changes. */
+  dispute: Dispute | null;
+  /** Whether a majority of the voters has contradicted the state. It implies a dispute. */
+  isDiverged: boolean;
 
   // The numbers of records written and synced since the replica started.
   written: number;
@@ -179,8 +202,11 @@ export interface Replica extends ReplicatedState {
   comparison: StateComparison | null;
   /** The digests of the most recently compared slots. */
   readonly digests: Map<Slot, DigestTally>;
-  /** Whether a majority of the voters has contradicted the state. The host should save this flag. */
-  isDiverged: boolean;
+  /** The latest slot at which the leader or a majority confirmed the state. */
+  agreedUpTo: Slot;
+  baseline: Baseline | null;
+  /** The peers that wait for a contested snapshot: the slot that each lacks, and since when. */
+  readonly snapshotWaits: Map<ReplicaId, { readonly fromSlot: Slot; readonly sinceMs: number }>;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
   /** The amount that this replica adds to its clock to stamp commands in its latest term. */
@@ -290,6 +316,11 @@ export function newReplica(
     awaitedState: null,
     comparison: null,
     digests: new Map(),
+    agreedUpTo: slotAt(0),
+    contestedSlot: null,
+    baseline: null,
+    snapshotWaits: new Map(),
+    dispute: null,
     isDiverged: false,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
@@ -354,9 +385,19 @@ export function isServing(replica: Replica, usesReadIndex = false): boolean {
   return configuration !== null && rules.mayServe(configuration, id, life, usesReadIndex);
 }
 
-/** Returns whether the replica has evidence that its state may be wrong. */
-export const isDisputed = ({ isDiverged, comparison }: Replica): boolean =>
-  isDiverged || comparison?.matches === false;
+/** Returns whether the replica must not serve clients, because it or its leader may be wrong. */
+export const isDisputed = ({ dispute, comparison }: Replica): boolean =>
+  dispute !== null || comparison?.matches === false;
+
+/** Returns whether a voter has contradicted the state, and no majority has confirmed it since. */
+export const isContested = ({ dispute, contestedSlot }: Replica): boolean =>
+  dispute !== null || contestedSlot !== null;
+
+export const evidenceOf = ({ contestedSlot, dispute, isDiverged }: Replica): Evidence => ({
+  contestedSlot: contestedSlot ?? undefined,
+  dispute: dispute ?? undefined,
+  isDiverged,
+});
 
 /**
  * Returns the replica to redirect clients to, or null if no leader is known. A non-voting replica
@@ -380,6 +421,6 @@ export function leaderHint(replica: Replica): ReplicaId | null {
 export function mayCampaign(replica: Replica): boolean {
   const { rules, log, acceptor } = replica;
   const { base, openFrom } = acceptor;
-  if (replica.isDiverged) return false;
+  if (replica.dispute !== null) return false;
   return isServing(replica) && !rules.isForgotten(log.firstUndecided, base, openFrom);
 }

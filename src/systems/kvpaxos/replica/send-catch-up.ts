@@ -2,16 +2,29 @@
 // sender's log still has them, and a snapshot otherwise.
 
 import { decidedFrom } from '../paxos/log.ts';
+import type { Command } from '../protocol/command.ts';
 import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { LocalSettings } from '../protocol/cluster-settings.ts';
+import { firstSharedSlot, retainedCommand } from './baseline.ts';
 import type { Step } from './outbox.ts';
 import { send, sendWhenDurable } from './outbox.ts';
+import type { Replica } from './replica.ts';
 import { requestSnapshotChunk, offerSnapshot, resumeSnapshot } from './snapshots.ts';
 
 /** Returns the maximum number of decided commands in one message. */
 export const catchUpBatch = ({ messageEntries = 64 }: LocalSettings): number => messageEntries;
+
+function batchFrom(replica: Replica, fromSlot: Slot): Command[] {
+  const { settings } = replica;
+  return decidedFrom(
+    (slot) => retainedCommand(replica, slot),
+    fromSlot,
+    catchUpBatch(settings),
+    scaleLimit(BATCH_UNITS, settings),
+  );
+}
 
 /** Requests the commands or snapshot chunks that this replica is missing from peer `from`. */
 export function requestCatchUp(step: Step, from: ReplicaId): void {
@@ -26,17 +39,12 @@ export function requestCatchUp(step: Step, from: ReplicaId): void {
  * compacted.
  */
 export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
-  const { log, highestRound, settings } = step.replica;
-  if (fromSlot < log.base) {
+  const { log, highestRound } = step.replica;
+  if (fromSlot < firstSharedSlot(step.replica)) {
     offerSnapshot(step, to, fromSlot);
     return;
   }
-  const commands = decidedFrom(
-    log,
-    fromSlot,
-    catchUpBatch(settings),
-    scaleLimit(BATCH_UNITS, settings),
-  );
+  const commands = batchFrom(step.replica, fromSlot);
   if (commands.length === 0) return;
   const decidedUpTo = log.firstUndecided;
   send(step, to, { kind: 'decided', fromSlot, commands, decidedUpTo, round: highestRound });
@@ -48,18 +56,13 @@ export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
  * gap and requests the slots it needs.
  */
 export function sendLatestDecisions(step: Step, to: ReplicaId): void {
-  const { log, settings } = step.replica;
-  const { base, firstUndecided } = log;
+  const { firstUndecided } = step.replica.log;
+  const base = firstSharedSlot(step.replica);
   if (base >= firstUndecided) {
     offerSnapshot(step, to, slotAt(0));
     return;
   }
-  const { length } = decidedFrom(
-    log,
-    base,
-    catchUpBatch(settings),
-    scaleLimit(BATCH_UNITS, settings),
-  );
+  const { length } = batchFrom(step.replica, base);
   sendDecided(step, to, base + length < firstUndecided ? slotAt(firstUndecided - 1) : base);
 }
 

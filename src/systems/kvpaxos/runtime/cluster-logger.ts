@@ -17,6 +17,7 @@ export class ClusterLogger {
   #settings: ClusterSettings | null = null;
   #hasDiverged = false;
   #isOutOfService = false;
+  #isDisputed = false;
 
   constructor(log: Logger, { replayGuard }: Replica) {
     this.#suspects = replayGuard?.suspects ?? new Set();
@@ -28,6 +29,7 @@ export class ClusterLogger {
     this.#logLeader(replica);
     this.#logSettings(replica);
     this.#logComparison(replica);
+    this.#logDispute(replica);
     if (this.#suspects.size > this.#loggedSuspects.size) this.#logSuspects(replica);
   }
 
@@ -60,6 +62,18 @@ export class ClusterLogger {
       this.#log(
         `this replica's state differs from ${other}; see "Repair a diverged replica" in the runbook`,
         'error',
+      );
+  }
+
+  #logDispute({ dispute }: Replica): void {
+    if (this.#isDisputed === (dispute !== null)) return;
+    this.#isDisputed = dispute !== null;
+    if (dispute === null)
+      this.#log("a majority of the voters has confirmed this replica's state", 'info');
+    else
+      this.#log(
+        "this replica's state is disputed, so it neither serves nor leads until a majority of the voters confirms it; start any stopped voters",
+        'warn',
       );
   }
 

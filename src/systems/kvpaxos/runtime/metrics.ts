@@ -23,9 +23,9 @@ const counter = (name: string, help: string, read: Metric['read']): Metric => ({
   type: 'counter',
 });
 
-/** Returns whether the leader or a majority contradicts the replica, which then serves no client. */
-export const hasDiverged = ({ isDiverged, comparison }: ReplicaStatus): boolean =>
-  isDiverged === true || comparison?.matches === false;
+/** Returns whether other voters contradict the replica, which then serves no client. */
+export const hasDiverged = ({ isDiverged, isDisputed, comparison }: ReplicaStatus): boolean =>
+  isDiverged === true || isDisputed === true || comparison?.matches === false;
 
 const METRICS: readonly Metric[] = [
   gauge('leads', '1 if this replica is the leader.', ({ role }) => Number(role === 'leader')),

@@ -13,7 +13,7 @@ import type { Settings } from '../protocol/settings.ts';
 import type { Effect, Input, TimerName } from '../replica/io.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
 import type { Replica } from '../replica/replica.ts';
-import { newReplica } from '../replica/replica.ts';
+import { evidenceOf, newReplica } from '../replica/replica.ts';
 import { isServiceQuery, ReplicaService } from '../server/service.ts';
 import type { DiskEvent, Recovery } from '../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../storage/finding.ts';
@@ -312,10 +312,10 @@ export class ReplicaServer {
   #run(callService: () => void): void {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
-      const wasDiverged = this.#replica.isDiverged;
+      const { dispute, contestedSlot } = this.#replica;
       callService();
-      const { isDiverged } = this.#replica;
-      if (isDiverged !== wasDiverged) void this.#files?.saveMetadata({ isDiverged });
+      if (this.#replica.dispute !== dispute || this.#replica.contestedSlot !== contestedSlot)
+        void this.#files?.saveMetadata(evidenceOf(this.#replica));
       this.#clusterLogger.logChanges(this.#replica);
       if (this.#replica.reads.length > 0) this.#flushSoon();
     } catch (error) {

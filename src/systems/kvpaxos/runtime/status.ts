@@ -88,6 +88,8 @@ export interface ReplicaStatus {
   readonly comparison?: StateComparison;
   /** Set while the replica is out of service, because a majority of the voters has other data. */
   readonly isDiverged?: true;
+  /** Set while the replica neither serves nor leads, until a majority confirms its data. */
+  readonly isDisputed?: true;
   /** Network counters since the replica started. */
   readonly counters: Readonly<Counters>;
   /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
@@ -196,6 +198,7 @@ export function statusOf({
     pendingSettings: Object.fromEntries(pending.map((name) => [name, requestedSettings[name]])),
     ...(comparison !== null && { comparison }),
     ...(replica.isDiverged && { isDiverged: true }),
+    ...(replica.dispute !== null && { isDisputed: true }),
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),
     marks: Object.fromEntries(marks),

@@ -10,7 +10,7 @@ import { readSettings, writeSettings } from '../protocol/codec/configuration.ts'
 import type { Owner } from '../protocol/directory-rules.ts';
 import type { Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
-import type { ChosenRange } from '../protocol/record.ts';
+import type { ChosenRange, Evidence } from '../protocol/record.ts';
 import type { RecoveryFinding } from './finding.ts';
 import type { Sectors } from './sectors.ts';
 import { padToSector, putU32, SECTOR, u32At, wideAt } from './sectors.ts';
@@ -31,7 +31,7 @@ export interface SnapshotRef {
   readonly slot: Slot;
 }
 
-export interface Manifest {
+export interface Manifest extends Evidence {
   /** The disk's owner, or null if the version that wrote the manifest did not record it. */
   readonly owner: Owner | null;
   /** The last known revision of each peer's data directory, by replica ID. */
@@ -40,8 +40,6 @@ export interface Manifest {
   readonly chosen: ChosenRange | null;
   /** See `DiskContents.settings`. */
   readonly settings?: ClusterSettings | undefined;
-  /** See `DiskContents.isDiverged`. */
-  readonly isDiverged?: boolean;
   /** The manifest's revision, which increases with every update. */
   readonly generation: number;
   /** The log is in the segments from `first` to `last`. */
@@ -96,7 +94,32 @@ function readPeerRevisions(bytes: Uint8Array, copyOffset: number): Map<number, n
   return new Map(offsets.map((at) => [bytes[at] ?? 0, u32At(bytes, at + 1)]));
 }
 
-const DIVERGED_OFFSET = 415;
+/**
+ * The byte offset of the evidence: two slots and a mark, or zeros if there is none. Version 0.5.0
+ * writes no slots, and knows only the mark `DIVERGED`.
+ */
+const EVIDENCE_OFFSET = 399;
+const [DIVERGED, DISPUTED, CONTESTED] = [1, 2, 3];
+
+function writeEvidence(writer: Writer, { contestedSlot, dispute, isDiverged }: Evidence): void {
+  const slot = dispute?.slot ?? contestedSlot;
+  if (slot === undefined) return;
+  writer.length = EVIDENCE_OFFSET;
+  writeWide(writer, slot);
+  writeWide(writer, dispute?.agreedUpTo ?? 0);
+  if (dispute === undefined) writeU8(writer, CONTESTED);
+  else writeU8(writer, isDiverged === true ? DIVERGED : DISPUTED);
+}
+
+function readEvidence(bytes: Uint8Array, copyOffset: number): Evidence {
+  const at = copyOffset + EVIDENCE_OFFSET;
+  const mark = bytes[at + 16];
+  if (mark === 0) return {};
+  const slot = slotAt(wideAt(bytes, at));
+  if (mark === CONTESTED) return { contestedSlot: slot };
+  const dispute = { slot, agreedUpTo: slotAt(wideAt(bytes, at + 8)) };
+  return { dispute, isDiverged: mark === DIVERGED };
+}
 
 /** The byte offset of the settings, which follow a byte that is 1 if they are present. */
 const SETTINGS_OFFSET = 416;
@@ -138,7 +161,7 @@ function encodeCopy(manifest: Manifest): Uint8Array {
   padToSector(writer);
   if (manifest.owner !== null) writeOwner(writer.bytes, manifest.owner);
   writePeerRevisions(writer.bytes, manifest.peerRevisions);
-  if (manifest.isDiverged === true) writer.bytes[DIVERGED_OFFSET] = 1;
+  writeEvidence(writer, manifest);
   if (manifest.settings !== undefined) {
     writer.length = SETTINGS_OFFSET;
     writeU8(writer, 1);
@@ -172,7 +195,7 @@ function readCopy(bytes: Uint8Array, at: number): Manifest | null {
     owner: readOwner(bytes, at),
     peerRevisions: readPeerRevisions(bytes, at),
     chosen: readChosen(bytes, at),
-    ...(bytes[at + DIVERGED_OFFSET] === 1 && { isDiverged: true }),
+    ...readEvidence(bytes, at),
     ...(bytes[at + SETTINGS_OFFSET] === 1 && {
       settings: readSettings(newReader(bytes.subarray(at + SETTINGS_OFFSET + 1))),
     }),

@@ -125,6 +125,8 @@ export function recoverImage(image: DiskImage): ImageRecovery {
       compactedTo,
       ...(chosen === null ? {} : { chosen }),
       ...(manifest?.isDiverged === true && { isDiverged: true }),
+      ...(manifest?.dispute !== undefined && { dispute: manifest.dispute }),
+      ...(manifest?.contestedSlot !== undefined && { contestedSlot: manifest.contestedSlot }),
       ...(manifest?.settings !== undefined && { settings: manifest.settings }),
     },
     findings,

@@ -11,7 +11,7 @@ import type { Writer } from '../../../../base/bytes.ts';
 import { newWriter } from '../../../../base/bytes.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import { recordUnits } from '../../protocol/limits.ts';
-import type { RecoveredRecord } from '../../protocol/record.ts';
+import type { Evidence, RecoveredRecord } from '../../protocol/record.ts';
 import type { Snapshot } from '../../protocol/snapshot.ts';
 import type { Slot } from '../../protocol/ids.ts';
 import { slotAt } from '../../protocol/ids.ts';
@@ -58,7 +58,7 @@ const SMALL_WRITES_MAX = 100;
 
 /** Replica state that is stored in the manifest instead of the log. */
 export type ReplicaMetadata = Partial<
-  Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings' | 'isDiverged'>
+  Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings' | keyof Evidence>
 >;
 
 export interface FileDiskState {

@@ -1,14 +1,16 @@
 // Checks that the damage of a `diverge` fault stays contained once a replica has seen evidence of
 // it. The audit remembers that evidence itself, so a replica cannot pass by forgetting it.
 
-import { majority } from '../../protocol/configuration.ts';
+import { majority, voterOf } from '../../protocol/configuration.ts';
+import { WITHHOLD_MS } from '../../replica/baseline.ts';
 import type { Effect } from '../../replica/io.ts';
 import type { Replica, StateComparison } from '../../replica/replica.ts';
 import { FIRST_QUERY_ID } from '../library-ids.ts';
 import { STRAY_KEY } from '../stray-key.ts';
 import type { ActionResult, ScheduledAction } from '../world/action.ts';
+import { newestConfiguration } from '../world/data-loss.ts';
 import type { World } from '../world/world.ts';
-import { recordFailure } from '../world/world.ts';
+import { markDisrupted, recordFailure } from '../world/world.ts';
 
 /** Describes an effect that lets a wrong state reach a peer or a client, or returns null. */
 function describeLeak(effect: Effect): string | null {
@@ -51,6 +53,39 @@ export class DivergenceAudit {
       if (isWrong && (isMismatch || isDiverged)) this.#warned.add(id);
     }
     this.#comparisons.set(id, comparison);
+    for (const { sinceMs } of replica.snapshotWaits.values()) {
+      if (action.kind === 'replica' && action.clockMs < sinceMs + WITHHOLD_MS)
+        markDisrupted(this.#world, this.#world.nowMs);
+    }
+  }
+
+  /**
+   * Withdraws a liveness failure if other faults have left some commands only in an unconfirmed
+   * snapshot of a disputed replica. No majority is healthy then, and the store must stop.
+   */
+  finish(): void {
+    const { failures, nodes, healedQuorum } = this.#world;
+    const index = failures.findIndex(({ kind }) => kind === 'liveness');
+    const configuration = newestConfiguration(nodes);
+    if (index < 0 || configuration === null) return;
+    const voters = this.#replicas
+      .filter((replica) => replica !== undefined)
+      .filter(
+        ({ id }) => voterOf(configuration, id) !== undefined && healedQuorum?.has(id) !== false,
+      );
+    const isOnlySource = ({ dispute, baseline, snapshot, log }: Replica): boolean => {
+      const oldestSlot = (baseline?.snapshot ?? snapshot)?.header.slot ?? 0;
+      if (dispute === null || oldestSlot <= dispute.agreedUpTo) return false;
+      const abreast = voters.filter(
+        (voter) => voter.log.nextToApply >= Math.min(oldestSlot, log.base),
+      );
+      const right = abreast.filter(({ store }) => !store.values.has(STRAY_KEY));
+      return (
+        abreast.every((voter) => voter.dispute !== null) &&
+        right.length < majority(configuration.voters.length)
+      );
+    };
+    if (voters.some(isOnlySource)) failures.splice(index, 1);
   }
 
   #violationOf({ id, isDiverged }: Replica, effects: readonly Effect[]): string | null {
