@@ -29,6 +29,8 @@ export interface ConnectionFlags {
   readonly key?: string;
   readonly timeout: number;
   readonly json?: boolean;
+  /** Set by the short commands that must work while clients fill the replicas. */
+  readonly isOperator?: boolean;
 }
 
 export const endpointsFlag = (): Option =>
@@ -116,7 +118,7 @@ export async function withCluster<T>(
   }
   // Imported on demand, because help and usage errors do not need the socket library.
   const { findCluster } = await import('../../systems/kvpaxos/runtime/client/cluster.ts');
-  const connection = await findCluster(endpoints, timeoutMs, key?.secret).catch(
+  const connection = await findCluster(endpoints, timeoutMs, key?.secret, flags.isOperator).catch(
     (error: unknown) => {
       if (!(error instanceof KvError)) throw error;
       throw new CliError('unreachable', error.message, '--endpoints', EXIT.internal);

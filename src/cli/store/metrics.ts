@@ -32,6 +32,7 @@ function responseFor(path: string, status: ReplicaStatus | null): readonly [numb
     case '/health':
       if (status === null) return [503, 'the replica is starting\n'];
       if (hasDiverged(status)) return [503, 'the data differs from that of other replicas\n'];
+      if (status.diskStalledSeconds !== undefined) return [503, 'the disk has stalled\n'];
       if (status.leader === null) return [503, 'no known leader\n'];
       return [200, `${status.role}; replica ${String(status.leader)} leads\n`];
     default:

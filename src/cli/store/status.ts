@@ -34,6 +34,7 @@ const COLUMNS = [
 function describeRole(status: ReplicaStatus): string {
   if (status.isDiverged === true) return 'diverged';
   if (status.isDisputed === true) return 'disputed';
+  if (status.diskStalledSeconds !== undefined) return 'stalled';
   return status.role === 'follower' && status.leader === null ? 'waiting' : status.role;
 }
 
@@ -68,9 +69,9 @@ function findLeader(statuses: Iterable<ReplicaStatus | null>): number | null {
   return null;
 }
 
-/** Returns a line for each setting that is not in effect, and one if the replica has diverged. */
+/** Returns a line for each setting that is not in effect, and for each fault of the replica. */
 function describeProblems(status: ReplicaStatus): string[] {
-  const { replica, pendingSettings = {}, configuration, comparison } = status;
+  const { replica, pendingSettings = {}, configuration, comparison, diskStalledSeconds } = status;
   const lines = Object.entries(pendingSettings).map(([name, value]) => {
     const current = configuration?.settings?.[name as keyof ClusterSettings];
     const obstacle =
@@ -79,6 +80,10 @@ function describeProblems(status: ReplicaStatus): string[] {
         : `${String(current)} is in effect until all voters agree`;
     return `replica ${String(replica)} requests ${name}: ${String(value)}, but ${obstacle}`;
   });
+  if (diskStalledSeconds !== undefined)
+    lines.push(
+      `STALLED: the disk of replica ${String(replica)} has not responded for ${String(diskStalledSeconds)} s; see "Handle a stalled disk" in the runbook`,
+    );
   if (!hasDiverged(status)) return lines;
   const reason =
     status.isDiverged === true
@@ -116,7 +121,8 @@ async function showStatus(io: Io, connection: ClusterConnection, json: boolean):
     print(io, formatTable([COLUMNS, ...rows]));
     for (const line of reachable.flatMap(describeProblems)) print(io, line);
   }
-  return leader !== null && !reachable.some(hasDiverged);
+  const hasStalled = reachable.some(({ diskStalledSeconds }) => diskStalledSeconds !== undefined);
+  return leader !== null && !hasStalled && !reachable.some(hasDiverged);
 }
 
 async function applyChange(
@@ -126,7 +132,7 @@ async function applyChange(
   successMessage: string,
 ): Promise<void> {
   const { changeCluster } = await import('../../systems/kvpaxos/runtime/client/admin.ts');
-  await withCluster(context, flags, (connection, timeoutMs) =>
+  await withCluster(context, { ...flags, isOperator: true }, (connection, timeoutMs) =>
     changeCluster(connection, request, timeoutMs),
   );
   if (flags.json === true) {
@@ -186,12 +192,12 @@ function addMember(program: Command, context: StoreContext): void {
 export function addStatus(program: Command, context: StoreContext): void {
   addConnectionOptions(program.command('status'))
     .description(
-      "show the leader, the voters and each replica's progress; exit code 1 if there is no leader or replicas have diverged",
+      "show the leader, the voters and each replica's progress; exit code 1 if there is no leader, replicas have diverged or a disk has stalled",
     )
     .addHelpText('after', examples('kvpaxos status'))
     .action(async (flags: ConnectionFlags) => {
       const { io, setExitCode } = context;
-      const isHealthy = await withCluster(context, flags, (connection) =>
+      const isHealthy = await withCluster(context, { ...flags, isOperator: true }, (connection) =>
         showStatus(io, connection, flags.json === true),
       );
       setExitCode(isHealthy ? EXIT.linearizable : EXIT.violation);

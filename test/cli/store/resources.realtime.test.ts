@@ -4,6 +4,12 @@ import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { CORRECT_RULES } from '../../../src/systems/kvpaxos/paxos/rules.ts';
+import { serveMetrics } from '../../../src/cli/store/metrics.ts';
+import { formatMetrics } from '../../../src/systems/kvpaxos/runtime/metrics.ts';
+import {
+  ClusterConnection,
+  findCluster,
+} from '../../../src/systems/kvpaxos/runtime/client/cluster.ts';
 import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
 import type { FileLayer } from '../../../src/systems/kvpaxos/runtime/files/layer.ts';
 import { NODE_LAYER } from '../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
@@ -11,7 +17,7 @@ import { ReplicaServer } from '../../../src/systems/kvpaxos/runtime/replica-serv
 import { Deployment, PATIENT } from './deployment.ts';
 
 it.skipIf(process.platform === 'win32')(
-  'a replica outlasts more connections than it has file descriptors',
+  'a replica outlasts more connections than it has file descriptors, and still admits operators',
   async () => {
     const cluster = await Deployment.create(1);
     cluster.settings = { snapshotEverySlots: 5, keepSlots: 1 };
@@ -30,6 +36,24 @@ it.skipIf(process.platform === 'win32')(
     await writeManyFiles();
     expect(cluster.log).toContain('raise the limit on open files');
 
+    // These clients know the cluster already, as after a restart of the replica, and keep retrying.
+    const operator = await findCluster(cluster.endpoint(0), PATIENT.timeout, undefined, true);
+    operator.close();
+    const retrying: ClusterConnection[] = [];
+    while (retrying.length < 20) {
+      const connection = new ClusterConnection(operator.hello);
+      retrying.push(connection);
+      await new Promise<void>((resolve) =>
+        connection.setHandlers(
+          () => undefined,
+          (_, isUp) => void (isUp || resolve()),
+        ),
+      );
+    }
+    await cluster.untilRole([0], 'leader');
+    await expect.poll(async () => (await cluster.cli.run('transfer', '0')).code, PATIENT).toBe(0);
+    for (const connection of retrying.slice(1)) connection.close();
+
     // These connections never begin a handshake, so the replica cannot refuse them.
     const silent = Array.from({ length: 80 }, () =>
       createConnection(cluster.port(0), '127.0.0.1').on('error', () => undefined),
@@ -40,6 +64,8 @@ it.skipIf(process.platform === 'win32')(
     await expect
       .poll(async () => (await cluster.connect()).get('x'), PATIENT)
       .toHaveLength(500_000);
+    await expect.poll(() => retrying[0]?.query(0, 'status', 1000), PATIENT).not.toBeNull();
+    retrying[0]?.close();
     expect(cluster.log).not.toContain('disk failed');
   },
 );
@@ -90,3 +116,35 @@ it.each([
     expect(lines.filter((line) => line.startsWith('fsync takes'))).toHaveLength(warnings);
   },
 );
+
+it('the health check, the status and the log show that the disk of an idle replica hangs', async () => {
+  const cluster = await Deployment.create(1);
+  let resume = (): void => undefined;
+  let stall = Promise.resolve();
+  // After the start, only the probe opens a file in this way.
+  const layer: FileLayer = {
+    ...NODE_LAYER,
+    open: (path) => stall.then(() => NODE_LAYER.open(path)),
+  };
+  const tell = (line: string) => void (cluster.log += line);
+  const { server } = await ReplicaServer.start(cluster.config(0), {
+    rules: CORRECT_RULES,
+    tell,
+    files: { layer },
+  });
+  onTestFinished(() => server.stop());
+  onTestFinished(() => resume());
+  onTestFinished(
+    await serveMetrics({ host: '127.0.0.1', port: cluster.port(0, 2) }, () => server.status()),
+  );
+  await expect.poll(() => cluster.health(0), PATIENT).toBe(200);
+
+  stall = new Promise((resolve) => (resume = resolve));
+  await expect.poll(() => cluster.log, PATIENT).toContain('the disk has stalled');
+  expect(await cluster.health(0)).toBe(503);
+  expect(formatMetrics(server.status())).toMatch(/^kvpaxos_disk_stalled_seconds\S+ [1-9]/m);
+  const stdout = expect.stringContaining('STALLED: the disk of replica 0') as string;
+  await expect.poll(() => cluster.cli.run('status'), PATIENT).toMatchObject({ code: 1, stdout });
+  resume();
+  await expect.poll(() => cluster.health(0), PATIENT).toBe(200);
+});

@@ -10,7 +10,7 @@ import type { SocketOptions } from 'zeromq';
 import { Context, Router } from 'zeromq';
 import type { ReplicaConfig } from './config.ts';
 import { isPowerOfTwo } from './counters.ts';
-import { hasSpareDescriptors } from './descriptors.ts';
+import { descriptorRoom } from './descriptors.ts';
 import { encodeZ85 } from './keys.ts';
 import type { Logger } from './logger.ts';
 import { STATUS_FULL } from './reconnecting.ts';
@@ -64,6 +64,11 @@ export class Authenticator {
   readonly #handler = new Router({ context: this.#context, linger: 0, sendTimeout: 0 });
   readonly #rejectionCounts: Record<ZapDomain | 'full', number> = { peer: 0, client: 0, full: 0 };
   #connectionCount = 0;
+  /**
+   * Whether the latest connection took a descriptor that is kept for operators. A handshake does not
+   * show who connects, so the replica admits the connection, and its `hello` sends a client away.
+   */
+  isFull = false;
 
   constructor({ keys, replicas }: ReplicaConfig, log: Logger) {
     const peers = replicas.flatMap(({ key }) => key ?? []);
@@ -115,7 +120,9 @@ export class Authenticator {
 
   /** Returns the ZAP status for an authenticated connection. Replicas may use the reserve. */
   #admit(key: string): string {
-    if (this.#roles.peer.has(key) || hasSpareDescriptors()) return STATUS_ALLOWED;
+    const room = this.#roles.peer.has(key) ? 'everyone' : descriptorRoom();
+    this.isFull = room !== 'everyone';
+    if (!this.isFull) return STATUS_ALLOWED;
     const count = ++this.#rejectionCounts.full;
     if (isPowerOfTwo(count)) {
       const advice = 'close idle clients, or raise the limit on open files (ulimit -n)';
@@ -124,7 +131,7 @@ export class Authenticator {
         'warn',
       );
     }
-    return String(STATUS_FULL);
+    return room === 'operators' ? STATUS_ALLOWED : String(STATUS_FULL);
   }
 
   /** Returns the role of a key, or null if the key may not connect. */

@@ -76,6 +76,11 @@ const METRICS: readonly Metric[] = [
     'Free space on the disk of the data directory.',
     ({ storage }) => storage?.diskFreeBytes,
   ),
+  gauge(
+    'disk_stalled_seconds',
+    'Age of a disk operation that has stalled, or 0.',
+    ({ diskStalledSeconds = 0 }) => diskStalledSeconds,
+  ),
   counter('decided', 'Log slots known to be decided.', ({ decidedUpTo }) => decidedUpTo),
   counter('executed', 'Log slots applied to the store.', ({ appliedUpTo }) => appliedUpTo),
   counter('frames_received', 'Network frames received.', ({ counters }) => counters.framesIn),

@@ -5,7 +5,7 @@
 
 import type { Dealer, Push } from 'zeromq';
 
-const RETRY_MS = 1000;
+export const RETRY_MS = 1000;
 
 /** The ZAP status with which a replica refuses a client for lack of file descriptors. */
 export const STATUS_FULL = 500;

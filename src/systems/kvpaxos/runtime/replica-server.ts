@@ -19,6 +19,8 @@ import type { DiskEvent, Recovery } from '../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../storage/finding.ts';
 import type { FilesOptions, OpenFiles } from './files/files.ts';
 import { openFiles } from './files/files.ts';
+import { NODE_LAYER } from './files/node-layer.ts';
+import { DiskWatchdog } from './disk-watchdog.ts';
 import { CapacityMonitor } from './capacity.ts';
 import { ClientSocket } from './client-socket.ts';
 import { isNewSoleVoter, isVoterIn, withOwner } from './bootstrap.ts';
@@ -96,6 +98,7 @@ export class ReplicaServer {
   readonly #capacity: CapacityMonitor;
   readonly #writePoller = new WritePoller();
   readonly #syncMonitor: SyncMonitor;
+  readonly #diskWatchdog: DiskWatchdog;
   readonly #startupProbe: StartupProbe;
   readonly #peers: PeerSockets;
   readonly #service: ReplicaService;
@@ -126,6 +129,9 @@ export class ReplicaServer {
       perform: (effect) => this.#perform(effect),
     });
     this.#syncMonitor = new SyncMonitor(settings.electionMs, tell);
+    this.#diskWatchdog = new DiskWatchdog(tell, () => {
+      if (!this.#hasEnded) this.#files?.probe();
+    });
     this.#capacity = new CapacityMonitor(this.#replica, config.dir, tell);
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
@@ -174,7 +180,8 @@ export class ReplicaServer {
     const { dir, cluster, replica } = this.#config;
     await this.#capacity.start();
     const { segmentBytes } = this.#capacity;
-    const options = { segmentBytes, ...this.#options.files, rules: this.#options.rules };
+    const layer = this.#diskWatchdog.watch(this.#options.files?.layer ?? NODE_LAYER);
+    const options = { segmentBytes, ...this.#options.files, layer, rules: this.#options.rules };
     const { recovery, ...files } = await openFiles(dir, report, withOwner(this.#config, options));
     this.#files = files;
     if (files.isAdopted) {
@@ -288,6 +295,8 @@ export class ReplicaServer {
       dropped: { peers: this.#peers.dropped(), clients: this.#clients.dropped },
       marks: this.#coverageCounts,
       storage: this.#capacity.status(),
+      diskStalledSeconds: this.#diskWatchdog.stalledSeconds,
+      isFull: this.#authenticator.isFull,
       upMs: nowMs() - this.#startedMs,
     };
   }
@@ -416,6 +425,7 @@ export class ReplicaServer {
     // The log has refuted the saved settings, so the next start takes those of the corrected file.
     if (reason?.kind === 'settings') await this.#files?.saveMetadata({ settings: undefined });
     await this.#files?.close();
+    this.#diskWatchdog.close();
     this.#peers.close();
     this.#clients.close();
     this.#authenticator.close();

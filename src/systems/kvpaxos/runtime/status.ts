@@ -39,6 +39,8 @@ export interface HelloResponse {
     Partial<Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>>;
   /** Set while `settings` may change without a restart of the replica. */
   readonly isProvisional?: true;
+  /** Set if the replica has room only for operators. Other clients must close a new connection. */
+  readonly isFull?: true;
   /**
    * The client endpoint of each replica, followed by `#` and its public key if the cluster uses
    * encryption.
@@ -90,6 +92,8 @@ export interface ReplicaStatus {
   readonly isDiverged?: true;
   /** Set while the replica neither serves nor leads, until a majority confirms its data. */
   readonly isDisputed?: true;
+  /** How long a disk operation has been unfinished. Omitted unless that is five seconds or more. */
+  readonly diskStalledSeconds?: number;
   /** Network counters since the replica started. */
   readonly counters: Readonly<Counters>;
   /** Number of outgoing messages dropped because a peer was slow or unreachable, by replica ID. */
@@ -122,12 +126,15 @@ export interface StatusContext {
   readonly dropped: { readonly peers: ReadonlyMap<number, number>; readonly clients: number };
   readonly marks: ReadonlyMap<CoveragePoint, number>;
   readonly storage: StorageStatus;
+  readonly diskStalledSeconds: number;
+  readonly isFull: boolean;
   readonly upMs: number;
 }
 
 function buildHello({
   config,
   format,
+  isFull,
   replica: { clusterSettings, requestedSettings },
 }: StatusContext): HelloResponse {
   const { cluster, replica, replicas } = config;
@@ -145,6 +152,7 @@ function buildHello({
     ...formats,
     settings: { sessionTtlMs, pipelineMax, ...sendableSizes(clusterSettings, requestedSettings) },
     ...(!sameSettings(clusterSettings, requestedSettings) && { isProvisional: true }),
+    ...(isFull && { isFull }),
     replicas: endpoints,
   };
 }
@@ -173,6 +181,7 @@ export function statusOf({
   dropped,
   marks,
   storage,
+  diskStalledSeconds,
   upMs,
 }: StatusContext): ReplicaStatus {
   const { id, life, log, acceptor, store, sessions, role, leader } = replica;
@@ -199,6 +208,7 @@ export function statusOf({
     ...(comparison !== null && { comparison }),
     ...(replica.isDiverged && { isDiverged: true }),
     ...(replica.dispute !== null && { isDisputed: true }),
+    ...(diskStalledSeconds > 0 && { diskStalledSeconds }),
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),
     marks: Object.fromEntries(marks),

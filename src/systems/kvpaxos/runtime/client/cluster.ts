@@ -7,6 +7,7 @@ import { replicaId } from '../../protocol/ids.ts';
 import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
 import { ANY_CLUSTER } from '../frame.ts';
 import { parseKeyedEndpoint } from '../keys.ts';
+import { REPLICA_IS_FULL } from '../reconnecting.ts';
 import type { HelloResponse, ReplicaQuery, ReplicaStatus } from '../status.ts';
 import { Connection } from './connection.ts';
 import { ConnectionMonitor } from './connection-monitor.ts';
@@ -30,6 +31,7 @@ const hasKey = ({ client }: { readonly client: string }): boolean =>
 export class ClusterConnection {
   readonly #firstHello: HelloResponse;
   readonly #keys: { readonly secretKey?: string };
+  readonly #isOperator: boolean;
   readonly #connections = new Map<number, Connection>();
   readonly #addresses: AddressBook;
   readonly #timers = new Timers<number>((id) => this.#addresses.onTimer(id), {
@@ -42,7 +44,8 @@ export class ClusterConnection {
   #onHello: OnHello = () => undefined;
   isClosed = false;
 
-  constructor(hello: HelloResponse, secretKey?: string) {
+  constructor(hello: HelloResponse, secretKey?: string, isOperator = false) {
+    this.#isOperator = isOperator;
     this.#firstHello = hello;
     this.#keys = secretKey === undefined ? {} : { secretKey };
     let isRunning = false;
@@ -75,6 +78,7 @@ export class ClusterConnection {
       cluster,
       format,
       ...this.#keys,
+      isOperator: this.#isOperator,
       onReply: (reply) => this.#onReply(replicaId(id), reply),
       onLink: (isUp) => {
         if (!isUp) this.#addresses.onDisconnected(id);
@@ -156,12 +160,14 @@ export class ClusterConnection {
 /**
  * Sends `hello` to all endpoints and connects to the cluster described by the first response.
  * `endpointList` is an array or a comma-separated string. Rejects with a `KvError` with code `fail`
- * if an argument is malformed or no replica responds.
+ * if an argument is malformed or no replica responds. An operator may use the connections that a
+ * full replica keeps free.
  */
 export async function findCluster(
   endpointList: string | readonly string[],
   timeoutMs: number,
   secretKey?: string,
+  isOperator = false,
 ): Promise<ClusterConnection> {
   assertZeromqWorks();
   const endpoints = parseEndpoints(endpointList);
@@ -184,12 +190,18 @@ export async function findCluster(
         };
         const connection = new Connection({ endpoint, ...discoveryOptions, ...keys, onRefused });
         connections.push(connection);
-        connection.query('hello', timeoutMs).then(resolve, reject);
+        connection.query('hello', timeoutMs).then((response) => {
+          if (isOperator || (response as HelloResponse | null)?.isFull !== true)
+            return resolve(response);
+          // Another endpoint may take long to answer, and an operator needs this descriptor.
+          connection.close();
+          onRefused(REPLICA_IS_FULL);
+        }, reject);
       });
       if (hello === null) throw new Error('no response');
       return hello as HelloResponse;
     });
-    return new ClusterConnection(await Promise.any(responses), secretKey);
+    return new ClusterConnection(await Promise.any(responses), secretKey, isOperator);
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EMFILE') {
       const advice = 'raise the limit (ulimit -n), or share one client within the process';

@@ -12,7 +12,7 @@ import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart } from '../frame-parts.ts';
 import { isReply } from '../../replica/inputs.ts';
 import { receiveAll } from '../receive-loop.ts';
-import { connectWithRetry, reconnect, REPLICA_IS_FULL } from '../reconnecting.ts';
+import { connectWithRetry, reconnect, REPLICA_IS_FULL, RETRY_MS } from '../reconnecting.ts';
 import { StallDetector } from '../stall-detection.ts';
 import {
   isIpv6,
@@ -31,6 +31,8 @@ export interface ConnectionOptions {
    * replica will reject.
    */
   readonly secretKey?: string;
+  /** Keeps the connection even if the replica has room only for operators. */
+  readonly isOperator?: boolean;
   /** Called with the reason when the replica rejects the handshake. */
   readonly onRefused?: (reason: string) => void;
   /** The cluster ID, or `ANY_CLUSTER` during discovery. */
@@ -82,6 +84,7 @@ export class Connection {
   /** The callbacks waiting for the response to each query. */
   readonly #pendingQueries = new Map<ReplicaQuery, Set<ResponseHandler>>();
   #isFlushScheduled = false;
+  #isWaitingForRoom = false;
   /** Whether the replica advertised CRC-32 support in its latest frame. */
   #readsCrc = false;
   #state: ConnectionState = { kind: 'connecting' };
@@ -195,12 +198,28 @@ export class Connection {
     };
     if (question === 'hello' && this.#state.kind === 'up' && answer !== null) {
       const hello = answer as HelloResponse;
+      const isNewClient = this.#state.hello === null && this.#options.isOperator !== true;
+      if (hello.isFull === true && isNewClient) return this.#waitForRoom();
       this.#setState({ kind: 'up', hello });
       this.#options.onHello?.(hello);
     }
     const handlers = this.#pendingQueries.get(question);
     this.#pendingQueries.delete(question);
     for (const handler of handlers ?? []) handler(answer);
+  }
+
+  /** Gives a full replica its descriptor back, and connects again later. */
+  #waitForRoom(): void {
+    if (this.#isWaitingForRoom || this.#dealer.closed) return;
+    this.#isWaitingForRoom = true;
+    this.#dealer.disconnect(this.#endpoint);
+    this.#setState({ kind: 'down' });
+    setTimeout(() => {
+      this.#isWaitingForRoom = false;
+      if (this.#dealer.closed) return;
+      this.#dealer.connect(this.#endpoint);
+      for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);
+    }, RETRY_MS).unref();
   }
 
   /** Queues a message. Messages from the same event loop iteration are sent together. */
@@ -247,6 +266,7 @@ export class Connection {
    * here, whereas sessions retry their own requests.
    */
   #resetConnection(): void {
+    if (this.#isWaitingForRoom) return;
     reconnect(this.#dealer, this.#endpoint);
     this.#onDisconnect();
     for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);

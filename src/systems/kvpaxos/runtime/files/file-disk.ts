@@ -24,6 +24,7 @@ import type { Directory, Segment, SpareFile } from './directory.ts';
 import {
   encodeSegmentStart,
   isSparseSegment,
+  MANIFEST,
   newSparseSpare,
   newSegment,
   newSpare,
@@ -165,6 +166,17 @@ export class FileDisk implements Disk {
     } catch (error) {
       this.#fail('writing the manifest', error);
     }
+  }
+
+  /** Syncs the manifest without changing it, so that an idle replica notices a faulty disk. */
+  probe(): void {
+    const { path, layer } = this.#directory;
+    this.#manifestUpdates = this.#manifestUpdates
+      .then(async () => {
+        const file = await layer.open(join(path, MANIFEST));
+        await file.datasync().finally(() => file.close());
+      })
+      .catch((error: unknown) => this.#fail('syncing the manifest', error));
   }
 
   /** Waits until all queued writes have completed or failed. */

@@ -85,6 +85,8 @@ export interface OpenFiles {
    * `minChange`.
    */
   readonly saveMetadata: (metadata: ReplicaMetadata, minChange?: number) => Promise<void>;
+  /** Starts a sync that changes nothing. A failure is reported like that of a write. */
+  readonly probe: () => void;
   /** Waits until all queued writes have completed or failed. */
   readonly settled: () => Promise<void>;
   /** Waits for all queued writes, then closes the files and releases the directory lock. */
@@ -354,6 +356,7 @@ export async function openFiles(
       isWriting: () => disk.isWriting,
       peerRevisions: state.manifest.peerRevisions,
       saveMetadata: (metadata, minChange) => disk.saveMetadata(metadata, minChange),
+      probe: () => disk.probe(),
       settled,
       close,
     };
