@@ -66,6 +66,7 @@ const SCENARIOS_WITHOUT_MUTANT: Readonly<Record<string, string>> = {
   'replace-under-load':
     'No rule selects the slot that a member must reach, or makes it catch up after a snapshot.',
   'lease-taken-back': 'No rule can read the requested lease. A source patch restores the bug.',
+  'disputed-replica-leads': 'No rule controls disputes. A source patch restores the bug.',
   'abandoned-snapshot-transfer': 'No rule controls when a snapshot transfer is given up.',
 };
 

@@ -1,22 +1,26 @@
-import { expect, it } from 'vitest';
-import { restoreEntry } from '../../../../src/systems/kvpaxos/kv/apply.ts';
+import { describe, expect, it } from 'vitest';
 import { clientId, replicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import type { Settings } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
+import { strayDigest, addStrayKey } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
+import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import type { SmallCluster } from './small-cluster.ts';
 import {
   deliverAll,
+  feed,
   fireTimer,
+  settle,
   newWriter,
   isolate,
   replicaOf,
+  restart,
   sendRequest,
   smallCluster,
   startEmpty,
 } from './small-cluster.ts';
 
-function startCluster(voters = 3) {
-  const cluster = smallCluster(voters);
-  // The lab's own comparison would end the test before the replicas make theirs.
-  for (const replica of cluster.replicas) replica.isWatched = false;
+function startCluster(voters = 3, settings: Partial<Settings> = {}) {
+  const cluster = smallCluster(voters, { settings });
+  cluster.invariants.injectedDigest = strayDigest();
   fireTimer(cluster, 0, 'election');
   const { write } = newWriter(cluster, 0, true);
   const runForASecond = () => {
@@ -38,7 +42,7 @@ it.each([
   const { cluster, runForASecond } = startCluster();
   runForASecond();
   expect(matches(cluster)).toEqual([undefined, true, true]);
-  restoreEntry(replicaOf(cluster, id).store, 'stray', 'value');
+  addStrayKey(replicaOf(cluster, id).store);
   runForASecond();
   expect(matches(cluster)).toEqual(expected);
 });
@@ -50,7 +54,7 @@ function divergedCluster(
 ) {
   const { cluster, runForASecond } = startCluster(voters);
   cluster.route = route;
-  for (const id of ids) restoreEntry(replicaOf(cluster, id).store, 'stray', 'value');
+  for (const id of ids) addStrayKey(replicaOf(cluster, id).store);
   runForASecond();
   return { cluster, runForASecond };
 }
@@ -115,4 +119,145 @@ it('a lagging follower compares its state when it reaches the slot of the digest
   fireTimer(cluster, 0, 'heartbeat');
   expect(replicaOf(cluster, 2).comparison).toEqual(comparison);
   expect(comparison?.slot).toBeLessThan(replicaOf(cluster, 2).log.nextToApply);
+});
+
+const idsWhere = ({ replicas }: SmallCluster, test: (replica: Replica) => boolean) =>
+  replicas.filter(test).map(({ id }) => id);
+const leaders = (cluster: SmallCluster) => idsWhere(cluster, ({ role }) => role.kind === 'leader');
+const disputed = (cluster: SmallCluster) => idsWhere(cluster, ({ dispute }) => dispute !== null);
+const wrong = (cluster: SmallCluster) =>
+  idsWhere(cluster, ({ store }) => store.values.has('stray'));
+
+/** Connects only the given replicas, and fires their timers in that order for six seconds. */
+function runOnly(cluster: SmallCluster, ...ids: number[]) {
+  const others = idsWhere(cluster, ({ id }) => !ids.includes(id));
+  cluster.route = isolate(...others);
+  for (let count = 0; count < 60; count++) {
+    cluster.nowMs += 100;
+    for (const id of [...ids, ...others]) {
+      const timer = replicaOf(cluster, id).role.kind === 'leader' ? 'heartbeat' : 'election';
+      feed(cluster, id, { kind: 'timer', timer });
+      settle(cluster);
+    }
+  }
+}
+
+describe('a tie between the leader 0 and the follower 2, while replica 1 lags behind the log', () => {
+  function tie(wrongId: number) {
+    const started = startCluster(3, { snapshotEverySlots: 4, keepSlots: 2 });
+    const { cluster, runForASecond } = started;
+    cluster.route = isolate(1);
+    runForASecond();
+    addStrayKey(replicaOf(cluster, wrongId).store);
+    runForASecond();
+    runForASecond();
+    expect([leaders(cluster), disputed(cluster)]).toEqual([[0], [2]]);
+    return started;
+  }
+
+  it.each([
+    [2, []],
+    [2, [0]],
+    [2, [2]],
+    [2, [0, 2]],
+    [0, []],
+    [0, [0]],
+    [0, [2]],
+  ])('ends against the wrong replica %i after a restart of %j', (wrongId, restarted) => {
+    const { cluster } = tie(wrongId);
+    for (const id of restarted) restart(cluster, id);
+    runOnly(cluster, 2, 0);
+    expect(leaders(cluster)).toEqual([0]);
+    runOnly(cluster, 2, 0, 1);
+    for (const select of [wrong, disputed, outOfService])
+      expect(select(cluster)).toEqual([wrongId]);
+    expect(readStray(cluster, 1, 'here')).toMatchObject({ kind: 'reply', result: null });
+  });
+
+  it.each([
+    [0, []],
+    [2, []],
+    [2, [0]],
+  ])(
+    'lets the others serve without the wrong replica %i after a restart of %j',
+    (wrongId, restarted) => {
+      const { cluster } = tie(wrongId);
+      for (const id of restarted) restart(cluster, id);
+      runOnly(cluster, 2 - wrongId, 1);
+      for (const id of [2 - wrongId, 1])
+        expect(readStray(cluster, id, 'here')).toMatchObject({ kind: 'reply', result: null });
+    },
+  );
+
+  it.each([false, true])(
+    'does not spread the state of a wrong follower (restarted: %s)',
+    (isRestarted) => {
+      const { cluster } = tie(2);
+      if (isRestarted) restart(cluster, 2);
+      runOnly(cluster, 2, 1);
+      expect([wrong(cluster), disputed(cluster)]).toEqual([[2], [2]]);
+      expect(leaders(cluster)).toEqual(isRestarted ? [] : [1]);
+    },
+  );
+
+  it('keeps the follower from leading when a transfer reaches it', () => {
+    const { cluster } = tie(2);
+    const message = { kind: 'transfer', ballot: replicaOf(cluster, 0).acceptor.promised } as const;
+    feed(cluster, 2, { kind: 'message', from: replicaId(0), message });
+    settle(cluster);
+    expect(leaders(cluster)).toEqual([0]);
+  });
+
+  it('prevents the removal of the only voter that can end it', () => {
+    const { cluster } = tie(2);
+    const change = { kind: 'remove', replica: replicaId(1) } as const;
+    sendRequest(cluster, 0, { kind: 'change', client: clientId(7), request: 2, change });
+    expect(cluster.replies.at(-1)).toMatchObject({
+      reason: expect.stringContaining('diverged') as string,
+    });
+  });
+
+  it('postpones snapshots and keeps the baseline only while there is room', () => {
+    const { cluster, runForASecond } = tie(2);
+    const leader = replicaOf(cluster, 0);
+    const { snapshot } = leader;
+    runForASecond();
+    expect(leader.snapshot).toBe(snapshot);
+    leader.capacity = { ...leader.capacity, logUnits: 4 * leader.logUnits };
+    runForASecond();
+    expect(leader.snapshot).not.toBe(snapshot);
+    expect(leader.baseline).toBeNull();
+  });
+});
+
+it.each([3, 5])(
+  'a bare majority of %i voters recovers after a wrong leader has disputed each',
+  (voters) => {
+    const { cluster } = divergedCluster([0], voters, (envelope) =>
+      envelope.message.kind === 'nack' ? null : envelope,
+    );
+    const ids = [1, 2, 3].slice(0, (voters + 1) / 2);
+    for (const id of ids) restart(cluster, id, {}, null);
+    expect(disputed(cluster)).toHaveLength(voters - 1);
+    runOnly(cluster, ...ids);
+    for (const id of ids)
+      expect(readStray(cluster, id, 'here')).toMatchObject({ kind: 'reply', result: null });
+  },
+);
+
+it('a match before the disputed slot does not end a dispute', () => {
+  const { cluster } = divergedCluster([2], 3, isolate(1));
+  for (const id of [0, 2]) restart(cluster, id, {}, null);
+  fireTimer(cluster, 0, 'election');
+  expect(replicaOf(cluster, 2).comparison).toMatchObject({ slot: 0, matches: true });
+  expect(disputed(cluster)).toEqual([2]);
+  runOnly(cluster, 0, 2);
+  expect(disputed(cluster)).toEqual([]);
+});
+
+it('a leader of five steps down when its only two followers agree against it', () => {
+  const { cluster } = divergedCluster([0], 5, isolate(3, 4));
+  expect(leaders(cluster)).toEqual([]);
+  runOnly(cluster, 0, 1, 2, 3);
+  expect([leaders(cluster), disputed(cluster)]).toEqual([[expect.any(Number)], [0]]);
 });

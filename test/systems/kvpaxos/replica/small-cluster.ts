@@ -27,7 +27,7 @@ import {
 import type { Effect, Input } from '../../../../src/systems/kvpaxos/replica/io.ts';
 import type { CoveragePoint } from '../../../../src/systems/kvpaxos/replica/coverage-points.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
-import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
+import { evidenceOf, newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import { step } from '../../../../src/systems/kvpaxos/replica/step.ts';
 import type { Format } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { liveRecords } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
@@ -164,23 +164,24 @@ export function durableChosenRange(
   return tracker.advance();
 }
 
-/** Restarts a replica from its disk, optionally with other settings in its file. */
+/** Restarts a replica from its disk, optionally with other settings or without a checkpoint. */
 export function restart(
   cluster: SmallCluster,
   replicaIndex: number,
   changed: Partial<Settings> = {},
+  chosen = durableChosenRange(cluster, replicaIndex),
 ): void {
   const { id, peers, rules, settings, requestedSettings, acceptor, snapshot, life } = replicaOf(
     cluster,
     replicaIndex,
   );
-  const chosen = durableChosenRange(cluster, replicaIndex);
   const identity = { kind: 'identity', replica: id, life, base: acceptor.base } as const;
   const disk = {
     records: [identity, ...liveRecords(acceptor)],
     snapshot,
     compactedTo: slotAt(0),
     isDoubtful: false,
+    ...evidenceOf(replicaOf(cluster, replicaIndex)),
     ...(chosen === null ? {} : { chosen }),
   };
   cluster.replicas[replicaIndex] = newReplica(id, peers, rules, {

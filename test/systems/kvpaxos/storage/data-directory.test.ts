@@ -1,9 +1,10 @@
 // Tests the file storage in a real directory.
 
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import {
   formatFiles,
   inspectFiles,
@@ -38,6 +39,24 @@ describe('data directory', () => {
       code: 'formatted',
       path,
     });
+  });
+
+  test('each kind of evidence against the state survives reopening, until it is cleared', async () => {
+    const path = await makeTemporaryDirectory();
+    await formatFiles(path, INITIAL_CONTENTS, SMALL_SEGMENTS);
+    const dispute = { slot: slotAt(2 ** 40), agreedUpTo: slotAt(7) };
+    const none = { contestedSlot: undefined, dispute: undefined, isDiverged: false };
+    // Version 0.5.0 wrote only the mark of a diverged replica, so its slots read as zeros.
+    const released = { dispute: { slot: slotAt(0), agreedUpTo: slotAt(0) }, isDiverged: true };
+    let files = await openFiles(path, ignore, SMALL_SEGMENTS);
+    for (const evidence of [{ contestedSlot: slotAt(3) }, { dispute }, released, {}]) {
+      await files.saveMetadata({ ...none, ...evidence });
+      await files.close();
+      expect((await readFile(join(path, 'manifest')))[415] === 1).toBe(evidence === released);
+      files = await openFiles(path, ignore, SMALL_SEGMENTS);
+      expect({ ...none, ...files.recovery.contents }).toMatchObject({ ...none, ...evidence });
+    }
+    await files.close();
   });
 
   test('makeDirectory syncs the parent of every directory that it creates', async () => {

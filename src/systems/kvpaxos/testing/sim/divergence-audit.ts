@@ -5,6 +5,7 @@ import { majority, voterOf } from '../../protocol/configuration.ts';
 import { WITHHOLD_MS } from '../../replica/baseline.ts';
 import type { Effect } from '../../replica/io.ts';
 import type { Replica, StateComparison } from '../../replica/replica.ts';
+import { isDisputed } from '../../replica/replica.ts';
 import { FIRST_QUERY_ID } from '../library-ids.ts';
 import { STRAY_KEY } from '../stray-key.ts';
 import type { ActionResult, ScheduledAction } from '../world/action.ts';
@@ -61,7 +62,8 @@ export class DivergenceAudit {
 
   /**
    * Withdraws a liveness failure if other faults have left some commands only in an unconfirmed
-   * snapshot of a disputed replica. No majority is healthy then, and the store must stop.
+   * snapshot of a disputed replica, or have made it the only voter. Nobody can confirm its state
+   * then, and the store must stop.
    */
   finish(): void {
     const { failures, nodes, healedQuorum } = this.#world;
@@ -85,7 +87,8 @@ export class DivergenceAudit {
         right.length < majority(configuration.voters.length)
       );
     };
-    if (voters.some(isOnlySource)) failures.splice(index, 1);
+    const hasNoWitness = configuration.voters.length === 1 && voters.some(isDisputed);
+    if (hasNoWitness || voters.some(isOnlySource)) failures.splice(index, 1);
   }
 
   #violationOf({ id, isDiverged }: Replica, effects: readonly Effect[]): string | null {

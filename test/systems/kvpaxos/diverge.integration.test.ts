@@ -1,0 +1,49 @@
+// Checks that divergence cases pass on the store, and fail if a line that contains a dispute is removed.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import {
+  DEFAULT_LIMITS,
+  generateScenario,
+  newGenerator,
+} from '../../../src/lab/generate/generate.ts';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
+import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { EXTENDED_STORE_CASES } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { KVPAXOS_DIRECTORY } from '../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+
+function divergenceCases(replicas: number, length: number) {
+  const faults = [...FAULT_KINDS, 'diverge'] as const;
+  const generator = newGenerator({ ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas, faults });
+  return Array.from({ length }, (_, index) => generateScenario(generator, 1, index));
+}
+
+it('the store passes divergence cases with three and five voters', () => {
+  for (const scenario of [...divergenceCases(3, 60), ...divergenceCases(5, 20)]) {
+    const outcome = simulate(scenario, CORRECT_STORE.code, { hash: false });
+    expect([checkRun(outcome).verdict, outcome.failures]).toEqual(['linearizable', []]);
+  }
+});
+
+const BUGS = [
+  ['a mismatch opens no dispute', 'replica/compare-states.ts', '!matches', 'false'],
+  ['a restart ends a dispute', 'replica/step.ts', 'disk.dispute ?? null', 'null'],
+  ['a disputed snapshot is sent', 'replica/baseline.ts', 'each.header.slot <= lastSlot', 'true'],
+] as const;
+
+it('divergence cases detect the bugs that let a disputed state spread', async () => {
+  const mutants = BUGS.map(([name, path, expression, text]) => {
+    const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').indexOf(expression);
+    expect(start, name).toBeGreaterThan(0);
+    return { name, path, start, end: start + expression.length, text };
+  });
+  const cases = divergenceCases(3, 60);
+  const signatures = [];
+  for await (const result of searchMutants(mutants, cases.length, cases))
+    signatures.push(result.as);
+  expect(signatures).toEqual(BUGS.map(() => 'invariant:same-state'));
+});
