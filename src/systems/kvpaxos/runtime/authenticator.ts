@@ -127,7 +127,7 @@ export class Authenticator {
     if (isPowerOfTwo(count)) {
       const advice = 'close idle clients, or raise the limit on open files (ulimit -n)';
       this.#log(
-        `refused a client to keep file descriptors free (${String(count)} so far); ${advice}`,
+        `refusing new clients to keep file descriptors free (${String(count)} connections so far); ${advice}`,
         'warn',
       );
     }

@@ -5,18 +5,34 @@
 
 import type { Dealer, Push } from 'zeromq';
 
-export const RETRY_MS = 1000;
+const RETRY_MS = 1000;
 
 /** The ZAP status with which a replica refuses a client for lack of file descriptors. */
 export const STATUS_FULL = 500;
 export const REPLICA_IS_FULL =
   "the replica has too many connections; close idle clients, or raise the replica's limit on open files";
 
+/** The sockets that have no connection until their next retry. Disconnecting one would throw. */
+const waitingSockets = new WeakSet<Dealer | Push>();
+
 /** Replaces the connection with a new one, discarding any buffered messages. */
 export function reconnect(socket: Dealer | Push, endpoint: string): void {
-  if (socket.closed) return;
+  if (socket.closed || waitingSockets.has(socket)) return;
   socket.disconnect(endpoint);
   socket.connect(endpoint);
+}
+
+/** Closes the connection, so that a full replica gets its descriptor back, and connects again later. */
+export function reconnectLater(socket: Dealer, endpoint: string, onRetry: () => void): void {
+  if (socket.closed || waitingSockets.has(socket)) return;
+  waitingSockets.add(socket);
+  socket.disconnect(endpoint);
+  setTimeout(() => {
+    waitingSockets.delete(socket);
+    if (socket.closed) return;
+    socket.connect(endpoint);
+    onRetry();
+  }, RETRY_MS).unref();
 }
 
 /**

@@ -186,7 +186,8 @@ export async function findCluster(
       const hello = await new Promise((resolve, reject) => {
         const onRefused = (reason: string): void => {
           rejections.add(reason);
-          reject(new Error(reason));
+          // A burst of clients takes the operators' descriptors only until they have been sent away.
+          if (!isOperator || reason !== REPLICA_IS_FULL) reject(new Error(reason));
         };
         const connection = new Connection({ endpoint, ...discoveryOptions, ...keys, onRefused });
         connections.push(connection);

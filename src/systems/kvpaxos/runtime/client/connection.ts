@@ -12,7 +12,7 @@ import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart } from '../frame-parts.ts';
 import { isReply } from '../../replica/inputs.ts';
 import { receiveAll } from '../receive-loop.ts';
-import { connectWithRetry, reconnect, REPLICA_IS_FULL, RETRY_MS } from '../reconnecting.ts';
+import { connectWithRetry, reconnect, reconnectLater, REPLICA_IS_FULL } from '../reconnecting.ts';
 import { StallDetector } from '../stall-detection.ts';
 import {
   isIpv6,
@@ -84,7 +84,6 @@ export class Connection {
   /** The callbacks waiting for the response to each query. */
   readonly #pendingQueries = new Map<ReplicaQuery, Set<ResponseHandler>>();
   #isFlushScheduled = false;
-  #isWaitingForRoom = false;
   /** Whether the replica advertised CRC-32 support in its latest frame. */
   #readsCrc = false;
   #state: ConnectionState = { kind: 'connecting' };
@@ -199,27 +198,16 @@ export class Connection {
     if (question === 'hello' && this.#state.kind === 'up' && answer !== null) {
       const hello = answer as HelloResponse;
       const isNewClient = this.#state.hello === null && this.#options.isOperator !== true;
-      if (hello.isFull === true && isNewClient) return this.#waitForRoom();
+      if (hello.isFull === true && isNewClient) {
+        reconnectLater(this.#dealer, this.#endpoint, () => this.#resendQueries());
+        return this.#onDisconnect();
+      }
       this.#setState({ kind: 'up', hello });
       this.#options.onHello?.(hello);
     }
     const handlers = this.#pendingQueries.get(question);
     this.#pendingQueries.delete(question);
     for (const handler of handlers ?? []) handler(answer);
-  }
-
-  /** Gives a full replica its descriptor back, and connects again later. */
-  #waitForRoom(): void {
-    if (this.#isWaitingForRoom || this.#dealer.closed) return;
-    this.#isWaitingForRoom = true;
-    this.#dealer.disconnect(this.#endpoint);
-    this.#setState({ kind: 'down' });
-    setTimeout(() => {
-      this.#isWaitingForRoom = false;
-      if (this.#dealer.closed) return;
-      this.#dealer.connect(this.#endpoint);
-      for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);
-    }, RETRY_MS).unref();
   }
 
   /** Queues a message. Messages from the same event loop iteration are sent together. */
@@ -266,9 +254,12 @@ export class Connection {
    * here, whereas sessions retry their own requests.
    */
   #resetConnection(): void {
-    if (this.#isWaitingForRoom) return;
     reconnect(this.#dealer, this.#endpoint);
     this.#onDisconnect();
+    this.#resendQueries();
+  }
+
+  #resendQueries(): void {
     for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);
   }
 
