@@ -136,6 +136,8 @@ const holdingFault = (replicas: number): fc.Arbitrary<Fault> =>
     forMs: ms,
   });
 
+const plainKind = fc.constantFrom('second-start', 'move', 'diverge');
+
 function timedFault(replicas: number): fc.Arbitrary<Fault> {
   const replica = fc.nat({ max: replicas - 1 });
   const timed = { atMs: ms, forMs: ms };
@@ -187,11 +189,7 @@ function timedFault(replicas: number): fc.Arbitrary<Fault> {
       ...timed,
     }),
     holdingFault(replicas),
-    plainObject({
-      kind: fc.constantFrom('second-start', 'move', 'diverge'),
-      target: replica,
-      ...timed,
-    }),
+    plainObject({ kind: plainKind, target: replica, ...timed }),
     plainObject({
       kind: fc.constant('reconfigure' as const),
       change: membershipChange(replicas),

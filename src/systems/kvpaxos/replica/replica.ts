@@ -284,6 +284,12 @@ const LEAF_ENTRIES_MAX = 256;
 
 const DISTANT_PAST = Number.NEGATIVE_INFINITY;
 
+const initialCapacity = (settings: Settings): Capacity => ({
+  quotaBytes: settings.quotaBytes ?? Infinity,
+  logUnits: scaleLimit(LOG_UNITS, settings),
+  clientBytes: Infinity,
+});
+
 /** Creates a replica. Its first input must be `start`. */
 export function newReplica(
   id: ReplicaId,
@@ -324,11 +330,7 @@ export function newReplica(
     isDiverged: false,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
-    capacity: {
-      quotaBytes: settings.quotaBytes ?? Infinity,
-      logUnits: scaleLimit(LOG_UNITS, settings),
-      clientBytes: Infinity,
-    },
+    capacity: initialCapacity(settings),
     role: { kind: 'follower' },
     leader: null,
     heardAtMs: DISTANT_PAST,
