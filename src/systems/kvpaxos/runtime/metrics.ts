@@ -23,9 +23,9 @@ const counter = (name: string, help: string, read: Metric['read']): Metric => ({
   type: 'counter',
 });
 
-/** Returns whether the leader or a majority contradicts the replica, which then serves no client. */
-export const hasDiverged = ({ isDiverged, comparison }: ReplicaStatus): boolean =>
-  isDiverged === true || comparison?.matches === false;
+/** Returns whether other voters contradict the replica, which then serves no client. */
+export const hasDiverged = ({ isDiverged, isDisputed, comparison }: ReplicaStatus): boolean =>
+  isDiverged === true || isDisputed === true || comparison?.matches === false;
 
 const METRICS: readonly Metric[] = [
   gauge('leads', '1 if this replica is the leader.', ({ role }) => Number(role === 'leader')),
@@ -75,6 +75,11 @@ const METRICS: readonly Metric[] = [
     'disk_free_bytes',
     'Free space on the disk of the data directory.',
     ({ storage }) => storage?.diskFreeBytes,
+  ),
+  gauge(
+    'disk_stalled_seconds',
+    'Age of a disk operation that has stalled, or 0.',
+    ({ diskStalledSeconds = 0 }) => diskStalledSeconds,
   ),
   counter('decided', 'Log slots known to be decided.', ({ decidedUpTo }) => decidedUpTo),
   counter('executed', 'Log slots applied to the store.', ({ appliedUpTo }) => appliedUpTo),

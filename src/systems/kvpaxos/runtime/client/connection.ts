@@ -12,7 +12,7 @@ import { curveClientOptions, parseKeyedEndpoint, newKeyPair } from '../keys.ts';
 import { decodeParts, encodePart } from '../frame-parts.ts';
 import { isReply } from '../../replica/inputs.ts';
 import { receiveAll } from '../receive-loop.ts';
-import { connectWithRetry, reconnect, REPLICA_IS_FULL } from '../reconnecting.ts';
+import { connectWithRetry, reconnect, reconnectLater, REPLICA_IS_FULL } from '../reconnecting.ts';
 import { StallDetector } from '../stall-detection.ts';
 import {
   isIpv6,
@@ -31,6 +31,8 @@ export interface ConnectionOptions {
    * replica will reject.
    */
   readonly secretKey?: string;
+  /** Keeps the connection even if the replica has room only for operators. */
+  readonly isOperator?: boolean;
   /** Called with the reason when the replica rejects the handshake. */
   readonly onRefused?: (reason: string) => void;
   /** The cluster ID, or `ANY_CLUSTER` during discovery. */
@@ -195,6 +197,11 @@ export class Connection {
     };
     if (question === 'hello' && this.#state.kind === 'up' && answer !== null) {
       const hello = answer as HelloResponse;
+      const isNewClient = this.#state.hello === null && this.#options.isOperator !== true;
+      if (hello.isFull === true && isNewClient) {
+        reconnectLater(this.#dealer, this.#endpoint, () => this.#resendQueries());
+        return this.#onDisconnect();
+      }
       this.#setState({ kind: 'up', hello });
       this.#options.onHello?.(hello);
     }
@@ -249,6 +256,10 @@ export class Connection {
   #resetConnection(): void {
     reconnect(this.#dealer, this.#endpoint);
     this.#onDisconnect();
+    this.#resendQueries();
+  }
+
+  #resendQueries(): void {
     for (const query of this.#pendingQueries.keys()) this.#sendQuery(query);
   }
 

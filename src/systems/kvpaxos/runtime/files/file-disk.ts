@@ -11,7 +11,7 @@ import type { Writer } from '../../../../base/bytes.ts';
 import { newWriter } from '../../../../base/bytes.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import { recordUnits } from '../../protocol/limits.ts';
-import type { RecoveredRecord } from '../../protocol/record.ts';
+import type { Evidence, RecoveredRecord } from '../../protocol/record.ts';
 import type { Snapshot } from '../../protocol/snapshot.ts';
 import type { Slot } from '../../protocol/ids.ts';
 import { slotAt } from '../../protocol/ids.ts';
@@ -24,6 +24,7 @@ import type { Directory, Segment, SpareFile } from './directory.ts';
 import {
   encodeSegmentStart,
   isSparseSegment,
+  MANIFEST,
   newSparseSpare,
   newSegment,
   newSpare,
@@ -58,7 +59,7 @@ const SMALL_WRITES_MAX = 100;
 
 /** Replica state that is stored in the manifest instead of the log. */
 export type ReplicaMetadata = Partial<
-  Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings' | 'isDiverged'>
+  Pick<Manifest, 'peerRevisions' | 'chosen' | 'settings' | keyof Evidence>
 >;
 
 export interface FileDiskState {
@@ -165,6 +166,17 @@ export class FileDisk implements Disk {
     } catch (error) {
       this.#fail('writing the manifest', error);
     }
+  }
+
+  /** Syncs the manifest without changing it, so that an idle replica notices a faulty disk. */
+  probe(): void {
+    const { path, layer } = this.#directory;
+    this.#manifestUpdates = this.#manifestUpdates
+      .then(async () => {
+        const file = await layer.open(join(path, MANIFEST));
+        await file.datasync().finally(() => file.close());
+      })
+      .catch((error: unknown) => this.#fail('syncing the manifest', error));
   }
 
   /** Waits until all queued writes have completed or failed. */
