@@ -25,9 +25,9 @@ const CAMPAIGN = [
   '--workers',
   '1',
   '--system',
-  join(import.meta.dirname, 'fixtures/stable-local-reads.ts'),
+  join(import.meta.dirname, 'fixtures/simulated-only.ts'),
 ];
-const SIZE = ['--findings', '1', '--cases', '80', '--seed', '1', '--out', 'found'];
+const SIZE = ['--findings', '1', '--cases', '80', '--seed', '11', '--out', 'found'];
 
 /** A fake commit hash that does not exist in the test repository. */
 const EARLIER_COMMIT = 'fedcba987654';
@@ -57,7 +57,7 @@ it.skipIf(missing('git'))(
     expect(cli.read('found/report.html')).toMatch(commitPattern);
     await cli.run('report', SCENARIO, '--out', 'one.html');
     expect(cli.read('one.html')).toMatch(commitPattern);
-    await cli.run('replay', SCENARIO, '--report', 'two.html');
+    await cli.run('replay', SCENARIO, '--host', 'sim', '--report', 'two.html');
     expect(cli.read('two.html')).toMatch(commitPattern);
   },
 );
@@ -116,7 +116,7 @@ it.skipIf(missing('git'))(
       if (text.includes('found')) stop.abort();
     });
     const overrides = { listenForInterrupt: () => stop.signal, stderr };
-    await cli.runWith(overrides, ...CAMPAIGN, '--cases', '85', '--seed', '1', '--out', 'cut');
+    await cli.runWith(overrides, ...CAMPAIGN, '--cases', '40', '--seed', '11', '--out', 'cut');
     const path = 'cut/campaign.json';
     const { commits = [] } = parseCampaign(cli.read(path), path);
     const state = 'cut/progress.json';

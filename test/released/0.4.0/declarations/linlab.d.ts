@@ -137,7 +137,9 @@ interface CrashPoint {
 interface CrashFields extends ReplicaFaultFields {
   readonly point?: CrashPoint;
 }
-interface Faults {
+// Added after the release: `Faults` is an open interface, to which later versions add kinds.
+type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge'>;
+interface Faults extends LaterFaults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;

@@ -153,7 +153,9 @@ interface PointField {
   readonly point?: CrashPoint;
 }
 interface CrashFields extends ReplicaFaultFields$1, PointField {}
-interface Faults {
+// Added after the release: `Faults` is an open interface, to which later versions add kinds.
+type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge'>;
+interface Faults extends LaterFaults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;
