@@ -10,6 +10,7 @@ import { refusingExports } from '../loader/builtins.ts';
 import { createEnv } from './environment-variables.ts';
 import { socketError } from './errors.ts';
 import { createGlobalObject } from './global-object.ts';
+import { HEAP_BYTES } from './heap.ts';
 import { convertIfPath } from '../fs/host-paths.ts';
 import { LINUX_PROCESS } from './linux.ts';
 import type { SimulatedProcess } from '../process.ts';
@@ -57,8 +58,8 @@ function createOutput(owner: SimulatedProcess, fd: number): Writable {
 
 const memoryUsage = (): object => ({
   rss: 64 * MEGABYTE,
-  heapTotal: 32 * MEGABYTE,
-  heapUsed: 16 * MEGABYTE,
+  heapTotal: HEAP_BYTES.total,
+  heapUsed: HEAP_BYTES.used,
   external: 0,
   arrayBuffers: 0,
 });

@@ -9,6 +9,7 @@ import { refuseUnlistedFunctions } from '../loader/builtins.ts';
 import { replaceDirectories } from './environment-variables.ts';
 import { replaceFiles } from '../fs/files.ts';
 import { routeRealGlobals, variablesOf } from './global-object.ts';
+import { replaceHeapStatistics } from './heap.ts';
 import { replaceInternalTimers } from './internals.ts';
 import { replaceWindowsFiles } from './linux.ts';
 import { replaceMessagePorts } from './message-ports.ts';
@@ -107,6 +108,7 @@ export function installReplacements(): void {
   replaceInternalTimers();
   replaceBackgroundWork();
   replaceSharedState();
+  replaceHeapStatistics();
   replaceTimestamps();
   replaceDirectories();
   confineContexts();
