@@ -156,7 +156,7 @@ const allow = {
   ],
   'src/report': [CHECKER_API, 'src/(base|platform|lab)'],
   'src/schemas': [CHECKER_API, 'src/(base|lab)'],
-  'src/builtin': [CHECKER_API, 'src/(lab|report|schemas|systems)'],
+  'src/builtin': [CHECKER_API, 'src/(platform|lab|report|schemas|systems)'],
   'src/runner': [
     'checker/src/(|page/|text/)index.ts',
     'src/(base|platform|lab|report|schemas|builtin|systems/(maelstrom|process))',
@@ -270,7 +270,7 @@ module.exports = {
       from: {
         path: '^(src|checker/src)/',
         pathNot:
-          '^(src/index[.]ts|src/lab/(generate|shrink)|src/systems/([^/]+[.]ts|transactions)|checker/src/race)(/|$)',
+          '^(src/index[.]ts|src/builtin/deployed|src/lab/(generate|shrink)|src/systems/([^/]+[.]ts|transactions)|checker/src/race)(/|$)',
       },
       to: { path: 'node_modules/fast-check' },
     },

@@ -108,6 +108,7 @@ describe('command-line arguments', () => {
       expected: 'linearizable',
     });
     expect(systems.length).toBeGreaterThanOrEqual(7);
+    expect(systems.pop()).toMatchObject({ name: 'kvpaxos:deployed', hosts: ['sim', 'live'] });
     const names = systems.map(({ name }) => name);
     for (const { name, expected, cites, shows, twinOf } of systems.slice(1)) {
       if (expected === 'violation') {

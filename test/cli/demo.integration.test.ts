@@ -32,6 +32,8 @@ describe('linlab demo', () => {
   it('passes unmodified kvpaxos over ZeroMQ, catches the mutant and explains its failure, however few cases fit in the time', async () => {
     const { code, stdout } = await cli.run('demo', '--time', '0.001');
     expect(stdout).toContain('✓ unmodified kvpaxos passed, and the mutant was caught');
+    expect(stdout).toMatch(/✓ kvpaxos:deployed on sim: .*\n✓ kvpaxos:deployed on live: /);
+    expect(existsSync(join(cli.folder, 'reports/demo/deployed/sim.json'))).toBe(true);
     expect(stdout).toContain('Verdict: violation');
     expect(stdout).toContain('reports/demo/report.html');
     expect(existsSync(join(cli.folder, 'reports/demo/report.html'))).toBe(true);
@@ -43,10 +45,11 @@ describe('linlab demo', () => {
     const overrides = { listenForInterrupt: (): AbortSignal => AbortSignal.abort() };
     const textResult = await cli.runWith(overrides, 'demo', '--host', 'sim');
     expect(textResult.code).toBe(130);
-    expect(textResult.stdout).toContain('interrupted; part 2 of 2, the mutant, did not run');
+    expect(textResult.stdout).toContain('interrupted; part 3 of 3, the mutant, did not run');
     const json = await cli.runWith(overrides, 'demo', '--host', 'sim', '--json');
     expect(parseJsonOutput(json)).toMatchObject({
       format: 'linlab/demo@1',
+      deployed: [],
       planted: null,
       ok: false,
     });

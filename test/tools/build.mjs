@@ -18,6 +18,8 @@ const manifest = manifestOf(root);
 
 /** Modules that are started or bundled by path at run time. */
 const ENTRIES = [
+  'builtin/deployed/client',
+  'builtin/deployed/replica-main',
   'cli/linlab',
   'cli/kvpaxos',
   'cli/check-main',

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import completions from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 import { printable } from 'linlab/porcupine/text';
-import type { SystemUnderTest } from '../../lab/run/system.ts';
+import type { SystemSummary } from '../../builtin/systems.ts';
 import type { Context } from '../io/context.ts';
 import { examples } from './help.ts';
 import type { Io } from '../io/io.ts';
@@ -41,7 +41,7 @@ function listInputFiles(io: Io): string[] {
 /** Adds the `completion` command. It completes only the commands that `program` already has. */
 export function addCompletion(program: Command, { io }: Context): void {
   const root = completions(program, { completionCommandName: 'completion' });
-  let systems: readonly SystemUnderTest[] = [];
+  let systems: readonly SystemSummary[] = [];
   for (const command of program.commands) {
     if (command.name() === 'completion') {
       command

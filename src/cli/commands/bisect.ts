@@ -7,7 +7,7 @@ import { formatScenario } from '../../builtin/formats.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { BisectOutput } from '../../schemas/output.ts';
 import { defaultHost } from '../../lab/run/system.ts';
-import { findSystem } from '../../builtin/systems.ts';
+import { findSystem, loadBuiltInSystem } from '../../builtin/systems.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { bisect } from '../bisect/bisect.ts';
 import { isLinlabRepository, probeCommit } from '../bisect/probe.ts';
@@ -57,7 +57,7 @@ async function runBisect(
   const worktree = await Worktree.open(io.cwd, io.env, signal);
   try {
     const specifier = flags.system ?? scenario.expected?.system ?? 'kvpaxos';
-    const builtIn = findSystem(specifier);
+    const builtIn = await loadBuiltInSystem(specifier);
     if (builtIn !== undefined) checkScenarioNames(io, scenario, builtIn);
     const system = systemForCheckout(io, worktree.root, specifier);
     // A system that fails to load from the working tree may still load on other commits.

@@ -1,6 +1,7 @@
-// `linlab demo` has two parts. First, unmodified kvpaxos passes over real sockets. Then linlab finds
-// a mutant's bug in the simulator, shrinks the failure, confirms it over ZeroMQ and explains it.
-// Both parts are bounded by cases, so the result does not depend on the machine's speed.
+// `linlab demo` has three parts. First, the protocol of kvpaxos passes over real sockets. Second, the
+// deployed store passes two fixed scenarios. Then linlab finds a mutant's bug in the simulator, shrinks
+// the failure, confirms it over ZeroMQ and explains it. Every part is bounded by cases, so the result
+// does not depend on the machine's speed.
 
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
@@ -24,6 +25,8 @@ import { describeConfirmed, describeSize, colorVerdict, verdictCounts } from '..
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { newProgressView } from '../output/progress.ts';
 import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
+import type { DeployedResult } from './demo-deployed.ts';
+import { testDeployed } from './demo-deployed.ts';
 
 export interface DemoFlags {
   readonly seed: number;
@@ -126,17 +129,20 @@ function mutantSystem(): KvpaxosSystem {
 export interface DemoOutput {
   readonly format: 'linlab/demo@1';
   readonly sound: CampaignOutput;
+  /** The runs of the deployed store, up to the first that did not pass. */
+  readonly deployed: readonly DeployedResult[];
   /**
    * The campaign against the mutant, or null if the demo was interrupted before that campaign
    * started.
    */
   readonly planted: CampaignOutput | null;
-  /** True if unmodified kvpaxos passed and the mutant was caught. */
+  /** True if unmodified kvpaxos and the deployed store passed, and the mutant was caught. */
   readonly ok: boolean;
 }
 
 interface DemoResults {
   readonly unmodified: FinishedCampaign;
+  readonly deployed: readonly DeployedResult[];
   readonly mutated: FinishedCampaign | null;
   readonly interrupted: boolean;
 }
@@ -154,7 +160,7 @@ async function testUnmodified(
     const secondsMax = casesMax === null ? time : null;
     const length = casesMax === null ? `${String(time)} s of` : String(casesMax);
     if (flags.json !== true)
-      printStderr(io, `1 of 2: unmodified kvpaxos on ${host}, ${length} generated cases`);
+      printStderr(io, `1 of 3: unmodified kvpaxos on ${host}, ${length} generated cases`);
     const campaign = await runPhase(io, signal, flags, { ...phase, casesMax, secondsMax });
     const { cases, verdicts } = campaign.result;
     const isTooShort = verdicts.linearizable === cases && !hasPassed(campaign);
@@ -162,17 +168,20 @@ async function testUnmodified(
   }
 }
 
-async function runBothPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
+async function runPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
   const signal = io.listenForInterrupt();
   const printsText = flags.json !== true;
   const mutant = mutantSystem();
   const unmodified = await testUnmodified(io, signal, flags);
   if (printsText) printPhase(io, hasPassed(unmodified), unmodified);
-  if (signal.aborted) return { unmodified, mutated: null, interrupted: true };
+  if (signal.aborted) return { unmodified, deployed: [], mutated: null, interrupted: true };
+  if (printsText) printStderr(io, '\n2 of 3: the server and client that users deploy');
+  const deployed = await testDeployed(io, signal, `${flags.out}/deployed`, printsText);
+  if (signal.aborted) return { unmodified, deployed, mutated: null, interrupted: true };
   if (printsText)
     printStderr(
       io,
-      `\n2 of 2: simulated cases on a mutant with one broken rule: ${mutant.description}`,
+      `\n3 of 3: simulated cases on a mutant with one broken rule: ${mutant.description}`,
     );
   const mutated = await runPhase(io, signal, flags, {
     system: mutant,
@@ -185,34 +194,45 @@ async function runBothPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
   const caught = isCaught(mutated);
   if (printsText) print(io, caught ? `✓ ${mutant.name}: caught` : `✗ ${mutant.name}: NOT caught`);
   if (printsText) printFinding(io, mutated);
-  return { unmodified, mutated, interrupted: signal.aborted };
+  return { unmodified, deployed, mutated, interrupted: signal.aborted };
 }
 
-function printConclusion(io: Io, { unmodified, mutated, interrupted }: DemoResults): void {
+/** Describes the first part that did not have its expected result, or returns null. */
+function findProblem({ unmodified, deployed, mutated }: DemoResults): string | null {
+  if (!hasPassed(unmodified)) return 'unmodified kvpaxos did not pass';
+  if (deployed.some(({ verdict }) => verdict !== 'linearizable'))
+    return 'the deployed store did not pass; see part 2 of 3';
+  return mutated !== null && isCaught(mutated) ? null : 'the mutant was not caught';
+}
+
+function printConclusion(io: Io, results: DemoResults): void {
   const colors = colorsFor(io, io.stdout);
-  if (interrupted) {
-    const part = mutated === null ? '; part 2 of 2, the mutant, did not run' : ' in part 2 of 2';
+  if (results.interrupted) {
+    const part =
+      results.mutated === null ? '; part 3 of 3, the mutant, did not run' : ' in part 3 of 3';
     return print(io, colorVerdict(colors, 'unknown', `interrupted${part}`));
   }
-  if (hasPassed(unmodified) && mutated !== null && isCaught(mutated)) {
-    return print(
-      io,
-      colorVerdict(colors, 'linearizable', 'unmodified kvpaxos passed, and the mutant was caught'),
-    );
-  }
-  const reason = hasPassed(unmodified)
-    ? 'the mutant was not caught'
-    : 'unmodified kvpaxos did not pass';
-  print(io, colorVerdict(colors, 'violation', reason));
+  const problem = findProblem(results);
+  if (problem !== null) return print(io, colorVerdict(colors, 'violation', problem));
+  print(
+    io,
+    colorVerdict(colors, 'linearizable', 'unmodified kvpaxos passed, and the mutant was caught'),
+  );
 }
 
 export async function demoCommand({ io }: Context, flags: DemoFlags): Promise<ExitCode> {
-  const results = await runBothPhases(io, flags);
-  const { unmodified, mutated, interrupted } = results;
-  const ok = hasPassed(unmodified) && mutated !== null && isCaught(mutated);
+  const results = await runPhases(io, flags);
+  const { unmodified, deployed, mutated, interrupted } = results;
+  const ok = findProblem(results) === null;
   if (flags.json === true) {
     const planted = mutated?.output ?? null;
-    const output: DemoOutput = { format: 'linlab/demo@1', sound: unmodified.output, planted, ok };
+    const output: DemoOutput = {
+      format: 'linlab/demo@1',
+      sound: unmodified.output,
+      deployed,
+      planted,
+      ok,
+    };
     printJson(io, output);
   } else printConclusion(io, results);
   const log = (text: string): void =>
@@ -222,5 +242,6 @@ export async function demoCommand({ io }: Context, flags: DemoFlags): Promise<Ex
   if (phases.some(({ closeResult }) => closeResult.problem !== null)) return EXIT.internal;
   if (interrupted) return EXIT.interrupted;
   if (ok) return EXIT.linearizable;
-  return campaignVerdict(unmodified.output) === 'violation' ? EXIT.violation : EXIT.unknown;
+  const verdicts = [campaignVerdict(unmodified.output), ...deployed.map(({ verdict }) => verdict)];
+  return verdicts.includes('violation') ? EXIT.violation : EXIT.unknown;
 }

@@ -9,7 +9,7 @@ import { formatScenario } from '../../builtin/formats.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { narrateRun } from '../../builtin/reports.ts';
-import { findSystem } from '../../builtin/systems.ts';
+import { exportFor, findSystem } from '../../builtin/systems.ts';
 import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { writeText } from '../../runner/files.ts';
@@ -55,11 +55,12 @@ function importLines(
     return JSON.stringify(relativePath.split('/')[0] === '..' ? relativePath : `./${relativePath}`);
   };
   if (findSystem(system) !== undefined) {
+    const provider = exportFor(system);
     return [
-      `import { ${names}, findSystem } from 'linlab';`,
+      `import { ${names}, ${provider.name} } from 'linlab';`,
       "import { expect, it } from 'vitest';",
       '',
-      `const system = findSystem(${name});`,
+      `const system = ${provider.call};`,
     ];
   }
   if (isMaelstromCommand(system)) {

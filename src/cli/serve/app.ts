@@ -87,8 +87,8 @@ function systemOf(config: ServerConfig, name: string): string | null {
 
 /** Whether the system offers no choice of replay host. */
 function hasOneHost({ userHosts = [] }: ServerConfig, name: string): boolean {
-  if (findSystem(name) !== undefined) return false;
-  return isMaelstromCommand(name) || !userHosts.includes('zeromq');
+  const hosts = findSystem(name)?.hosts ?? userHosts;
+  return isMaelstromCommand(name) || !hosts.includes('zeromq');
 }
 
 async function loadCampaignDetails(

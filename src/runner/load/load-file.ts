@@ -160,9 +160,7 @@ async function resolveSystem(
     const text = `${file} was written for a user-defined system. Specify the system's module with --system FILE.ts.`;
     throw new CliError('system', text, file);
   }
-  const system = findSystem(name);
-  if (system !== undefined) return system;
-  if (isMaelstromCommand(name)) return loadSystem(io, name);
+  if (findSystem(name) !== undefined || isMaelstromCommand(name)) return loadSystem(io, name);
   const text = `${file} needs the system ${name}, which is not built in. Specify the system's module with --system FILE.ts.`;
   throw new CliError('system', text, file);
 }

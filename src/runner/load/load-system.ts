@@ -16,7 +16,7 @@ import { expectUncaughtErrors, withUncaughtError } from './uncaught.ts';
 import {
   adoptVariant,
   BUILT_IN_SYSTEMS,
-  findSystem,
+  loadBuiltInSystem,
   withDefaultWorkload,
 } from '../../builtin/systems.ts';
 
@@ -128,7 +128,7 @@ export async function loadSystem(
   io: Pick<Workspace, 'cwd'>,
   name: string,
 ): Promise<SystemUnderTest> {
-  const builtIn = findSystem(name);
+  const builtIn = await loadBuiltInSystem(name);
   if (builtIn !== undefined) return builtIn;
   if (isMaelstromCommand(name)) return loadMaelstromSystem(io, name);
   if (MODULE_EXTENSION.test(name)) return importSystem(io, name);

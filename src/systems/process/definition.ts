@@ -305,7 +305,7 @@ export interface ProcessDefinition<
   readonly readyWithinMs?: number;
   /**
    * Prepares a new cluster once all nodes are ready, for example by creating tables. `connect`,
-   * `perform`, `state` and `reset` receive the result as `node.context`. Default: none.
+   * `perform`, `leader`, `state` and `reset` receive the result as `node.context`. Default: none.
    */
   readonly setup?: (nodes: readonly TargetNode[]) => Context | Promise<Context>;
   /** Releases the result of `setup` before the cluster is stopped. Default: none. */
@@ -329,7 +329,9 @@ export interface ProcessDefinition<
    * Returns the ID of the current leader, or null if there is none. Scenarios number the nodes
    * starting from the leader at the start of the run. Default: node 0 is treated as the leader.
    */
-  readonly leader?: (nodes: readonly TargetNode[]) => number | null | Promise<number | null>;
+  readonly leader?: (
+    nodes: readonly (TargetNode & { readonly context?: Context })[],
+  ) => number | null | Promise<number | null>;
   /**
    * The time it takes to replace an unavailable leader, in milliseconds. Generated faults last
    * longer than this. Default: `1000` if `leader` or `failover` is set, otherwise `0`.

@@ -1,0 +1,158 @@
+// The store that users deploy, defined as a system under test like any other Node.js server.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import fc from 'fast-check';
+import type { KvOutput } from 'linlab/porcupine';
+import { kvModel } from 'linlab/porcupine';
+import type { SystemUnderTest } from '../../lab/run/system.ts';
+import { bundleSource } from '../../platform/source-bundle.ts';
+import { defineSystem } from '../../systems/define.ts';
+import type { OperationOf } from '../../systems/definition.ts';
+import { Aborted } from '../../systems/definition.ts';
+import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
+import type { KvClient, KvError } from '../../systems/kvpaxos/runtime/client/connect.ts';
+import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
+import { importClient } from '../../systems/node-system.ts';
+import { fresh } from '../../systems/operations.ts';
+import type { ClusterNode, NodeAddress } from '../../systems/process/definition.ts';
+import type * as Client from './client.ts';
+import { DEPLOYED } from './summary.ts';
+
+/** The client gives up before linlab does, so that its own account of the outcome is checked. */
+const CLIENT_TIMEOUT_MS = 3000;
+const STATUS_TIMEOUT_MS = 500;
+
+/** The time to start or to recover. It allows for real processes on a heavily loaded machine. */
+export const PROGRESS_WITHIN_MS = 30_000;
+
+const key = fc.constantFrom('x', 'y');
+
+const OPERATIONS = {
+  get: { key, read: fc.constantFrom('leader', 'here') },
+  put: { key, value: fresh() },
+  append: { key, value: fresh() },
+  cas: { key, from: fresh(), to: fresh() },
+  delete: { key },
+};
+
+/** A source checkout uses bundles, because every start of a process would load some 150 files. */
+function moduleUrl(name: 'client' | 'replica-main'): URL {
+  if (!import.meta.url.endsWith('.ts')) return new URL(`${name}.js`, import.meta.url);
+  return pathToFileURL(bundleSource(`src/builtin/deployed/${name}.ts`, `kvpaxos-${name}`));
+}
+
+const endpointsOf = ({ host, ports }: NodeAddress): { client: string; peer: string } => ({
+  client: `tcp://${host}:${String(ports['client'])}`,
+  peer: `tcp://${host}:${String(ports['peer'])}`,
+});
+
+function configOf(node: ClusterNode): ReplicaConfig {
+  return {
+    cluster: '3f1c5a7be2d94c06',
+    replica: node.id,
+    dir: node.dir,
+    voters: node.nodes.map(({ id }) => id),
+    replicas: node.nodes.map((peer) => ({ id: peer.id, ...endpointsOf(peer) })),
+    listen: endpointsOf(node),
+    // With the defaults, no case would be long enough to save or transfer a snapshot.
+    settings: { snapshotEverySlots: 16, keepSlots: 4 },
+  };
+}
+
+/**
+ * This file records that a node has been ready. It is outside the node's disk, because a replica that
+ * has lost its data must not be initialized again.
+ */
+const markerOf = ({ dir }: ClusterNode): string => `${dir}.started`;
+
+function argumentsOf(node: ClusterNode): string[] {
+  const config = JSON.stringify(configOf(node));
+  return existsSync(markerOf(node)) ? [config] : [config, '--init'];
+}
+
+/** Waits until the cluster serves a read, and returns a connection for status queries. */
+async function awaitService(
+  { connect, findCluster }: typeof Client,
+  nodes: readonly NodeAddress[],
+): Promise<ClusterConnection> {
+  const endpoints = nodes.map((node) => endpointsOf(node).client);
+  const client = await connect({ endpoints, timeoutMs: PROGRESS_WITHIN_MS });
+  try {
+    await client.get('x');
+  } catch (cause) {
+    throw new Error(`the replicas started, but served no read: ${String(cause)}`, { cause });
+  } finally {
+    await client.close();
+  }
+  return findCluster(endpoints, PROGRESS_WITHIN_MS);
+}
+
+/** Queries the replicas as `kvpaxos status` does. Returns null unless exactly one of them leads. */
+async function findLeader(cluster: ClusterConnection): Promise<number | null> {
+  const statuses = await cluster.statuses(STATUS_TIMEOUT_MS);
+  const [leader, rival] = [...statuses.values()].filter((status) => status?.role === 'leader');
+  return leader && !rival ? leader.replica : null;
+}
+
+function send(
+  client: KvClient,
+  operation: OperationOf<typeof OPERATIONS>,
+): Promise<KvOutput | void> {
+  switch (operation.kind) {
+    case 'get':
+      return client.get(operation.key, { read: operation.read });
+    case 'put':
+    case 'append':
+      return client[operation.kind](operation.key, operation.value);
+    case 'cas':
+      return client.cas(operation.key, operation.from, operation.to);
+    case 'delete':
+      return client.delete(operation.key);
+  }
+}
+
+/**
+ * Returns the built-in system `kvpaxos:deployed`: three replicas of `linlab/replica` with clients of
+ * `linlab/client`, including their sockets, timers and files. It runs on `sim` and `live`.
+ *
+ * @example
+ * ```ts
+ * await testSystem(deployedStore());
+ * ```
+ */
+export function deployedStore(): SystemUnderTest {
+  const clientUrl = moduleUrl('client').href;
+  const loadClient = (): Promise<typeof Client> => importClient(clientUrl, import.meta.url);
+  return defineSystem({
+    name: DEPLOYED.name,
+    description: DEPLOYED.description,
+    model: kvModel,
+    operations: OPERATIONS,
+    nodes: 3,
+    role: 'r',
+    ports: ['client', 'peer'],
+    node: { entry: moduleUrl('replica-main'), args: argumentsOf },
+    ready: (node) => writeFileSync(markerOf(node), ''),
+    readyWithinMs: PROGRESS_WITHIN_MS,
+    progressWithinMs: PROGRESS_WITHIN_MS,
+    timeoutMs: CLIENT_TIMEOUT_MS + 500,
+    setup: async (nodes) => awaitService(await loadClient(), nodes),
+    teardown: (cluster) => cluster.close(),
+    leader: ([node]) => (node?.context ? findLeader(node.context) : null),
+    connect: async (node) =>
+      (await loadClient()).connect({
+        endpoints: [endpointsOf(node).client],
+        timeoutMs: CLIENT_TIMEOUT_MS,
+      }),
+    close: (client) => client.close(),
+    async perform({ client }, operation) {
+      try {
+        return (await send(client, operation)) ?? null;
+      } catch (error) {
+        const { code, message } = error as KvError;
+        throw code === 'fail' ? new Aborted(message) : error;
+      }
+    },
+  });
+}
