@@ -66,13 +66,19 @@ export class FileContent {
 
   read(offset: number, length: number): Buffer {
     const result = Buffer.alloc(Math.max(0, Math.min(length, this.size - offset)));
-    for (let done = 0; done < result.length;) {
+    this.readInto(offset, result);
+    return result;
+  }
+
+  /** Fills `target` up to the end of the file, and returns the number of bytes read. */
+  readInto(offset: number, target: Buffer): number {
+    const part = target.subarray(0, Math.max(0, this.size - offset)).fill(0);
+    for (let done = 0; done < part.length;) {
       const [pageIndex, from] = locatePage(offset + done);
-      const page = this.#pages.get(pageIndex);
-      page?.copy(result, done, from);
+      this.#pages.get(pageIndex)?.copy(part, done, from);
       done += PAGE - from;
     }
-    return result;
+    return part.length;
   }
 
   write(offset: number, bytes: Buffer): void {

@@ -97,7 +97,7 @@ export function read(caller: Caller, descriptor: number, target: Buffer, wanted?
   const file = fileOf(caller, descriptor, 'read');
   if (isDirectory(file.inode)) throw fileError('EISDIR', 'read');
   if ((file.flags & O_WRONLY) !== 0) throw fileError('EBADF', 'read');
-  const count = file.inode.content.read(position ?? file.position, target.length).copy(target);
+  const count = file.inode.content.readInto(position ?? file.position, target);
   if (position === null) file.position += count;
   return count;
 }
