@@ -6,10 +6,13 @@ import { FilesError } from '../../systems/kvpaxos/runtime/files/error.ts';
 import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/start-replica.ts';
 import { startReplica } from '../../systems/kvpaxos/runtime/start-replica.ts';
 
+/** Every start scans the whole segment. A small one is quick to scan, and a long case fills it. */
+const FIRST_SEGMENT_BYTES = 64 << 10;
+
 /** Does the work of `kvpaxos init`, unless a start that crashed has already finished it. */
 async function initialize(config: ReplicaConfig): Promise<void> {
   try {
-    await formatReplica(config);
+    await formatReplica(config, { segmentBytes: FIRST_SEGMENT_BYTES });
   } catch (error) {
     if (!(error instanceof FilesError) || error.code !== 'formatted') throw error;
   }

@@ -52,7 +52,9 @@ function findMissingEvidence(scenario: Scenario, outcome: RunOutcome): string | 
   if (unappliedFaults(scenario, outcome).length > 0) return 'a planned fault did not occur';
   const faultMs = Math.min(...outcome.faultPeriods.map(({ fromMs }) => fromMs));
   const earlier = operationsOf(outcome.history.filter(({ time = 0 }) => time < faultMs));
-  const hasWrite = earlier.some(({ input, output }) => input.kind !== 'get' && output === null);
+  const hasWrite = earlier.some(
+    (operation) => operation.input.kind !== 'get' && 'output' in operation,
+  );
   return hasWrite ? null : 'no write was acknowledged in time';
 }
 
