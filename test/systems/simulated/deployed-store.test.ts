@@ -1,7 +1,8 @@
 // Runs the server and client that users deploy, in the simulator and as real processes.
 
+import fs from 'node:fs';
 import v8 from 'node:v8';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { runSmokeTest, SMOKE_TESTS } from '../../../src/builtin/deployed/smoke-tests.ts';
 import { NODE_LAYER } from '../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
 import { Disk } from '../../../src/systems/simulated/fs/disk.ts';
@@ -48,6 +49,18 @@ it("the store's file layer makes new directories, file contents and renames dura
     renamed: { changes: 1, files: [] },
     synced: { changes: 0, files: [] },
   });
+});
+
+it("a user other than root can write beside a simulated node's directory", async () => {
+  const { geteuid } = process;
+  onTestFinished(() => void Object.assign(process, { geteuid }));
+  process.geteuid = () => 54_321;
+  const exists = await runSimulated(async ({ sharedDisk }) => {
+    sharedDisk.mount('/linlab/r0', new Disk());
+    await fs.promises.writeFile('/linlab/r0.started', '');
+    return fs.existsSync('/linlab/r0.started');
+  });
+  expect(exists).toBe(true);
 });
 
 it("heap statistics, which a replica's status includes, are the same in every simulation", async () => {

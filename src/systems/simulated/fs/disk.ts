@@ -3,6 +3,7 @@
 
 import { constants, lstatSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
+import process from 'node:process';
 import type { Inode } from '../../process/power/tree.ts';
 import { FILE_TYPE, InodeTree } from '../../process/power/tree.ts';
 import { fileError } from '../runtime/errors.ts';
@@ -73,12 +74,13 @@ export class Disk {
     return disk;
   }
 
-  /** Makes another disk appear at a path, whose parent directories are created. */
+  /** Makes another disk appear at a path. Its new parents belong to the user, as for real nodes. */
   mount(path: string, disk: Disk): void {
+    const uid = process.geteuid?.() ?? 0;
     let directory = this.tree.root;
     for (const name of path.split('/').slice(1)) {
       const inode =
-        directory.entries.get(name) ?? this.tree.createInode(FILE_TYPE.directory | 0o755, 0, 0);
+        directory.entries.get(name) ?? this.tree.createInode(FILE_TYPE.directory | 0o755, uid, 0);
       if (!directory.entries.has(name)) this.tree.setEntry(directory, name, inode);
       directory = inode;
     }
