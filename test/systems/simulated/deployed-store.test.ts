@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import v8 from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
 import { runSmokeTest, SMOKE_TESTS } from '../../../src/builtin/deployed/smoke-tests.ts';
+import { FIRST_PROBE_PROCESS } from '../../../src/lab/scenario/size.ts';
 import { NODE_LAYER } from '../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
 import { Disk } from '../../../src/systems/simulated/fs/disk.ts';
 import { Learned } from '../../../src/systems/simulated/learned.ts';
@@ -15,7 +16,8 @@ it.each(SMOKE_TESTS)('the deployed store is linearizable on $host when $title', 
   expect(judgement.verdict, judgement.explanation).toBe('linearizable');
   if (test.host !== 'sim') return;
   // Retries and status queries eventually dislodge a stuck message, so only virtual time reveals it.
-  const prompt = history.filter(({ type, time = Infinity }) => type === 'ok' && time < 100);
+  const planned = history.filter((event) => event.process < FIRST_PROBE_PROCESS);
+  const prompt = planned.filter(({ type, time = Infinity }) => type === 'ok' && time < 100);
   expect(prompt).toHaveLength(test.scenario.clients.flatMap(({ operations }) => operations).length);
 });
 
