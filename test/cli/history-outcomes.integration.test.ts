@@ -24,7 +24,7 @@ describe.each([
     [2, "--outcomes 'E42=MEANING'", AMBIGUOUS, []],
     [1, 'read', AMBIGUOUS, ['--outcomes', 'E42=missing']],
     [0, 'linearizable', AMBIGUOUS, ['--outcomes', 'E42=unknown']],
-    [2, "--outcomes 'VOID=missing'", `${HEADER}read,VOID,0,1,\nwrite,1,2,3,`, []],
+    [1, "--outcomes 'VOID=missing'", `${HEADER}read,VOID,0,1,\nwrite,1,2,3,`, []],
     [2, 'No operation was checked', `${HEADER}write,1,0,1,timeout`, []],
     [2, '--initial 0', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, []],
     [0, 'linearizable', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', '0']],

@@ -2,6 +2,8 @@
 
 import { checkable } from '../formats/index.ts';
 import type { HistoryFile, HistoryOf, ModelName, Note } from '../formats/index.ts';
+import { outcomesFlag } from '../formats/outcomes.ts';
+import { findUnwritten } from '../formats/placeholders.ts';
 import { checkOperations } from '../index.ts';
 
 const STATES_MAX = 20_000;
@@ -51,12 +53,20 @@ export function suggestEventual({ model }: HistoryFile): Note[] {
   return [{ count: 1, text }];
 }
 
+/** Suggests `--outcomes` for a result that the harness may have recorded in place of a value. */
+function suggestOutcome(history: HistoryFile): Note[] {
+  const result = findUnwritten(history);
+  if (result === undefined) return [];
+  const text = `hint: a result that nothing wrote is checked as data. If it stands for no value, use ${outcomesFlag(result, 'missing')}, or =unknown for an error`;
+  return [{ count: 1, text }];
+}
+
 export function collectHints(history: HistoryFile, anomaly: string | null): Note[] {
   const { operations, initial } = history;
   if (operations.length === 0) return [{ count: 0, text: 'operations: was anything recorded?' }];
-  if (anomaly === null || initial !== undefined) return [];
-  const example = suggestInitialValue(history, anomaly);
-  if (example === undefined) return [];
+  if (anomaly === null) return [];
+  const example = initial === undefined ? suggestInitialValue(history, anomaly) : undefined;
+  if (example === undefined) return suggestOutcome(history);
   const text = `hint: if the object had an initial value, specify it, for example with --initial ${example}`;
-  return [{ count: 1, text }];
+  return [{ count: 1, text }, ...suggestOutcome(history)];
 }

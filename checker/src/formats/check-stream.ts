@@ -7,11 +7,9 @@ import type {
   TransactionEvent,
 } from '../index.ts';
 import { HistoryError, checkTransactions } from '../index.ts';
-import { FormatError } from './format-error.ts';
 import type { Note, OrderBy, Tally } from './history-file.ts';
 import { newTally } from './history-file.ts';
 import { orderEvents } from './order.ts';
-import { meaningOf } from './spellings.ts';
 import type { RecordedTransactionEvent } from './transaction-history.ts';
 import { parseTransactions } from './transaction-history.ts';
 
@@ -48,30 +46,8 @@ function* rearrange<T>(events: Iterable<T>, ranks: readonly number[]): Generator
 
 type NotedResult = IsolationResult & { readonly notes: readonly Note[] };
 
-/** Throws `FormatError` if the value that a register read, and nothing wrote, spells "no value". */
-function rejectPlaceholder({ anomalies }: IsolationResult, name: string): void {
-  const [{ summary = '', transactions: [reader] = [] } = {}, other] = anomalies;
-  if (anomalies[0]?.name !== 'never-written' || other !== undefined) return;
-  for (const [, key, value] of reader?.steps ?? []) {
-    if (
-      typeof value !== 'string' ||
-      !['none', 'missing'].includes(meaningOf(value, String(key)) ?? '')
-    )
-      continue;
-    const text = JSON.stringify(value);
-    if (![value, text].some((shown) => summary.includes(`wrote ${shown} `))) continue;
-    throw new FormatError(
-      name,
-      { line: reader?.line ?? 1, column: 1 },
-      `the result ${text}, which nothing wrote`,
-      `nil (null) for an absent key. If the result stands for one, use --initial '${text}'.`,
-    );
-  }
-}
-
 /** A proof covers only the events that were checked, so a skipped read withdraws it. */
-function withNotes(result: IsolationResult, name: string, tally: Tally): NotedResult {
-  rejectPlaceholder(result, name);
+function withNotes(result: IsolationResult, tally: Tally): NotedResult {
   const weaken = (verdict: IsolationVerdict): IsolationVerdict =>
     verdict === 'valid' && tally.mayHideReads() ? 'no-anomaly-found' : verdict;
   const levels = Object.fromEntries(
@@ -89,7 +65,7 @@ export function checkTransactionText(
   try {
     const tally = newTally();
     const events = requireLineOrder(parseTransactions(open(), name, tally), options.order);
-    return withNotes(checkTransactions(events, options), name, tally);
+    return withNotes(checkTransactions(events, options), tally);
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
     if (!(error instanceof OutOfOrder || error instanceof HistoryError)) throw error;
@@ -105,5 +81,5 @@ export function checkTransactionText(
     tally,
   ).map(({ at }) => at);
   const events = rearrange(parseTransactions(open(), name, newTally()), ranks);
-  return withNotes(checkTransactions(events, options), name, tally);
+  return withNotes(checkTransactions(events, options), tally);
 }

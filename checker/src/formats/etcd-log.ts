@@ -64,18 +64,22 @@ function parseLine({ line, at, part: source, from }: SourceLine): ProcessEvent |
     type,
     f,
     key: undefined,
-    ...toValueOrError(parseValueAndError(source, begin, begin + value.length)),
+    ...toValueOrError(type, parseValueAndError(source, begin, begin + value.length)),
     at: at + offset - from,
   });
   return /^\d+$/.test(process) ? parse() : namedEvent(process.replace(/^:|"/g, ''), type, f, parse);
 }
 
-/** Treats a keyword in the value position, such as `:timed-out`, as the event's error. */
-function toValueOrError({
-  value: form,
-  error,
-}: Pick<RawEvent, 'value' | 'error'>): Pick<RawEvent, 'value' | 'error'> {
+/** Treats a keyword such as `:timed-out` in place of an unsuccessful event's value as its error. */
+function toValueOrError(
+  type: RawEvent['type'],
+  { value: form, error }: Pick<RawEvent, 'value' | 'error'>,
+): Pick<RawEvent, 'value' | 'error'> {
   const isError =
-    form !== null && typeof form === 'object' && !isList(form) && form.kind === 'keyword';
+    (type === 'fail' || type === 'info') &&
+    form !== null &&
+    typeof form === 'object' &&
+    !isList(form) &&
+    form.kind === 'keyword';
   return isError ? { value: null, error: form } : { value: form, error };
 }

@@ -36,6 +36,7 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   const tally = newTally();
   const all: ProcessEvent[] = [];
   const roleOf = newRoleCache();
+  const resultOf = newResultReader(source);
   for (const [offset, value] of windowOf(source).read((window) => streamEvents(window, tally))) {
     if (!isMap(value))
       throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
@@ -67,10 +68,28 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
   return withFaults(history, nemesisEvents, events, ordered);
 }
 
-/** Returns a read's result from a field other than `value`, unless that field holds a status. */
-function resultOf({ result, output }: Readonly<Record<string, unknown>>): unknown {
-  const found = result ?? output;
-  return isMap(found) || /^(?:ok|success|true)$/i.test(String(found)) ? null : found;
+/** Returns the results that accompany another value and are never a value themselves. */
+function findStatuses(source: Source): ReadonlySet<unknown> {
+  const results = new Set<unknown>();
+  const values = new Set<unknown>();
+  for (const [, event] of windowOf(source).read((window) => streamEvents(window, newTally()))) {
+    if (!isMap(event) || (event['value'] ?? null) === null) continue;
+    results.add(event['result'] ?? event['output']);
+    for (const value of [event['value']].flat()) values.add(value);
+  }
+  return new Set([...results].filter((result) => !values.has(result)));
+}
+
+/** Returns a function that takes a read's result from a field other than `value`, unless it is a status. */
+function newResultReader(source: Source): (event: Readonly<Record<string, unknown>>) => unknown {
+  let statuses: ReadonlySet<unknown> | undefined;
+  return ({ result, output }) => {
+    const found = result ?? output;
+    if (isMap(found)) return null;
+    if (!/^(?:ok|success|true)$/i.test(String(found))) return found;
+    statuses ??= findStatuses(source);
+    return statuses.has(found) ? null : found;
+  };
 }
 
 const isEvent = (value: unknown): boolean =>

@@ -50,6 +50,18 @@ export function resolveOutcomes(
   { failures }: ReadOptions,
   isJepsenFormat: boolean,
 ): readonly RawOperation[] {
+  let written: ReadonlySet<string | undefined> | undefined;
+  /** A failed read may hold its reason in place of a value, but a written value is data. */
+  const detailOf = (result: Edn): string | undefined => {
+    const name = nameOf(result);
+    if (name === undefined) return undefined;
+    written ??= new Set(
+      operations
+        .flatMap(({ invocation }) => unwrapValue(invocation.value, isIndependent))
+        .map(nameOf),
+    );
+    return written.has(name) ? undefined : name;
+  };
   return operations.map((operation) => {
     const { invocation, completion } = operation;
     if (completion === null) return operation;
@@ -65,9 +77,11 @@ export function resolveOutcomes(
       type,
       isJepsen:
         isJepsenFormat ||
-        (typeof error !== 'number' && conventionalError(error ?? result) !== undefined),
+        (type !== 'ok' &&
+          typeof error !== 'number' &&
+          conventionalError(error ?? result) !== undefined),
       reports: reportsOf(completion, failures === 'observed'),
-      detail: nameOf(result),
+      detail: type === 'ok' ? undefined : detailOf(result),
       hasValue: type === 'ok' && Boolean(result),
       at,
     });

@@ -17,9 +17,9 @@ import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { parseJson } from './json-offsets.ts';
-import { OutcomeReader } from './outcomes.ts';
+import { newOutcomeLookup } from './outcome-option.ts';
+import type { OutcomeLookup } from './outcome-option.ts';
 import { renameOperation } from './rename.ts';
-import { FAILURE_REMARK } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
 import { WRITE_OPERATIONS } from './written-values.ts';
@@ -41,7 +41,7 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
     isKeyed: options.independent ?? header.isKeyed,
     notes: () => tally.notes(),
   };
-  const outcomes = new OutcomeReader(options);
+  const outcomes = newOutcomeLookup(options.outcomes);
   let numbers: ReadonlyMap<string, number> | undefined;
   const history = buildHistory(
     model,
@@ -59,10 +59,7 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   );
   // Tables share the name of this format, and use the option.
   const warning = '--failures has no effect: the lin-hist format does not use it';
-  return outcomes.annotate(
-    source,
-    options.failures ? { ...history, warnings: [warning] } : history,
-  );
+  return options.failures ? { ...history, warnings: [warning] } : history;
 }
 
 interface Header {
@@ -121,7 +118,7 @@ interface RowContext {
   readonly clock: Clock;
   readonly tally: Tally;
   readonly rename: ReadOptions['rename'];
-  readonly outcomes: OutcomeReader;
+  readonly outcomes: OutcomeLookup;
   readonly numberOf: (name: string) => number;
 }
 
@@ -175,21 +172,14 @@ function parseRow(
       `a time at or after the call time ${describeValue(from)}`,
     );
   const name = renameOperation(f, rename);
-  const mayHaveFailed =
+  // A return time states success, so only the user can give the result of a write another meaning.
+  const isReply =
     hasResult &&
     typeof result === 'string' &&
     WRITE_OPERATIONS.includes(name) &&
-    result !== argument &&
-    FAILURE_REMARK.test(result);
-  const outcome = mayHaveFailed
-    ? outcomes.read({
-        f: name,
-        key: '',
-        reports: [['remark', result]],
-        hasValue: false,
-        at: offset,
-      })
-    : 'ok';
+    result !== argument;
+  const entry = (isReply ? outcomes(name, result) : undefined) ?? 'ok';
+  const outcome = entry === 'missing' || entry === 'refused' ? 'fail' : entry;
   return {
     process: typeof process === 'string' ? numberOf(process) : process,
     payload: {

@@ -10,7 +10,7 @@
 import type { ReadOptions } from './history-file.ts';
 import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
 import type { Outcome } from './outcome-option.ts';
-import { FAILURE_REMARK, meaningOf, troubleOf } from './spellings.ts';
+import { EXCEPTION, isFailure, meaningOf } from './spellings.ts';
 import type { Meaning, Report, Role } from './spellings.ts';
 
 export interface Response {
@@ -23,6 +23,8 @@ export interface Response {
   readonly isJepsen?: boolean;
   /** Whether the response has a flag that is true elsewhere, so that false is not an unused field. */
   readonly usesFlag?: boolean;
+  /** Whether other updates show how the file writes "no error", so that any other text is one. */
+  readonly knowsNoError?: boolean;
   /** Whether there is a result. A default value is not the result of a read. */
   readonly hasValue: boolean;
   /** A text in place of a read's result. If the read failed, it is the reason. */
@@ -38,16 +40,23 @@ export const CONDITIONAL_OPERATIONS =
  * `unset` is a flag for a missing key. It counts only if nothing reports a failure, because it is
  * also the default of a field. `code` is a number, which yields to a known text.
  */
-export type Signal = Exclude<Meaning, 'true'> | 'unset' | 'unclear' | 'code' | 'remark';
+export type Signal =
+  | Exclude<Meaning, 'true' | 'info' | 'timeout'>
+  | 'unset'
+  | 'unclear'
+  | 'code'
+  | 'remark';
 
 /** The signals of true and false in each role. */
-const BOOLEANS: Readonly<Record<Exclude<Role, 'remark'>, readonly [Signal, Signal]>> = {
+const BOOLEANS: Readonly<
+  Record<Exclude<Role, 'reason' | 'result' | 'remark'>, readonly [Signal, Signal]>
+> = {
   status: ['ok', 'false'],
   flag: ['ok', 'false'],
   swapped: ['ok', 'false'],
   error: ['error', 'none'],
   timeout: ['unknown', 'none'],
-  found: ['none', 'unset'],
+  found: ['ok', 'unset'],
   missing: ['unset', 'none'],
 };
 
@@ -62,15 +71,24 @@ export function negativeAnswer(f: string): Outcome | undefined {
   return CONDITIONAL_OPERATIONS.includes(f) ? 'refused' : f === 'delete' ? 'ok' : undefined;
 }
 
+/** A field beside the value of an event is data, unless it can only be the answer of an update. */
+function signalOfResult(text: string, f: string): Signal {
+  const meaning = meaningOf(text);
+  if (isQuery(f) || RETURNS_DATA.includes(f)) return 'none';
+  if (negativeAnswer(f) !== 'refused') return text === 'false' ? text : 'none';
+  if (meaning === 'false') return text === '0' && f !== 'cas' ? 'none' : meaning;
+  return isFailure(meaning) ? 'false' : 'none';
+}
+
 export function signalOf([role, text]: Report, f: string, key: string): Signal {
   if (role === 'unclear') return role;
   if (role === 'omitted') return 'false';
   if (role === 'swapped' && f !== 'cas' && f !== 'swap') return 'none';
   const isNumber = /^-?\d+(?:\.\d+)?$/.test(text);
   const meaning = meaningOf(text, key);
-  if (role === 'remark' && meaning === 'false' && !isQuery(f) && !RETURNS_DATA.includes(f))
-    return isNumber && f !== 'cas' ? 'none' : meaning;
-  if (role === 'remark') return FAILURE_REMARK.test(text) && meaning !== 'none' ? role : 'none';
+  if (role === 'result') return signalOfResult(text, f);
+  if (role === 'remark') return !isNumber && isFailure(meaning) ? role : 'none';
+  if (role === 'reason') return meaning === undefined || isFailure(meaning) ? 'remark' : 'none';
   const isPresence = role === 'found' || role === 'missing';
   if (meaning === 'none' || (isPresence && !isQuery(f))) return 'none';
   if (meaning === 'true' || meaning === 'false') {
@@ -83,9 +101,9 @@ export function signalOf([role, text]: Report, f: string, key: string): Signal {
   if (role === 'error' && meaning === 'fail') return f === 'cas' ? 'unclear' : 'error';
   if (meaning === 'empty') return TAKE_OPERATIONS.includes(f) ? 'missing' : 'unclear';
   if (meaning === 'refused' && negativeAnswer(f) !== 'refused') return 'unknown';
+  if (meaning === 'info' || meaning === 'timeout') return 'unknown';
   if (meaning !== undefined) return meaning;
-  const trouble = troubleOf(text, key);
-  if (trouble === 'unknown' || (trouble && negativeAnswer(f) === undefined)) return 'unknown';
+  if (negativeAnswer(f) === undefined && EXCEPTION.test(text)) return 'error';
   return isNumber ? 'code' : 'unclear';
 }
 
@@ -111,8 +129,7 @@ const answerIn = (found: Signals): Signal | undefined =>
 /** Returns the signal of a text that is not understood, unless a known text outweighs it. */
 function doubtIn(found: Signals): Signal | undefined {
   if (found.unclear) return 'unclear';
-  if (answerIn(found)) return undefined;
-  return found.remark && !found.ok ? 'remark' : found.code && 'code';
+  return answerIn(found) ? undefined : found.code && 'code';
 }
 
 /** Decides a response that reports an error, which may be the operation's negative answer. */
@@ -130,7 +147,6 @@ function decideError({ f, hasValue }: Response, found: Signals, weak: Outcome): 
 function decideFailure(response: Response, found: Signals, { failures }: ReadOptions): Decision {
   const { f, type } = response;
   const answer = answerIn(found);
-  if (type === 'ok' && !answer) return ambiguity('fail');
   const isObservable = failures !== 'ignored' && (isQuery(f) || f === 'cas');
   const reason = found.unknown
     ? 'unknown'
@@ -161,18 +177,62 @@ function decideSuccess({ f, type, hasValue }: Response, found: Signals): Decisio
   return ambiguity(cause, hasValue ? 'ok' : undefined);
 }
 
-export function decide(response: Response, found: Signals, options: ReadOptions): Decision {
-  const { f, type, isJepsen, usesFlag } = response;
-  if (type === 'info') {
-    // An update may have been retried, so that its last error says nothing about its effect.
-    const mayBeAnswer = isJepsen
-      ? READ_OPERATIONS.includes(f) && found.missing
-      : isQuery(f) && (found.missing ?? doubtIn(found));
-    return mayBeAnswer ? decideError(response, found, 'unknown') : 'unknown';
-  }
-  if (type === 'fail' || found.fail) return decideFailure(response, found, options);
+/** Decides a response that states its success. Another field can contradict that, but not undo it. */
+function decideStatedSuccess(response: Response, found: Signals, options: ReadOptions): Decision {
+  const { f, type, hasValue, isJepsen } = response;
+  if (isQuery(f) && hasValue) return found.unset ? ambiguity('unset') : 'ok';
+  const answer = answerIn(found);
+  if (answer && negativeAnswer(f) !== undefined) return decideError(response, found, 'unknown');
+  // Jepsen reads only the type of an event.
+  if (isJepsen && !found.false) return found.unset ? 'missing' : 'ok';
+  if (answer) return ambiguity(answer, 'ok');
+  if (!found.fail) return decideSuccess(response, found);
+  // The request of a cas may succeed while its comparison fails.
+  return type === undefined && negativeAnswer(f) === 'refused'
+    ? decideFailure(response, found, options)
+    : ambiguity('fail');
+}
+
+/** Whether a status has the given meaning. */
+export const hasStatus = ({ reports }: Response, meaning: Meaning): boolean =>
+  reports.some(([role, text]) => role === 'status' && meaningOf(text) === meaning);
+
+const statesIndeterminate = (response: Response): boolean =>
+  hasStatus(response, 'info') ||
+  hasStatus(response, 'timeout') ||
+  response.reports.some(([role, text]) => role === 'timeout' && meaningOf(text) === 'true');
+
+export const statesSuccess = ({ type }: Response, found: Signals): boolean =>
+  type === undefined ? found.ok !== undefined : type === 'ok';
+
+/** Decides a response that states neither success nor failure, from its errors and flags. */
+function decideUnstated(response: Response, found: Signals): Decision {
+  const { f, usesFlag, knowsNoError } = response;
+  if (found.unknown && statesIndeterminate(response)) return 'unknown';
   const isFalse = usesFlag && found.false && negativeAnswer(f) === undefined;
-  return answerIn(found) || (type !== 'ok' && (found.unknown || found.error || isFalse))
+  const isError = knowsNoError && found.unclear?.[0] === 'error' && !isQuery(f);
+  return answerIn(found) || found.unknown || found.error || isFalse || isError
     ? decideError(response, found, 'unknown')
     : decideSuccess(response, found);
+}
+
+/** A remark can only cast doubt: the strong reading is at least as strict as it is without one. */
+function applyRemark({ f, key, hasValue }: Response, found: Signals, decision: Decision): Decision {
+  if (found.remark === undefined || found.unknown) return decision;
+  const meaning = meaningOf(found.remark[1], key);
+  const isAnswer = isQuery(f) && !hasValue && (meaning === 'missing' || meaning === 'empty');
+  if (decision === 'ok') return isAnswer ? decision : ambiguity('remark', decision);
+  const isUnchecked = decision === 'unknown' || decision === 'fail';
+  return isAnswer && isUnchecked ? ambiguity('remark', 'missing', decision) : decision;
+}
+
+export function decide(response: Response, found: Signals, options: ReadOptions): Decision {
+  const { type } = response;
+  if (type === 'info') return 'unknown';
+  if (statesSuccess(response, found)) return decideStatedSuccess(response, found, options);
+  const decision =
+    type === 'fail' || found.fail
+      ? decideFailure(response, found, options)
+      : decideUnstated(response, found);
+  return applyRemark(response, found, decision);
 }

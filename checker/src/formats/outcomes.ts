@@ -10,9 +10,16 @@ import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
 import { READ_OPERATIONS } from './infer.ts';
 import { newOutcomeLookup } from './outcome-option.ts';
 import type { Outcome, OutcomeLookup } from './outcome-option.ts';
-import { ambiguity, decide, negativeAnswer, signalOf } from './outcome-rule.ts';
+import {
+  ambiguity,
+  decide,
+  hasStatus,
+  negativeAnswer,
+  signalOf,
+  statesSuccess,
+} from './outcome-rule.ts';
 import type { Ambiguity, Decision, Response, Signal, Signals } from './outcome-rule.ts';
-import { NULL_WORD, suggestsAbsence } from './spellings.ts';
+import { NULL_WORD } from './spellings.ts';
 import type { Report } from './spellings.ts';
 
 export interface ReaderOptions extends ReadOptions {
@@ -36,17 +43,35 @@ const applyEntry = (f: string, entry: Outcome): Outcome =>
 type Entries = Partial<Record<Signal, Outcome>>;
 
 /** Returns what the entries decide. None overrides a timeout in another part of the response. */
-function statedDecision(f: string, entries: Entries, found: Signals): Decision | undefined {
+function statedDecision(
+  response: Response,
+  entries: Entries,
+  found: Signals,
+): Decision | undefined {
+  const { f } = response;
   const { false: flag, unknown: timeout, ...others } = entries;
   if (timeout) return applyEntry(f, timeout);
   const stated = Object.values(others);
   if (stated.includes('unknown')) return 'unknown';
   const outcome = stated[0] && applyEntry(f, stated[0]);
-  if (outcome) return found.unknown ? ambiguity('unknown', outcome) : outcome;
+  if (outcome)
+    return found.unknown && !hasStatus(response, 'info') ? ambiguity('unknown', outcome) : outcome;
   // An error explains a false flag better than an entry for all false flags does.
   const error =
     found.unknown ?? found.error ?? found.unclear ?? found.code ?? found.missing ?? found.refused;
   return flag && !error && !found.remark ? applyEntry(f, flag) : undefined;
+}
+
+/** Reads the reason of a failure, and the text in place of its result, as errors. */
+function withReasons(response: Response): Response {
+  const { reports, detail } = response;
+  const errors = reports.map(([role, text]): Report => [
+    role === 'reason' ? 'error' : role === 'result' ? 'remark' : role,
+    text,
+  ]);
+  return detail
+    ? { ...response, reports: [...errors, ['error', detail]], hasValue: false }
+    : { ...response, reports: errors };
 }
 
 /** The text that stands for a cas with neither a result nor an error. */
@@ -57,7 +82,7 @@ const QUOTED_MAX = 10;
 const MEANINGS =
   'where MEANING is ok (no error), missing (no such key), refused (false precondition), fail (no effect) or unknown (possibly a timeout)';
 
-export const quote = (text: string): string =>
+const quote = (text: string): string =>
   JSON.stringify(text.length > 120 ? `${text.slice(0, 120)}…` : text);
 
 /** Returns the flag that gives `text` a meaning, quoted for a shell. */
@@ -95,16 +120,31 @@ export class OutcomeReader {
   }
 
   read(response: Response): Outcome {
-    const { f, type = 'ok', reports, detail } = response;
     const { found, entries } = this.#classify(response);
-    if (detail && (type !== 'ok' || found.fail || found.error || found.missing))
-      return this.read({
-        ...response,
-        reports: [...reports, ['error', detail]],
-        hasValue: false,
-        detail: undefined,
-      });
-    const stated = statedDecision(f, entries, found);
+    if (statesSuccess(response, found) && !found.false) {
+      const { remark: _, ...others } = entries;
+      return this.#decide(response, found, others);
+    }
+    const hasFailed =
+      response.type === undefined
+        ? (found.fail ?? found.error ?? found.missing ?? found.false ?? entries.false)
+        : response.type !== 'ok';
+    if (!hasFailed) return this.#decide(response, found, entries);
+    const explained = withReasons(found.ok ? { ...response, detail: undefined } : response);
+    const classified = this.#classify(explained);
+    return this.#decide(explained, classified.found, classified.entries);
+  }
+
+  /** Chooses a reading of a result that is either data or a spelling of `outcome`. */
+  readDoubtfulResult(response: Response, text: string, outcome: Outcome): Outcome {
+    const entry = this.#lookup(response.f, text);
+    if (entry !== undefined) return entry === 'ok' || entry === 'missing' ? entry : 'unknown';
+    return this.#settle(response, { remark: ['remark', text] }, ambiguity('remark', 'ok', outcome));
+  }
+
+  #decide(response: Response, found: Signals, entries: Entries): Outcome {
+    const { f } = response;
+    const stated = statedDecision(response, entries, found);
     const decision = stated ?? decide(response, found, this.#options);
     if (typeof decision !== 'string') return this.#settle(response, found, decision);
     const isIgnorable = !stated && response.isJepsen && !READ_OPERATIONS.includes(f);
@@ -122,6 +162,7 @@ export class OutcomeReader {
       const isQuiet = signal === 'none' && (report[1] === '' || reports.length > 1);
       const entry = isQuiet || signal === 'unset' ? undefined : this.#lookup(f, report[1]);
       if (entry === undefined) found[signal] ??= report;
+      else if (entry === 'ok' && report[0] === 'status') found.ok ??= report;
       else if (entry !== 'ok' && entries[signal] !== 'unknown') entries[signal] = entry;
     }
     return { found, entries };
@@ -156,8 +197,7 @@ export class OutcomeReader {
     if (entry === 'unknown' || (entry === 'ok' && weak === 'fail')) return weak;
     if (entry !== undefined && !found.unknown) return applyEntry(f, entry);
     const mayBeMissingKey =
-      READ_OPERATIONS.includes(f) &&
-      (!isJepsen || found.missing || found.unset || suggestsAbsence(text));
+      READ_OPERATIONS.includes(f) && (!isJepsen || found.missing || found.unset);
     if (!mayBeMissingKey && this.#ignores(response)) return 'fail';
     if (this.#ambiguous.size <= QUOTED_MAX && !this.#ambiguous.has(`${f}:${text}`))
       this.#ambiguous.set(`${f}:${text}`, { f, text, at });
@@ -183,8 +223,8 @@ export class OutcomeReader {
     const remedy =
       first.text === NO_RESULT
         ? `Record whether each cas succeeded in a column named result. If a mismatch always causes an error, use ${outcomesFlag(NO_RESULT, 'ok')}`
-        : `State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}`;
-    const warning = `ambiguous outcomes were read as unknown: ${ambiguous.join(', ')}. ${remedy}.`;
+        : `State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}. A text may contain the wildcard *`;
+    const warning = `ambiguous outcomes got their most permissive reading: ${ambiguous.join(', ')}. ${remedy}.`;
     return { ...result, ambiguous, warnings: [...(history.warnings ?? []), warning] };
   }
 }

@@ -1,11 +1,12 @@
-/** Interprets results that no operation wrote, and that may stand for a missing value or an error. */
+/** Applies the `outcomes` option and the notation of optional values to the results of any format. */
 
 import type { Operation, Scalar } from '../index.ts';
+import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions } from './history-file.ts';
 import { newOutcomeLookup } from './outcome-option.ts';
-import type { Outcome, OutcomeLookup } from './outcome-option.ts';
+import type { OutcomeLookup } from './outcome-option.ts';
 import { missingResult } from './outcomes.ts';
-import { meaningOf } from './spellings.ts';
+import { NULL_WORD } from './spellings.ts';
 
 type Input = { kind: string; key?: string; value?: Scalar | null; to?: Scalar | null };
 type Operations = readonly Operation<Input, Scalar | null>[];
@@ -25,9 +26,6 @@ const MODELS: readonly ModelName[] = [
 const hasPlaceholders = ({ format, model }: HistoryFile): boolean =>
   format !== 'linlab' && format !== 'etcd-report' && MODELS.includes(model);
 
-/** A cheap test that spares most histories a search for their written values. */
-const MAY_BE_KNOWN = /no|nil|miss|absent|empty|err|time|fail/i;
-
 /** An optional value, as Java, Scala, Rust and Swift print it. */
 const OPTIONAL = /^(?:Optional(?:Int|Long)?|Some)[[(]"?(.*?)"?[\])]$/s;
 
@@ -45,114 +43,86 @@ function newWrittenTest(history: HistoryFile): (value: Scalar) => boolean {
     written.has(value) || lengths.some((length) => appended.has(String(value).slice(-length)));
 }
 
-/** Applies `interpret` to the unwritten results that `isCandidate` selects, and counts their texts. */
-function replaceResults(
-  history: HistoryFile,
-  isCandidate: (result: Scalar) => boolean,
-  interpret: (text: string, input: Input) => Outcome | undefined,
-): { history: HistoryFile; texts: Map<string, number> } {
-  const texts = new Map<string, number>();
-  if (!hasPlaceholders(history)) return { history, texts };
-  let isWritten: ((value: Scalar) => boolean) | undefined;
+/** Returns the value that an operation observed, or null if it observed none. */
+const resultOf = (operation: Operations[number]): Scalar | null =>
+  operation.return === null || operation.input.kind === 'cas' ? null : operation.output;
+
+/** Replaces the results that nothing wrote and that have an entry in the `outcomes` option. */
+function applyEntries(history: HistoryFile, lookup: OutcomeLookup): HistoryFile {
+  const isWritten = newWrittenTest(history);
+  const tally = newTally();
   const operations = (history.operations as Operations).map((operation) => {
-    if (operation.return === null) return operation;
-    const { process, input, call, output } = operation;
-    if (output === null || input.kind === 'cas' || !isCandidate(output)) return operation;
-    if ((isWritten ??= newWrittenTest(history))(output)) return operation;
-    const text = textOf(output);
-    const outcome = interpret(text, input) ?? 'ok';
+    const { process, input, call } = operation;
+    const result = resultOf(operation);
+    if (result === null || isWritten(result)) return operation;
+    const outcome = lookup(input.kind, textOf(result)) ?? 'ok';
     if (outcome === 'ok') return operation;
-    texts.set(text, (texts.get(text) ?? 0) + 1);
+    tally.count(`results that nothing wrote, read as ${outcome} because of --outcomes`);
     return outcome === 'missing'
       ? { ...operation, output: missingResult(history.model, history.initial) }
       : { process, input, call, return: null };
   });
-  return {
-    history: texts.size === 0 ? history : ({ ...history, operations } as HistoryFile),
-    texts,
-  };
+  return { ...history, operations, notes: [...history.notes, ...tally.notes()] } as HistoryFile;
 }
 
-/** Replaces a result such as `Optional[a]` with `a`, if only the latter was written. */
+/** Unwraps results such as `Optional[a]`, if every result of the file has that notation. */
 function unwrapOptionals(history: HistoryFile, lookup: OutcomeLookup): HistoryFile {
-  if (!hasPlaceholders(history)) return history;
-  let isWritten: ((value: Scalar) => boolean) | undefined;
-  const operations = (history.operations as Operations).map((operation) => {
-    if (operation.return === null || typeof operation.output !== 'string') return operation;
-    const { input, output } = operation;
-    const inner = OPTIONAL.exec(output)?.[1];
-    if (!inner || lookup(input.kind, output)) return operation;
-    isWritten ??= newWrittenTest(history);
-    return { ...operation, output: [output, inner, Number(inner)].find(isWritten) ?? output };
+  const recorded = history.operations as Operations;
+  const isOptional = (operation: Operations[number]): boolean => {
+    const text = String(resultOf(operation));
+    return OPTIONAL.test(text) && lookup(operation.input.kind, text) === undefined;
+  };
+  const isNotation =
+    recorded.every((each) => isOptional(each) || NULL_WORD.test(String(resultOf(each)))) &&
+    recorded.some(isOptional);
+  if (!isNotation) return history;
+  const isWritten = newWrittenTest(history);
+  if (recorded.map(resultOf).some((result) => result !== null && isWritten(result))) return history;
+  const operations = recorded.map((operation) => {
+    const result = resultOf(operation);
+    if (result === null) return operation;
+    const inner = OPTIONAL.exec(String(result))?.[1];
+    if (inner === undefined)
+      return { ...operation, output: missingResult(history.model, history.initial) };
+    return { ...operation, output: [inner, Number(inner || NaN)].find(isWritten) ?? result };
   });
-  return isWritten ? ({ ...history, operations } as HistoryFile) : history;
+  const note = {
+    text: 'assumption: every result is an optional value, and stands for its contents',
+    count: 1,
+  };
+  return { ...history, operations, notes: [...history.notes, note] } as HistoryFile;
 }
 
-/** Replaces the placeholders whose meaning is known, or stated in the options. */
-export function resolvePlaceholders(recorded: HistoryFile, { outcomes }: ReadOptions): HistoryFile {
+export function resolvePlaceholders(history: HistoryFile, { outcomes }: ReadOptions): HistoryFile {
+  if (!hasPlaceholders(history)) return history;
   const lookup = newOutcomeLookup(outcomes);
-  const { history, texts } = replaceResults(
-    unwrapOptionals(recorded, lookup),
-    (result) =>
-      outcomes !== undefined ||
-      (typeof result === 'string' && result.length < 100 && MAY_BE_KNOWN.test(result)),
-    (text, { kind, key }) => {
-      const [stated, meaning] = [lookup(kind, text), meaningOf(text, key)];
-      if (stated !== undefined || !MAY_BE_KNOWN.test(text)) return stated;
-      if (meaning === 'missing' || meaning === 'empty') return 'missing';
-      // A text such as "undefined" stays ambiguous, because it may be corrupt data.
-      return meaning === 'unknown' || meaning === 'error' || meaning === 'fail'
-        ? 'unknown'
-        : undefined;
-    },
-  );
-  const notes = [...texts].slice(0, 10).map(([text, count]) => ({
-    text: `results of ${JSON.stringify(text.slice(0, 100))}, read as an outcome because nothing wrote that value`,
-    count,
-  }));
-  return notes.length === 0 ? history : { ...history, notes: [...history.notes, ...notes] };
+  return unwrapOptionals(outcomes ? applyEntries(history, lookup) : history, lookup);
 }
 
-/** Returns a text that `v1` shares with `v23`, and `a` with `b`. */
-const shapeOf = (text: string): string => text.replace(/\d+/g, '0').replace(/^[a-z]$/, 'a');
-
-/** Returns the history in which the results that do not resemble written data are placeholders too. */
-export function assumePlaceholders(
-  history: HistoryFile,
-  { outcomes }: ReadOptions,
-): ReturnType<typeof replaceResults> {
-  const lookup = newOutcomeLookup(outcomes);
-  // A register that starts at 0 is a matter for the `initial` option.
-  const numbers = history.model.endsWith('register') ? ['-1'] : ['-1', '0', '404'];
-  let shapes: ReadonlySet<string> | undefined;
-  return replaceResults(
-    history,
-    (result) => typeof result !== 'number' || result <= 0,
-    (text, { kind, key }) => {
-      if (lookup(kind, text) !== undefined) return undefined;
-      if (!/\p{L}/u.test(text) && /\d/.test(text))
-        return numbers.includes(text) ? 'missing' : undefined;
-      shapes ??= new Set(
-        (history.operations as Operations).flatMap(({ input: { to, value = to } }) =>
-          value ? shapeOf(textOf(value)) : [],
-        ),
-      );
-      // A single letter is no word, so it is data even if nothing was written.
-      if (shapeOf(text) === 'a' || shapes.has(shapeOf(text))) return undefined;
-      // Any other word may be an error, or data in a wrapper.
-      return /\p{L}/u.test(text) && meaningOf(text, key) !== 'none' ? 'unknown' : 'missing';
-    },
-  );
+/** Returns a result that nothing wrote, as the `outcomes` option would name it. */
+export function findUnwritten(history: HistoryFile): string | undefined {
+  if (!hasPlaceholders(history)) return undefined;
+  const isWritten = newWrittenTest(history);
+  for (const operation of history.operations as Operations) {
+    const result = resultOf(operation);
+    if (result !== null && !isWritten(result)) return textOf(result);
+  }
+  return undefined;
 }
 
-/** Whether reads return 0 and never null, as in a language whose registers start at a zero value. */
-export function mayStartAtZero(history: HistoryFile): boolean {
+/**
+ * Returns the zero value that reads return, if they never return null. The file then does not show
+ * its initial value, and may come from a language whose variables start at zero.
+ */
+export function possibleInitial(history: HistoryFile): Scalar | undefined {
   const { format, model, initial, operations } = history;
-  if (format !== 'lin-hist' && format !== 'jepsen-json') return false;
-  if (initial !== undefined || !hasPlaceholders(history) || !model.endsWith('register'))
-    return false;
-  const results = (operations as Operations).flatMap((operation) =>
-    operation.return === null || operation.input.kind === 'write' ? [] : [operation.output],
-  );
-  return results.includes(0) && !results.includes(null);
+  if (initial !== undefined || (format !== 'lin-hist' && format !== 'jepsen-json'))
+    return undefined;
+  if (!hasPlaceholders(history) || !(model === 'kv' || model.endsWith('register')))
+    return undefined;
+  const results = (operations as Operations)
+    .filter((each) => each.return !== null && ['read', 'get', 'swap'].includes(each.input.kind))
+    .map(resultOf);
+  if (results.includes(null)) return undefined;
+  return [model === 'kv' ? '0' : 0, ''].find((zero) => results.includes(zero));
 }

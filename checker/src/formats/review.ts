@@ -3,9 +3,9 @@
 import { FormatError } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
-import { NoStrongReading, outcomesFlag, quote } from './outcomes.ts';
+import { NoStrongReading } from './outcomes.ts';
 import type { ReaderOptions } from './outcomes.ts';
-import { assumePlaceholders, mayStartAtZero } from './placeholders.ts';
+import { possibleInitial } from './placeholders.ts';
 import { readFormat } from './read.ts';
 
 const IGNORED_FAILURES =
@@ -62,15 +62,10 @@ export function reviewVerdict(
     return result === verdict;
   };
   if (verdict === 'violation') {
-    const assumed = assumePlaceholders(history, readOptions);
-    const texts = [...assumed.texts.keys()].slice(0, 10);
-    if (texts[0] === undefined || confirms(assumed.history)) {
-      if (!mayStartAtZero(history) || confirms({ ...assumed.history, initial: 0 }))
-        return undefined;
-      const explanation = `The verdict ${verb} on whether the result "0" is the initial value. Use --initial 0 if it is, and --initial null otherwise.`;
-      return { cause: 'ambiguous', explanation };
-    }
-    const explanation = `The verdict ${verb} on the meaning of the result ${texts.map(quote).join(', ')}, which nothing wrote. If it stands for no value, use ${outcomesFlag(texts[0], 'missing')}. Use =unknown for an error, =ok for data, or --initial for an initial value.`;
+    const initial = possibleInitial(history);
+    if (initial === undefined || confirms({ ...history, initial })) return undefined;
+    const flag = typeof initial === 'string' ? `'"${initial}"'` : initial;
+    const explanation = `The verdict ${verb} on whether the result "${initial}" is the initial value. Use --initial ${flag} if it is, and --initial null otherwise.`;
     return { cause: 'ambiguous', explanation };
   }
   const passes = (options: ReaderOptions, maxStates?: number): boolean => {

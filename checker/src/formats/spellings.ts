@@ -1,133 +1,148 @@
 /**
- * The vocabulary in which test harnesses record outcomes. A text that makes an operation count as
- * answered must match as a whole, so that "leader not found" is never a missing key.
+ * Looks up texts and column names in the vocabulary. A text must match as a whole, so that
+ * "leader not found" is neither a missing key nor an outage.
  */
 
-/**
- * What a text says. `error` gives no cause, `unknown` gives one that is unrelated to the data, and
- * `refused` is a false precondition.
- */
-export type Meaning =
-  | 'none'
-  | 'true'
-  | 'false'
-  | 'ok'
-  | 'missing'
-  | 'empty'
-  | 'refused'
-  | 'fail'
-  | 'error'
-  | 'unknown';
+import { MESSAGES, OUTAGE_PREFIXES, PREFIXES, SPELLINGS } from './vocabulary.ts';
+
+export type Meaning = keyof typeof SPELLINGS;
 
 const either = (list: string): string => `(?:${list.trim().split(/\s+/).join('|')})`;
 const whole = (list: string): RegExp => new RegExp(`^${either(list)}$`, 'i');
-const anyWord = (list: string): RegExp => new RegExp(`\\b${either(list)}\\b`);
 
 /** The ways to print a variable that has no value. */
 export const NULL_WORD = whole(String.raw`
   [<(]?(?:null|nil|none|undefined)[>)]? nan nat <na> \\N optional\.empty %!\w\(<nil>\)`);
 
-/** These patterns match the words of a text, joined without spaces. */
-const PHRASES: readonly (readonly [Meaning, RegExp])[] = [
-  ['none', whole('na noerr(?:ors?)? noexception err(?:or)?(?:none|nil)')],
-  ['true', whole('true t yes y')],
-  ['false', whole('false f no n')],
-  [
-    'ok',
-    whole(`(?:status|statuscode|codes?)?ok okay success(?:ful)? succeeded completed? done ack
-      acked acknowledged committed applied stored created deleted fulfilled found hit
-      (?:http)?20[014](?:ok|created|nocontent)?`),
-  ],
-  ['fail', whole('fail failed failure aborted rejected')],
-  ['error', whole('err error errored exception axioserror errbadrequest')],
-  ['unknown', whole('info unknown pending indeterminate timeout timedout')],
-  ['empty', whole('(?:err)?(?:queue|stack)?(?:is)?(?:empty|exhausted)(?:queue|stack)?')],
-];
+/** Bounds the work for one text. No library's message is longer. */
+const LENGTH_MAX = 1000;
+const NESTING_MAX = 4;
 
-/** Words that libraries put around the cause of an error. */
-const FILLER = whole(`err error exception rpc code codes desc status http the specified requested
-  was is java util etcdserver leveldb pebble badger memcache nats sql mongo kv get`);
-const ITEM = '(?:key|item|entry|record|document|object|element|value)';
-const MISSING = new RegExp(
-  `^5?${either(`${ITEM}?(?:notfound|(?:does)?notexists?|doesntexist|notpresent|absent|missing)
-    nosuch${ITEM} nokey missingkey (?:cache)?miss 404 enoent redisnil novaluepresent
-    norows(?:inresultset)? nodocuments(?:inresult)? nosuchfileordirectory`)}{1,3}$`,
+const SLOTS: Readonly<Record<string, string>> = {
+  cause: '(.+?)',
+  outage: '(.+?)',
+  status: String.raw`(\d{3})`,
+  key: `["']?(.+?)["']?`,
+  n: String.raw`(\d+)`,
+  time: String.raw`([\d.]+ ?(?:ms|s|seconds|milliseconds)?)`,
+  word: String.raw`(\S+)`,
+  text: '(.*)',
+};
+
+interface Template {
+  readonly pattern: RegExp;
+  readonly slots: readonly string[];
+  readonly meaning: Meaning | undefined;
+}
+
+function compile(template: string, meaning?: Meaning): Template {
+  const slots: string[] = [];
+  const source = template.replace(/[.()[\]]/g, '\\$&').replace(/\{(\w+)\}/g, (_, slot: string) => {
+    slots.push(slot);
+    return SLOTS[slot] ?? '';
+  });
+  return { pattern: new RegExp(`^${source}$`, 'is'), slots, meaning };
+}
+
+/** Removes case and punctuation. A number keeps its sign and its fraction. */
+const normalize = (text: string): string =>
+  /[a-z]/i.test(text)
+    ? text.toLowerCase().replace(/[\s_.:/'"()<>[\]-]|^\+|!$/g, '')
+    : text.replace(/\.0$/, '');
+
+const PHRASES = new Map<string, { meaning: Meaning; isOneWord: boolean }>();
+const TEMPLATES: Template[] = [];
+for (const meaning of Object.keys(SPELLINGS) as Meaning[]) {
+  for (const spelling of SPELLINGS[meaning]) {
+    if (spelling.includes('{')) TEMPLATES.push(compile(spelling, meaning));
+    else PHRASES.set(normalize(spelling), { meaning, isOneWord: !spelling.includes(' ') });
+  }
+}
+TEMPLATES.push(
+  ...MESSAGES.map((message) => compile(message)),
+  ...PREFIXES.map((prefix) => compile(`${prefix}: {cause}`)),
+  ...OUTAGE_PREFIXES.map((prefix) => compile(`${prefix}: {outage}`)),
 );
-const REFUSED = new RegExp(
-  `^9?${either(`412 failedprecondition didnotsucceed (?:cas|value|version)?mismatch badversion
-    (?:compare|comparison|(?:pre)?condition|conditional(?:check|request))failed valuechanged
-    (?:cas|compareandswap)conflict wronglastsequence`)}{1,3}$`,
-);
 
-/** Messages in which a library states the cause at a fixed place, and the rest adds nothing. */
-const WRAPPERS = [
-  /^(?:[\w.]+: )?An error occurred \((\w+)\) when calling the \w+ operation:/,
-  /^(?:[\w.$]+: )?KeeperErrorCode = (\w+)(?: for \S+)?$/,
-  /^(?:\w+: )?Request failed with status code (\d+)$/,
-  /^10[01]: ([\w ]+) \(.*\) \[\d+\]$/,
-  /^nats: (?:API error \d+: )?(wrong last sequence): \d+$/,
-  /^(?:[a-z]\w*\.)+(?:\w+\$)?([A-Z]\w+(?:Exception|Error)\b.*)$/,
-];
+const isOutage = (meaning: Meaning | undefined): boolean =>
+  meaning === 'timeout' || meaning === 'unknown';
 
-/** Failures of the network, the cluster or the client. */
-const OUTAGE = anyWord(String.raw`time\s?outs? timed\sout deadline cancell?ed cancellation
-  interrupted conns? connect(?:ion|ions|ed)? disconnected socket network unreachable unavailable
-  not\savailable broken\spipe eof econn\w+ etimedout epipe e\w+unreach enotfound dial leader
-  leadership primary quorum partition(?:ed)? crash(?:ed)? shut(?:ting)?\s?down overloaded throttled
-  busy too\smany abort(?:ed)? rollback deadlock fetch\sfailed bad\sgateway internal\s(?:server\s)?error
-  no\s(?:response|reply|route) (?:node|server)\s(?:is\s)?down err\smaybe
-  (?<=^|http\s|status\s|code\s)(?:50[0234]|408|429)$`);
-/** A text with one of these words may report an answer, whatever else it says. */
-const ANSWER = anyWord(String.raw`ok success\w* succeeded recovered none nil null false without 0$
-  no\s(?:err\w*|exceptions?|fail\w*|time\w*|key|value|data|rows?) found exists? missing absent
-  no\ssuch(?!\shost) empty 404 mismatch key\serror`);
-const TROUBLE = anyWord('err error exception failed failure cannot unable denied refused conflict');
+const isCause = (meaning: Meaning | undefined): boolean =>
+  isOutage(meaning) || meaning === 'missing' || meaning === 'empty' || meaning === 'refused';
 
-const toWords = (text: string): string[] =>
-  text
-    .replace(/([a-z])([A-Z])|([A-Z])([A-Z][a-z])/g, '$1$3 $2$4')
-    .toLowerCase()
-    .match(/[\p{L}\p{N}]+/gu) ?? [];
+/** Whether a meaning says that an operation did not simply succeed. */
+export const isFailure = (meaning: Meaning | undefined): boolean =>
+  isCause(meaning) || meaning === 'fail' || meaning === 'info' || meaning === 'error';
 
-function causeOf(words: readonly string[]): Meaning | undefined {
-  const cause = words.filter((word) => !FILLER.test(word)).join('');
-  if (MISSING.test(cause) || words.join('') === 'keyerror') return 'missing';
-  return REFUSED.test(cause) ? 'refused' : undefined;
+function phraseMeaning(text: string): Meaning | undefined {
+  const phrase = PHRASES.get(normalize(text));
+  // As separate words, a name such as NoNode could describe the cluster.
+  return phrase?.isOneWord && text.includes(' ') ? undefined : phrase?.meaning;
+}
+
+/** An exception as runtimes print it: a class with its package, and optionally a message. */
+export const EXCEPTION =
+  /^(?:\w+[.$])*((?:[A-Z]\w*)?(?:Error|Exception))(?:: (.*)|\(["']?(.*?)["']?\))?$/s;
+
+/** Returns the cause that a name such as `kv.ErrNotFound` or `TimeoutException` spells. */
+function nameMeaning(text: string): Meaning | undefined {
+  const name = /^(?:\w+\.)*(err(?:or)?(\w+)|(\w+)(?:error|exception))$/i.exec(text);
+  if (name === null) return undefined;
+  return [name[1], name[2] ?? name[3]].map((part = '') => phraseMeaning(part)).find(isCause);
+}
+
+function exceptionMeaning(text: string, key: string, depth: number): Meaning | undefined {
+  const [, name, afterColon, message = afterColon] = EXCEPTION.exec(text) ?? [];
+  if (name === undefined) return undefined;
+  const named = nameMeaning(name);
+  if (!message || message === key) return named;
+  const stated = lookUp(message, key, depth + 1);
+  if (isOutage(named)) return isCause(stated) && !isOutage(stated) ? undefined : named;
+  // The class may be about something other than the key, as in "BucketError: not found".
+  return named === stated || (named === undefined && isOutage(stated)) ? stated : undefined;
+}
+
+/** Returns the meaning on which all parts of a matching template agree. */
+function templateMeaning(
+  template: Template,
+  text: string,
+  key: string,
+  depth: number,
+): Meaning | undefined {
+  const parts = template.pattern.exec(text)?.slice(1);
+  if (parts === undefined) return undefined;
+  if (template.slots.some((slot, index) => slot === 'key' && parts[index] !== key))
+    return undefined;
+  let { meaning } = template;
+  for (const [index, slot] of template.slots.entries()) {
+    if (slot !== 'cause' && slot !== 'outage' && slot !== 'status') continue;
+    const part = lookUp(parts[index] ?? '', key, depth + 1);
+    const fits = slot === 'outage' ? isOutage(part) : isCause(part) || part === 'ok';
+    meaning ??= part;
+    if (!fits || (part !== meaning && !(isOutage(part) && isOutage(meaning)))) return undefined;
+  }
+  return meaning;
+}
+
+function lookUp(text: string, key: string, depth: number): Meaning | undefined {
+  if (depth > NESTING_MAX) return undefined;
+  let meaning = phraseMeaning(text) ?? nameMeaning(text) ?? exceptionMeaning(text, key, depth);
+  if (!/ |\.\D/.test(text)) return meaning;
+  for (const template of TEMPLATES) meaning ??= templateMeaning(template, text, key, depth);
+  return meaning;
 }
 
 /** Returns the meaning of a text that is known as a whole. The text may quote `key`. */
 export function meaningOf(text: string, key = ''): Meaning | undefined {
-  if (/^\s*-?\s*$/.test(text) || NULL_WORD.test(text)) return 'none';
-  if (/^[01](?:\.0)?$/.test(text)) return Number(text) === 1 ? 'true' : 'false';
-  if (text.startsWith('!')) return undefined;
-  const cause = WRAPPERS.find((pattern) => pattern.test(text))?.exec(text)?.[1] ?? text;
-  // As separate words, these could describe the cluster.
-  if (/^(?:Err|Z)?NoNode(?:Error|Exception)?(?:\(\))?$/i.test(cause)) return 'missing';
-  if (cause === 'ErrVersion') return 'refused';
-  const words = toWords(cause);
-  const joined = words.join('');
-  return (
-    PHRASES.find(([, pattern]) => pattern.test(joined))?.[0] ??
-    causeOf(words) ??
-    (key === '' ? undefined : causeOf(omitKey(words, key).split(' ')))
-  );
+  const trimmed = text.trim();
+  if (trimmed === '' || NULL_WORD.test(trimmed)) return 'none';
+  return trimmed.length > LENGTH_MAX ? undefined : lookUp(trimmed, key, 0);
 }
 
-const omitKey = (words: readonly string[], key: string): string =>
-  ` ${words.join(' ')} `.replace(` ${toWords(key).join(' ')} `, ' ').trim();
-
-/** Classifies free text. `error` is a failure whose cause may be the state of the data. */
-export function troubleOf(text: string, key = ''): 'unknown' | 'error' | undefined {
-  const words = omitKey(toWords(text), key);
-  if (ANSWER.test(words)) return undefined;
-  return OUTAGE.test(words) ? 'unknown' : TROUBLE.test(words) ? 'error' : undefined;
-}
-
-/** Whether a text that is not known as a whole has a word for a missing key. */
-export const suggestsAbsence = (text: string): boolean =>
-  /not.?found|no.?(?:such|key|value)|exist|missing|absent|\b404\b/i.test(text);
-
-/** The purpose of a column or field. A `remark` may or may not concern the outcome. */
+/**
+ * The purpose of a column or field. A `reason` explains a failure but does not state one. A `result`
+ * is a field beside an event's value. A `remark` has no known purpose.
+ */
 export type Role =
   | 'status'
   | 'flag'
@@ -136,6 +151,8 @@ export type Role =
   | 'timeout'
   | 'found'
   | 'missing'
+  | 'reason'
+  | 'result'
   | 'remark';
 
 /**
@@ -143,10 +160,6 @@ export type Role =
  * stands for a flag that the row lacks.
  */
 export type Report = readonly [role: Role | 'unclear' | 'omitted', text: string];
-
-/** Matches a text that suggests a failure even in a column of unknown purpose. */
-export const FAILURE_REMARK =
-  /\berr|error|exception|fail(?!over)|not.?found|no.?such|not.exist|time[d _-]*out|deadline|refused|reset|unavailable|abort|reject|cancel|unknown|pending/i;
 
 const ROLES: readonly (readonly [Role, RegExp])[] = [
   ['status', whole('(?:http|grpc|response)?status(?:code)? (?:http|response)code outcome')],
@@ -157,13 +170,14 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   [
     'error',
     whole(`(?:is|has)?(?:err|errors?|exc|exception|failed|failure|fail)(?:msg|message|text|str|string|code|type|name|kind|class|reason)?
-      errno code rc reason`),
+      errno code rc`),
   ],
+  ['reason', whole('reason')],
   ['swapped', whole('(?:is|was)?swapped')],
   ['timeout', whole('(?:is|was)?(?:unknown|timedout|timeout|indeterminate)')],
   ['found', whole('(?:is|was|key)?(?:found|exists|present) hasvalue')],
   ['missing', whole('(?:is|was|key)?(?:notfound|missing|absent) isnil isnull nokey')],
-  ['remark', whole('result output response')],
+  ['result', whole('result output response')],
 ];
 
 /** Returns the role of a column or field that reports the outcome. */

@@ -12,8 +12,7 @@ import { isMap } from './json-stream.ts';
 import { nonBlankLines } from './lines.ts';
 import { newRoleCache, toReports } from './reports.ts';
 import type { RoleCache } from './reports.ts';
-import { FAILURE_REMARK } from './spellings.ts';
-import type { Report } from './spellings.ts';
+import type { Report, Role } from './spellings.ts';
 import { headOf, windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
 import { detach } from './text-window.ts';
@@ -293,34 +292,69 @@ function* jsonCells(
   }
 }
 
-function addReports(
-  row: Row,
-  column: string,
-  cell: unknown,
-  roleOf: RoleCache,
-  tally: Tally,
-): void {
-  const role = roleOf(column);
-  if (role === null) {
-    tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
-    if (typeof cell !== 'string' || !FAILURE_REMARK.test(cell)) return;
-  } else if (cell === '' || cell === null) return;
-  const reports = toReports(role ?? 'remark', jsonToEdn(cell));
-  row.reports = row.reports?.concat(reports) ?? reports;
+/** These names are flags in some tables, and positions in a log in others. */
+const FLAG_OR_INDEX = /^(?:applied|committed|acked|acknowledged)$/i;
+
+/** Collects the cells of the columns that are not fields of an operation. */
+class ReportColumns {
+  readonly roleOf: RoleCache = newRoleCache();
+  /** Whether the table has a column for errors or statuses, even if it is empty. */
+  hasOutcomes = false;
+  readonly #tally: Tally;
+  readonly #isRemark: (text: string) => boolean;
+  readonly #undecided = new Map<string, (readonly [Row, unknown])[]>();
+
+  constructor(tally: Tally, isRemark: (text: string) => boolean) {
+    this.#tally = tally;
+    this.#isRemark = isRemark;
+  }
+
+  add(row: Row, column: string, cell: unknown): void {
+    if (!FLAG_OR_INDEX.test(column)) return this.#report(row, column, cell, this.roleOf(column));
+    const cells = this.#undecided.get(column) ?? [];
+    cells.push([row, cell]);
+    this.#undecided.set(column, cells);
+  }
+
+  /** Adds the columns whose role depends on all of their cells. */
+  finish(): void {
+    for (const [column, cells] of this.#undecided) {
+      const role = cells.some(([, cell]) => Number(cell) > 1) ? null : 'flag';
+      for (const [row, cell] of cells) this.#report(row, column, cell, role);
+    }
+  }
+
+  #report(row: Row, column: string, cell: unknown, role: Role | null): void {
+    this.hasOutcomes ||= role === 'status' || role === 'flag' || role === 'error';
+    if (role === null) {
+      this.#tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
+      if (typeof cell !== 'string' || !this.#isRemark(cell)) return;
+    } else if (cell === '' || cell === null) return;
+    const reports = toReports(role ?? 'remark', jsonToEdn(cell));
+    row.reports = row.reports?.concat(reports) ?? reports;
+  }
 }
 
-/** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
-export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
+/**
+ * Parses the rows of a table. `isRemark` selects the cells of ignored columns to keep. Throws
+ * `FormatError` for invalid syntax or ambiguous columns.
+ */
+export function readRows(
+  source: Source,
+  isJson: boolean,
+  tally: Tally,
+  isRemark: (text: string) => boolean,
+): { rows: Row[]; hasOutcomes: boolean } {
   const fields = new Map<string, Field | undefined>();
-  const roleOf = newRoleCache();
+  const reports = new ReportColumns(tally, isRemark);
   const rows = Array.from(
-    isJson ? jsonCells(source, roleOf, tally) : csvCells(source, tally),
+    isJson ? jsonCells(source, reports.roleOf, tally) : csvCells(source, tally),
     ([at, cells]) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
         if (!fields.has(column)) fields.set(column, fieldOf(column));
         const field = fields.get(column);
-        if (field === undefined) addReports(row, column, value, roleOf, tally);
+        if (field === undefined) reports.add(row, column, value);
         else if (field in row)
           throw errorAt(
             source,
@@ -334,5 +368,6 @@ export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
     },
   );
   rejectMixedUnits(source, fields.keys());
-  return rows;
+  reports.finish();
+  return { rows, hasOutcomes: reports.hasOutcomes };
 }

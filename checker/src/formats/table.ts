@@ -18,6 +18,7 @@ import type { RawOperation } from './pairing.ts';
 import { expectScalar, isScalar, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
 import { renameOperation } from './rename.ts';
+import { isFailure, meaningOf } from './spellings.ts';
 import { CallReader, isNull, parseCell, QUERIES, textOf } from './table-calls.ts';
 import type { Call } from './table-calls.ts';
 import { expandDrainRows } from './table-drains.ts';
@@ -28,7 +29,8 @@ import { headOf } from './streamed-source.ts';
 
 /** Other models only compare values, and `1,1` may differ from `1,10`. */
 const NUMERIC_MODELS: readonly ModelName[] = ['counter', 'pqueue', 'bank'];
-const ARITHMETIC = ['add', 'inc', 'increment', 'dec', 'decrement', 'insert', 'transfer'];
+const SUMS = ['add', 'inc', 'increment', 'dec', 'decrement', 'transfer'];
+const ARITHMETIC = [...SUMS, 'insert'];
 
 function isNumeric(
   model: ModelName | undefined,
@@ -46,7 +48,8 @@ function isNumeric(
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
-  const rows = skipFaults(readRows(source, isJson, tally), options, tally);
+  const { rows: all, hasOutcomes } = readRows(source, isJson, tally, isRemark.bind(null, options));
+  const rows = skipFaults(all, options, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
       try {
@@ -63,7 +66,9 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
   if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
   const outcomes = new OutcomeReader(options);
-  const reader = new CallReader(rows, names, isJson, chosen === 'kv', outcomes);
+  const computesResults = chosen === 'counter' || names.some((f) => SUMS.includes(f));
+  const traits = { isJson, isKv: chosen === 'kv', computesResults, hasOutcomes };
+  const reader = new CallReader(rows, names, { ...traits, initial: options.initial }, outcomes);
   const calls = mapRows((row, index) => reader.read(row, names[index] ?? ''));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
   const initial = model === 'kv' ? kvInitial(calls, options.initial) : options.initial;
@@ -107,10 +112,14 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     notes: () => tally.notes(),
   });
   const overlap = describeOverlap(source, operations);
-  return outcomes.annotate(
-    source,
-    overlap === undefined ? history : { ...history, warnings: [overlap] },
-  );
+  return outcomes.annotate(source, overlap ? { ...history, warnings: [overlap] } : history);
+}
+
+/** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */
+function isRemark({ outcomes }: ReadOptions, text: string): boolean {
+  if (!/\p{L}/u.test(text)) return false;
+  const meaning = meaningOf(text);
+  return meaning === undefined ? outcomes !== undefined : isFailure(meaning);
 }
 
 function skipFaults(rows: readonly Row[], options: ReadOptions, tally: Tally): Row[] {

@@ -23,8 +23,9 @@ export interface RecordedTransactionEvent extends TransactionEvent {
   readonly at: number;
 }
 
-const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index', 'error'] as const;
-type Fields = Partial<Record<(typeof FIELDS)[number], Edn | undefined>>;
+/** In EDN, Jepsen's own format, the type of an event stands whatever its error says. */
+const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
+type Fields = Partial<Record<(typeof FIELDS)[number] | 'error', Edn | undefined>>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
 const READ_NAME =
@@ -106,8 +107,8 @@ function* readFields(
       values[field] = form.entries[entry + 1];
     }
     if (hasDuplicate) tally.count(DUPLICATE_FIELD, true);
-    const [process, type, f, value, time, index, error] = values;
-    yield [form.at, { process, type, f, value, time, index, error }];
+    const [process, type, f, value, time, index] = values;
+    yield [form.at, { process, type, f, value, time, index }];
   }
 }
 

@@ -98,7 +98,7 @@ it.each([
   ],
   ['an optional value', rows(PUT, get('Optional[a]')), 'linearizable'],
   ['a stale optional value', rows(PUT, { ...PUT, value: 'b' }, get('Some("a")')), 'violation'],
-  ['an unknown word as a result', rows(PUT, get('EAGAIN')), 'ambiguous'],
+  ['an unknown word as a result', rows(PUT, get('EAGAIN')), 'violation'],
   ['an early zero', rows({ op: 'read', value: 0 }, { op: 'write', value: 0 }), 'ambiguous'],
   ['a late zero', rows({ op: 'write', value: 1 }, { op: 'read', value: 0 }), 'violation'],
   [

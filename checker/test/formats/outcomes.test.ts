@@ -61,7 +61,7 @@ it.each([
     table('error', 'put,x,not found,', 'get,x,not found,'),
     'linearizable',
   ],
-  ['an unknown placeholder', table('error', 'get,x,VOID,', 'put,x,v1,'), 'ambiguous'],
+  ['an unknown placeholder', table('error', 'get,x,VOID,', 'put,x,v1,'), 'violation'],
   ['invented data', table('error', 'get,x,v9,', 'put,x,v1,'), 'violation'],
   ['a status as the result', table('result', 'put,x,a,OK', 'get,x,a,OK'), 'linearizable'],
   ['a wrong mismatch', table('old,error', 'cas,x,a,,', 'cas,x,b,a,mismatch'), 'violation'],
@@ -125,9 +125,14 @@ it.each(['', 'a', 'a=gone', 'a=ok,b'])('rejects the setting %j', (text) => {
   expect(() => parseOutcomes(text)).toThrow(RangeError);
 });
 
+it('the isolation checker refuses an ok event with an error in JSON', () => {
+  const text = '{"type":"ok","error":"timeout","value":[["w",1,1]]}';
+  expect(() => checkTransactionText(() => [text], 'h', {})).toThrow('the error "timeout"');
+});
+
 it.each([
-  ['{"type":"ok","error":"timeout","value":[["w",1,1]]}', 'the error "timeout"'],
-  ['{"type":"ok","error":"<nil>","value":[["r",1,"None"]]}', `--initial '"None"'`],
-])('the isolation checker refuses %s', (text, message) => {
-  expect(() => checkTransactionText(() => [text], 'h', {})).toThrow(message);
+  '{"type":"ok","error":"<nil>","value":[["r",1,"None"]]}',
+  '{:type :ok :error :retried :value [[:r 1 :missing]]}',
+])('the isolation checker reads the result of %s as data', (text) => {
+  expect(checkTransactionText(() => [text], 'h', {}).anomalies[0]?.name).toBe('never-written');
 });
