@@ -71,7 +71,7 @@ const allow = {
   'checker/src/text': [],
   'checker/src/cli': [
     CHECKER_API,
-    'checker/src/formats/(index|check-stream|streamed-source).ts',
+    'checker/src/formats/(index|check-stream|hints|invariants|streamed-source).ts',
     'checker/src/page/index.ts',
     'checker/src/text/(index|content).ts',
   ],

@@ -70,10 +70,15 @@ describe('check', () => {
     expect([code, stderr]).toEqual([254, expect.stringContaining(':1:1: the operation "pop"')]);
   });
 
-  it("suggests porcupine-ts for a history that linlab's format cannot represent", async () => {
-    const text = '{:process 0 :type :invoke :f :read :value [1 nil]}';
-    const { code, stderr } = await cli.run('check', cli.write('k.edn', text), '--spec', 'register');
-    expect([code, stderr]).toEqual([254, expect.stringContaining('Use "porcupine-ts check"')]);
+  it('refuses a weaker guarantee for independent registers', async () => {
+    const name = cli.write('k.edn', '{:process 0 :type :invoke :f :cas :value [1 [2 3]]}');
+    const { code, stderr } = await cli.run('check', name, '--guarantee', 'sequential');
+    expect([code, stderr]).toEqual([254, expect.stringContaining('Omit --guarantee')]);
+  });
+
+  it("requires --spec for linlab's format", async () => {
+    const { code, stderr } = await cli.run('check', cli.write('r.json', historyJson()));
+    expect([code, stderr]).toEqual([254, expect.stringContaining('needs --spec with one of kv')]);
   });
 
   it('counts the events that the reader skipped', async () => {

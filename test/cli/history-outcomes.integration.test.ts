@@ -1,11 +1,12 @@
-// Tests that `linlab check` and `porcupine-ts check` withdraw the same verdicts.
+// Tests that `linlab check` and `porcupine-ts check` give and withdraw the same verdicts.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { MODEL_NAMES, readHistory, writeHistory } from '../../checker/src/formats/index.ts';
 import { runInProcess } from '../../checker/test/cli/run.ts';
-import { rows } from '../../checker/test/formats/verdict.ts';
-import { createCliHarness } from './cli-harness.ts';
+import { call, rows } from '../../checker/test/formats/verdict.ts';
+import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -60,4 +61,49 @@ it.each([
     { op: 'get', key: 'k', value },
   );
   expect(await cli.run('check', write('history', text), '--spec', 'kv')).toMatchObject({ code });
+});
+
+const PAIRS =
+  call(0, 'write', '[1 5]') + call(0, 'write', '[2 6]') + call(0, 'read', '[1 nil]', '[1 5]');
+
+it.each([
+  ['independent registers', PAIRS, [], 0],
+  [
+    'a stale independent register',
+    PAIRS + call(0, 'write', '[1 7]') + call(0, 'read', '[1 nil]', '[1 5]'),
+    [],
+    1,
+  ],
+  ['a register of pairs', PAIRS, ['--no-independent'], 1],
+  ['a queue', `${HEADER}enq,1,10,11,\nenq,2,12,13,\ndeq,2,14,15,`, [], 1],
+  ['a counter', `${HEADER}add,1,0,1,\nread,6,2,3,`, ['--initial', '5'], 0],
+  ['a failed write', call(0, 'write', '1', '1', 'fail') + call(0, 'read', 'nil', '1'), [], 1],
+])('both commands report the same result for %s', async (_, text, flags, code) => {
+  const args = ['check', write('history', text), '--json', ...flags];
+  const { model, verdict, anomaly, explanation, warnings } = JSON.parse(
+    (await runInProcess(args)).stdout,
+  );
+  const result = await cli.run(...args);
+  expect(result.code).toBe(code);
+  expect(parseJsonOutput(result)).toMatchObject({
+    spec: model,
+    verdict,
+    warnings,
+    ...(code === 1 && { classification: anomaly, explanation }),
+  });
+});
+
+it('linlab offers every model of the checker', async () => {
+  const { stderr } = await cli.run('check', 'history', '--spec', 'heap');
+  expect(stderr.split(/[\s,.]+/)).toEqual(expect.arrayContaining([...MODEL_NAMES]));
+});
+
+it('linlab numbers the conflicting events of a table as in its own format', async () => {
+  const text = `${HEADER}write,3,0,,\nwrite,1,0,10,\nwrite,2,20,30,\nread,2,30,40,\nread,1,40,50,`;
+  const conflictOf = async (history: string): Promise<unknown> =>
+    parseJsonOutput(
+      await cli.run('check', write('history', history), '--spec', 'register', '--json'),
+    )['conflict'];
+  expect(await conflictOf(text)).toEqual([1, 3, 6]);
+  expect(await conflictOf(writeHistory(readHistory(text, 'h'), 'linlab'))).toEqual([1, 3, 6]);
 });

@@ -3,21 +3,29 @@
  * thread so that the main thread can respond to interrupts.
  */
 
-import { checkable, nilWarnings, readSources, reviewVerdict } from '../formats/index.ts';
-import type { HistoryFile, Note, ReadOptions, Source, VerdictDoubt } from '../formats/index.ts';
-import { headOf, positionIn } from '../formats/streamed-source.ts';
 import {
-  checkOperations,
-  evidenceOfOperations,
-  explain,
-  formatOperation,
-  UNKNOWN,
-} from '../index.ts';
+  checkable,
+  checkFile,
+  explainFile,
+  nilWarnings,
+  readSources,
+  reviewVerdict,
+} from '../formats/index.ts';
+import type {
+  FileCheck,
+  HistoryFile,
+  InvariantCheck,
+  Note,
+  ReadOptions,
+  Source,
+  VerdictDoubt,
+} from '../formats/index.ts';
+import { headOf, positionIn } from '../formats/streamed-source.ts';
+import { evidenceOfOperations, UNKNOWN } from '../index.ts';
 import type {
   CheckOptions,
   CheckResult,
   Evidence,
-  Explanation,
   HistoryEvidence,
   Model,
   Operation,
@@ -25,9 +33,7 @@ import type {
 import { isRaceFile } from '../page/index.ts';
 import type { Limits } from './arguments.ts';
 import { checkEventualFile, readEventualSources } from './eventual.ts';
-import { collectHints, suggestEventual } from './hints.ts';
-import { checkInvariants } from './invariants.ts';
-import type { InvariantCheck } from './invariants.ts';
+import { suggestEventual } from '../formats/hints.ts';
 import { renderCheckReport } from './html.ts';
 import { Refusal } from './errors.ts';
 
@@ -126,43 +132,11 @@ const STALLED_MS = 20_000;
 const STALLED_MS_PER_OPERATION = 1;
 const TIME_LIMIT_HINT =
   'hint: the search stopped advancing; to remove the default time limit, use --max-ms none';
-/** Once an invariant has failed, the search runs only to find a better explanation. */
-const STATES_AFTER_FAILED_INVARIANT = 50_000;
 
 /** Adds the default time limit, unless the user has limited the time or the states. */
 export function searchLimits(limits: Limits, operations: number): CheckOptions {
   if (limits.maxMs !== undefined || limits.maxStates !== undefined) return limits;
   return { ...limits, maxStalledMs: STALLED_MS + STALLED_MS_PER_OPERATION * operations };
-}
-
-/** Runs the search. If it reaches a limit, the invariants of the model are reported instead. */
-function decide(
-  { limits }: CheckRequest,
-  history: HistoryFile,
-  { model, operations }: CheckInput,
-  observer: CheckObserver,
-): Diagnosis {
-  const { checks, failure } = checkInvariants(history);
-  const maxStates = Math.min(limits.maxStates ?? Infinity, STATES_AFTER_FAILED_INVARIANT);
-  const result = checkOperations(model, operations, {
-    ...searchLimits(limits, operations.length),
-    ...(failure && { maxStates }),
-    signal: observer.signal,
-    onProgress: ({ states, elapsedMs }) =>
-      observer.onPhase({ kind: 'searching', states, elapsedMs }),
-  });
-  if (result.verdict !== 'unknown') return { ...NO_EXPLANATION, result };
-  if (failure === undefined) return { ...NO_EXPLANATION, result, checks };
-  const { anomaly, id, reason, partition, operations: ids } = failure;
-  const { states } = result;
-  const operation = operations[id];
-  return {
-    ...NO_EXPLANATION,
-    result: { verdict: 'violation', partition, operations: ids, certificate: null, states },
-    anomaly,
-    sentences: operation ? [`${formatOperation(model, operation, String)} ${reason}.`] : [],
-    checks,
-  };
 }
 
 /**
@@ -185,28 +159,36 @@ export async function checkSources(
   const startTime = performance.now();
   const msSoFar = (): number => Math.round((performance.now() - startTime) * 1000) / 1000;
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
-  const decision = decide(request, history, { model, operations }, observer);
-  const { result } = decision;
-  const { doubt, assumptions } = review(request, history, result, sources, observer);
+  const decision = checkFile(history, {
+    ...request,
+    sources,
+    limits: {
+      ...searchLimits(request.limits, operations.length),
+      signal: observer.signal,
+      onProgress: ({ states, elapsedMs }) =>
+        observer.onPhase({ kind: 'searching', states, elapsedMs }),
+    },
+  });
+  const { result, doubt } = decision;
   const checkMs = msSoFar();
   const isPass = result.verdict === 'linearizable';
   const evidence = isPass
     ? evidenceOfOperations<unknown, unknown>(operations, history.failed)
     : null;
   const context = { request, history, sources, evidence };
-  const buildReport = (found: Diagnosis, ms: number, warnings: string[] = []): CheckReport => ({
-    output: buildOutput({ model, operations }, found, {
-      ...context,
-      ms,
-      extraWarnings: [...assumptions, ...warnings],
-    }),
+  const buildReport = (
+    found: FileCheck,
+    ms: number,
+    extraWarnings: string[] = [],
+  ): CheckReport => ({
+    output: buildOutput({ model, operations }, found, { ...context, ms, extraWarnings }),
     sentences: found.sentences,
     page: null,
   });
   const verdict = buildReport(decision, checkMs);
   const { faults = [] } = history;
   const limits = { ...request.limits, signal: observer.signal };
-  const withPage = async (report: CheckReport, diagnosis: Diagnosis): Promise<CheckReport> => {
+  const withPage = async (report: CheckReport, diagnosis: FileCheck): Promise<CheckReport> => {
     const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
     return request.wantsPage
       ? { ...report, page: await renderCheckReport({ ...content, doubt }) }
@@ -222,39 +204,12 @@ export async function checkSources(
     ...limits,
     maxMs: Math.min(EXPLANATION_MS_MAX, maxMs - msSoFar()),
   });
-  const options = { ...remainingLimits(), failed: history.failed, result };
-  const diagnosis = shouldExplain
-    ? { ...decision, ...toDiagnosis(explain(model, operations, options), result) }
-    : decision;
+  const diagnosis = shouldExplain ? explainFile(history, decision, remainingLimits()) : decision;
   const ms = shouldExplain ? msSoFar() : checkMs;
   const reread = (overrides: ReadOptions): HistoryFile =>
     readSources(sources, { ...request.readOptions, ...overrides });
-  const report = buildReport(
-    diagnosis,
-    ms,
-    nilWarnings(history, result.verdict, reread, remainingLimits()),
-  );
-  return withPage(report, diagnosis);
-}
-
-function review(
-  request: CheckRequest,
-  history: HistoryFile,
-  result: CheckResult,
-  sources: readonly Source[],
-  observer: CheckObserver,
-): { doubt: VerdictDoubt | undefined; assumptions: string[] } {
-  const assumptions: string[] = [];
-  const doubt = reviewVerdict(history, result.verdict, {
-    ...request,
-    sources,
-    check: (other, maxStates) => {
-      const limits = { ...(maxStates && { maxStates }), ...request.limits };
-      return decide({ ...request, limits }, other, checkable(other), observer).result.verdict;
-    },
-    onWarning: (warning) => assumptions.push(warning),
-  });
-  return { doubt, assumptions };
+  const warnings = nilWarnings(history, result.verdict, reread, remainingLimits());
+  return withPage(buildReport(diagnosis, ms, warnings), diagnosis);
 }
 
 function withdraw({ output }: CheckReport, { cause, explanation }: VerdictDoubt): CheckReport {
@@ -284,13 +239,17 @@ function reportEventual(
     evidence: null,
     extraWarnings: warnings,
   };
+  const found = { result, anomaly, sentences, core, minimal: null, closeUp: null };
   const inconclusive = warnings.length > 0;
   const output: CheckOutput = {
-    ...buildOutput(input, { ...NO_EXPLANATION, result, anomaly, sentences, core }, context),
+    ...buildOutput(
+      input,
+      { ...found, warnings: history.warnings ?? [], notes: [...history.notes, note] },
+      context,
+    ),
     verdict,
     guarantee: 'eventual',
     cause,
-    notes: [...history.notes, note],
     inconclusive,
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
@@ -321,7 +280,7 @@ interface OutputContext {
 
 function buildOutput(
   { model, operations }: CheckInput,
-  { result, anomaly, sentences, core, minimal, closeUp, checks }: Diagnosis,
+  { result, anomaly, sentences, core, minimal, closeUp, checks, notes, warnings }: FileCheck,
   { request, history, sources, ms, evidence, extraWarnings }: OutputContext,
 ): CheckOutput {
   const evidenceWarnings = evidence?.warnings ?? [];
@@ -346,14 +305,13 @@ function buildOutput(
     states: result.states,
     file: request.name,
     notes: [
-      ...history.notes,
-      ...collectHints(history, anomaly),
+      ...notes,
       ...(result.verdict === 'violation' ? suggestEventual(history) : []),
       ...(isDefaultTimeout ? [{ count: 1, text: TIME_LIMIT_HINT }] : []),
     ],
     evidence: evidence?.evidence ?? null,
     inconclusive,
-    warnings: [...(history.warnings ?? []), ...extraWarnings, ...evidenceWarnings],
+    warnings: [...warnings, ...extraWarnings, ...evidenceWarnings],
     ...(checks && { checks }),
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
@@ -362,26 +320,6 @@ function buildOutput(
 interface CheckInput {
   readonly model: Model<unknown, unknown, unknown>;
   readonly operations: readonly Operation<unknown, unknown>[];
-}
-
-/** A check result together with its explanation. */
-interface Diagnosis {
-  readonly result: CheckResult;
-  readonly anomaly: string | null;
-  readonly sentences: readonly string[];
-  readonly core: readonly number[];
-  readonly minimal: boolean | null;
-  readonly closeUp: readonly number[] | null;
-  readonly checks?: readonly InvariantCheck[];
-}
-
-const NO_EXPLANATION = { anomaly: null, sentences: [], core: [], minimal: null, closeUp: null };
-
-function toDiagnosis(explanation: Explanation, result: CheckResult): Diagnosis {
-  const { sentences, states } = explanation;
-  if (explanation.verdict !== 'violation') return { ...NO_EXPLANATION, result, sentences };
-  const { anomaly, core, minimal, closeUp } = explanation;
-  return { result: { ...result, states }, anomaly, sentences, core, minimal, closeUp };
 }
 
 function countPartitions(model: CheckInput['model'], operations: CheckInput['operations']): number {

@@ -1,22 +1,14 @@
 /** Checks the text of a history file as the command line does. */
 
-import { checkable, readSources, reviewVerdict } from '../../src/formats/index.ts';
-import type { HistoryFile, ReadOptions } from '../../src/formats/index.ts';
-import { checkOperations } from '../../src/index.ts';
-
-function check(history: HistoryFile): string {
-  const { model, operations } = checkable(history);
-  return checkOperations(model, operations).verdict;
-}
+import { checkFile, readSources } from '../../src/formats/index.ts';
+import type { ReadOptions } from '../../src/formats/index.ts';
 
 /** Returns the verdict, or the cause for which it was withdrawn. */
 export function verdictOf(text: string, readOptions: ReadOptions = {}, isStrict = false): string {
   const sources = [{ name: 'h', text }];
   const history = readSources(sources, readOptions);
-  const verdict = check(history);
-  return (
-    reviewVerdict(history, verdict, { sources, readOptions, isStrict, check })?.cause ?? verdict
-  );
+  const { result, doubt } = checkFile(history, { sources, readOptions, isStrict });
+  return doubt?.cause ?? result.verdict;
 }
 
 /** Returns the two EDN events of an operation. */

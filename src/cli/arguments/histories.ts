@@ -1,7 +1,7 @@
 // Arguments, flags and help for the commands that check histories. Each command's implementation is
 // imported on demand.
 
-import type { Command, CommanderError } from 'commander';
+import type { Command } from 'commander';
 import { Option } from 'commander';
 import { SPECS } from '../../schemas/specs.ts';
 import type { CheckFlags } from '../commands/check.ts';
@@ -23,26 +23,26 @@ const strictFlag = (): Option =>
     'exit with code 2 if a pass is inconclusive, for example because no operations overlap',
   );
 
-/** Rethrows a usage error, and adds the choices if `--spec` is missing. */
-function explainMissingSpec(error: CommanderError): never {
-  if (error.code === 'commander.missingMandatoryOptionValue') {
-    error.message += `. Choose one of ${SPECS.join(', ')}. For other models, or a file that names its model, use "porcupine-ts check".`;
-  }
-  throw error;
-}
+/** Repeats the checker's `MODEL_NAMES`, so that other commands do not load its parsers. */
+const MODELS = [
+  ...SPECS,
+  ...'counter set setall queue stack pqueue mutex multi-register bank reentrant-mutex semaphore swap-register job lease'.split(
+    ' ',
+  ),
+];
 
 function addCheck(program: Command, context: Context): void {
   program
     .command('check')
-    .exitOverride(explainMissingSpec)
     .description(
       'check a history recorded by any tool (linlab/history@1, or a format that porcupine-ts reads)',
     )
     .argument('<file>', 'history file, or - for standard input')
     .addOption(
-      new Option('--spec <name>', 'sequential specification to check against')
-        .choices(SPECS)
-        .makeOptionMandatory(),
+      new Option(
+        '--spec <name>',
+        "sequential specification to check against (default: detected, but required for linlab's format)",
+      ).choices(MODELS),
     )
     .addOption(
       new Option(
@@ -54,7 +54,7 @@ function addCheck(program: Command, context: Context): void {
       '--rename <old=new,...>',
       'map the operation names of the file, for example fetch=get,store=put',
     )
-    .option('--initial <json>', 'the initial value of the register, or of every key')
+    .option('--initial <json>', 'the initial value of the object, or of every key')
     .option(
       '--outcomes <text=meaning,...>',
       'state what a status, error or flag of the file means: ok, missing, refused, fail or unknown',
@@ -65,6 +65,15 @@ function addCheck(program: Command, context: Context): void {
         'whether a failed cas proves that its precondition was false (default: observed for etcd logs, otherwise ignored)',
       ).choices(['observed', 'ignored']),
     )
+    .addOption(
+      new Option('--order <by>', 'how to order the events of a Jepsen history').choices([
+        'lines',
+        'time',
+        'index',
+      ]),
+    )
+    .option('--independent', 'check each key as an independent object (default: detected)')
+    .option('--no-independent', 'check the history as one object')
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())

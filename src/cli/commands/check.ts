@@ -1,27 +1,29 @@
 // `linlab check` checks a history recorded by any tool against a sequential specification.
 
-import { parseOutcomes, parseRename } from 'linlab/porcupine/formats';
-import type { SpecName } from '../../schemas/specs.ts';
+import { openSource, parseOutcomes, parseRename } from 'linlab/porcupine/formats';
+import type { ModelName, PlainValue, ReadOptions } from 'linlab/porcupine/formats';
+import { parseExactly } from 'linlab/porcupine/text';
+import { CliError } from '../../runner/errors.ts';
+import { SPECS } from '../../schemas/specs.ts';
 import type { Context } from '../io/context.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import type { HistoryTask } from '../history/history-input.ts';
 import { checkInput, readChunks } from '../history/history-input.ts';
 import type { Io } from '../io/io.ts';
-import { parseInitial, parseMappingFlag } from '../history/foreign-history.ts';
+import { checkForeignHistory, isForeignHistory } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {
-  checkHistoryText,
+  checkLinlabText,
   printCheckedHistory,
   checkOptionsFromFlags,
 } from '../history/history-check.ts';
 
-export interface CheckFlags extends HistoryFlags {
-  readonly spec: SpecName;
-  readonly nil?: 'absent' | 'anything';
+export interface CheckFlags
+  extends HistoryFlags, Pick<ReadOptions, 'nil' | 'failures' | 'order' | 'independent'> {
+  readonly spec?: ModelName;
   readonly initial?: string;
   readonly rename?: string;
   readonly outcomes?: string;
-  readonly failures?: 'observed' | 'ignored';
 }
 
 export async function checkCommand(
@@ -32,24 +34,69 @@ export async function checkCommand(
   setExitCode(await checkInput(io, file, { command: 'check', flags }, checkHistory));
 }
 
+function parseInitial(text: string): PlainValue {
+  try {
+    return parseExactly(text) as PlainValue;
+  } catch {
+    throw new CliError(
+      'arguments',
+      `--initial must be JSON, such as 0 or '""', but received "${text}"`,
+      '--initial',
+    );
+  }
+}
+
+/** Parses the value of `--rename` or `--outcomes`. Throws CliError if it is invalid. */
+function parseMappingFlag<T>(flag: string, parse: (text: string) => T, text: string): T {
+  try {
+    return parse(text);
+  } catch (error) {
+    throw new CliError('arguments', `${flag} ${(error as RangeError).message}`, flag);
+  }
+}
+
+function readOptionsOf(flags: CheckFlags): ReadOptions {
+  const { nil, failures, order, independent, rename, outcomes, initial } = flags;
+  return {
+    ...(initial !== undefined && { initial: parseInitial(initial) }),
+    ...(nil && { nil }),
+    ...(rename !== undefined && { rename: parseMappingFlag('--rename', parseRename, rename) }),
+    ...(failures && { failures }),
+    ...(order && { order }),
+    ...(independent !== undefined && { independent }),
+    ...(outcomes !== undefined && {
+      outcomes: parseMappingFlag('--outcomes', parseOutcomes, outcomes),
+    }),
+  };
+}
+
 export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
   const { name, flags } = task;
-  const { spec, nil, failures, rename, outcomes, initial } = flags;
-  const result = checkHistoryText(
-    () => readChunks(task),
-    name,
-    spec,
-    checkOptionsFromFlags(flags),
-    {
-      ...(initial !== undefined && { initial: parseInitial(initial) }),
-      ...(nil && { nil }),
-      ...(rename !== undefined && { rename: parseMappingFlag('--rename', parseRename, rename) }),
-      ...(failures && { failures }),
-      ...(outcomes !== undefined && {
-        outcomes: parseMappingFlag('--outcomes', parseOutcomes, outcomes),
-      }),
-    },
-    flags.strict,
+  const readOptions = readOptionsOf(flags);
+  const checkOptions = checkOptionsFromFlags(flags);
+  const text = (): Iterable<string> => readChunks(task);
+  const source = openSource(name, text);
+  if (isForeignHistory(source)) {
+    const options = { ...readOptions, ...(flags.spec && { model: flags.spec }) };
+    return printCheckedHistory(
+      io,
+      checkForeignHistory(source, options, checkOptions, flags.strict === true),
+      flags,
+    );
+  }
+  // Only linlab can read its own format in full, with YAML, multi-key operations and watches.
+  const spec = SPECS.find((each) => each === flags.spec);
+  if (spec === undefined) {
+    const message = `${name} is in no other tool's format, and a history in linlab's format needs --spec with one of ${SPECS.join(', ')}`;
+    throw new CliError('arguments', message, '--spec');
+  }
+  const checked = checkLinlabText(text, name, spec, checkOptions);
+  const unused = Object.keys(readOptions).map(
+    (option) => `--${option} has no effect: the linlab format does not use it`,
   );
-  return printCheckedHistory(io, result, flags);
+  return printCheckedHistory(
+    io,
+    { ...checked, warnings: [...unused, ...(checked.warnings ?? [])] },
+    flags,
+  );
 }

@@ -1,65 +1,31 @@
-// Reads histories written by other tools and converts them to linlab's format.
+// Checks histories written by other tools, with the pipeline of `porcupine-ts check`.
 
+import type { Operation } from 'linlab/porcupine';
 import {
-  checkable,
+  checkFile,
   detectFormat,
+  explainFile,
   FormatError,
   InitialValueError,
+  nilWarnings,
   readSources,
+  reviewVerdict,
   streamHistory,
 } from 'linlab/porcupine/formats';
-import type {
-  Checkable,
-  HistoryFile,
-  PlainValue,
-  ReadOptions,
-  Source,
-} from 'linlab/porcupine/formats';
-import { parseExactly } from 'linlab/porcupine/text';
+import type { FileCheckOptions, HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
+import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
+import { SPECS } from '../../schemas/specs.ts';
+import type { CheckedHistory, HistoryCheckOptions } from './history-check.ts';
+import {
+  checkLinlabText,
+  formatConflict,
+  linearizabilityOutput,
+  STATES_MAX,
+} from './history-check.ts';
 
-/** Yields the history in linlab's format. Throws CliError if that format cannot hold it. */
-export function* toLinlabHistory(history: HistoryFile, name: string): Generator<string> {
-  try {
-    yield* streamHistory(history, 'linlab');
-  } catch (error) {
-    if (!(error instanceof FormatError)) throw error;
-    const message = `${name} has keys or an initial state that linlab's history format cannot represent. Use "porcupine-ts check" to check this file.`;
-    throw new CliError('input', message, name);
-  }
-}
-
-/** Returns the model that starts at the history's initial value. Throws CliError if that is invalid. */
-export function modelOf(history: HistoryFile): Checkable['model'] {
-  try {
-    return checkable(history).model;
-  } catch (error) {
-    if (!(error instanceof InitialValueError)) throw error;
-    throw new CliError('arguments', error.message, '--initial');
-  }
-}
-
-export function parseInitial(text: string): PlainValue {
-  try {
-    return parseExactly(text) as PlainValue;
-  } catch {
-    throw new CliError(
-      'arguments',
-      `--initial must be JSON, such as 0 or '""', but received "${text}"`,
-      '--initial',
-    );
-  }
-}
-
-/** Parses the value of `--rename` or `--outcomes`. Throws CliError if it is invalid. */
-export function parseMappingFlag<T>(flag: string, parse: (text: string) => T, text: string): T {
-  try {
-    return parse(text);
-  } catch (error) {
-    throw new CliError('arguments', `${flag} ${(error as RangeError).message}`, flag);
-  }
-}
+type Operations = readonly Operation<unknown, unknown>[];
 
 export function isForeignHistory(source: Source): boolean {
   try {
@@ -71,15 +37,100 @@ export function isForeignHistory(source: Source): boolean {
   }
 }
 
-/** Parses a history in another tool's format. Throws InputError if the text is malformed. */
-export function readForeignHistory(source: Source, options: ReadOptions): HistoryFile {
+/** Returns the event index of an operation's call, as in the history converted to linlab's format. */
+function invocationIndex(operations: Operations, id: number): number {
+  const time = operations[id]?.call ?? 0;
+  let index = 0;
+  operations.forEach((other, otherId) => {
+    if (other.call < time || (other.call === time && otherId < id)) index++;
+    if (other.return !== null && other.return < time) index++;
+  });
+  return index;
+}
+
+function checkLinearizability(foreign: HistoryFile, options: FileCheckOptions): CheckedHistory {
+  const { sources, readOptions, limits } = options;
+  const operations: Operations = foreign.operations;
+  const found = explainFile(foreign, checkFile(foreign, options), limits);
+  const { core, doubt, notes } = found;
+  const { verdict } = found.result;
+  const reread = (overrides: ReadOptions): HistoryFile =>
+    readSources(sources, { ...readOptions, ...overrides });
+  const conflict = core.map((id) => invocationIndex(operations, id));
+  const summary = { spec: foreign.model, verdict, operations: operations.length, conflict };
+  return {
+    output: linearizabilityOutput(summary, found.anomaly, found.sentences),
+    history: [],
+    conflictLines: core
+      .flatMap((id) => operations[id] ?? [])
+      .map((operation, index) => formatConflict(operation, conflict[index] ?? 0)),
+    foreign,
+    doubt,
+    notes,
+    warnings: [...found.warnings, ...(doubt ? [] : nilWarnings(foreign, verdict, reread, limits))],
+  };
+}
+
+/** The weaker guarantees are defined for linlab's format, in which every key starts absent. */
+function checkGuarantees(
+  name: string,
+  foreign: HistoryFile,
+  options: FileCheckOptions,
+  checkOptions: HistoryCheckOptions,
+): CheckedHistory {
+  const spec = SPECS.find((each) => each === foreign.model);
+  if (spec === undefined || foreign.isKeyed || (foreign.initial ?? null) !== null) {
+    const message = `${name}: this --guarantee needs a key-value store or a single register, without an initial value. Omit --guarantee to check linearizability.`;
+    throw new CliError('input', message, name);
+  }
+  const check = (history: HistoryFile, maxStates?: number): CheckedHistory => {
+    const statesMax = checkOptions.statesMax ?? maxStates ?? null;
+    return checkLinlabText(() => streamHistory(history, 'linlab'), name, spec, {
+      ...checkOptions,
+      statesMax,
+    });
+  };
+  const checked = check(foreign);
+  const warnings = [...(foreign.warnings ?? []), ...(checked.warnings ?? [])];
+  const doubt = reviewVerdict(foreign, checked.output.verdict, {
+    ...options,
+    check: (other, maxStates) =>
+      other.initial === foreign.initial ? check(other, maxStates).output.verdict : 'unknown',
+    onWarning: (warning) => warnings.push(warning),
+  });
+  if (foreign.nil && !doubt)
+    warnings.push(
+      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
+    );
+  return { ...checked, foreign, doubt, warnings, notes: foreign.notes };
+}
+
+/** The checker's messages name the flag `--model`, which this command calls `--spec`. */
+const withSpecFlag = (text: string): string => text.replaceAll(' --model', ' --spec');
+
+/** Parses and checks a history in another tool's format. Throws InputError or CliError. */
+export function checkForeignHistory(
+  source: Source,
+  readOptions: ReadOptions,
+  checkOptions: HistoryCheckOptions,
+  isStrict: boolean,
+): CheckedHistory {
   const { name } = source;
+  const limits = { maxStates: checkOptions.statesMax ?? STATES_MAX };
+  const options = { sources: [source], readOptions, isStrict, limits };
   try {
-    return readSources([source], options);
+    const parsed = readSources([source], readOptions);
+    const notes = parsed.notes.map(({ text, count }) => ({ text: withSpecFlag(text), count }));
+    const foreign = { ...parsed, notes };
+    return isLinearizabilityOnly(checkOptions.guarantees)
+      ? checkLinearizability(foreign, options)
+      : checkGuarantees(name, foreign, options, checkOptions);
   } catch (error) {
+    if (error instanceof InitialValueError)
+      throw new CliError('arguments', error.message, '--initial');
     if (!(error instanceof FormatError)) throw error;
     const { line, column, expected, message } = error;
-    const detail = message.slice(`${name}:${String(line)}:${String(column)}: `.length);
-    throw new InputError(name, [{ line, column, field: '', expected, text: detail }]);
+    const text = withSpecFlag(message.slice(`${name}:${String(line)}:${String(column)}: `.length));
+    throw new InputError(name, [{ line, column, field: '', expected, text }]);
   }
 }

@@ -10,14 +10,7 @@ import {
   pairEvents,
   explain,
 } from 'linlab/porcupine';
-import type {
-  Checkable,
-  HistoryFile,
-  Note,
-  ReadOptions,
-  VerdictDoubt,
-} from 'linlab/porcupine/formats';
-import { nilWarnings, openSource, reviewVerdict } from 'linlab/porcupine/formats';
+import type { HistoryFile, ModelName, Note, VerdictDoubt } from 'linlab/porcupine/formats';
 import { stringifyExactly } from 'linlab/porcupine/text';
 import { pluralize } from '../../base/numbers.ts';
 import type { GuaranteeResult, SessionMapping } from '../../lab/run/guarantees.ts';
@@ -29,12 +22,6 @@ import type { SpecName } from '../../schemas/specs.ts';
 import { parseHistory } from '../../builtin/formats.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { exitCodeOfVerdict } from '../../runner/exit-codes.ts';
-import {
-  toLinlabHistory,
-  modelOf,
-  isForeignHistory,
-  readForeignHistory,
-} from './foreign-history.ts';
 import type { KvHistory, RegisterEvent } from './register-events.ts';
 import { asKvEvents } from './register-events.ts';
 import type { Io } from '../io/io.ts';
@@ -45,7 +32,7 @@ import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 /** The output of `check --json` and `recheck --json`. */
 export interface CheckOutput {
   readonly format: 'linlab/check@1';
-  readonly spec: SpecName;
+  readonly spec: ModelName;
   readonly verdict: Verdict;
   readonly anomaly: string | null;
   /** The name that `porcupine-ts check` gives to a `non-linearizable` anomaly. */
@@ -113,13 +100,13 @@ export function checkOptionsFromFlags(
 
 export interface CheckedHistory {
   readonly output: CheckOutput;
+  /** The events that `output.conflict` refers to. Empty if `conflictLines` describes them. */
   readonly history: History<unknown, unknown>;
-  /**
-   * The original history, if another tool wrote the file. Unlike `history`, the original includes
-   * failed operations.
-   */
+  readonly conflictLines?: readonly string[];
+  /** The parsed file, with its failed operations, if another tool wrote it. */
   readonly foreign?: HistoryFile;
-  readonly doubt?: VerdictDoubt;
+  readonly doubt?: VerdictDoubt | undefined;
+  readonly notes?: readonly Note[];
   readonly warnings?: readonly string[];
 }
 
@@ -127,7 +114,7 @@ export interface CheckedHistory {
  * The default limit on explored states per check. Reaching the limit takes a few minutes, and each
  * state uses memory.
  */
-const STATES_MAX = 20_000_000;
+export const STATES_MAX = 20_000_000;
 
 /**
  * Converts indexes into `operationsOf(history)` to the event indexes of those operations'
@@ -149,12 +136,11 @@ function checkAgainstModel(
   spec: SpecName,
   history: History<unknown, unknown>,
   statesMax: number | null,
-  initialized?: Checkable['model'],
 ): CheckedHistory {
   // The `kv` model of porcupine-ts supports only single-key operations, so use linlab's model if
   // the history needs more.
   const kvModel = spec === 'kv' ? extendedModelOf(history as KvHistory) : undefined;
-  const model = (initialized ?? kvModel ?? models[spec]) as Parameters<
+  const model = (kvModel ?? models[spec]) as Parameters<
     typeof explain<unknown, unknown, unknown>
   >[0];
   const operations = operationsOf(history);
@@ -163,91 +149,41 @@ function checkAgainstModel(
     ...options,
     formatTime: (event) => String(history[event]?.time),
   });
-  const { verdict } = result;
-  const output: CheckOutput = {
+  const { verdict, sentences } = result;
+  const anomaly = verdict === 'violation' ? result.anomaly : null;
+  const conflict = invocationsOf(history, verdict === 'violation' ? result.core : []);
+  const summary = { spec, verdict, operations: operations.length, conflict };
+  return { output: linearizabilityOutput(summary, anomaly, sentences), history };
+}
+
+/** Returns the output of a check for linearizability alone. */
+export function linearizabilityOutput(
+  {
+    spec,
+    verdict,
+    operations,
+    conflict,
+  }: Pick<CheckOutput, 'spec' | 'verdict' | 'operations' | 'conflict'>,
+  classification: string | null,
+  sentences: readonly string[],
+): CheckOutput {
+  return {
     format: 'linlab/check@1',
     spec,
     verdict,
     anomaly: verdict === 'violation' ? 'non-linearizable' : null,
-    ...(verdict === 'violation' && { classification: result.anomaly }),
-    operations: operations.length,
-    conflict: invocationsOf(history, verdict === 'violation' ? result.core : []),
+    ...(classification !== null && { classification }),
+    operations,
+    conflict,
     explanation:
       verdict === 'linearizable'
         ? 'every operation appears to take effect atomically between its call and its return'
-        : result.sentences.join(' '),
-  };
-  return { output, history };
-}
-
-/** Parses and checks the text of a history file in any supported format. Throws InputError. */
-export function checkHistoryText(
-  text: () => Iterable<string>,
-  fileName: string,
-  spec: SpecName,
-  checkOptions: HistoryCheckOptions,
-  readOptions: Pick<ReadOptions, 'nil' | 'failures' | 'rename' | 'outcomes' | 'initial'> = {},
-  isStrict = false,
-): CheckedHistory {
-  const source = openSource(fileName, text);
-  if (!isForeignHistory(source)) {
-    const warnings = Object.keys(readOptions).map(
-      (name) => `--${name} has no effect: the linlab format does not use it`,
-    );
-    const checked = checkLinlabText(text, fileName, spec, checkOptions);
-    return { ...checked, warnings: [...warnings, ...(checked.warnings ?? [])] };
-  }
-  const read = (options: ReadOptions): HistoryFile =>
-    readForeignHistory(source, { model: spec, ...readOptions, ...options });
-  const foreign = read({});
-  // The weaker guarantees assume that every key starts absent.
-  const allowsInitial = isLinearizabilityOnly(checkOptions.guarantees);
-  const check = (history: HistoryFile, maxStates?: number): CheckedHistory => {
-    const statesMax = checkOptions.statesMax ?? maxStates ?? null;
-    if (!allowsInitial || history.initial === undefined)
-      return checkLinlabText(() => toLinlabHistory(history, fileName), fileName, spec, {
-        ...checkOptions,
-        statesMax,
-      });
-    const events = parseHistory(
-      () => toLinlabHistory({ ...history, initial: undefined }, fileName),
-      fileName,
-      spec,
-    );
-    return checkAgainstModel(spec, events, statesMax, modelOf(history));
-  };
-  const checked = check(foreign);
-  const { verdict } = checked.output;
-  const warnings = [...(foreign.warnings ?? [])];
-  const doubt = reviewVerdict(foreign, verdict, {
-    sources: [source],
-    readOptions: { model: spec, ...readOptions },
-    isStrict,
-    check: (other, maxStates) =>
-      allowsInitial || other.initial === foreign.initial
-        ? check(other, maxStates).output.verdict
-        : 'unknown',
-    onWarning: (warning) => warnings.push(warning),
-  });
-  if (doubt) return { ...checked, foreign, doubt, warnings };
-  const nilReadWarnings: string[] = [];
-  if (isLinearizabilityOnly(checkOptions.guarantees) && verdict !== 'holds') {
-    nilReadWarnings.push(
-      ...nilWarnings(foreign, verdict, read, { maxStates: checkOptions.statesMax ?? STATES_MAX }),
-    );
-  } else if (foreign.nil) {
-    nilReadWarnings.push(
-      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
-    );
-  }
-  return {
-    ...checked,
-    foreign,
-    warnings: [...warnings, ...(checked.warnings ?? []), ...nilReadWarnings],
+        : sentences.join(' '),
   };
 }
 
-function checkLinlabText(
+/** Parses and checks a history in linlab's format. Throws InputError. */
+export function checkLinlabText(
   text: () => Iterable<string>,
   fileName: string,
   spec: SpecName,
@@ -309,12 +245,30 @@ function conflictLine(history: History<unknown, unknown>, invokeIndex: number): 
   const paired = pairEvents(history).find((entry) => entry.invokeIndex === invokeIndex);
   const invocation = history[invokeIndex];
   const completion = history[paired?.completeIndex ?? -1];
-  const until = completion === undefined ? 'with no response' : `until ${String(completion.time)}`;
-  const response =
-    paired?.outcome === 'ok' ? stringifyExactly(completion?.output ?? null) : 'outcome unknown';
-  const timing = `event ${String(invokeIndex)}, from ${String(invocation?.time)} ${until}`;
-  const caller = `process ${String(invocation?.process)}`;
-  return `  ${caller}: ${stringifyExactly(invocation?.input)} → ${response} (${timing})`;
+  const response = paired?.outcome === 'ok' ? (completion?.output ?? null) : undefined;
+  const { process = 0, input, time = 0 } = invocation ?? {};
+  return formatConflict(
+    { process, input, output: response, call: time, return: completion?.time ?? null },
+    invokeIndex,
+  );
+}
+
+interface ConflictingCall {
+  readonly process: number;
+  readonly input: unknown;
+  /** Undefined if the outcome is unknown. */
+  readonly output?: unknown;
+  readonly call: number;
+  readonly return: number | null;
+}
+
+export function formatConflict(operation: ConflictingCall, invokeIndex: number): string {
+  const { process, input, output, call } = operation;
+  const until =
+    operation.return === null ? 'with no response' : `until ${String(operation.return)}`;
+  const response = output === undefined ? 'outcome unknown' : stringifyExactly(output);
+  const timing = `event ${String(invokeIndex)}, from ${String(call)} ${until}`;
+  return `  process ${String(process)}: ${stringifyExactly(input)} → ${response} (${timing})`;
 }
 
 function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
@@ -327,18 +281,7 @@ function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
  * With `--strict`, a history that exercised too little gets the verdict `unknown`.
  */
 function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
-  const { foreign, doubt } = checked;
-  const notes = [...(foreign?.notes ?? [])];
-  if (
-    foreign &&
-    foreign.initial === undefined &&
-    !doubt &&
-    checked.output.classification === 'value-never-written'
-  )
-    notes.push({
-      count: 1,
-      text: 'hint: if the object had an initial value, specify it with --initial',
-    });
+  const { doubt, notes = [] } = checked;
   const output = { ...checked.output, ...(notes.length > 0 && { notes }) };
   const warnings = [...(checked.warnings ?? [])];
   if (clients !== undefined && output.guarantees === undefined) {
@@ -394,7 +337,9 @@ export function printCheckedHistory(
   print(io, colorVerdict(colorsFor(io, io.stdout), verdict, verdict + anomalySuffix));
   print(io, `${pluralize(operations, 'operation')}; ${explanation}`);
   if (conflict.length > 0) print(io, 'Conflicting operations:');
-  for (const index of conflict) print(io, conflictLine(checked.history, index));
+  const lines =
+    checked.conflictLines ?? conflict.map((index) => conflictLine(checked.history, index));
+  for (const line of lines) print(io, line);
   for (const line of formatGuaranteeResults(colorsFor(io, io.stdout), guarantees)) print(io, line);
   if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
   for (const { text, count } of output.notes ?? [])

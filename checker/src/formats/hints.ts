@@ -1,9 +1,9 @@
 /** Suggests options for a violation that may come from a wrong assumption about the system. */
 
-import { checkable } from '../formats/index.ts';
-import type { HistoryFile, HistoryOf, ModelName, Note } from '../formats/index.ts';
-import { outcomesFlag } from '../formats/outcomes.ts';
-import { findUnwritten } from '../formats/placeholders.ts';
+import { checkable } from './checkable.ts';
+import type { HistoryFile, HistoryOf, ModelName, Note } from './history-file.ts';
+import { outcomesFlag } from './outcomes.ts';
+import { findUnwritten } from './placeholders.ts';
 import { checkOperations } from '../index.ts';
 
 const STATES_MAX = 20_000;

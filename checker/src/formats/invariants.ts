@@ -5,7 +5,7 @@
  * Source: the counter and bank checkers of Jepsen.
  */
 
-import type { HistoryFile } from '../formats/index.ts';
+import type { HistoryFile } from './history-file.ts';
 import type {
   Balances,
   BankInput,
@@ -15,6 +15,7 @@ import type {
   Operation,
 } from '../index.ts';
 
+/** An invariant of a counter or a bank that is checked without a search. */
 export interface InvariantCheck {
   readonly name: string;
   readonly description: string;
