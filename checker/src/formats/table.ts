@@ -19,11 +19,13 @@ import { expectScalar, isScalar, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
 import { renameOperation } from './rename.ts';
 import { isFailure, meaningOf } from './spellings.ts';
-import { CallReader, isNull, parseCell, QUERIES, textOf } from './table-calls.ts';
+import { CallReader } from './table-calls.ts';
 import type { Call } from './table-calls.ts';
+import { isNull, parseCell, textOf } from './table-cells.ts';
 import { expandDrainRows } from './table-drains.ts';
 import { looksLikeJsonRows, readRows } from './table-rows.ts';
 import type { Row } from './table-rows.ts';
+import { QUERIES } from './table-survey.ts';
 import { isTransaction, parseTransaction } from './transaction.ts';
 import { headOf } from './streamed-source.ts';
 

@@ -151,6 +151,7 @@ it.each([
   ['status', 'a,ok', 'b,rejected', 'b,ok', 'violation'],
   ['status,error', 'a,ok,', 'b,ok,', 'a,ok,timeout', 'violation'],
   ['status,error', 'a,ok,', 'b,ok,timeout', 'a,ok,', 'ambiguous'],
+  ['status,result', 'a,ok,', 'b,fail,lost the leader', 'b,ok,', 'ambiguous'],
   ['status,reason', 'a,ok,', 'b,ok,timeout', 'a,ok,', 'violation'],
   ['status,reason', 'a,ok,', 'b,ok,', ',error,not found', 'violation'],
 ])(
@@ -186,6 +187,12 @@ it.each([
 ])('the error of the indeterminate read in %j is an observation only on request', (text) => {
   expect(verdictOf(text, {}, true)).toBe('linearizable');
   expect(verdictOf(text, { outcomes: { '404*': 'missing' } })).toBe('violation');
+});
+
+it('a successful cas without a result is ambiguous if its reason is a mismatch', () => {
+  expect(verdictOf(table('old,status,reason', 'put,x,a,,ok,', 'cas,x,b,z,ok,mismatch'))).toBe(
+    'ambiguous',
+  );
 });
 
 it('a result that looks optional is data among plain results', () => {
