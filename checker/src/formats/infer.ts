@@ -151,6 +151,12 @@ function inferModelFromNames(
   throw errorAt(source, first.invocation.at, found, expected);
 }
 
+/** These are only suggested, because a `set` may also be conditional or have an expiry. */
+const LIKELY_NAMES: ReadonlyMap<string, string> = new Map([
+  ['set', 'put'],
+  ['del', 'delete'],
+]);
+
 /** Names the operations that the closest model lacks. */
 function suggestRename(names: readonly string[]): string {
   const lacking = (model: ModelName): string[] =>
@@ -160,9 +166,10 @@ function suggestRename(names: readonly string[]): string {
   if (others.length === 0) return `Choose one with --model, such as ${closest}.`;
   const flag = others
     .slice(0, 8)
-    .map((name) => `${name.slice(0, 40)}=NEW`)
+    .map((name) => `${name.slice(0, 40)}=${LIKELY_NAMES.get(name) ?? 'NEW'}`)
     .join(',');
-  const purpose = others.length < names.length ? `, for example to fit the ${closest} model` : '';
+  const needsModel = others.length < names.length && others.some((name) => !LIKELY_NAMES.has(name));
+  const purpose = needsModel ? `, for example to fit the ${closest} model` : '';
   return `Map other names with --rename ${flag}${purpose}. "porcupine-ts models" lists the operations.`;
 }
 

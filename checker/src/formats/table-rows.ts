@@ -7,13 +7,15 @@
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
-import { jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { streamEvents } from './jepsen-json.ts';
 import { isMap } from './json-stream.ts';
 import { nonBlankLines } from './lines.ts';
-import { newRoleCache, toReports } from './reports.ts';
+import { newRoleCache } from './reports.ts';
 import type { RoleCache } from './reports.ts';
-import type { Report, Role } from './spellings.ts';
+import type { Report } from './spellings.ts';
 import { headOf, windowOf } from './streamed-source.ts';
+import { addColumns } from './table-columns.ts';
+import type { Column, ColumnFindings } from './table-columns.ts';
 import type { TextWindow } from './text-window.ts';
 import { detach } from './text-window.ts';
 
@@ -23,7 +25,7 @@ const NAMES = {
   op: 'op operation f function method action command cmd kind opname optype operationtype',
   type: 'type',
   key: 'key k',
-  value: 'value val v data amount delta element message',
+  value: 'value val v data amount delta element',
   input: 'input in arg args argument arguments request',
   output: 'output out result response returnvalue retval returned',
   from: 'from old oldvalue expected',
@@ -261,7 +263,7 @@ function flatten([column, value]: Cells[number], roleOf: RoleCache): Cells {
   if (!isMap(value)) return [[column, value]];
   const field = fieldOf(column);
   const entries = Object.entries(value);
-  const fields = entries.map(([name]) => fieldOf(name));
+  const fields = entries.map(([name]) => (normalize(name) === 'message' ? 'value' : fieldOf(name)));
   if (field === 'input' && fields.some((name) => name === 'op' || name === 'type')) return entries;
   if (field !== 'output') return [[column, value]];
   const isKnown = entries.map(
@@ -292,49 +294,6 @@ function* jsonCells(
   }
 }
 
-/** These names are flags in some tables, and positions in a log in others. */
-const FLAG_OR_INDEX = /^(?:applied|committed|acked|acknowledged)$/i;
-
-/** Collects the cells of the columns that are not fields of an operation. */
-class ReportColumns {
-  readonly roleOf: RoleCache = newRoleCache();
-  /** Whether the table has a column for errors or statuses, even if it is empty. */
-  hasOutcomes = false;
-  readonly #tally: Tally;
-  readonly #isRemark: (text: string) => boolean;
-  readonly #undecided = new Map<string, (readonly [Row, unknown])[]>();
-
-  constructor(tally: Tally, isRemark: (text: string) => boolean) {
-    this.#tally = tally;
-    this.#isRemark = isRemark;
-  }
-
-  add(row: Row, column: string, cell: unknown): void {
-    if (!FLAG_OR_INDEX.test(column)) return this.#report(row, column, cell, this.roleOf(column));
-    const cells = this.#undecided.get(column) ?? [];
-    cells.push([row, cell]);
-    this.#undecided.set(column, cells);
-  }
-
-  /** Adds the columns whose role depends on all of their cells. */
-  finish(): void {
-    for (const [column, cells] of this.#undecided) {
-      const role = cells.some(([, cell]) => Number(cell) > 1) ? null : 'flag';
-      for (const [row, cell] of cells) this.#report(row, column, cell, role);
-    }
-  }
-
-  #report(row: Row, column: string, cell: unknown, role: Role | null): void {
-    this.hasOutcomes ||= role === 'status' || role === 'flag' || role === 'error';
-    if (role === null) {
-      this.#tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
-      if (typeof cell !== 'string' || !this.#isRemark(cell)) return;
-    } else if (cell === '' || cell === null) return;
-    const reports = toReports(role ?? 'remark', jsonToEdn(cell));
-    row.reports = row.reports?.concat(reports) ?? reports;
-  }
-}
-
 /**
  * Parses the rows of a table. `isRemark` selects the cells of ignored columns to keep. Throws
  * `FormatError` for invalid syntax or ambiguous columns.
@@ -344,18 +303,22 @@ export function readRows(
   isJson: boolean,
   tally: Tally,
   isRemark: (text: string) => boolean,
-): { rows: Row[]; hasOutcomes: boolean } {
+): ColumnFindings & { rows: Row[] } {
   const fields = new Map<string, Field | undefined>();
-  const reports = new ReportColumns(tally, isRemark);
+  const others = new Map<string, Column>();
   const rows = Array.from(
-    isJson ? jsonCells(source, reports.roleOf, tally) : csvCells(source, tally),
-    ([at, cells]) => {
+    isJson ? jsonCells(source, newRoleCache(), tally) : csvCells(source, tally),
+    ([at, cells], index) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
         if (!fields.has(column)) fields.set(column, fieldOf(column));
         const field = fields.get(column);
-        if (field === undefined) reports.add(row, column, value);
-        else if (field in row)
+        if (field === undefined) {
+          const other = others.get(column) ?? [];
+          // Columns with the same name are the parts of one list.
+          other[index] = index in other ? [other[index], value] : value;
+          others.set(column, other);
+        } else if (field in row)
           throw errorAt(
             source,
             at,
@@ -368,6 +331,5 @@ export function readRows(
     },
   );
   rejectMixedUnits(source, fields.keys());
-  reports.finish();
-  return { rows, hasOutcomes: reports.hasOutcomes };
+  return { rows, ...addColumns(rows, others, isRemark, tally) };
 }

@@ -50,8 +50,8 @@ function isNumeric(
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
-  const { rows: all, hasOutcomes } = readRows(source, isJson, tally, isRemark.bind(null, options));
-  const rows = skipFaults(all, options, tally);
+  const table = readRows(source, isJson, tally, (text) => isRemark(options, text));
+  const rows = skipFaults(table.rows, options, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
       try {
@@ -69,7 +69,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
   const outcomes = new OutcomeReader(options);
   const computesResults = chosen === 'counter' || names.some((f) => SUMS.includes(f));
-  const traits = { isJson, isKv: chosen === 'kv', computesResults, hasOutcomes };
+  const traits = { isJson, isKv: chosen === 'kv', computesResults, hasOutcomes: table.hasOutcomes };
   const reader = new CallReader(rows, names, { ...traits, initial: options.initial }, outcomes);
   const calls = mapRows((row, index) => reader.read(row, names[index] ?? ''));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
@@ -113,8 +113,8 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     isKeyed,
     notes: () => tally.notes(),
   });
-  const overlap = describeOverlap(source, operations);
-  return outcomes.annotate(source, overlap ? { ...history, warnings: [overlap] } : history);
+  const warnings = table.warnings.concat(describeOverlap(source, operations) ?? []);
+  return outcomes.annotate(source, warnings.length > 0 ? { ...history, warnings } : history);
 }
 
 /** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */

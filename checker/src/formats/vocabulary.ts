@@ -83,6 +83,7 @@ export const MESSAGES = list(`
   Request failed with status code {cause}
   {status} {cause}
   An error occurred ({cause}) when calling the {word} operation: {text}
+  {cause} (Service: {text})
   KeeperErrorCode = {cause} for {word}
   KeeperErrorCode = {cause}
   {n}: {cause} ({text}) [{n}]

@@ -124,7 +124,7 @@ it.each(
   expect(violations).not.toEqual([]);
   const random = createRandomInt(1);
   for (const text of violations) {
-    for (const column of ['note', 'reason']) {
+    for (const column of ['note', 'reason', 'message']) {
       const remarked = text
         .split('\n')
         .map((line, index) => `${line},${index === 0 ? column : REMARKS[random(REMARKS.length)]}`)

@@ -131,7 +131,8 @@ it.each([
 });
 
 it('names the operation to rename', () => {
-  expect(() => verdictOf(rows({ ...PUT, op: 'SET' }, get('a')))).toThrow('--rename set=NEW,');
+  expect(() => verdictOf(rows({ ...PUT, op: 'SET' }, get('a')))).toThrow('--rename set=put.');
+  expect(() => verdictOf(rows({ ...PUT, op: 'save' }, get('a')))).toThrow('--rename save=NEW,');
 });
 
 it.each(['info', 'fail'])('an arbitrary error of a Jepsen :%s event keeps the pass', (type) => {

@@ -77,6 +77,21 @@ const TABLES: readonly (readonly [
     'true',
     'op,key,old,new,output,start,end\ncas,k,,1,true,1,2\ncas,k,2,3,@,3,4',
   ],
+  [
+    'named registers',
+    'kv',
+    '1',
+    '2',
+    'op,register,value,t_start,t_end\nwrite,a,1,1,2\nwrite,b,2,3,4\nread,a,@,5,6',
+  ],
+  ['messages as values', 'queue', 'a', 'b', 'op,message,start,end\nenq,a,1,2\ndeq,@,3,4'],
+  [
+    'messages beside values',
+    'register',
+    'timeout',
+    'not found',
+    'op,message,value,status,t_start,start,end\nwrite,hi,1,ok,9,1,2\nread,@,,error,9,3,4',
+  ],
   ['keyed queues', 'queue', 'q', 'r', 'op,key,value,start,end\nenq,q,1,1,2\ndeq,@,1,3,4'],
   ['a counter', 'counter', '2', '3', 'op,value,output,start,end\nadd,2,ok,1,2\nread,,@,3,4'],
   [
@@ -154,6 +169,14 @@ describe('a table', () => {
   ])('is rejected with a line and a remedy: %j', (text, message) => {
     expect(() => readHistory(text, 'h')).toThrow(message);
   });
+});
+
+it('a table without a key warns about an ignored column that may be one', () => {
+  const text = 'op,slot,id,value,start,end\nwrite,a,1,1,1,2\nwrite,b,2,2,3,4\nread,a,3,1,5,6';
+  expect(readHistory(text, 'h').warnings).toEqual([
+    expect.stringContaining('"slot" names separate'),
+  ]);
+  expect(readHistory(text.replace('id', 'key'), 'h').warnings).toBeUndefined();
 });
 
 describe('the clients of a table', () => {
