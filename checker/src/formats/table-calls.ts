@@ -1,40 +1,22 @@
 /** Reads the argument, the result and the outcome from the cells of a table's row. */
 
-import { digitsOf, parseExactly } from '../text/json-token.ts';
 import type { ParsedOperation } from './build.ts';
 import type { PlainValue } from './edn.ts';
-import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import { TAKE_OPERATIONS } from './infer.ts';
+import type { Outcome } from './outcome-option.ts';
 import { CONDITIONAL_OPERATIONS } from './outcome-rule.ts';
+import type { Response } from './outcome-rule.ts';
 import { NO_RESULT } from './outcomes.ts';
 import type { OutcomeReader } from './outcomes.ts';
 import { isScalar } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
-import { meaningOf, NULL_WORD, troubleOf } from './spellings.ts';
-import type { Meaning, Report } from './spellings.ts';
+import { isFailure, meaningOf } from './spellings.ts';
+import type { Report } from './spellings.ts';
+import { isDefault, isNull, parseCell, textOf } from './table-cells.ts';
 import type { Row } from './table-rows.ts';
+import { QUERIES, TableSurvey } from './table-survey.ts';
+import type { TableTraits, Usage } from './table-survey.ts';
 import { WRITE_OPERATIONS } from './written-values.ts';
-
-export const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance', 'drain'];
-
-export const textOf = (cell: unknown): string =>
-  digitsOf(cell) ?? (typeof cell === 'object' ? JSON.stringify(cell) : String(cell));
-export const isNull = (cell: unknown): boolean =>
-  typeof cell === 'string' ? cell === '' || NULL_WORD.test(cell) : (cell ?? null) === null;
-
-/** Whether a cell holds what a program leaves in a field that it does not use. */
-const isDefault = (cell: unknown): boolean =>
-  !cell || isNull(cell) || (typeof cell === 'string' && /^(?:0|-|n\/a|false)$/i.test(cell));
-
-/** Reads a CSV cell as JSON where possible. */
-export function parseCell(cell: unknown): PlainValue {
-  if (typeof cell !== 'string' || !/^(?:[-\d[{]|true$|false$)/i.test(cell))
-    return cell as PlainValue;
-  try {
-    return parseExactly(/^[tf]/i.test(cell) ? cell.toLowerCase() : cell) as PlainValue;
-  } catch {
-    return cell;
-  }
-}
 
 /** An operation whose cells are parsed, but not yet converted to the types of a model. */
 export interface Call extends Omit<OperationPayload, 'hasResult'> {
@@ -44,87 +26,39 @@ export interface Call extends Omit<OperationPayload, 'hasResult'> {
   readonly at: number;
 }
 
-/** How all rows of one operation use the columns. */
-interface Usage {
-  input: boolean;
-  value: boolean;
-  output: boolean;
-  hasFlag: boolean;
-  hasFalseFlag: boolean;
-  hasTrueStatus?: boolean;
-  /** Whether a cas reports a mismatch as an error, so that one without an error succeeded. */
-  hasRefusal?: boolean;
-}
-
 const isStatus = ([role, text]: Report): boolean =>
   (role === 'status' || role === 'flag' || role === 'swapped') && !isNull(text);
 
 export class CallReader {
   readonly #outcomes: OutcomeReader;
-  readonly #isJson: boolean;
-  readonly #isKv: boolean;
-  readonly #written = new Set<unknown>();
-  readonly #appendLengths = new Set<number>();
-  readonly #usage = new Map<string, Usage>();
-  readonly #meanings = new Map<string, Meaning | undefined>();
+  readonly #table: TableTraits;
+  readonly #survey: TableSurvey;
 
   constructor(
     rows: readonly Row[],
     names: readonly string[],
-    isJson: boolean,
-    isKv: boolean,
+    table: TableTraits,
     outcomes: OutcomeReader,
   ) {
     this.#outcomes = outcomes;
-    this.#isJson = isJson;
-    this.#isKv = isKv;
-    for (const f of new Set(names))
-      this.#usage.set(f, {
-        input: false,
-        value: false,
-        output: false,
-        hasFlag: false,
-        hasFalseFlag: false,
-      });
-    rows.forEach((row, index) => this.#survey(row, names[index] ?? ''));
+    this.#table = table;
+    this.#survey = new TableSurvey(rows, names, table, outcomes);
   }
 
-  #survey({ input, value, output, to, reports = [] }: Row, f: string): void {
-    const usage = this.#usage.get(f) as Usage;
-    usage.input ||= !isDefault(input);
-    usage.value ||= !isDefault(value);
-    usage.output ||= !isDefault(output);
-    for (const [role, text] of reports) {
-      if (f === 'cas')
-        usage.hasRefusal ||=
-          (this.#outcomes.entryFor(f, text) ?? this.#meaningOf(text)) === 'refused';
-      if (role === 'status') usage.hasTrueStatus ||= this.#meaningOf(text) === 'true';
-      if (role !== 'flag' && role !== 'swapped') continue;
-      usage.hasFlag ||= this.#meaningOf(text) === 'true';
-      usage.hasFalseFlag ||= this.#meaningOf(text) === 'false';
-    }
-    if (QUERIES.includes(f) || f === 'delete') return;
-    const cells = f === 'cas' ? [to, input, value] : [input, value];
-    const written =
-      cells.find((cell) => !isDefault(cell)) ?? cells.find((cell) => (cell ?? '') !== '');
-    this.#written.add(written);
-    if (f === 'append') this.#appendLengths.add(String(written).length);
-  }
-
-  #meaningOf(text: string): Meaning | undefined {
-    if (!this.#meanings.has(text)) this.#meanings.set(text, meaningOf(text));
-    return this.#meanings.get(text);
-  }
-
-  /** Keys and kv values stay text. In a kv history that writes a word such as "none", it is a value. */
-  #toValue(cell: unknown, isText = this.#isKv): PlainValue {
-    if (this.#isJson || typeof cell !== 'string') return (cell ?? null) as PlainValue;
-    if (cell === '' || (isNull(cell) && !(this.#isKv && this.#written.has(cell)))) return null;
+  /** Keys and kv values stay text. */
+  #toValue(cell: unknown, isText = this.#table.isKv): PlainValue {
+    if (this.#table.isJson || typeof cell !== 'string') return (cell ?? null) as PlainValue;
+    if (
+      cell === '' ||
+      (isNull(cell) && !(this.#survey.forbidsNull && this.#survey.written.has(cell)))
+    )
+      return null;
     return isText ? cell : parseCell(cell);
   }
 
   /** Returns the cell of `column`, or else of the value column. It passes over an unused column. */
   #pick(row: Row, column: 'input' | 'output', usage: Usage, isText?: boolean): PlainValue {
+    if (column === 'output' && usage.hasStatusOutput) return this.#toValue(row.value);
     if (usage[column] !== usage.value)
       return this.#toValue(usage.value ? row.value : row[column], isText);
     return this.#toValue(row[column], isText) ?? this.#toValue(row.value, isText);
@@ -153,65 +87,127 @@ export class CallReader {
       if (
         (isWrite || f === 'delete') &&
         /^(?:-1|50[0234])$/.test(text) &&
-        reports.length === 0 &&
-        !this.#written.has(row.output)
+        reports.every(([role]) => role === 'remark') &&
+        !this.#survey.written.has(text)
       )
         reports.push(['unclear', text]);
       return result;
     }
     // A write may return the previous or the new value.
     const isData =
-      this.#written.has(row.output) ||
-      [...this.#appendLengths].some((length) => this.#written.has(text.slice(-length)));
+      this.#survey.isWritten(text) ||
+      (!/^false$/i.test(text) && reports.some((report) => this.#survey.statesSuccess(report, f)));
     if (isData && (isWrite || f === 'delete')) return result;
-    const meaning = this.#meaningOf(text);
+    const meaning = this.#survey.meaningOf(text);
     if (meaning === 'none') return null;
     if (meaning === 'ok' || meaning === 'true') return true;
     if (meaning === 'false') {
       if (isWrite)
-        reports.push(this.#usage.get(f)?.output ? ['status', 'fail'] : ['unclear', text]);
+        reports.push(this.#survey.usage.get(f)?.output ? ['status', 'fail'] : ['unclear', text]);
       return false;
     }
-    if (meaning === 'fail') reports.push(['status', text]);
-    else if (meaning !== undefined || troubleOf(text) || !reports.some(isStatus))
-      reports.push(['error', text]);
+    reports.push([meaning === 'fail' ? 'status' : 'error', text]);
     return result;
+  }
+
+  /**
+   * Decides a read whose row does not state its success. Its result is data unless nothing wrote it
+   * and it is a spelling as a whole.
+   */
+  #outcomeOfResult(response: Response, text: string): Outcome {
+    const { f, key } = response;
+    const { hasOutcomes, computesResults, isKv } = this.#table;
+    if (this.#survey.isWritten(text)) return 'ok';
+    const doubt = (outcome: Outcome): Outcome =>
+      this.#outcomes.readDoubtfulResult(response, text, outcome);
+    // The zero value of a register or a key is a matter for the `initial` option.
+    if (text === '') return TAKE_OPERATIONS.includes(f) ? doubt('missing') : 'ok';
+    if (!Number.isNaN(Number(text))) {
+      const sentinels = isKv || TAKE_OPERATIONS.includes(f) ? ['-1', '0', '404'] : ['-1'];
+      return !computesResults && sentinels.includes(text) ? doubt('missing') : 'ok';
+    }
+    const meaning = meaningOf(text, key);
+    const isAbsent = meaning === 'missing' || meaning === 'empty';
+    if (meaning === 'none' || (isAbsent && hasOutcomes)) return doubt('missing');
+    if (hasOutcomes || !(isFailure(meaning) || this.#survey.replies.has(text))) return 'ok';
+    const outcome = isAbsent ? 'missing' : 'unknown';
+    const isCertain =
+      isAbsent ||
+      (this.#survey.hasOutcomeOutput && isFailure(meaning) && this.#survey.usage.get(f)?.output);
+    return isCertain && this.#outcomes.entryFor(f, text) === undefined ? outcome : doubt(outcome);
+  }
+
+  /** Adapts a report to the other columns of the table. Returns undefined if it does not count. */
+  #adapt(report: Report, row: Row, f: string, usage: Usage): Report | undefined {
+    const [role, text] = report;
+    const { hasOutcomes } = this.#table;
+    if (role === 'remark' && hasOutcomes) {
+      // Such a remark matters only as the possible answer of a failed read.
+      const isEmptyRead = QUERIES.includes(f) && isNull(row.value) && isNull(row.output);
+      return isEmptyRead && meaningOf(text) === 'missing' ? report : undefined;
+    }
+    if (role === 'status' && /^rejected$/i.test(text) && this.#survey.hasPromiseStatus)
+      return this.#outcomes.entryFor(f, text) ? report : [role, 'error'];
+    if (role !== 'reason' || f !== 'cas' || !isNull(row.output) || usage.hasFlag) return report;
+    // Only its reason can show that a cas without a result or a flag did not match.
+    if (!hasOutcomes) return ['error', text];
+    const isSuccess = row.reports?.some((other) => this.#survey.statesSuccess(other, f));
+    return isSuccess && meaningOf(text) === 'refused' ? ['unclear', text] : report;
+  }
+
+  /** Returns the cells of a row that may report its outcome. */
+  #reportsOf(row: Row, f: string, usage: Usage): Report[] {
+    const reports = (row.reports ?? [])
+      .map((report) => this.#adapt(report, row, f, usage))
+      .filter((report) => report !== undefined);
+    if (row.op !== undefined && typeof row.type === 'string' && this.#survey.meaningOf(row.type))
+      reports.push(['status', row.type]);
+    if (usage.hasStatusOutput && !isNull(row.output)) reports.push(['status', textOf(row.output)]);
+    return reports;
   }
 
   read(row: Row, f: string): Call {
     const { at } = row;
-    const usage = this.#usage.get(f) as Usage;
+    const usage = this.#survey.usage.get(f) as Usage;
     const isQuery = QUERIES.includes(f);
     const key = this.#toValue(row.key, true);
     const argument = this.#argumentOf(row, f, usage) ?? (f === 'balance' ? key : null);
-    const reports = [...(row.reports ?? [])];
-    if (row.op !== undefined && typeof row.type === 'string')
-      reports.push([this.#meaningOf(row.type) ? 'status' : 'remark', row.type]);
+    const reports = this.#reportsOf(row, f, usage);
     // Go's `omitempty` leaves out a flag that is false.
     const lacksFlag = usage.hasFlag && !usage.hasFalseFlag && !reports.some(isStatus);
     if (lacksFlag) reports.push(['omitted', 'no flag']);
+    const knowsNoError =
+      this.#survey.knowsNoError &&
+      reports.some(([role, text]) => role === 'error' && !isNull(text));
     let result = isQuery
       ? this.#pick(row, 'output', usage)
       : this.#resultOfUpdate(row, f, argument, reports);
-    // A column named `result` may hold the status of a read whose value has its own column.
-    if (
-      isQuery &&
-      usage.value &&
-      typeof result === 'string' &&
-      result === row.output &&
-      !this.#written.has(result) &&
-      /\D/.test(result) &&
-      this.#meaningOf(result) === 'ok'
-    )
-      result = this.#toValue(row.value);
     const hasValue = isQuery
       ? !isDefault(result) && textOf(result) !== '-1'
       : typeof result === 'boolean';
-    const isUnwritten = hasValue && reports.length > 0 && !this.#written.has(result);
-    const detail = isUnwritten && typeof result === 'string' ? result : undefined;
+    const detail =
+      hasValue && typeof result === 'string' && !this.#survey.isWritten(result)
+        ? result
+        : undefined;
     const usesFlag = !lacksFlag && (usage.hasFlag || usage.hasTrueStatus === true);
-    const response = { f, key: textOf(key ?? ''), reports, hasValue, usesFlag, detail, at };
+    const response = {
+      f,
+      key: textOf(key ?? ''),
+      reports,
+      hasValue,
+      usesFlag,
+      knowsNoError,
+      detail,
+      at,
+    };
     let outcome = reports.length === 0 ? 'ok' : this.#outcomes.read(response);
+    const isObserved = outcome === 'ok' && (isQuery || f === 'swap') && !isNull(row.end);
+    if (
+      isObserved &&
+      isScalar(result) &&
+      !reports.some((report) => this.#survey.statesSuccess(report, f))
+    )
+      outcome = this.#outcomeOfResult(response, textOf(result));
     if (f === 'cas' && outcome === 'ok' && result === null && !isNull(row.end)) {
       result = true;
       if (!usage.hasRefusal && !reports.some(isStatus))

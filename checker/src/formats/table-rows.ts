@@ -7,14 +7,15 @@
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
-import { jsonToEdn, streamEvents } from './jepsen-json.ts';
+import { streamEvents } from './jepsen-json.ts';
 import { isMap } from './json-stream.ts';
 import { nonBlankLines } from './lines.ts';
-import { newRoleCache, toReports } from './reports.ts';
+import { newRoleCache } from './reports.ts';
 import type { RoleCache } from './reports.ts';
-import { FAILURE_REMARK } from './spellings.ts';
 import type { Report } from './spellings.ts';
 import { headOf, windowOf } from './streamed-source.ts';
+import { addColumns } from './table-columns.ts';
+import type { Column, ColumnFindings } from './table-columns.ts';
 import type { TextWindow } from './text-window.ts';
 import { detach } from './text-window.ts';
 
@@ -24,7 +25,7 @@ const NAMES = {
   op: 'op operation f function method action command cmd kind opname optype operationtype',
   type: 'type',
   key: 'key k',
-  value: 'value val v data amount delta element message',
+  value: 'value val v data amount delta element',
   input: 'input in arg args argument arguments request',
   output: 'output out result response returnvalue retval returned',
   from: 'from old oldvalue expected',
@@ -262,7 +263,7 @@ function flatten([column, value]: Cells[number], roleOf: RoleCache): Cells {
   if (!isMap(value)) return [[column, value]];
   const field = fieldOf(column);
   const entries = Object.entries(value);
-  const fields = entries.map(([name]) => fieldOf(name));
+  const fields = entries.map(([name]) => (normalize(name) === 'message' ? 'value' : fieldOf(name)));
   if (field === 'input' && fields.some((name) => name === 'op' || name === 'type')) return entries;
   if (field !== 'output') return [[column, value]];
   const isKnown = entries.map(
@@ -293,35 +294,31 @@ function* jsonCells(
   }
 }
 
-function addReports(
-  row: Row,
-  column: string,
-  cell: unknown,
-  roleOf: RoleCache,
+/**
+ * Parses the rows of a table. `isRemark` selects the cells of ignored columns to keep. Throws
+ * `FormatError` for invalid syntax or ambiguous columns.
+ */
+export function readRows(
+  source: Source,
+  isJson: boolean,
   tally: Tally,
-): void {
-  const role = roleOf(column);
-  if (role === null) {
-    tally.count(`cells of the ignored column ${JSON.stringify(column.slice(0, 40))}`);
-    if (typeof cell !== 'string' || !FAILURE_REMARK.test(cell)) return;
-  } else if (cell === '' || cell === null) return;
-  const reports = toReports(role ?? 'remark', jsonToEdn(cell));
-  row.reports = row.reports?.concat(reports) ?? reports;
-}
-
-/** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
-export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
+  isRemark: (text: string) => boolean,
+): ColumnFindings & { rows: Row[] } {
   const fields = new Map<string, Field | undefined>();
-  const roleOf = newRoleCache();
+  const others = new Map<string, Column>();
   const rows = Array.from(
-    isJson ? jsonCells(source, roleOf, tally) : csvCells(source, tally),
-    ([at, cells]) => {
+    isJson ? jsonCells(source, newRoleCache(), tally) : csvCells(source, tally),
+    ([at, cells], index) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
         if (!fields.has(column)) fields.set(column, fieldOf(column));
         const field = fields.get(column);
-        if (field === undefined) addReports(row, column, value, roleOf, tally);
-        else if (field in row)
+        if (field === undefined) {
+          const other = others.get(column) ?? [];
+          // Columns with the same name are the parts of one list.
+          other[index] = index in other ? [other[index], value] : value;
+          others.set(column, other);
+        } else if (field in row)
           throw errorAt(
             source,
             at,
@@ -334,5 +331,5 @@ export function readRows(source: Source, isJson: boolean, tally: Tally): Row[] {
     },
   );
   rejectMixedUnits(source, fields.keys());
-  return rows;
+  return { rows, ...addColumns(rows, others, isRemark, tally) };
 }

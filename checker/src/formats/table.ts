@@ -18,17 +18,21 @@ import type { RawOperation } from './pairing.ts';
 import { expectScalar, isScalar, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
 import { renameOperation } from './rename.ts';
-import { CallReader, isNull, parseCell, QUERIES, textOf } from './table-calls.ts';
+import { isFailure, meaningOf } from './spellings.ts';
+import { CallReader } from './table-calls.ts';
 import type { Call } from './table-calls.ts';
+import { isNull, parseCell, textOf } from './table-cells.ts';
 import { expandDrainRows } from './table-drains.ts';
 import { looksLikeJsonRows, readRows } from './table-rows.ts';
 import type { Row } from './table-rows.ts';
+import { QUERIES } from './table-survey.ts';
 import { isTransaction, parseTransaction } from './transaction.ts';
 import { headOf } from './streamed-source.ts';
 
 /** Other models only compare values, and `1,1` may differ from `1,10`. */
 const NUMERIC_MODELS: readonly ModelName[] = ['counter', 'pqueue', 'bank'];
-const ARITHMETIC = ['add', 'inc', 'increment', 'dec', 'decrement', 'insert', 'transfer'];
+const SUMS = ['add', 'inc', 'increment', 'dec', 'decrement', 'transfer'];
+const ARITHMETIC = [...SUMS, 'insert'];
 
 function isNumeric(
   model: ModelName | undefined,
@@ -46,7 +50,8 @@ function isNumeric(
 export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const tally = newTally();
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
-  const rows = skipFaults(readRows(source, isJson, tally), options, tally);
+  const table = readRows(source, isJson, tally, (text) => isRemark(options, text));
+  const rows = skipFaults(table.rows, options, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
       try {
@@ -63,7 +68,9 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
   if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
   const outcomes = new OutcomeReader(options);
-  const reader = new CallReader(rows, names, isJson, chosen === 'kv', outcomes);
+  const computesResults = chosen === 'counter' || names.some((f) => SUMS.includes(f));
+  const traits = { isJson, isKv: chosen === 'kv', computesResults, hasOutcomes: table.hasOutcomes };
+  const reader = new CallReader(rows, names, { ...traits, initial: options.initial }, outcomes);
   const calls = mapRows((row, index) => reader.read(row, names[index] ?? ''));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
   const initial = model === 'kv' ? kvInitial(calls, options.initial) : options.initial;
@@ -106,11 +113,15 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     isKeyed,
     notes: () => tally.notes(),
   });
-  const overlap = describeOverlap(source, operations);
-  return outcomes.annotate(
-    source,
-    overlap === undefined ? history : { ...history, warnings: [overlap] },
-  );
+  const warnings = table.warnings.concat(describeOverlap(source, operations) ?? []);
+  return outcomes.annotate(source, warnings.length > 0 ? { ...history, warnings } : history);
+}
+
+/** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */
+function isRemark({ outcomes }: ReadOptions, text: string): boolean {
+  if (!/\p{L}/u.test(text)) return false;
+  const meaning = meaningOf(text);
+  return meaning === undefined ? outcomes !== undefined : isFailure(meaning);
 }
 
 function skipFaults(rows: readonly Row[], options: ReadOptions, tally: Tally): Row[] {
