@@ -64,7 +64,7 @@ it.each(LONG_FAILURES)(
 );
 
 it.each([
-  ...deepOnly(...LONG_FAILURES),
+  ...LONG_FAILURES.flatMap((row) => deepOnly(row)),
   [
     'ids-from-first-node',
     '-w unique-ids --nemesis partition --availability total',

@@ -170,7 +170,8 @@ declare class World {
   wrappedObject: SlowDependency | undefined;
   readonly faults: Map<string, number>;
   sharedRow: string | null;
-  services: RealServices<World> | null;
+  // `RealServices` takes a `World`, whose private members rule out a structural comparison.
+  services: object | null;
   isConcurrent: boolean;
   isRealTime: boolean;
   skippedMs: number;

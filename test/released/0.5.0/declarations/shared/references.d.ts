@@ -75,11 +75,12 @@ type VersionSpecific = any;
 interface Arbitrary<T> {
   readonly generate: (random: VersionSpecific, biasFactor: number | undefined) => Value<T>;
   readonly canShrinkWithoutContext: (value: unknown) => value is T;
-  readonly shrink: (value: T, context: unknown) => VersionSpecific;
+  // These stay methods, or no `Arbitrary<string>` would be an `Arbitrary<unknown>`.
+  shrink(value: T, context: unknown): VersionSpecific;
   filter<U extends T>(refinement: (value: T) => value is U): Arbitrary<U>;
   filter(predicate: (value: T) => boolean): Arbitrary<T>;
-  readonly map: <U>(mapper: (value: T) => U, unmapper?: (mapped: unknown) => T) => Arbitrary<U>;
-  readonly chain: <U>(chainer: (value: T) => Arbitrary<U>) => Arbitrary<U>;
+  map<U>(mapper: (value: T) => U, unmapper?: (mapped: unknown) => T): Arbitrary<U>;
+  chain<U>(chainer: (value: T) => Arbitrary<U>): Arbitrary<U>;
 }
 type ResultArbitrary<M, P> = Arbitrary$1<VersionSpecific> & {
   readonly source?: readonly [method: M, path: P];
