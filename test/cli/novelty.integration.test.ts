@@ -58,7 +58,16 @@ describe('run --strategy novelty', () => {
 
   // Each shard must run more than 256 cases (one epoch) before coverage feedback starts.
   it('merges the statistics of shards that each use their own coverage feedback', async () => {
-    const argv = [...RUN, '--strategy', 'scenes,novelty', '--cases', String(2 * CASES)];
+    const system = resolve(import.meta.dirname, 'fixtures/short-cases.ts');
+    const argv = [
+      ...RUN,
+      '--system',
+      system,
+      '--strategy',
+      'scenes,novelty',
+      '--cases',
+      String(2 * CASES),
+    ];
     const shards = ['1/2', '2/2'];
     const shardOutputs = [];
     for (const [index, shard] of shards.entries()) {

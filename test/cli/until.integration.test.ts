@@ -12,7 +12,7 @@ const cli = createCliHarness();
 afterAll(cli.clear);
 
 const MUTANT = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
-const WITHOUT_FAULTS = resolve(import.meta.dirname, 'fixtures/without-faults.ts');
+const SHORT_CASES = resolve(import.meta.dirname, 'fixtures/short-cases.ts');
 const SIM = ['run', '--host', 'sim', '--seed', '5'];
 
 async function runCampaign(out: string, ...argv: string[]): Promise<CampaignOutput> {
@@ -44,7 +44,7 @@ describe('--until', () => {
   });
 
   it('stops at a limit on findings', async () => {
-    const argv = ['--system', MUTANT, '--until', '1finding', '--cases', '5000'];
+    const argv = ['--system', MUTANT, '--until', '1finding', '--cases', '5000', '--workers', '1'];
     const output = await runCampaign('findings', ...argv);
     expect(output.findings.length).toBe(1);
     expect(output.cases).toBeLessThan(5000);
@@ -52,8 +52,8 @@ describe('--until', () => {
   });
 
   it('shows the stop reason in the terminal and in the report', async () => {
-    const argv = ['--system', WITHOUT_FAULTS, '--until', 'plateau:30', '--out', 'text-output'];
-    const { stdout } = await cli.run(...SIM, ...argv);
+    const argv = ['--system', SHORT_CASES, '--until', 'plateau:30', '--out', 'text-output'];
+    const { stdout } = await cli.run(...SIM, ...argv, '--workers', '1');
     const stopReason = /ended: (the last 30 cases after case \d+ found no new coverage)/.exec(
       stdout,
     )?.[1];
@@ -63,7 +63,7 @@ describe('--until', () => {
 });
 
 describe('--until plateau', () => {
-  const PLATEAU = ['--system', WITHOUT_FAULTS, '--until', 'plateau:25'];
+  const PLATEAU = ['--system', SHORT_CASES, '--until', 'plateau:25'];
 
   it('stops at the same case with two workers as with one', async () => {
     const baseline = await runCampaign('alone', ...PLATEAU, '--workers', '1');
@@ -77,17 +77,17 @@ describe('--until plateau', () => {
   it('keeps the plateau condition when an interrupted campaign is resumed', async () => {
     const stop = new AbortController();
     stop.abort();
-    const argv = [...SIM, ...PLATEAU, '--out', 'cut', '--json'];
+    const argv = [...SIM, ...PLATEAU, '--workers', '1', '--out', 'cut', '--json'];
     const interruptedResult = await cli.runWith({ listenForInterrupt: () => stop.signal }, ...argv);
     expect(interruptedResult.code).toBe(130);
     expect(parseCampaign(interruptedResult.stdout, 'cut').ended).toEqual({ kind: 'interrupt' });
-    const resumeResult = await cli.run('run', '--resume', 'cut', '--json');
+    const resumeResult = await cli.run('run', '--resume', 'cut', '--workers', '1', '--json');
     expect(parseCampaign(resumeResult.stdout, 'cut').ended).toMatchObject({ kind: 'plateau' });
     expect(existsSync(join(cli.folder, 'cut/progress.json'))).toBe(false);
   });
 
   it('stops when the probability of new coverage falls below the given percentage', async () => {
-    const argv = ['--system', WITHOUT_FAULTS, '--until', 'plateau:8%,5000cases'];
+    const argv = ['--system', SHORT_CASES, '--until', 'plateau:8%,5000cases'];
     const baseline = await runCampaign('flat', ...argv, '--workers', '1');
     const { ended, cases, discovery } = baseline;
     if (ended?.kind !== 'plateau') expect.fail('expected the campaign to stop at a plateau');
@@ -105,7 +105,7 @@ describe('--until plateau', () => {
     const output = await runCampaign(
       'early',
       '--system',
-      WITHOUT_FAULTS,
+      SHORT_CASES,
       '--until',
       'plateau:1%,300cases',
     );

@@ -2,6 +2,7 @@
 
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from 'linlab/client';
 import { ownProgram } from '../../src/runner/workers/own-program.ts';
@@ -57,6 +58,8 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
         const text = `${String(written.length)}.`;
         await store.append('log', text);
         written.push(text);
+        // Without a pause, the writes would take most of the CPU time from the restarts.
+        await sleep(25);
       }
     };
     const writer = write();

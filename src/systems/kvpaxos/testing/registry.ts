@@ -14,8 +14,8 @@ export const CORRECT_STORE = kvpaxos({
 });
 
 /**
- * All built-in systems, in order: unmodified kvpaxos, the mutants (versions with a deliberate bug),
- * and the correct variants (versions with a similar but harmless change).
+ * All built-in systems except `kvpaxos:deployed`, in order: unmodified kvpaxos, the mutants (versions
+ * with a deliberate bug), and the correct variants (versions with a similar but harmless change).
  */
 export const SYSTEMS: readonly KvpaxosSystem[] = [
   CORRECT_STORE,
