@@ -65,7 +65,7 @@ const SIMULATOR_FILES = filesEndingIn('.integration', [
 /** These integration tests share processes, and so load and optimize the sources only once. */
 const SHARED_FILES = filesEndingIn('.integration', [
   'checker/test/{cli,formats,page,transactions}',
-  'test/{cli,report,schemas}',
+  'test/{cli,lab/campaign,report,schemas}',
   'test/systems/{kvpaxos,maelstrom}',
 ]);
 
@@ -84,6 +84,13 @@ const LARGE_YOUNG_GENERATION = '--max-semi-space-size=64';
 
 /** A test that waits leaves its core to one that computes. */
 const INTEGRATION_WORKERS = Math.ceil(availableParallelism() * 1.5);
+
+const SETUP_FILES = [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`];
+
+const SHARED_PROCESSES: InlineConfig = {
+  isolate: false,
+  setupFiles: [...SETUP_FILES, `${SETUP}/fresh-helpers.ts`],
+};
 
 const UNIT_PROJECTS: readonly InlineConfig[] = [
   {
@@ -109,8 +116,8 @@ const INTEGRATION_PROJECTS: readonly InlineConfig[] = [
     // The other flags pause the main thread, which would delay real timers.
     execArgv: [LARGE_YOUNG_GENERATION, ...LAZY_JIT_FLAGS],
   },
-  { name: 'integration-shared', include: SHARED_FILES, isolate: false },
-  { name: 'integration-simulator', include: SIMULATOR_FILES, isolate: false },
+  { name: 'integration-shared', include: SHARED_FILES, ...SHARED_PROCESSES },
+  { name: 'integration-simulator', include: SIMULATOR_FILES, ...SHARED_PROCESSES },
   {
     name: 'integration-slow',
     include: filesContaining(/@module-tag\s+slow|\btags:[^}]*['"]slow['"]/),
@@ -141,7 +148,7 @@ function project(
       sequence: { groupOrder: tier },
       runner: `${SETUP}/runner.ts`,
       tags: [{ name: 'slow', description: 'Searches, uses large inputs or needs real time.' }],
-      setupFiles: [`${SETUP}/capture-stderr.ts`, `${SETUP}/fixed-seed.ts`],
+      setupFiles: SETUP_FILES,
       provide: { seed: ROUND },
       // The timeouts only detect hangs, so they allow for a heavily loaded machine.
       testTimeout: 240_000,

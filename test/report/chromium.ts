@@ -26,16 +26,17 @@ export function launchChromium(): Promise<Browser> {
   return chromium.launch({ executablePath, args: FLAGS });
 }
 
-let sharedBrowser: Promise<Browser> | undefined;
+/** The browser belongs to the process, because this module loads again for each test file. */
+const shared = process as { testBrowser?: Promise<Browser> };
 
 /** Returns the browser that all tests in this process share. It exits with the process. */
 export function sharedChromium(): Promise<Browser> {
-  return (sharedBrowser ??= launchChromium());
+  return (shared.testBrowser ??= launchChromium());
 }
 
 /** Closes all browser contexts. This is safe because test files in one process run sequentially. */
 export async function closePages(browser?: Browser): Promise<void> {
-  const contexts = (browser ?? (await sharedBrowser))?.contexts() ?? [];
+  const contexts = (browser ?? (await shared.testBrowser))?.contexts() ?? [];
   await Promise.all(contexts.map((context) => context.close()));
 }
 

@@ -6,9 +6,12 @@ import { createHash } from 'node:crypto';
 const DEPENDS_ON_NODE =
   /^checker\/test\/race\/([^/]+$|services\/(connections|files|redis)\.)|clocks|heap-flags|systems\/simulated/;
 
-/** These files compare linlab with Node.js itself, or intercept its clocks and sockets. */
+/**
+ * These files compare linlab with Node.js itself, intercept its clocks and sockets, or have tests that
+ * exist on only one version.
+ */
 const RUNS_ON_BOTH =
-  /clocks|heap-flags|race\/(environment|real|services\/connections)\.|simulated\/(conformance|differential)\./;
+  /clocks|heap-flags|race\/(environment|real|services\/connections)\.|simulated\/(conformance|differential|sqlite|websocket)\./;
 
 /**
  * Returns whether a file of the integration tier belongs to a share: `oldest`, `newest`, or `repeated`

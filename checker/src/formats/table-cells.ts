@@ -9,7 +9,7 @@ export const textOf = (cell: unknown): string =>
 export const isNull = (cell: unknown): boolean =>
   typeof cell === 'string' ? cell === '' || NULL_WORD.test(cell) : (cell ?? null) === null;
 
-/** Whether a cell holds what a program leaves in a field that it does not use. */
+/** Returns whether a cell has the default value of an unused field. */
 export const isDefault = (cell: unknown): boolean =>
   !cell || isNull(cell) || (typeof cell === 'string' && /^(?:0|-|n\/a|false)$/i.test(cell));
 

@@ -68,7 +68,7 @@ export function sharedSnapshots(replica: Replica, active: Snapshot | null): Snap
   );
 }
 
-/** Long enough for a lagging peer to see three comparisons, and to ask those who take part. */
+/** In this time, a lagging peer sees three comparisons and can query their participants. */
 export const WITHHOLD_MS = 3000;
 
 /**
