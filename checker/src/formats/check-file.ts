@@ -107,6 +107,8 @@ export function checkFile(history: HistoryFile, options: FileCheckOptions): File
  *
  * @example
  * ```ts
+ * const sources = [{ name: 'history.csv', text }];
+ * const history = readSources(sources);
  * const { anomaly, sentences } = explainFile(history, checkFile(history, { sources }));
  * ```
  */
