@@ -48,7 +48,7 @@ it.each([...names, 'typescript'])(
       results.push({ output: history[1]?.output, note: history[1]?.note, failures, undecided });
     }
     const [real, simulated] = results;
-    expect(real?.output).toEqual({ result: expect.anything() });
+    expect(real?.output, JSON.stringify(real)).toEqual({ result: expect.anything() });
     expect(simulated).toEqual(real);
   },
 );

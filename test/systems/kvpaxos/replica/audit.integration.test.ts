@@ -36,7 +36,7 @@ const MUTATIONS = [
 
 /** For each mutant in order, a case that has caught it. These only save time. */
 const KNOWN_CASES = [
-  0, 2, 5, 5, 5, 8, 589, 5, 311, 0, 5, 0, 146, 16, 109, 74, 69, 5, 0, 3, 5, 5, 43, 3,
+  0, 7, 21, 0, 0, 8, 589, 0, 311, 0, 0, 1, 146, 16, 109, 74, 69, 6, 1, 3, 10, 0, 88, 3,
 ];
 
 const findMutant = (path: string, line: string): Mutant =>
