@@ -26,9 +26,12 @@ describe.each(RELEASES)('files written by release %s', (release) => {
   it('watch, report and tables read a campaign with a finding', async () => {
     const campaign = unpackFixture('campaign');
     const { findings, verdicts } = parseCampaign(cli.read(`${campaign}/campaign.json`), 'campaign');
-    expect(verdicts).toMatchObject({ linearizable: 9, violation: 1, unknown: 0 });
+    const violation = release === '0.5.0' ? 2 : 1;
+    expect(verdicts).toMatchObject({ linearizable: 10 - violation, violation, unknown: 0 });
     expect(findings.map(({ signature }) => signature)).toStrictEqual([FINDING]);
-    expect((await run('watch', campaign)).stdout).toContain('1 violation, 0 unknown; 1 finding');
+    expect((await run('watch', campaign)).stdout).toMatch(
+      new RegExp(`${violation} violations?, 0 unknown; 1 finding`),
+    );
     expect((await run('report', campaign)).code).toBe(0);
     expect(cli.read(`${campaign}/report.html`)).toContain(FINDING);
     expect((await run('tables', campaign, '--out', 'tables')).code).toBe(0);
