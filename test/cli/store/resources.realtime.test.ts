@@ -40,22 +40,28 @@ it.skipIf(process.platform === 'win32')(
     const operator = await findCluster(cluster.endpoint(0), PATIENT.timeout, undefined, true);
     operator.close();
     const retrying: ClusterConnection[] = [];
+    let admittedCount = 0;
     while (retrying.length < 20) {
       const connection = new ClusterConnection(operator.hello);
-      retrying.push(connection);
-      await new Promise<void>((resolve) =>
+      onTestFinished(() => connection.close());
+      // The discovery connections of the last clients have closed, so a few more may fit.
+      const isAdmitted = await new Promise<boolean>((resolve) =>
         connection.setHandlers(
           () => undefined,
-          (_, isUp) => void (isUp || resolve()),
+          (_, isUp) => void (isUp || resolve(false)),
+          undefined,
+          () => resolve(true),
         ),
       );
+      if (isAdmitted) expect(++admittedCount).toBeLessThan(8);
+      else retrying.push(connection);
     }
     await cluster.untilRole([0], 'leader');
     await expect.poll(async () => (await cluster.cli.run('transfer', '0')).code, PATIENT).toBe(0);
     for (const connection of retrying.slice(1)) connection.close();
 
     // These connections never begin a handshake, so the replica cannot refuse them.
-    const silent = Array.from({ length: 80 }, () =>
+    const silent = Array.from({ length: 96 }, () =>
       createConnection(cluster.port(0), '127.0.0.1').on('error', () => undefined),
     );
     await writeManyFiles();
@@ -65,7 +71,6 @@ it.skipIf(process.platform === 'win32')(
       .poll(async () => (await cluster.connect()).get('x'), PATIENT)
       .toHaveLength(500_000);
     await expect.poll(() => retrying[0]?.query(0, 'status', 1000), PATIENT).not.toBeNull();
-    retrying[0]?.close();
     expect(cluster.log).not.toContain('disk failed');
   },
 );
