@@ -35,8 +35,8 @@ const sourceResolution = {
   },
 };
 
-const filesEndingIn = (suffix: string, directories = ['test', 'checker/test']): string[] =>
-  directories.map((directory) => `${directory}/**/*${suffix}.test.ts`);
+const filesEndingIn = (suffix: string): string[] =>
+  ['test', 'checker/test'].map((directory) => `${directory}/**/*${suffix}.test.ts`);
 
 const TEST_FILES = ['test', 'checker/test'].flatMap((directory) =>
   readdirSync(`${import.meta.dirname}/${directory}`, { recursive: true, encoding: 'utf8' })
@@ -56,18 +56,24 @@ const FILES_WITH_SUFFIX = filesEndingIn('.{integration,realtime,long}');
 /** Simulated servers patch Node.js permanently, so their tests cannot share a process with others. */
 const ISOLATED_FILES = 'test/systems/simulated/*.test.ts';
 
+/** A file that inspects or replaces the state of its process needs a process of its own. */
+const USES_PROCESS_STATE = /\bvi\.(spyOn|stubEnv)\(|\/proc\/self\//;
+
+const sharableFilesIn = (directories: RegExp): string[] =>
+  TEST_FILES.filter(({ text }) => !USES_PROCESS_STATE.test(text))
+    .map(({ path }) => path)
+    .filter((path) => directories.test(path) && path.endsWith('.integration.test.ts'));
+
 /** The integration tests of simulated servers share processes with each other. */
-const SIMULATOR_FILES = filesEndingIn('.integration', [
-  'test/lab/{cause,replay}',
-  'test/systems/{eventual,rules,simulated}',
-]);
+const SIMULATOR_FILES = sharableFilesIn(
+  /^test\/(lab\/(cause|replay)|systems\/(eventual|rules|simulated))\//,
+);
 
 /** These integration tests share processes, and so load and optimize the sources only once. */
-const SHARED_FILES = filesEndingIn('.integration', [
-  'checker/test/{cli,formats,page,transactions}',
-  'test/{cli,lab/campaign,report,schemas}',
-  'test/systems/{kvpaxos,maelstrom}',
-]);
+const SHARED_FILES = [
+  /^checker\/test\/(cli|formats|page|transactions)\//,
+  /^test\/(cli|lab\/campaign|report|schemas|systems\/(kvpaxos|maelstrom))\//,
+].flatMap(sharableFilesIn);
 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 
