@@ -23,7 +23,7 @@ export interface RecordedTransactionEvent extends TransactionEvent {
   readonly at: number;
 }
 
-/** In EDN, Jepsen's own format, the type of an event stands whatever its error says. */
+/** In EDN, Jepsen's own format, the error of an event never overrides its type. */
 const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
 type Fields = Partial<Record<(typeof FIELDS)[number] | 'error', Edn | undefined>>;
 

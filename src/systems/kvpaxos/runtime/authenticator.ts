@@ -66,7 +66,7 @@ export class Authenticator {
   #connectionCount = 0;
   /**
    * Whether the latest connection took a descriptor that is kept for operators. A handshake does not
-   * show who connects, so the replica admits the connection, and its `hello` sends a client away.
+   * identify an operator, so the replica admits the connection. Its `hello` makes other clients disconnect.
    */
   isFull = false;
 

@@ -62,7 +62,7 @@ export class DivergenceAudit {
 
   /**
    * Withdraws a liveness failure if other faults have left some commands only in an unconfirmed
-   * snapshot of a disputed replica, or have made it the only voter. Nobody can confirm its state
+   * snapshot of a disputed replica, or have made it the only voter. No peer can confirm its state
    * then, and the store must stop.
    */
   finish(): void {
