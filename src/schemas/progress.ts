@@ -146,6 +146,7 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     sum: totalsSchema(scenarioSchema),
     knowledge: explorationStateSchema.nullable().default(null),
     observations: observationsSchema,
+    planStart: count('Number of the first case of the plan.').optional(),
     findings: z
       .array(findingSchema)
       .describe('Findings so far. Their files are in the campaign directory.'),

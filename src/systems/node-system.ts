@@ -40,6 +40,7 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
         runsServers: true,
         hasServerFaults: true,
         allowsWorkers: true,
+        callsFailover: definition.failover !== undefined,
         recordsSteps: true,
         confirmsOn: 'live',
       },

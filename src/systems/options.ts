@@ -43,6 +43,7 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   leader: true,
   failoverMs: true,
   failover: true,
+  nodesDownMax: true,
   reset: true,
   guarantees: true,
   settleMs: true,

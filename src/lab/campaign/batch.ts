@@ -35,7 +35,7 @@ import {
   mergeServiceStats,
 } from './service-stats.ts';
 import type { Observation } from '../plan/observation.ts';
-import { missedPoint, observe } from '../plan/observation.ts';
+import { missedPoint, NO_OBSERVATION, observe } from '../plan/observation.ts';
 
 /** A case that did not complete because the host failed, as opposed to the system under test. */
 export interface BrokenCase {
@@ -117,7 +117,7 @@ export interface BatchResult {
   readonly undecided: readonly UndecidedCase[];
   /** The artifacts of the last case that had any. */
   readonly artifacts?: RunArtifacts;
-  /** The observation of the batch's probe, if it has one. */
+  /** For servers: the observation of the batch's case. Only that of a probe has steps. */
   readonly observation?: Observation | undefined;
   /** Whether a planned case did not reach the point of its first fault. Default: `false`. */
   readonly missedPoint?: boolean | undefined;
@@ -312,10 +312,12 @@ export async function executeBatch(
         hash: false,
         ...(assigned && { callSites: assigned.isProbe }),
       });
-      if (assigned?.scenario)
+      if (assigned)
         feedback = {
           missedPoint: missedPoint(scenario, outcome),
-          ...(assigned.isProbe && { observation: observe(scenario, outcome) }),
+          observation: assigned.isProbe
+            ? observe(scenario, outcome)
+            : { ...NO_OBSERVATION, events: outcome.steps },
         };
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };

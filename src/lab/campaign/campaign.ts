@@ -43,13 +43,13 @@ import {
 import type { Progress } from './progress.ts';
 import { progressOf } from './progress.ts';
 import type { CampaignState, Tally } from './tally.ts';
-import { newTally, ratePerSecond, checkpointOf } from './tally.ts';
+import { newTally, ratePerSecond, checkpointOf, withCurrentPlan } from './tally.ts';
 import type { UnknownCase } from './unknown.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
 import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
-import { plannerFor } from '../plan/planner.ts';
-import { PlannedBackend } from './planned-backend.ts';
+import { plannerFor } from '../plan/prepare.ts';
+import { planEvidence, PlannedBackend } from './planned-backend.ts';
 
 export type { Shard } from './batch-queue.ts';
 export type { Progress } from './progress.ts';
@@ -369,6 +369,21 @@ function explorerFor({ seed, before }: CampaignRequest, generator: Generator): E
   return newExplorer(generator, seed, before?.knowledge ?? INITIAL_EXPLORER_STATE);
 }
 
+async function tallyFor(
+  request: CampaignRequest,
+  generator: Generator,
+  hosts: StartedHosts,
+): Promise<Tally> {
+  const before = withCurrentPlan(request.before, request.shard.of);
+  try {
+    const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
+    return newTally(before, explorerFor(request, generator), planner);
+  } catch (error) {
+    await hosts.stop();
+    throw error;
+  }
+}
+
 function backendFor(
   request: CampaignRequest,
   { running }: StartedHosts,
@@ -405,11 +420,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   });
   request.onProgress(progressOf(request, newTally(request.before, null), 'starting'));
   const hosts = await startHosts(system, host);
-  const tally = newTally(
-    request.before,
-    explorerFor(request, generator),
-    plannerFor(request, generator),
-  );
+  const tally = await tallyFor(request, generator, hosts);
   const backend = backendFor(request, hosts, generator, tally);
   const queue = newBatchQueue(request, backend, tally);
   const cleanup = withdrawAtEnd(request, backend, tally);
@@ -457,10 +468,7 @@ function resultOf(request: CampaignRequest, tally: Tally): CampaignResult {
   const { system, host, seed, shard } = request;
   // A campaign that reached `findingsMax` is complete, even if it was aborted afterward.
   const interrupted = request.signal.aborted && !hasEnoughFindings(request, tally);
-  const declared = {
-    ...emptyEvidence(system),
-    ...(tally.planner && { plan: tally.planner.coverage() }),
-  };
+  const declared = { ...emptyEvidence(system), ...(tally.planner && planEvidence(tally.planner)) };
   const sum = { ...tally.sum, evidence: addEvidence(declared, tally.sum.evidence) };
   return {
     ...sum,

@@ -122,7 +122,7 @@ async function chooseFaults(
   { system, host, limits }: CampaignRequest,
   frontEnd: FrontEnd,
 ): Promise<ChosenFaults> {
-  // The scripted first cases of a server inject faults regardless of `faultsMax`.
+  // The opening table of a server injects faults regardless of `faultsMax`.
   const named = limits.faultsMax === 0 && system.operations !== undefined ? [] : limits.faults;
   if (named === undefined && system.impossible === undefined) return {};
   const supported = [...new Set([...faultsOn(system, host), ...(system.otherFaults ?? [])])];

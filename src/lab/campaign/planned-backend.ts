@@ -9,13 +9,23 @@ import type { PlannedCase, Planner } from '../plan/planner.ts';
 import { rowOf } from '../plan/planner.ts';
 import type { Backend } from './backend.ts';
 import type { BatchResult } from './batch.ts';
+import type { Evidence } from './evidence.ts';
+
+/** Real servers have no plan that could be finished, so they report only its gaps. */
+export const planEvidence = (planner: Planner): Pick<Evidence, 'plan' | 'reach'> => {
+  const { hasProbes, gaps } = planner.settings;
+  if (hasProbes) return { plan: planner.coverage() };
+  return gaps.length === 0
+    ? {}
+    : { reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
+};
 
 interface Settings {
   readonly backend: Backend;
   readonly planner: Planner;
   readonly generator: Generator;
   readonly seed: number;
-  /** The observation of each finished probe, by case number. New ones are added. */
+  /** The observations that the planner needs, by case number. New ones are added. */
   readonly observations: Record<string, Observation>;
   readonly endsWithPlan: boolean;
   readonly shouldStop: () => boolean;
@@ -24,7 +34,7 @@ interface Settings {
 export class PlannedBackend implements Backend {
   readonly batchSize = 1;
   readonly #settings: Settings;
-  readonly #probes = new Map<number, Promise<BatchResult | null>>();
+  readonly #observed = new Map<number, Promise<BatchResult | null>>();
   /** Resolves when the latest case has been chosen and dispatched. */
   #dispatched: Promise<unknown> = Promise.resolve();
   #isStopped = false;
@@ -57,17 +67,16 @@ export class PlannedBackend implements Backend {
   async #caseAt(index: number): Promise<PlannedCase | null> {
     const { planner, observations, endsWithPlan, shouldStop } = this.#settings;
     while (!this.#isStopped && !shouldStop()) {
-      const { dueProbe } = planner;
-      if (dueProbe !== undefined) {
-        const [number, entry] = dueProbe;
-        // The probe of another shard runs here too, but only that shard counts it.
+      const { due } = planner;
+      if (due !== undefined) {
+        const [number, planned] = due;
+        // The case of another shard runs here too, but only that shard counts it.
         if (observations[number] === undefined)
-          await (this.#probes.get(number) ??
-            this.#start(number, { entry, scenario: () => entry.scenario(null) }));
+          await (this.#observed.get(number) ?? this.#start(number, planned));
         const seen = observations[number];
         if (seen === undefined) return null;
         planner.learn(number, seen);
-        this.#probes.delete(number);
+        this.#observed.delete(number);
       } else if (endsWithPlan && planner.isFinished) return null;
       else if (planner.index === index) return planner.next();
       else planner.next();
@@ -80,7 +89,8 @@ export class PlannedBackend implements Backend {
     { entry, scenario }: PlannedCase,
     given?: Plan,
   ): Promise<BatchResult | null> {
-    const { backend, generator, seed, observations } = this.#settings;
+    const { backend, generator, seed, observations, planner } = this.#settings;
+    const isAwaited = planner.awaits(index);
     const isProbe = entry?.expand !== undefined;
     const plan: Plan = {
       ...(given ?? defaultPlan(generator, seed, index)),
@@ -88,8 +98,9 @@ export class PlannedBackend implements Backend {
     };
     const pending = backend.run([index], [plan]).then((result): BatchResult | null => {
       if (result === null) return null;
+      if (!planner.settings.hasProbes) return { ...result, plans: [plan] };
       const { sum, observation = NO_OBSERVATION, missedPoint = false } = result;
-      if (isProbe) observations[index] ??= observation;
+      if (isAwaited) observations[index] ??= observation;
       const rows = entry ? [{ ...rowOf(entry), run: 1, missed: Number(missedPoint) }] : [];
       const evidence = sum.evidence && {
         ...sum.evidence,
@@ -97,7 +108,7 @@ export class PlannedBackend implements Backend {
       };
       return { ...result, sum: { ...sum, evidence }, plans: [plan] };
     });
-    if (isProbe) this.#probes.set(index, pending);
+    if (isAwaited) this.#observed.set(index, pending);
     return pending;
   }
 

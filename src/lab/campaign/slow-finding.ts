@@ -76,9 +76,13 @@ export async function shrinkSlowFailure(failure: SlowFailure): Promise<SlowResul
     },
   };
   const { failures, complaint, isCutShort } = result.run.outcome;
-  // Servers may use a real database, so a few equal runs prove little. A runaway is too slow to repeat.
+  // A supporting role may be a real database, so a few equal runs prove little. A runaway is too slow to repeat.
   const repeatsFully =
-    system.isServer === true && failures.length === 0 && !complaint && !isCutShort;
+    system.isServer === true &&
+    system.roleNodes?.length !== 0 &&
+    failures.length === 0 &&
+    !complaint &&
+    !isCutShort;
   const untilMs = performance.now() + REPEAT.ms;
   const signal = {
     get aborted(): boolean {

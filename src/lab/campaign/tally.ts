@@ -26,6 +26,26 @@ export interface CampaignState {
   readonly knowledge: ExplorerState | null;
   /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
   readonly observations?: Readonly<Record<string, Observation>> | undefined;
+  /** For servers: the number of the plan's first case. By default, the plan starts again. */
+  readonly planStart?: number | undefined;
+}
+
+/**
+ * Releases up to 0.5.0 had another plan. Their results stay, and the current plan starts at the next
+ * case. `shards` is the number of shards.
+ */
+export function withCurrentPlan(
+  before: CampaignState | null,
+  shards: number,
+): CampaignState | null {
+  if (before === null || before.planStart !== undefined) return before;
+  const { sum } = before;
+  return {
+    ...before,
+    sum: sum.evidence?.plan ? { ...sum, evidence: { ...sum.evidence, plan: undefined } } : sum,
+    observations: {},
+    planStart: sum.cases * shards,
+  };
 }
 
 /** The mutable state of a running campaign. */
@@ -33,7 +53,7 @@ export interface Tally {
   sum: MutableSum;
   /** Null if the campaign is not coverage-guided. */
   readonly explorer: Explorer | null;
-  /** Null if the campaign has no plan. */
+  /** Null unless the campaign injects faults into servers. */
   readonly planner: Planner | null;
   readonly observations: Record<string, Observation>;
   readonly findings: Map<string, Finding>;
@@ -100,7 +120,10 @@ export function checkpointOf(tally: Tally): CampaignState {
     others,
     unknowns,
     knowledge,
-    ...(tally.planner && { observations: { ...tally.observations } }),
+    ...(tally.planner && {
+      observations: { ...tally.observations },
+      planStart: tally.planner.settings.start,
+    }),
   };
 }
 

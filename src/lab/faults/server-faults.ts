@@ -1,5 +1,5 @@
 // Descriptors for the faults of user-defined systems: the common faults, and those that only servers
-// have. The latter occur in directed cases, and are never drawn from the `faultKinds` mask.
+// have. The latter are never drawn from the `faultKinds` mask.
 
 import * as z from 'zod';
 import { boundedInt, count, replica } from '../scenario/schema-parts.ts';

@@ -19,3 +19,5 @@ export function newDice(seed: number, stream: number): Dice {
     oneOf: <T>(...choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T,
   };
 }
+
+export const randomSeed = ({ random }: Dice): number => Math.floor(random() * 2 ** 30);

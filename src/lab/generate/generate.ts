@@ -9,9 +9,8 @@ import type { Provenance, Scenario } from '../scenario/scenario.ts';
 import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
-import type { WorkloadSettings } from './interpret.ts';
 import { interpretWorkload } from './interpret.ts';
-import type { Interpret, GenerationHooks } from './interpreter-types.ts';
+import type { Interpret, GenerationHooks, WorkloadSettings } from './interpreter-types.ts';
 import type { CampaignStrategy, Strategy } from './strategies.ts';
 import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
 import { defaultConnectionMode } from '../faults/partition-filter.ts';
@@ -100,7 +99,7 @@ export interface Plan {
   /** The index of the case that was mutated, or null for a fresh case. */
   readonly parent: number | null;
   /**
-   * For simulated servers: the case's scenario, or null for a random one. The result of a probe must
+   * For servers: the case's scenario, or null for a random one. The result of a probe must
    * include its `observation`. Default: none.
    */
   readonly assigned?: { readonly scenario: Scenario | null; readonly isProbe: boolean };
@@ -161,7 +160,7 @@ function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
 }
 
 /** Dense cases exceed the default size, but respect any other limits. */
-function allowsDenseCases({ operationsMin, operationsMax }: DraftLimits): boolean {
+export function allowsDenseCases({ operationsMin, operationsMax }: DraftLimits): boolean {
   const hasRoom =
     operationsMax === DEFAULT_LIMITS.operationsMax || operationsMax >= DENSE_OPERATIONS.max;
   return hasRoom && operationsMin < DENSE_OPERATIONS.min;
@@ -190,7 +189,6 @@ export function generateCase(
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
   const { arm, strategy, draft, assigned } = plan ?? defaultPlan(generator, seed, index);
-  const isRandom = assigned !== undefined;
   return {
     arbitrary: generator.arbitrary,
     draft: draft ?? generateDraft(generator, seed, index),
@@ -199,7 +197,7 @@ export function generateCase(
     interpret(candidate) {
       if (assigned?.scenario) return assigned.scenario;
       const scenario = {
-        ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense, isRandom }),
+        ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense }),
         ...(guarantees && { guarantees }),
       };
       return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;

@@ -3,7 +3,7 @@
 
 import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
-import type { Fault, FaultKind, TriggerKind } from '../faults/fault.ts';
+import type { Fault, TriggerKind } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type {
@@ -16,24 +16,18 @@ import type {
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
-import type { ScenarioParts } from './directed.ts';
-import { withServerDisks, stageOf, directedParts, withServerFaults } from './directed.ts';
+import { newDice } from './dice.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
 import { withExpectedValues } from './expected-values.ts';
-import type { NextOperation } from './initial-cases.ts';
-import {
-  INITIAL_FAULT_DRAFT,
-  buildInitialFault,
-  initialFaults,
-  singleNodeClients,
-  FAULT_START_MS,
-} from './initial-cases.ts';
+import { formsOf } from './forms.ts';
 import { withFastPace, paceMs } from './pace.ts';
 import { pick } from './pick.ts';
-import type { InterpretContext } from './interpreter-types.ts';
+import type { InterpretContext, WorkloadSettings } from './interpreter-types.ts';
+import type { NextOperation } from './schedules.ts';
 import {
+  FAULT_START_MS,
   denseClients,
   faultDuration,
   overlapping,
@@ -43,37 +37,8 @@ import {
 } from './schedules.ts';
 import type { Strategy } from './strategies.ts';
 import { KNOBS_MAX } from './draft.ts';
-import { allowsFault } from './scripts.ts';
-
-/** The information needed to generate cases for a system other than kvpaxos. */
-export interface WorkloadSettings {
-  readonly operations: Operations;
-  /** The kinds of background noise that the system's hosts support. No other noise is generated. */
-  readonly noise: readonly (keyof Noise)[];
-  /**
-   * The time to replace a failed leader, in milliseconds. Scripted faults last longer than this.
-   * Default: `0`.
-   */
-  readonly failoverMs?: number;
-  /**
-   * True if pauses take real time and the host reads every node at the end of a case. Default:
-   * `false`.
-   */
-  readonly isRealTime?: boolean;
-  /** The events that faults may wait for. Without them, the strategy is ignored. Default: none. */
-  readonly triggers?: readonly TriggerKind[] | undefined;
-  /** The liveness deadline of each scenario. Default: none. */
-  readonly progressWithinMs?: number | undefined;
-  /** Further nodes that the first cases target. Default: none. */
-  readonly roleNodes?: readonly number[] | undefined;
-  /** Whether the host has crash points and the other faults of servers. Default: `false`. */
-  readonly hasServerFaults?: boolean | undefined;
-  /** The only fault kinds that may target each node, by index. Default: all kinds. */
-  readonly nodeFaults?: readonly (readonly FaultKind[] | undefined)[] | undefined;
-  /** @deprecated Ignored. A campaign learns the crash points and timers from its own cases. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- Programs may still pass the released type.
-  readonly survey?: any;
-}
+import type { ScenarioParts, Stage } from './stage.ts';
+import { allowsFault, crashKindsOf, stageOf, withinDownLimit } from './stage.ts';
 
 /**
  * Picks an operation kind in proportion to its weight. `percentile` is a random number from 0 to
@@ -114,7 +79,7 @@ function clientPlans({ operations: drafts, knobs }: Draft, operations: Operation
  * Returns generators for the operations of a scripted case. If `hasOneKey` is true, they try to
  * reuse the first generated key.
  */
-function operationGenerators(
+export function operationGenerators(
   operations: Operations,
   draft: Draft,
   hasOneKey = false,
@@ -156,38 +121,6 @@ function operationGenerators(
 }
 
 const KEY_ATTEMPTS_MAX = 50;
-
-/**
- * Returns one of the scripted cases that start a real-time campaign, or null once they have all
- * run.
- */
-function initialScenario(
-  { operations, failoverMs = 0, roleNodes }: WorkloadSettings,
-  draft: Draft,
-  context: InterpretContext,
-): Scenario | null {
-  const selection = initialFaults(context, roleNodes)[context.index ?? -1];
-  if (selection === undefined) return null;
-  const { replicas } = context;
-  const faultContext = {
-    ...faultContextOf(draft, context, replicas, COMMON_FAULTS),
-    kinds: [selection.kind],
-  };
-  const fault = buildInitialFault(
-    generateFault(INITIAL_FAULT_DRAFT, faultContext),
-    selection,
-    failoverMs,
-  );
-  const generators = operationGenerators(operations, draft, true);
-  const clients =
-    replicas === 1
-      ? singleNodeClients(generators, fault)
-      : [
-          ...writers(generators, [fault], replicas, failoverMs),
-          ...readers(generators.read, [fault], replicas, failoverMs),
-        ];
-  return { ...BASE_SCENARIO, replicas, clients, faults: [fault], seed: draft.seed };
-}
 
 /**
  * The timing of a scripted case: the fault's start, its duration, and a time after it has healed.
@@ -298,11 +231,29 @@ export function denseScenario(
   return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
 }
 
+/** Gives the disk faults of a generated case the form that they have on servers. */
+function withServerDisks(scenario: Scenario): Scenario {
+  const faults = scenario.faults.map((fault): Fault => {
+    if (fault.kind === 'tear') return { seed: scenario.seed, ...fault, silent: true };
+    if (fault.kind === 'power-loss') return { seed: scenario.seed, ...fault };
+    if (fault.kind !== 'disk-full') return fault;
+    const { io: _, ...full } = fault;
+    return full;
+  });
+  return { ...scenario, faults };
+}
+
 /** Turns the clients and faults of a case into a scenario for the given workload. */
 export function completeScenario(workload: WorkloadSettings, parts: ScenarioParts): Scenario {
-  const { operations, progressWithinMs = null, hasServerFaults = false, nodeFaults } = workload;
-  const faults = parts.faults.filter((fault) =>
-    allowsFault({ faults: [fault.kind], nodeFaults }, fault),
+  const { operations, progressWithinMs = null, hasServerFaults = false } = workload;
+  const stage = stageOf(
+    workload,
+    parts.replicas,
+    parts.faults.map(({ kind }) => kind),
+  );
+  const faults = withinDownLimit(
+    stage,
+    parts.faults.filter((fault) => allowsFault(stage, fault)),
   );
   const scenario = withExpectedValues(
     { ...BASE_SCENARIO, ...parts, faults, progressWithinMs },
@@ -311,31 +262,45 @@ export function completeScenario(workload: WorkloadSettings, parts: ScenarioPart
   return hasServerFaults ? withServerDisks(scenario) : scenario;
 }
 
-/** Converts a draft into a scenario for the given workload. */
+/** Adds the faults that only servers have to half of the random cases, so that they occur in combinations. */
+function withServerFaults(stage: Stage, scenario: Scenario, hasPoints: boolean): Scenario {
+  const dice = newDice(scenario.seed, 0xfa17);
+  const hasCommonKinds = stage.faults.some((kind) => kind in COMMON_FAULTS);
+  if (dice.chance(0.5) && hasCommonKinds) return scenario;
+  const silentKinds = crashKindsOf(stage).filter((kind) => !(kind in COMMON_FAULTS));
+  const faults = scenario.faults.map((fault): Fault => {
+    if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
+    if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4))
+      return { ...fault, kind: dice.oneOf(...silentKinds) };
+    // This also reaches calls that no probe has seen.
+    const point = { nth: Math.ceil(30 ** dice.random()) - 1 || 1 };
+    return hasPoints ? { ...fault, point } : fault;
+  });
+  const timing = {
+    atMs: Math.floor(2 * FAULT_START_MS * dice.random()),
+    forMs: dice.oneOf(30, 150, 600, 1500),
+  };
+  const forms = stage.faults
+    .filter((kind) => !hasCommonKinds || kind === 'client-link' || kind === 'slow-reader')
+    .flatMap((kind) => formsOf(kind, dice.oneOf(...stage.targets), timing));
+  return { ...scenario, faults: forms.length === 0 ? faults : [...faults, dice.oneOf(...forms)] };
+}
+
+/** Converts a draft into a random case for the given workload. */
 export function interpretWorkload(
   workload: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
 ): Scenario {
-  const { isRealTime = false, hasServerFaults = false, roleNodes } = workload;
+  const { isRealTime = false, hasServerFaults = false, isLive = false } = workload;
   const pooled = withArgumentPool(workload, context);
+  const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
+  const scenario = denseScenario(pooled, draft, context, random) ?? random;
   const stage = stageOf(workload, context.replicas, context.faults);
-  const { isRandom = false } = context;
-  let parts: ScenarioParts | null =
-    isRealTime && !isRandom ? initialScenario(pooled, draft, context) : null;
-  if (hasServerFaults && !isRandom && context.index !== undefined)
-    parts ??= directedParts(
-      workload,
-      stage,
-      context.index - initialFaults(context, roleNodes).length,
-      draft.seed,
-    );
-  if (parts === null) {
-    const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
-    const scenario = denseScenario(pooled, draft, context, random) ?? random;
-    parts = isRandom ? withServerFaults(stage, scenario) : scenario;
-  }
-  return completeScenario(workload, parts);
+  return completeScenario(
+    workload,
+    hasServerFaults ? withServerFaults(stage, scenario, !isLive) : scenario,
+  );
 }
 
 /** Real processes that spend most of a case without a quorum test little, so they get fewer faults. */

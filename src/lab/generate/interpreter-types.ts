@@ -1,9 +1,48 @@
 // Types for interpreters, which convert the raw random input of a case (its draft) into a scenario.
 
-import type { FaultKind } from '../faults/fault.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { FaultKind, TriggerKind } from '../faults/fault.ts';
+import type { Operations } from '../run/operations.ts';
+import type { Noise, Scenario } from '../scenario/scenario.ts';
 import type { Draft, KnobsMax } from './draft.ts';
 import type { Strategy } from './strategies.ts';
+
+/** The information needed to generate cases for a system other than kvpaxos. */
+export interface WorkloadSettings {
+  readonly operations: Operations;
+  /** The kinds of background noise that the system's hosts support. No other noise is generated. */
+  readonly noise: readonly (keyof Noise)[];
+  /**
+   * The time to replace a failed leader, in milliseconds. Scripted faults last longer than this.
+   * Default: `0`.
+   */
+  readonly failoverMs?: number;
+  /**
+   * True if pauses take real time and the host reads every node at the end of a case. Default:
+   * `false`.
+   */
+  readonly isRealTime?: boolean;
+  /** The events that faults may wait for. Without them, the strategy is ignored. Default: none. */
+  readonly triggers?: readonly TriggerKind[] | undefined;
+  /** The liveness deadline of each scenario. Default: none. */
+  readonly progressWithinMs?: number | undefined;
+  /** Further nodes that the first cases target. Default: none. */
+  readonly roleNodes?: readonly number[] | undefined;
+  /** Whether the host has crash points and the other faults of servers. Default: `false`. */
+  readonly hasServerFaults?: boolean | undefined;
+  /** The only fault kinds that may target each node, by index. Default: all kinds. */
+  readonly nodeFaults?: readonly (readonly FaultKind[] | undefined)[] | undefined;
+  /** The number of nodes of one role that may be down at once. Default: no limit. */
+  readonly nodesDownMax?: number | undefined;
+  /** Whether the servers are real processes. Default: `false`. */
+  readonly isLive?: boolean;
+  /** Whether the host adds a prefix to the keys of each run. Default: `false`. */
+  readonly prefixesKeys?: boolean | undefined;
+  /** Whether the host calls a `failover` function after `failoverMs`. Default: `false`. */
+  readonly callsFailover?: boolean | undefined;
+  /** @deprecated Ignored. A campaign learns the crash points and timers from its own cases. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- Programs may still pass the released type.
+  readonly survey?: any;
+}
 
 export interface InterpretContext {
   readonly replicas: number;
@@ -14,7 +53,7 @@ export interface InterpretContext {
   readonly index?: number;
   /** Whether the size limits allow a dense case, which has 40 to 200 operations. Default: `false`. */
   readonly mayBeDense?: boolean;
-  /** Whether the case must be random, because a plan supplies the scripted ones. Default: `false`. */
+  /** @deprecated Ignored. Every case that comes from a draft is random. */
   readonly isRandom?: boolean;
 }
 

@@ -1,15 +1,23 @@
 // Times the faults of a generated workload, and places operations around them.
 
 import type { Fault, Trigger, TriggerKind } from '../faults/fault.ts';
-import { targetOf } from '../faults/fault.ts';
-import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import { CRASH_KINDS, targetOf } from '../faults/fault.ts';
+import type { ClientPlan, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { DENSE_WRITERS, pausesBefore, periodOf, spreadOver } from './dense.ts';
 import type { Dice } from './dice.ts';
 import type { FaultDraft } from './draft.ts';
 import { FAULT_MAX } from './draft.ts';
-import type { NextOperation } from './initial-cases.ts';
-import { aimFault, FAULT_START_MS, WRITE_LEAD_MS } from './initial-cases.ts';
+import { aimFault } from './forms.ts';
 import { pick } from './pick.ts';
+
+/** The first fault of a case starts at this time. Clients write shortly before it. */
+export const FAULT_START_MS = 100;
+export const WRITE_LEAD_MS = 20;
+/** On a single node, clients send requests this long after a change. */
+const SETTLE_MS = 50;
+
+/** Generates the next operation, to be invoked after a pause of `afterMs`. */
+export type NextOperation = (afterMs: number) => PlannedOperation;
 
 const DURATION_MS_MIN = 20;
 /** The longest fault lasts for this many failovers, and at least long enough to outlast a 1 s lease. */
@@ -76,7 +84,7 @@ export function triggered(
 const POLLS = { min: 4, max: 16, intervalMs: 75 } as const;
 
 /** Returns a client that starts the operations of each step at its time, after earlier faults have taken effect. */
-function timedClient(
+export function timedClient(
   firstReplica: number,
   steps: readonly (readonly [number, ...NextOperation[]])[],
 ): ClientPlan {
@@ -96,10 +104,11 @@ function timedClient(
 
 /** Returns the times just after each fault starts and ends. The start of a triggered fault is a guess. */
 function changeTimes(faults: readonly Fault[], failoverMs: number): number[] {
-  return faults.flatMap(({ after, atMs, forMs }) => {
+  const timesMs = faults.flatMap(({ after, atMs, forMs }) => {
     const fromMs = after === undefined ? atMs : FAULT_START_MS + failoverMs + atMs;
     return [fromMs + 1, fromMs + forMs + 1];
   });
+  return [...new Set(timesMs)];
 }
 
 /** Returns one client for each node, which keeps reading from it until the last fault has ended. */
@@ -142,7 +151,7 @@ export function writers(
       ? atMs + 1.5 * failoverMs
       : [],
   );
-  const [first = 0, ...later] = [...changeTimes(faults, failoverMs), ...failovers];
+  const [first = 0, ...later] = [...changeTimes(faults, failoverMs), ...new Set(failovers)];
   // A node that is cut off may block reads, and yet acknowledge writes that are later lost.
   const start = failoverMs > 0 ? ([first, write] as const) : ([first, read, write] as const);
   const steps = [
@@ -152,6 +161,48 @@ export function writers(
     ...later.map((ms) => [ms, read, write] as const),
   ] as const;
   return Array.from({ length: replicas }, (_, node) => timedClient(node, steps));
+}
+
+/**
+ * Returns the clients of a scripted case on a single node. Operations use `span` to enforce their
+ * order relative to the fault. Delays alone are unreliable, because a newly started server may
+ * respond slowly and a fault may be slow to start or heal.
+ */
+function singleNodeClients(
+  { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
+  { kind, atMs, forMs }: Fault,
+): ClientPlan[] {
+  const [duringFaultMs, healedMs] = [atMs + SETTLE_MS, atMs + forMs + 1];
+  const during = (fromMs: number, toMs: number, next: NextOperation) => ({
+    ...next(fromMs),
+    span: { fromMs, toMs },
+  });
+  // For a crash, postpone this write until after the restart. Otherwise it could overwrite the key
+  // before a read reveals that the crash lost data.
+  const writeMs = CRASH_KINDS.includes(kind) ? healedMs + SETTLE_MS : duringFaultMs;
+  return [
+    during(0, SETTLE_MS, write),
+    read(0),
+    write(atMs - WRITE_LEAD_MS),
+    during(duringFaultMs, healedMs, read),
+    during(writeMs, healedMs + SETTLE_MS, write),
+    during(duringFaultMs + SETTLE_MS, healedMs, read),
+    during(healedMs, healedMs, read),
+  ].map((operation) => ({ operations: [operation] }));
+}
+
+/** Returns the clients for faults that all start at `FAULT_START_MS` and end together. */
+export function clientsAround(
+  generators: { readonly write: NextOperation; readonly read: NextOperation },
+  faults: readonly Fault[],
+  replicas: number,
+  failoverMs: number,
+): ClientPlan[] {
+  if (replicas === 1 && faults[0]) return singleNodeClients(generators, faults[0]);
+  return [
+    ...writers(generators, faults, replicas, failoverMs),
+    ...readers(generators.read, faults, replicas, failoverMs),
+  ];
 }
 
 const DENSE_READS = { total: 54, distinct: 6, clientsMin: 2 } as const;

@@ -15,11 +15,13 @@ export async function generatorSettingsFor(
   faults: readonly FaultKind[] = faultsOn(system, host),
 ) {
   const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
-  const { triggers, progressWithinMs, roleNodes, nodeFaults } = system;
+  const { triggers, progressWithinMs, roleNodes, nodeFaults, nodesDownMax } = system;
   const {
     followsOrder,
     runsServers = false,
     hasServerFaults = false,
+    prefixesKeys,
+    callsFailover,
   } = capabilitiesOf(system, host);
   const workloadOptions = {
     noise: followsOrder ? [] : noise,
@@ -30,6 +32,10 @@ export async function generatorSettingsFor(
     nodeFaults,
     isRealTime: runsServers,
     hasServerFaults,
+    nodesDownMax,
+    isLive: host === 'live',
+    prefixesKeys,
+    callsFailover,
   };
   return {
     replicas: nodes,

@@ -1,15 +1,24 @@
-// The workload of directed cases. Clients take turns, and each reads a key just before it writes that
+// The workload of scripted faults. Clients take turns, and each reads a key just before it writes that
 // key, so that a write cannot hide the loss of an earlier one.
 
 import type { Fault } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+import { MS_MAX } from '../scenario/schema-parts.ts';
+import type { CrashKind, ScenarioParts, Stage } from './stage.ts';
+import { crashOf, DOWN_MS } from './stage.ts';
 
 /** By this time, every client has completed several writes. */
 export const WARM_MS = 200;
 
 const [TURN_MS, WARM_TURNS, LATER_TURNS] = [40, 4, 5];
+
+/** This many writes make many stores compact their log or take a snapshot. */
+export const MANY_WRITES = 130;
+
+/** Clients that have many writes to make pause for at most this long in total. */
+const PAUSES_MS_MAX = 3000;
 
 export interface LoadSettings {
   readonly operations: Operations;
@@ -21,7 +30,7 @@ export interface LoadSettings {
 }
 
 /** Returns clients that write before the faults, during them and after them. */
-export function steadyClients(
+function steadyClients(
   { operations, servers, seed, writes }: LoadSettings,
   faults: readonly Fault[],
 ): ClientPlan[] {
@@ -34,8 +43,9 @@ export function steadyClients(
     ? []
     : faults.map(({ atMs, forMs }) => atMs + forMs);
   const laterMs = Math.max(
-    TURN_MS,
-    ...ends.map((ms) => Math.ceil((ms - WARM_MS) / (LATER_TURNS - 3))),
+    Math.min(TURN_MS, Math.floor(PAUSES_MS_MAX / turns)),
+    // The last turns follow the faults.
+    ...ends.map((ms) => Math.ceil((ms - WARM_MS) / Math.max(1, turns - WARM_TURNS - 3))),
   );
   // The request or response that a fault interrupts should be that of a write.
   const writesFirst = faults.some((fault) => fault.kind === 'client-link');
@@ -61,4 +71,32 @@ export function steadyClients(
     firstReplica: client % servers,
     operations: Array.from({ length: turns }, (_, turn) => turnOf(client, turn)).flat(),
   }));
+}
+
+export interface Script {
+  /** The faults, which the workload is stretched to cover. */
+  readonly faults: readonly Fault[];
+  /** Further faults, which leave the workload unchanged. A start of `Infinity` follows the workload. */
+  readonly added?: readonly Fault[];
+  readonly writes?: number;
+  /** Default: `0`. */
+  readonly seed?: number;
+}
+
+/** Damage on disk shows only when a node reads its files again, so many cases end with a restart. */
+export const finalRestart = (nodes: readonly number[], kind: CrashKind | undefined): Fault[] =>
+  kind === undefined ? [] : nodes.map((node) => crashOf(kind, node, Infinity, DOWN_MS));
+
+export function partsOfScript(
+  { operations }: Pick<LoadSettings, 'operations'>,
+  { replicas, servers }: Stage,
+  { faults, added = [], writes, seed = 0 }: Script,
+): ScenarioParts {
+  const clients = steadyClients({ operations, servers, seed, writes }, faults);
+  // A crash that is still pending occurs as soon as the clients have finished.
+  const endMs = 30_000 + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
+  const later = added.map((fault) =>
+    fault.atMs === Infinity ? { ...fault, atMs: Math.min(MS_MAX, endMs) } : fault,
+  );
+  return { replicas, clients, faults: [...faults, ...later], seed };
 }

@@ -9,7 +9,7 @@ export const SHORT_MS = 2500;
 /** The number of simulated events that a long fault may add to a case. */
 const EVENTS_MAX = 40_000;
 /** Starting a cluster costs about as much as this many events. */
-const START_EVENTS = 1000;
+export const START_EVENTS = 1000;
 
 export const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -61,6 +61,11 @@ export class Durations {
   /** The duration of a silence that makes a request time out. */
   get silenceMs(): number {
     return this.#limit(Math.max(SHORT_MS, 1.2 * this.#timeoutMs));
+  }
+
+  /** The time in which interrupted work is taken up again, after its lease and a periodic check. */
+  get takeoverMs(): number {
+    return this.#limit(Math.max(PAUSES_MS[0] ?? 0, 3 * this.#timeoutMs));
   }
 
   get pausesMs(): number[] {

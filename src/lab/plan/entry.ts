@@ -2,7 +2,9 @@
 
 import type { Fault } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
-import type { Stage } from '../generate/scripts.ts';
+import type { Draft } from '../generate/draft.ts';
+import type { WorkloadSettings } from '../generate/interpreter-types.ts';
+import type { ScenarioParts, Stage } from '../generate/stage.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Observation } from './observation.ts';
 import type { PlanWorkload } from './workload.ts';
@@ -23,6 +25,21 @@ export interface Entry {
   readonly expand?: ((seen: Observation) => Entry[]) | undefined;
 }
 
+/** The estimated cost of a case with several active clients. */
+export const LOAD_COST = 4;
+
+/** The settings that all kinds of case share. */
+export interface CaseSettings {
+  readonly asked: WorkloadSettings;
+  readonly stage: Stage;
+  /** The `pollMs` of cases in which the cluster is often unavailable. */
+  readonly pollMs: number;
+  /** Returns random input that depends on the campaign's seed and on a number. */
+  readonly draftOf: (nth: number) => Draft;
+  readonly complete: (parts: ScenarioParts) => Scenario;
+}
+
+/** The settings of the cases for the points of simulated servers. */
 export interface PlanSettings {
   readonly stage: Stage;
   readonly workload: PlanWorkload;

@@ -1,46 +1,54 @@
-// Assigns the entries of a plan to case numbers. The order depends only on the seed and on the
-// probes' observations, so every shard and every resumed campaign finds the same order.
+// Chooses every case of a campaign on servers: a row of the opening table, a planned point, a storm or a
+// random case. The order depends only on the seed and on the observations of earlier cases, so every
+// shard and every resumed campaign finds the same order.
 
 import type { Fault } from '../faults/fault.ts';
 import { cutsPower, stopPointOf, withStopPoint } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
-import { newDice } from '../generate/dice.ts';
-import type { ScenarioParts } from '../generate/directed.ts';
-import { interleave, partsOfScript, randomSeed, stageOf } from '../generate/directed.ts';
-import type { Generator } from '../generate/generate.ts';
-import { generateScenario } from '../generate/generate.ts';
-import { initialFaults } from '../generate/initial-cases.ts';
-import type { WorkloadSettings } from '../generate/interpret.ts';
-import { completeScenario } from '../generate/interpret.ts';
-import { allowsFault, allowsKind, recipesFor } from '../generate/scripts.ts';
-import type { HostName, SystemUnderTest } from '../run/system.ts';
-import { hasPlan, waitsToSettle } from '../run/system.ts';
-import type { Guarantee } from '../scenario/guarantee.ts';
+import { newDice, randomSeed } from '../generate/dice.ts';
+import { roleOf } from '../generate/stage.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { PlanCoverage, PlanRow } from './coverage.ts';
 import { mergeRows } from './coverage.ts';
 import { SHORT_MS } from './durations.ts';
-import type { Entry, PlanSettings } from './entry.ts';
-import { formatDuration } from './entry.ts';
-import type { Observation } from './observation.ts';
+import type { CaseSettings, Entry, PlanSettings } from './entry.ts';
+import { formatDuration, LOAD_COST } from './entry.ts';
+import { guessedPoints } from './guessed-points.ts';
+import type { Observation, Step } from './observation.ts';
+import { openingTable } from './opening.ts';
 import { allowsLongFaults, firstProbe } from './probes.ts';
+import type { CaseKind } from './shares.ts';
+import { CASE_KINDS, sharesOf, WorkLedger } from './shares.ts';
 import { PlanWorkload } from './workload.ts';
 
-/** The kinds of case take turns. One under load or a random one costs several times as much as the others. */
-const TURNS = ['load', 'point', 'point', 'point', 'load', 'point', 'point', 'random'] as const;
-const LOAD_COST = 4;
-
-/** A probe's entries join the plan this many cases after it, so that other workers need not wait. */
+/** An observation takes effect this many cases after its own, so that other workers need not wait. */
 const LAG = 3;
+
+/** Storms wait for this many cases, because a failure with a single fault is easier to shrink. */
+const SIMPLE_CASES = 3;
 
 /** How long a planned fault waits for its point, once everything else has ended. */
 const BACKGROUND_MS = 5000;
 
 export interface PlannedCase {
+  readonly kind: CaseKind;
+  readonly cost: number;
   /** Absent if the case does not count toward the plan. */
   readonly entry?: Entry;
   /** Absent for a random case. */
   readonly scenario?: () => Scenario;
+}
+
+export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settles'> {
+  readonly seed: number;
+  /** The number of the plan's first case. */
+  readonly start: number;
+  /** Whether probes can discover the points, which needs the simulator. */
+  readonly hasProbes: boolean;
+  /** The storms of a finished plan, if the nodes talk to each other. */
+  readonly storms: readonly Entry[];
+  /** The faults that the cluster is spared, each with a remedy. */
+  readonly gaps: readonly string[];
 }
 
 export const rowOf = ({ place, fault, cost }: Entry): PlanRow => ({
@@ -69,103 +77,120 @@ function vary(scenario: Scenario, dice: Dice): Scenario {
 
 export class Planner {
   /** The number of the next case. */
-  index = 0;
-  readonly #seed: number;
-  readonly #settings: PlanSettings;
-  readonly #queues: Record<'load' | 'point', Entry[]>;
-  readonly #assigned: Entry[] = [];
-  /** The probes whose observations are outstanding, by case number. */
-  readonly #probes = new Map<number, Entry>();
+  index: number;
+  readonly settings: PlannerSettings;
+  readonly #pointSettings: PlanSettings;
+  readonly #queues: Record<CaseKind, Entry[]> = { opening: [], point: [], storm: [], random: [] };
+  readonly #assigned: Record<CaseKind, Entry[]> = { opening: [], point: [], storm: [], random: [] };
+  /** The cases whose observations are outstanding, by case number. */
+  readonly #awaited = new Map<number, PlannedCase>();
+  readonly #ledger = new WorkLedger();
+  #hasPeers = false;
+  #wasFinished = false;
   #canTear: boolean | null = null;
   #cappedOutageMs = Infinity;
   #names: readonly string[] = [];
 
-  constructor(generator: Generator, asked: WorkloadSettings, seed: number, settles: boolean) {
-    const { replicas, faults: kinds, guarantees } = generator.settings;
-    const stage = stageOf(asked, replicas, kinds);
-    const caseSeed = (this.#seed = randomSeed(newDice(seed, 0x91a)));
-    const complete = (parts: ScenarioParts): Scenario => ({
-      ...completeScenario(asked, parts),
-      ...(guarantees && { guarantees }),
-    });
-    this.#settings = {
+  constructor(settings: PlannerSettings) {
+    const { asked, stage, settles, seed, complete } = settings;
+    this.settings = settings;
+    this.index = settings.start;
+    this.#pointSettings = {
       stage,
       settles,
       onCappedOutage: (ms) => (this.#cappedOutageMs = Math.min(this.#cappedOutageMs, ms)),
-      workload: new PlanWorkload(asked.operations, caseSeed),
+      workload: new PlanWorkload(asked.operations, seed),
       nameOf: (node) => this.#names[node] ?? `node ${String(node)}`,
       scenarioOf: (clients, faults) => ({
-        ...complete({ replicas, clients, faults, seed: caseSeed }),
+        ...complete({ replicas: stage.replicas, clients, faults, seed }),
         backgroundMs: BACKGROUND_MS,
       }),
     };
-    const underLoad = (fault: string, scenario: Entry['scenario']): Entry => ({
-      place: 'each role, under load',
-      fault,
-      rank: 0,
-      cost: LOAD_COST,
-      scenario,
-    });
-    const initial = initialFaults(generator.settings, asked.roleNodes).flatMap(
-      ({ kind, target }, nth) =>
-        allowsKind(stage, kind, target)
-          ? underLoad(kind, (dice) =>
-              generateScenario(generator, dice ? randomSeed(dice) : seed, nth),
-            )
-          : [],
-    );
-    const scripted = interleave(recipesFor(stage)).flatMap((recipe) => {
-      const { faults, added = [] } = recipe(null);
-      const fault = [...faults, ...added].find((each) => allowsFault(stage, each));
-      return fault
-        ? underLoad(fault.kind, (dice) => complete(partsOfScript(asked, stage, recipe(dice))))
-        : [];
-    });
-    this.#queues = { load: interleave([initial, scripted]), point: [firstProbe(this.#settings)] };
+    this.#queues.opening = openingTable(settings);
+    if (settings.hasProbes) this.#queues.point = [firstProbe(this.#pointSettings)];
+    else if (asked.hasServerFaults) this.#queues.point = guessedPoints(settings);
+    // Servers that have a supporting role may talk only to that role.
+    if (stage.servers > 1 && (stage.hasLeader || stage.servers === stage.replicas))
+      this.#planStorms();
+  }
+
+  #planStorms(): void {
+    if (!this.#hasPeers) this.#queues.storm = [...this.settings.storms];
+    this.#hasPeers = true;
+  }
+
+  get #awaitsProbe(): boolean {
+    return [...this.#awaited.values()].some(({ entry }) => entry?.expand);
   }
 
   get isFinished(): boolean {
-    return this.#queues.load.length + this.#queues.point.length + this.#probes.size === 0;
+    return CASE_KINDS.every((kind) => this.#queues[kind].length === 0) && !this.#awaitsProbe;
   }
 
-  /** Returns a probe whose observation `learn` must receive before the next case is chosen. */
-  get dueProbe(): readonly [index: number, Entry] | undefined {
-    const [oldest] = this.#probes;
-    return oldest && (oldest[0] + LAG <= this.index || this.#queues.point.length === 0)
-      ? oldest
-      : undefined;
+  /** Returns whether `learn` will need the observation of an assigned case. */
+  awaits(index: number): boolean {
+    return this.#awaited.has(index);
+  }
+
+  /** Returns a case whose observation `learn` must receive before the next case is chosen. */
+  get due(): readonly [index: number, PlannedCase] | undefined {
+    const [oldest] = this.#awaited;
+    const lacksPoints = this.#queues.point.length === 0 && this.#awaitsProbe;
+    return oldest && (oldest[0] + LAG <= this.index || lacksPoints) ? oldest : undefined;
   }
 
   learn(index: number, seen: Observation): void {
+    const { kind, cost, entry } = this.#awaited.get(index) as PlannedCase;
+    this.#awaited.delete(index);
+    this.#ledger.measure(kind, cost, seen.events);
+    if (entry?.expand === undefined) return;
     if (this.#names.length === 0) this.#names = seen.nodeNames;
     if (seen.canTear !== null) this.#canTear ||= seen.canTear;
-    this.#queues.point.push(...(this.#probes.get(index)?.expand?.(seen) ?? []));
+    const { stage } = this.settings;
+    const isToPeer = ({ node, request }: Step): boolean =>
+      request !== undefined && roleOf(stage, node) === roleOf(stage, request.peer);
+    if (seen.steps.some(isToPeer)) this.#planStorms();
+    this.#queues.point.push(...entry.expand(seen));
     this.#queues.point.sort((left, right) => left.rank - right.rank);
-    this.#probes.delete(index);
   }
 
-  /** After the plan, every third case varies one of its entries, and the others are random. */
+  /** Returns the next case of a kind, if it has one. After the plan, it varies one of its entries. */
+  #candidateOf(kind: CaseKind): PlannedCase | undefined {
+    if (kind === 'random') return { kind, cost: LOAD_COST };
+    const [entry] = this.#queues[kind];
+    if (entry) return { kind, cost: entry.cost, entry, scenario: () => entry.scenario(null) };
+    const earlier = kind === 'storm' ? this.settings.storms : this.#assigned[kind];
+    if (!this.#wasFinished || earlier.length === 0) return undefined;
+    const dice = newDice(this.settings.seed, this.index);
+    const { cost, scenario } = dice.oneOf(...earlier);
+    return { kind, cost, scenario: () => vary(scenario(dice), dice) };
+  }
+
+  /** Chooses the kind that is furthest below its share. The opening table supplies the first cases. */
   next(): PlannedCase {
-    const [index, { load, point }] = [this.index++, this.#queues];
-    if (this.isFinished) {
-      const dice = newDice(this.#seed, index);
-      return index % 3 === 0
-        ? { scenario: () => vary(dice.oneOf(...this.#assigned).scenario(dice), dice) }
-        : {};
-    }
-    const turn = TURNS[index % TURNS.length] ?? 'random';
-    const entry =
-      turn === 'random' ? undefined : (this.#queues[turn].shift() ?? point.shift() ?? load.shift());
-    if (entry === undefined) return {};
-    this.#assigned.push(entry);
-    if (entry.expand) this.#probes.set(index, entry);
-    return { entry, scenario: () => entry.scenario(null) };
+    const { isFinished, settings } = this;
+    if (isFinished && !this.#wasFinished) this.#ledger.clear();
+    this.#wasFinished = isFinished;
+    const shares = sharesOf({ hasPeers: this.#hasPeers, isLive: !settings.hasProbes, isFinished });
+    const isEarly = this.index - settings.start < (this.#hasPeers ? SIMPLE_CASES : 1);
+    const useOf = ({ kind, cost }: PlannedCase): number =>
+      isEarly ? 0 : this.#ledger.stepsAfter(kind, cost) / shares[kind];
+    const planned = CASE_KINDS.flatMap((kind) => this.#candidateOf(kind) ?? []).reduce(
+      (least, other) => (useOf(other) < useOf(least) ? other : least),
+    );
+    const { kind, cost, entry } = planned;
+    this.#assigned[kind].push(...this.#queues[kind].splice(0, 1));
+    const isMeasured = this.#ledger.charge(kind, cost) && settings.hasProbes;
+    if (isMeasured || entry?.expand) this.#awaited.set(this.index, planned);
+    this.index++;
+    return planned;
   }
 
   /** Returns the plan as far as it is known, with no case counted as run. */
   coverage(): PlanCoverage {
-    const [{ load, point }, { faults, targets }] = [this.#queues, this.#settings.stage];
+    const { faults, targets } = this.settings.stage;
     const gaps = [
+      ...this.settings.gaps,
       this.#cappedOutageMs < Infinity &&
         `outages that outlast all retries, because some took too many steps and ended after ${formatDuration(this.#cappedOutageMs)} (make the programs poll or reconnect less often)`,
       this.#canTear === false &&
@@ -175,33 +200,16 @@ export class Planner {
         !faults.includes('tear') &&
         `the loss of unsynced ${faults.includes('power-loss') ? 'renames (add the fault tear)' : 'writes (add the fault power-loss)'}`,
       targets.length > 1 &&
-        !allowsLongFaults(this.#settings) &&
+        !allowsLongFaults(this.#pointSettings) &&
         `outages of more than ${formatDuration(SHORT_MS)} (add the fault idle)`,
     ];
     return {
       rows: mergeRows(
-        [...this.#assigned, ...load, ...point].map(rowOf),
+        CASE_KINDS.flatMap((kind) => [...this.#assigned[kind], ...this.#queues[kind]]).map(rowOf),
         (left, right) => left + right,
       ),
-      isGrowing: this.#probes.size > 0 || point.some(({ expand }) => expand),
+      isGrowing: this.#awaitsProbe || this.#queues.point.some(({ expand }) => expand),
       gaps: gaps.filter((gap) => gap !== false),
     };
   }
-}
-
-interface PlanRequest {
-  readonly system: SystemUnderTest;
-  readonly host: HostName;
-  readonly seed: number;
-  readonly guarantees: readonly Guarantee[];
-}
-
-/** Returns null if the campaign has no plan. */
-export function plannerFor(
-  { system, host, seed, guarantees }: PlanRequest,
-  generator: Generator,
-): Planner | null {
-  const { asked, faults } = generator.settings;
-  if (asked === undefined || !hasPlan(system, host, faults)) return null;
-  return new Planner(generator, asked, seed, waitsToSettle(system, guarantees));
 }

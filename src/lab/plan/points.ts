@@ -1,9 +1,9 @@
 // Turns the steps of a probe into entries: each new point, times its faults, times their durations.
 
 import { describeCrashPoint } from '../faults/server-faults.ts';
-import { allowsFault } from '../generate/scripts.ts';
+import { allowsFault, roleOf } from '../generate/stage.ts';
 import { isStatementSite } from '../run/activity.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';
 import type { Entry, PlanSettings } from './entry.ts';
@@ -18,6 +18,7 @@ import {
   outageOf,
   OUTAGES,
   pausesAt,
+  repeatedCrashAt,
 } from './step-faults.ts';
 import { TURN_MS } from './workload.ts';
 
@@ -74,8 +75,8 @@ export class Points {
 
   /** Nodes that run the same program share their points. A leader counts as a role of its own. */
   #roleOf(node: number): number {
-    const { targets, servers, hasLeader } = this.#settings.stage;
-    return node < servers && !hasLeader ? 0 : (targets.findLast((first) => first <= node) ?? 0);
+    const { stage } = this.#settings;
+    return stage.hasLeader && node < stage.servers ? Math.min(1, node) : roleOf(stage, node);
   }
 
   #placeOf({ node, point, request, phase }: Step): string {
@@ -91,14 +92,14 @@ export class Points {
     probe: Scenario,
     { node, timeMs, operations }: Pick<Step, 'node' | 'timeMs' | 'operations'>,
     place: string,
-    { name, rank, faults, continues, witnessMs }: Treatment,
+    { name, rank, faults, continues, witnessMs, hasRival, backgroundMs }: Treatment,
   ): Entry {
     const { workload, stage, scenarioOf } = this.#settings;
     const cost =
       this.#durations.costOf(Math.max(0, timeMs) + (faults[0]?.forMs ?? 0)) + (operations >> 4);
     const scenario = (): Scenario => {
       const count = Math.max(1, operations) + (continues ? workload.roundLength - 1 : 0);
-      const clients = probe.clients.slice(0, 1).map((client) => ({
+      let clients: ClientPlan[] = probe.clients.slice(0, 1).map((client) => ({
         ...client,
         operations: client.operations
           .slice(0, count)
@@ -106,12 +107,14 @@ export class Points {
       }));
       const other = node < stage.servers ? (node + 1) % stage.servers : 0;
       const earlier = probe.faults.filter(({ kind, atMs }) => kind !== 'idle' && atMs <= timeMs);
-      return scenarioOf(
-        witnessMs === undefined
-          ? clients
-          : workload.withWitness(clients, other, Math.max(0, timeMs) + witnessMs),
-        [...faults, ...earlier],
-      );
+      const fromMs = Math.max(0, timeMs);
+      if (hasRival) clients = workload.withRival(clients, other, fromMs);
+      if (witnessMs !== undefined)
+        clients = workload.withWitness(clients, other, fromMs + witnessMs);
+      return {
+        ...scenarioOf(clients, [...faults, ...earlier]),
+        ...(backgroundMs && { backgroundMs }),
+      };
     };
     return { place, fault: name, rank: rank + Math.floor(Math.log2(cost) / 2), cost, scenario };
   }
@@ -179,7 +182,8 @@ export class Points {
     else if (isHealthy && !lost) {
       treatments.push(
         ...failuresAt(stage, step, durations),
-        ...pausesAt(step, durations),
+        ...pausesAt(stage, step, durations),
+        ...(isOwnCode(step) ? repeatedCrashAt(stage, step, durations) : []),
         ...diskErrorsAt(stage, step),
       );
       const isFirst = !reply && this.#add(['activity', role, phase, peer, request?.label]) !== null;

@@ -1,7 +1,8 @@
 // The cases that discover a program's points: its operations, background work, recovery and compaction.
 
 import type { Fault } from '../faults/fault.ts';
-import { crashKindsOf, MANY_WRITES } from '../generate/scripts.ts';
+import { crashKindsOf } from '../generate/stage.ts';
+import { MANY_WRITES } from '../generate/steady-load.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { Durations, MINUTE_MS, SHORT_MS } from './durations.ts';
 import type { Entry, PlanSettings } from './entry.ts';

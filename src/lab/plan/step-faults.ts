@@ -2,8 +2,9 @@
 
 import type { Fault } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
-import type { CrashKind, Stage } from '../generate/scripts.ts';
-import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/scripts.ts';
+import { formsOf } from '../generate/forms.ts';
+import type { CrashKind, Stage } from '../generate/stage.ts';
+import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/stage.ts';
 import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
@@ -20,6 +21,10 @@ export interface Treatment {
   readonly continues?: boolean;
   /** The time after the step at which a second client reads and writes. */
   readonly witnessMs?: number | undefined;
+  /** Whether a second client works on the same data immediately after the step. */
+  readonly hasRival?: boolean;
+  /** How long the faults wait for their points, if the usual time is too short. */
+  readonly backgroundMs?: number;
 }
 
 /** A node has this long to recover, and then to serve a few operations. */
@@ -89,19 +94,43 @@ export function crashesAt(stage: Stage, step: Step, writesFiles: boolean): Treat
     : [plain, crashAt(stage, step, silent ?? first, writesFiles ? 1 : 2, true)];
 }
 
-/** A node that resumes acts on stale state. By then, another one has taken its lease and written. */
+/** A queue treats a job differently once it has been interrupted for the second time. */
+export function repeatedCrashAt(stage: Stage, step: Step, durations: Durations): Treatment[] {
+  const { node, atMs, point, phase } = step;
+  const [kind] = crashKindsOf(stage, node);
+  if (kind === undefined || phase !== 'background' || point.reply) return [];
+  const faults = [0, 1].map((later) => ({
+    ...crashOf(kind, node, atMs, DOWN_MS),
+    point: { ...point, nth: (point.nth ?? 1) + later },
+  }));
+  return [{ name: `${kind} twice`, rank: 1, faults, backgroundMs: durations.takeoverMs }];
+}
+
+/** This pause starts no failover, and is shorter than common timeouts. */
+const BRIEF_PAUSE_MS = 100;
+
+/**
+ * A node that resumes acts on stale state. After a long pause, another node has taken its lease and
+ * written. After a brief one, no timeout has warned it.
+ */
 export function pausesAt(
+  { servers }: Stage,
   { node, atMs, point, phase, request }: Step,
   durations: Durations,
 ): Treatment[] {
   // A pause after a request has the same effect as one at its reply.
   if (request ? !point.reply : phase !== 'background') return [];
-  return durations.pausesMs.map((forMs, nth) => ({
+  const pause = (forMs: number, rank: number): Treatment => ({
     name: `pause for ${formatDuration(forMs)}`,
-    rank: 4 * nth + Number(phase !== 'background'),
+    rank: rank + Number(phase !== 'background'),
     faults: [{ kind: 'pause', target: node, point, atMs, forMs }],
+  });
+  const long = durations.pausesMs.map((forMs, nth) => ({
+    ...pause(forMs, 4 * nth),
     witnessMs: Math.max(forMs - SHORT_MS, forMs / 2),
   }));
+  const hasOtherServer = servers > 1 || node >= servers;
+  return hasOtherServer ? [{ ...pause(BRIEF_PAUSE_MS, 0), hasRival: true }, ...long] : long;
 }
 
 /** A dependency can reject connections, break them after it has received a request, or not answer. */
@@ -178,8 +207,7 @@ export function disturbancesAt(step: Step): Treatment[] {
   const link = { only: { target, direction: 'out' }, perMille: 1000, ...timing } as const;
   const faults: Fault[] = [
     { kind: 'restart', target, atMs: Math.ceil(step.timeMs), forMs: DOWN_MS },
-    { kind: 'wipe', target, ...timing },
-    { kind: 'clock', target, byMs: 60_000, ...timing },
+    ...(['wipe', 'clock'] as const).flatMap((kind) => formsOf(kind, target, timing)),
   ];
   if (request !== undefined)
     faults.push(

@@ -3,6 +3,7 @@
 
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
+import { mapReferences, producersOf } from '../run/references.ts';
 import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 
 /** The pause before each operation. */
@@ -114,6 +115,36 @@ export class PlanWorkload {
     return [...this.#readsOf(last), ...writes].map((operation, nth) =>
       stepOf(operation, nth === 0 ? Math.ceil(afterMs) : TURN_MS),
     );
+  }
+
+  /** Returns one write that is likely to leave data: it needs no earlier data, and stores a value if any does. */
+  lastingWrite(): PlannedOperation[] {
+    const independent = this.#round(0).filter((write) => producersOf(write).length === 0);
+    const storing = independent.filter(({ kind }) => {
+      const { written, expected } = this.#operations.valueArguments?.(kind) ?? {};
+      return written !== undefined && expected === undefined;
+    });
+    return [...storing, ...independent].slice(0, 1).map((write) => stepOf(write));
+  }
+
+  /** Returns operations that reveal a loss of `earlier`. Where the final reads do, a write could hide it. */
+  witnessOf(earlier: readonly PlannedOperation[]): PlannedOperation[] {
+    return this.#readKinds.length > 0 ? [] : this.followUp(earlier, 0);
+  }
+
+  /** Adds a client that works without pauses from `atMs`, and continues the first client's workflows too. */
+  withRival(clients: readonly ClientPlan[], firstReplica: number, atMs: number): ClientPlan[] {
+    const own = this.followUp(clients[0]?.operations ?? [], 0, FIRST_VALUE.witness);
+    const continued = [0, 1].flatMap((nth) =>
+      this.#round(FIRST_VALUE.witness + (nth + 1) * this.roundLength)
+        .filter((write) => producersOf(write).length > 0)
+        .map((write) => stepOf(mapReferences(write, (reference) => ({ ...reference, nth })))),
+    );
+    const operations = [...own, ...continued].map((step, nth) => ({
+      ...step,
+      afterMs: nth === 0 ? Math.ceil(atMs) + 1 : 0,
+    }));
+    return [...clients, { firstReplica, operations }];
   }
 
   /** Adds a client that follows up on the first one at `atMs`. */

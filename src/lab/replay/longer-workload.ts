@@ -3,7 +3,7 @@
 
 import type { CrashPoint, Fault } from '../faults/fault.ts';
 import { crashPointOf, cutsPower, targetOf, withStopPoint } from '../faults/fault.ts';
-import { MANY_WRITES } from '../generate/scripts.ts';
+import { MANY_WRITES } from '../generate/steady-load.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientOperation, ClientPlan, Scenario } from '../scenario/scenario.ts';

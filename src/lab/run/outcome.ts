@@ -207,6 +207,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** Records the steps and source lines of simulated servers, which is slow. Default: `false`. */
   readonly recording?: boolean;
+  /** Marks a run whose verdict is not reported. Real servers are replaced after it. Default: `false`. */
+  readonly isTrial?: boolean;
   /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */
   readonly waitMsMax?: number;
   /**

@@ -209,6 +209,12 @@ export interface Scenario {
    * faults are dropped, and active faults end within 3 seconds.
    */
   readonly backgroundMs?: number;
+  /**
+   * For servers that are often unavailable: linlab asks for the leader at this interval, and a client
+   * that every node refuses waits for up to this long. A fault on `leader` then waits for no election.
+   * By default, these times are 150 ms and 50 ms.
+   */
+  readonly pollMs?: number;
   /** The result that `linlab replay --expected` compares with. Default: none. */
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */

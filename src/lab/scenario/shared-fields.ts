@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { Override } from './scenario.ts';
 import { assertSameType, guaranteesSchema } from './schema.ts';
-import { boundedInt, count, ms, replica } from './schema-parts.ts';
+import { boundedInt, count, ms, MS_MAX, replica } from './schema-parts.ts';
 
 const endpointSchema = (description: string): z.ZodString =>
   z
@@ -105,6 +105,13 @@ export const SHARED_FIELDS = {
     guarantees: z
       .exactOptional(guaranteesSchema)
       .describe('Guarantees to check. Default: those of the system.'),
+    pollMs: z.exactOptional(
+      boundedInt(
+        1,
+        MS_MAX,
+        'For servers: the interval between queries for the leader, and the longest wait of a refused client.',
+      ),
+    ),
     backgroundMs: z.exactOptional(
       ms(
         'For servers: faults keep their schedule after the clients have finished, and wait this much longer for their points.',

@@ -78,7 +78,7 @@ export function newCheckpointer(
   let last: CampaignState | null = null;
   const save = (state: CampaignState): void => {
     const spentMs = earlierMs + performance.now() - startedAt;
-    const { sum, runningMs, knowledge, observations, others } = state;
+    const { sum, runningMs, knowledge, observations, planStart, others } = state;
     const findings = findingOutputs(io, folder);
     const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
     const progress = {
@@ -87,6 +87,7 @@ export function newCheckpointer(
       sum,
       knowledge,
       observations,
+      planStart,
       findings,
       others,
       unknowns,
@@ -159,6 +160,7 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     sum,
     knowledge,
     observations,
+    planStart,
     findings: savedFindings,
     others,
     unknowns: savedUnknowns,
@@ -168,6 +170,6 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
   const unknowns = await Promise.all(
     savedUnknowns.map((entry) => loadUnknownCase(io, folder, entry)),
   );
-  const before = { sum, runningMs, findings, others, unknowns, knowledge, observations };
+  const before = { sum, runningMs, findings, others, unknowns, knowledge, observations, planStart };
   return { settings, spentMs, commits, before };
 }

@@ -1,12 +1,22 @@
 // Converts drafts (raw fast-check values) into scenarios for Maelstrom nodes. A campaign starts with
-// the full test, and continues with short cases and an occasional long one. Some short cases are
+// the full test, and continues with short cases, storms and an occasional long case. Some short cases are
 // stretched in time, because nodes may need seconds to elect a leader or to give up on a peer.
 
-import type { WorkloadSettings } from '../../lab/generate/interpret.ts';
 import { noiseOrNull } from '../../lab/generate/noise.ts';
-import { denseScenario, interpretWorkload } from '../../lab/generate/interpret.ts';
+import {
+  completeScenario,
+  denseScenario,
+  interpretWorkload,
+} from '../../lab/generate/interpret.ts';
 import type { Fault } from '../../lab/faults/fault.ts';
-import type { Interpret } from '../../lab/generate/interpreter-types.ts';
+import type {
+  Interpret,
+  InterpretContext,
+  WorkloadSettings,
+} from '../../lab/generate/interpreter-types.ts';
+import { pick } from '../../lab/generate/pick.ts';
+import { stageOf } from '../../lab/generate/stage.ts';
+import { allowsStorms, generateStorm } from '../../lab/generate/storms.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { ClientOperation, Noise, Scenario } from '../../lab/scenario/scenario.ts';
 import { inPlannedOrder, withExpectedValues } from '../../lab/generate/expected-values.ts';
@@ -43,13 +53,11 @@ const SCRIPTED_FAULT_NOISE = { delayMs: [0, 20, 60, DELAY_MS_MAX], perMille: [0,
 
 function generateNoise(seed: number, enabledKnobs: WorkloadSettings['noise']): Noise | null {
   const { delayMs, perMille } = SCRIPTED_FAULT_NOISE;
-  const pick = <T>(choices: readonly T[], shift: number): T =>
-    choices[(seed >>> shift) % choices.length] as T;
   const generated: Noise = {
-    delayMsMax: pick(delayMs, 4),
+    delayMsMax: pick(delayMs, seed >>> 4, 0),
     diskMsMax: 0,
-    dropPerMille: pick(perMille, 6),
-    duplicatePerMille: pick(perMille, 7),
+    dropPerMille: pick(perMille, seed >>> 6, 0),
+    duplicatePerMille: pick(perMille, seed >>> 7, 0),
   };
   const noNoise: Noise = { delayMsMax: 0, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 0 };
   return noiseOrNull(
@@ -131,9 +139,39 @@ function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefin
   return { ...scenario, clients };
 }
 
-/** Counted from the last full test, these cases are long ones, or have a long fault. */
+/** Counted from the last full test, these cases are long ones, have a long fault, or are storms. */
 const isLongCase = (nth: number): boolean => nth % 25 === 4;
 const hasLongFault = (nth: number): boolean => nth % 6 === 1;
+const isStorm = (nth: number): boolean => nth % 6 === 5;
+
+/** Nodes do not declare their timeouts, so the storms try several. */
+const STORM_UNITS_MS = [300, 300, 1000, 3000];
+const STORM_LENGTH_UNITS = 12;
+
+function stormScenario(
+  workload: WorkloadSettings,
+  { replicas, faults, mayBeDense }: InterpretContext,
+  seed: number,
+): Scenario | null {
+  const unitMs = pick(STORM_UNITS_MS, seed, 0);
+  const settings = {
+    stage: { ...stageOf(workload, replicas, faults), hasLeader: true },
+    operations: workload.operations,
+    unitMs,
+    lengthMs: STORM_LENGTH_UNITS * unitMs,
+  };
+  if (replicas === 1 || !mayBeDense || !allowsStorms(settings)) return null;
+  const storm = generateStorm(settings, seed);
+  return completeScenario(workload, {
+    ...storm,
+    faults: storm.faults.map((fault) => {
+      if (fault.kind !== 'partition') return fault;
+      const { connections: _, ...withoutSockets } = fault;
+      return withoutSockets;
+    }),
+    noise: generateNoise(seed, workload.noise),
+  });
+}
 
 /** Adapts the noise and the timing of a short case to Maelstrom nodes. */
 function retime(
@@ -169,6 +207,8 @@ export const createInterpreter =
         context.faults,
         draft.seed,
       );
+    const storm = isStorm(nth) ? stormScenario(workload, context, draft.seed) : null;
+    if (storm !== null) return placeOperations(storm, definition);
     const ordinary = interpretWorkload(workload, draft, { ...context, mayBeDense: false });
     const scenario = retime(
       placeOperations(ordinary, definition),

@@ -24,8 +24,8 @@ import { types } from 'node:util';
  */
 const FINAL_READ_TIMEOUT_MS = 10_000;
 
-/** The delay before a client retries grows by `step` each time that every node rejects its operation. */
-const RETRY_DELAY_MS = { step: 10, max: 50 } as const;
+/** A client waits whenever every node has rejected its operation. The delay grows to its limit in steps. */
+const RETRY_DELAY = { steps: 5, maxMs: 50 } as const;
 
 /** The delay before an operation with an unknown outcome is sent again doubles each time. */
 const RESEND_DELAY_MS = { first: 100, max: 5000 } as const;
@@ -49,6 +49,8 @@ export interface ClientSettings {
   readonly clock: RunClock;
   /** Prepended to every key, so that each run uses keys that the system has not seen before. */
   readonly prefix: string;
+  /** The scenario's `pollMs`. */
+  readonly pollMs: number | undefined;
   readonly onResponse: () => void;
   /** The active idle periods, which operations wait for. */
   readonly idlePeriods: ReadonlySet<Promise<void>>;
@@ -141,7 +143,7 @@ export class ProcessClients implements ClientHost {
 
   /** Sends an operation to the lane's node, then tries the nodes round-robin until one accepts it. */
   async #send({ lane, operation }: Call): Promise<CallOutcome> {
-    const { definition, cluster, connections, prefix } = this.#settings;
+    const { definition, cluster, connections, prefix, pollMs = RETRY_DELAY.maxMs } = this.#settings;
     const { timeoutMs = OPERATION_TIMEOUT_MS, perform } = definition;
     const signal = AbortSignal.timeout(
       lane.client >= FIRST_PROBE_PROCESS ? this.probeTimeoutMs : timeoutMs,
@@ -173,7 +175,7 @@ export class ProcessClients implements ClientHost {
           return { type: 'fail', note: formatError(error) };
         const rounds = (attempt + 1) / size;
         if (Number.isInteger(rounds))
-          await sleep(Math.min(rounds * RETRY_DELAY_MS.step, RETRY_DELAY_MS.max));
+          await sleep(Math.min((rounds * pollMs) / RETRY_DELAY.steps, pollMs));
         if (signal.aborted || cluster.describeUnexpectedExit() !== null)
           return {
             type: 'fail',

@@ -261,6 +261,12 @@ export interface ProcessDefinition<
   readonly settleMs?: number;
   /** The number of nodes that serve clients. Default: `1`. */
   readonly nodes?: number;
+  /**
+   * The number of nodes of one role that may be down at once. A node that has crashed counts for the
+   * rest of its case, because it may still be recovering. Default: all nodes, if the cluster survives a
+   * trial restart of all of them. Otherwise, only an occasional random case crashes more than a minority.
+   */
+  readonly nodesDownMax?: number;
   /** The name of those nodes in reports, which append each node's ID. Default: `n`. */
   readonly role?: string;
   /**

@@ -75,6 +75,7 @@ export class FaultInjector {
   readonly #sequencer: Sequencer;
   readonly #triggers: Triggers;
   readonly #backgroundMs: number | undefined;
+  readonly #awaitsElections: boolean;
   /** The number of faults that have started and not yet begun to heal. */
   #activeCount = 0;
   /** The number of faults that have not ended, except those that wait for a crash point. */
@@ -87,13 +88,14 @@ export class FaultInjector {
 
   constructor(
     cluster: Cluster,
-    { seed, backgroundMs }: Pick<Scenario, 'seed' | 'backgroundMs'>,
+    { seed, backgroundMs, pollMs }: Pick<Scenario, 'seed' | 'backgroundMs' | 'pollMs'>,
     nowMs: () => number,
     sequencer: Sequencer,
     triggers: Triggers,
   ) {
     this.#triggers = triggers;
     this.#backgroundMs = backgroundMs;
+    this.#awaitsElections = pollMs === undefined;
     this.#sequencer = sequencer;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
@@ -275,11 +277,15 @@ export class FaultInjector {
   async #resolveTarget(target: Target): Promise<number> {
     const size = this.#cluster.nodes.length;
     if (typeof target === 'number') return resolveTarget(target, size, this.#leaders);
-    // Another fault may prevent an election, so do not wait long for one.
-    const leader = await (this.#activeCount === 0
-      ? this.#cluster.leader()
-      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => this.#leaders.leader()));
-    this.#leaders.see(leader);
+    this.#leaders.see((await this.#findLeader()) ?? this.#leaders.leader());
     return resolveTarget(target, size, this.#leaders);
+  }
+
+  #findLeader(): Promise<number | null> {
+    if (!this.#awaitsElections) return this.#cluster.probeLeader().catch(() => null);
+    // Another fault may prevent an election, so do not wait long for one.
+    return this.#activeCount === 0
+      ? this.#cluster.leader()
+      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => null);
   }
 }

@@ -47,11 +47,11 @@ export class ClusterObserver {
     this.#clock = clock;
   }
 
-  start(): void {
+  start(pollMs = LEADER_INTERVAL_MS): void {
     const { leader, state } = this.#definition;
     this.#cluster.onLine = (index, line) =>
       this.monitor.checkLine(this.#clock.nowMs(), index, line);
-    if (leader !== undefined) void this.#watchLeader();
+    if (leader !== undefined) void this.#watchLeader(pollMs);
     if (state !== undefined) this.#sampling = this.#watchState(state);
   }
 
@@ -67,8 +67,8 @@ export class ClusterObserver {
     this.#previous.delete(index);
   }
 
-  async #watchLeader(): Promise<void> {
-    for (await sleep(LEADER_INTERVAL_MS); !this.#isStopped; await sleep(LEADER_INTERVAL_MS)) {
+  async #watchLeader(pollMs: number): Promise<void> {
+    for (await sleep(pollMs); !this.#isStopped; await sleep(pollMs)) {
       // An error says nothing about the leader, because faults make the callback's requests fail.
       const replica = await this.#cluster.probeLeader().catch(() => undefined);
       if (this.#isStopped || replica === undefined || replica === this.#leaders.at(-1)?.replica)

@@ -36,6 +36,7 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   ],
   perform: FUNCTION,
   nodes: ['a positive integer', isCount],
+  nodesDownMax: ['a positive integer', isCount],
   ports: [
     "a list of distinct names, such as ['client', 'peer']",
     (value) =>

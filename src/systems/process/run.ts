@@ -121,8 +121,10 @@ async function checkRecovery(
   let untilMs =
     clients.nowMs() +
     (progressWithinMs ?? Math.max(FINAL_READ_RETRY_MS, 3 * failoverMs, backoffMsOf(scenario)));
-  const shouldRetry = (): boolean =>
-    clients.nowMs() < untilMs && cluster.describeUnexpectedExit() === null;
+  // A deposed leader may never answer. Unless the deadline is the user's, it must not use up the retries.
+  const shouldRetry = (sentMs: number): boolean =>
+    (progressWithinMs === null ? sentMs : clients.nowMs()) < untilMs &&
+    cluster.describeUnexpectedExit() === null;
   const options = { nodes: cluster.mainCount, shouldRetry };
   if (progressWithinMs !== null) clients.probeTimeoutMs = timeoutMs;
   const failure = await runProbes(
@@ -245,6 +247,7 @@ export async function runScenario(
     sequencer,
     clock,
     prefix,
+    pollMs: scenario.pollMs,
     onResponse: () => triggers.record({ event: 'answers' }, clock.nowMs()),
     idlePeriods: faults.effects.idlePeriods,
   });
@@ -274,7 +277,7 @@ export async function runScenario(
     deviations: null,
   });
   onStart?.({ driver, outcomeSoFar });
-  observer.start();
+  observer.start(scenario.pollMs);
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
   await faults.idleEnded;

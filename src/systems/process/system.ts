@@ -36,6 +36,15 @@ const REELECTION_TIMEOUT_MS = 1000;
 /** The timeout for the `reset` callback. */
 const RESET_WITHIN_MS = 10_000;
 
+/**
+ * A database returns to the state after its `setup` only in a new cluster. Rules and results would
+ * expose earlier runs and the prefix.
+ */
+const allowsPrefixes = (definition: ProcessDefinition): boolean =>
+  !hasRules(definition) &&
+  definition.operations.hasWorkflows !== true &&
+  databaseRolesOf(definition).length === 0;
+
 class RunningProcesses implements RunningSystem {
   readonly #definition: ProcessDefinition;
   /** The clock and disk faults whose special environment the processes were started with. */
@@ -73,7 +82,8 @@ class RunningProcesses implements RunningSystem {
       if (limit !== null) throw new HostError('unsupported', limit);
     }
     const outcome = await this.#runOnCluster(scenario, options);
-    if (outcome.undecided !== undefined) return outcome;
+    if (options.isTrial) await this.#discard();
+    if (options.isTrial || outcome.undecided !== undefined) return outcome;
     if (this.#checkKindsSucceeded(outcome) !== null && scenario.faults.length > 0) {
       // On a busy machine, a fault may start before the first response. Rerun without faults to see
       // whether the adapter works.
@@ -91,12 +101,8 @@ class RunningProcesses implements RunningSystem {
   async #runOnCluster(scenario: Scenario, options: RunOptions = {}): Promise<RunOutcome> {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
-    // A database returns to the state after its `setup` only in a new cluster. Rules and results
-    // would expose earlier runs and the prefix.
     const hasKeys =
-      !hasRules(this.#definition) &&
-      operations.hasWorkflows !== true &&
-      databaseRolesOf(this.#definition).length === 0 &&
+      allowsPrefixes(this.#definition) &&
       [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
     try {
       const needed = [
@@ -285,7 +291,17 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     model,
     hosts: ['live'],
     capabilities: {
-      live: { runsServers: true, hasServerFaults: true, followsOrder: true, allowsWorkers: true },
+      live: {
+        runsServers: true,
+        hasServerFaults: true,
+        followsOrder: true,
+        allowsWorkers: true,
+        prefixesKeys:
+          allowsPrefixes(definition) &&
+          definition.reset === undefined &&
+          operations.kinds.every((kind) => hasKey(operations.draw(kind, 0, 0))),
+        callsFailover: definition.failover !== undefined,
+      },
     },
     ...declareChecks(definition, operations, true),
     ...(definition.guarantees && { guarantees: definition.guarantees }),
@@ -297,6 +313,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     },
     nodes: roles.length,
     nodeFaults: roles.map(({ faults }) => faults),
+    nodesDownMax: definition.nodesDownMax,
     roleNodes: Object.keys(definition.roles ?? {}).map((name) =>
       roles.findIndex(({ role }) => role === name),
     ),

@@ -83,6 +83,10 @@ export class ClientDriver {
     this.#host = host;
   }
 
+  nowMs(): number {
+    return this.#host.nowMs();
+  }
+
   /** Starts the scenario's clients. Resolves when all their operations have ended. */
   run(scenario: Pick<Scenario, 'clients' | 'replicas'>): Promise<void> {
     return this.runLanes(lanesOf(scenario));

@@ -53,8 +53,8 @@ export interface ProbeOptions {
   readonly nodes: number;
   /** The delay before each client's first probe. Default: `0`. */
   readonly afterMs?: number;
-  /** Returns whether to send a probe again after it has failed. */
-  readonly shouldRetry: () => boolean;
+  /** Returns whether to send a probe again after the attempt from `sentMs` has failed. */
+  readonly shouldRetry: (sentMs: number) => boolean;
 }
 
 /** A probe that never succeeded. `node` is the node that its client contacted first. */
@@ -76,13 +76,14 @@ export async function runProbes(
     for (const probe of probes) {
       for (;;) {
         const operation = probe();
+        const sentMs = driver.nowMs() + delayMs;
         const outcome = yield {
           afterMs: delayMs,
           operation: operation as unknown as ClientOperation,
         };
         delayMs = 0;
         if (outcome.type === 'ok' || wasSkipped(outcome)) break;
-        if (!shouldRetry()) {
+        if (!shouldRetry(sentMs)) {
           failure ??= { node, operation, note: outcome.note };
           break;
         }

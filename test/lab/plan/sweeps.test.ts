@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Stage } from '../../../src/lab/generate/scripts.ts';
+import type { Stage } from '../../../src/lab/generate/stage.ts';
 import type { Step } from '../../../src/lab/plan/observation.ts';
 import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
 import { sweepsOf } from '../../../src/lab/plan/sweeps.ts';

@@ -1,0 +1,106 @@
+// Describes a cluster of servers to every kind of case, and decides which faults it may suffer.
+
+import type { Fault, FaultKind, Target } from '../faults/fault.ts';
+import { CRASH_KINDS, targetOf } from '../faults/fault.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { WorkloadSettings } from './interpreter-types.ts';
+
+export interface Stage {
+  readonly faults: readonly FaultKind[];
+  readonly replicas: number;
+  /** The number of nodes that serve clients. */
+  readonly servers: number;
+  /** The leader, a follower and one node of each other role, in ascending order. */
+  readonly targets: readonly number[];
+  /** The duration of a fault that outlasts a failover. */
+  readonly outageMs: number;
+  /** The longest duration of faults that strike several nodes at once. */
+  readonly overlapMsMax: number;
+  /** The number of nodes of one role that an opening case or a storm may take down. */
+  readonly downMax: number;
+  readonly hasLeader: boolean;
+  /** The only fault kinds that may target each node. Default: all of `faults`. */
+  readonly nodeFaults?: readonly (readonly FaultKind[] | undefined)[] | undefined;
+}
+
+export type ScenarioParts = Pick<Scenario, 'replicas' | 'clients' | 'faults' | 'seed' | 'pollMs'> &
+  Partial<Pick<Scenario, 'noise'>>;
+
+export function stageOf(
+  { roleNodes = [], failoverMs = 0, nodeFaults, nodesDownMax, callsFailover }: WorkloadSettings,
+  replicas: number,
+  faults: readonly FaultKind[],
+): Stage {
+  const [servers = replicas] = roleNodes;
+  return {
+    faults,
+    replicas,
+    servers,
+    targets: [...(servers > 1 ? [0, 1] : [0]), ...roleNodes],
+    outageMs: 300 + 2 * failoverMs,
+    // The callback fails if the node that it promotes is unavailable too.
+    overlapMsMax: callsFailover === true ? Math.ceil(failoverMs / 2) : Infinity,
+    downMax: nodesDownMax ?? replicas,
+    hasLeader: failoverMs > 0,
+    nodeFaults,
+  };
+}
+
+export const firstNodes = (count: number): number[] => [...Array(count).keys()];
+
+/** Identifies a node's role by the first node that has it. */
+export const roleOf = ({ servers, targets }: Stage, node: number): number =>
+  node < servers ? 0 : (targets.findLast((first) => first <= node) ?? 0);
+
+type AllowedFaults = Pick<Stage, 'faults' | 'nodeFaults'>;
+
+export const allowsKind = (
+  { faults, nodeFaults }: AllowedFaults,
+  kind: FaultKind,
+  target: Target | null,
+): boolean =>
+  faults.includes(kind) &&
+  (typeof target !== 'number' || (nodeFaults?.[target]?.includes(kind) ?? true));
+
+export const allowsFault = (allowed: AllowedFaults, fault: Fault): boolean =>
+  allowsKind(allowed, fault.kind, targetOf(fault));
+
+/** A program may exit after a disk error. `restart` stops only one node at a time. */
+export const takesDown = (kind: FaultKind): boolean =>
+  CRASH_KINDS.includes(kind) || kind === 'disk-full' || kind === 'io-error';
+
+/**
+ * Removes the faults that would take down more than `downMax` nodes of a role. Nothing shows when a
+ * restarted node has recovered its data, so it counts as down for the rest of the case.
+ */
+export function withinDownLimit(stage: Stage, faults: readonly Fault[]): Fault[] {
+  const { downMax, servers } = stage;
+  const down = new Set<number>();
+  return faults.flatMap((fault): Fault[] => {
+    if (!takesDown(fault.kind) || !('target' in fault)) return [fault];
+    if (typeof fault.target !== 'number' && downMax >= servers) return [fault];
+    // Any node may lead later, but node 0 leads at first.
+    const target = typeof fault.target === 'number' ? fault.target : 0;
+    const others = [...down].filter(
+      (node) => node !== target && roleOf(stage, node) === roleOf(stage, target),
+    );
+    if (others.length >= downMax) return [];
+    down.add(target);
+    return [{ ...fault, target }];
+  });
+}
+
+const CRASHES = ['crash', 'tear', 'power-loss', 'silent-crash'] as const;
+export type CrashKind = (typeof CRASHES)[number];
+
+export const crashKindsOf = (stage: Stage, target: number | null = null): CrashKind[] =>
+  CRASHES.filter((kind) => allowsKind(stage, kind, target));
+
+export const DOWN_MS = 50;
+
+export const crashOf = (
+  kind: CrashKind,
+  target: number,
+  atMs: number,
+  forMs: number,
+): Extract<Fault, { kind: CrashKind }> => ({ kind, target, atMs, forMs });

@@ -1,0 +1,236 @@
+// The opening table applies each enabled fault to the leader, a follower, each other role, a majority
+// and all nodes, while clients are active.
+
+import type { Fault, FaultKind, Target } from '../faults/fault.ts';
+import { CRASH_KINDS, cutsPower } from '../faults/fault.ts';
+import type { Dice } from '../generate/dice.ts';
+import { randomSeed } from '../generate/dice.ts';
+import { formsOf } from '../generate/forms.ts';
+import { operationGenerators } from '../generate/interpret.ts';
+import { clientsAround, FAULT_START_MS, WRITE_LEAD_MS } from '../generate/schedules.ts';
+import type { CrashKind, ScenarioParts, Stage } from '../generate/stage.ts';
+import {
+  allowsKind,
+  crashKindsOf,
+  crashOf,
+  DOWN_MS,
+  firstNodes,
+  takesDown,
+} from '../generate/stage.ts';
+import type { Script } from '../generate/steady-load.ts';
+import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
+import { withWriteOnceKeys } from '../generate/write-once.ts';
+import type { CaseSettings, Entry } from './entry.ts';
+import { LOAD_COST } from './entry.ts';
+
+/** The nodes that a row strikes together. */
+interface Scope {
+  readonly name: string;
+  readonly targets: readonly Target[];
+}
+
+interface Row {
+  readonly scope: Scope;
+  readonly fault: string;
+  readonly rank: number;
+  /** `dice` is null the first time, which gets the most promising values. */
+  readonly parts: (dice: Dice | null, position: number) => ScenarioParts;
+}
+
+/** The first row of the table precedes all of these. */
+const RANKS = { blackout: 0, leader: 1, otherNode: 2, sequence: 3, group: 4 } as const;
+
+/** Real processes spend their idle periods in real time. */
+const IDLE_MS = 3000;
+
+/** A held request outlasts the default timeout of a client. */
+const HELD_MS = 1500;
+
+/** Real servers commonly take a snapshot after about a thousand writes. */
+const MANY_REAL_WRITES = 1600;
+
+const allOf = ({ servers }: Stage): Scope => ({ name: 'all nodes', targets: firstNodes(servers) });
+
+const scopeOf = (target: Target): Scope => ({ name: 'each role', targets: [target] });
+
+function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
+  const { targets, servers, replicas, downMax } = stage;
+  const single = targets
+    .filter((target) => allowsKind(stage, kind, target))
+    .map((target) => scopeOf(target === 0 && replicas > 1 ? 'leader' : target));
+  // No system keeps its data if most of its disks are erased.
+  if (servers === 1 || kind === 'wipe') return single;
+  const majority = { name: 'a majority', targets: firstNodes((servers >> 1) + 1) };
+  const groups = [allOf(stage), ...(servers > 2 ? [majority] : [])];
+  return [
+    ...single,
+    ...groups.filter((group) => !takesDown(kind) || group.targets.length <= downMax),
+  ];
+}
+
+/** A power loss destroys the most data. */
+const harshestCrash = (stage: Stage): CrashKind | undefined =>
+  crashKindsOf(stage).find(cutsPower) ?? crashKindsOf(stage)[0];
+
+const scripted =
+  ({ asked, stage }: CaseSettings, write: (dice: Dice | null) => Script): Row['parts'] =>
+  (dice) =>
+    partsOfScript(asked, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) });
+
+/** Clients write and poll one key on every node. */
+function polled(
+  { asked, stage, draftOf }: CaseSettings,
+  faults: readonly Fault[],
+  position: number,
+): ScenarioParts {
+  const { operations, failoverMs = 0 } = asked;
+  const { replicas, servers } = stage;
+  const draft = draftOf(position);
+  const generators = operationGenerators(operations, draft, true);
+  const clients = clientsAround(generators, faults, replicas, failoverMs);
+  // A crash loses the writes before it, and an isolated node those that it still accepts.
+  const timesMs = [FAULT_START_MS + 1, FAULT_START_MS - WRITE_LEAD_MS];
+  if (faults.some(({ kind }) => CRASH_KINDS.includes(kind))) timesMs.reverse();
+  return withWriteOnceKeys(
+    asked,
+    { replicas, clients, faults, seed: draft.seed },
+    firstNodes(Math.min(2, servers)).flatMap((node) => timesMs.map((atMs) => ({ node, atMs }))),
+  );
+}
+
+/** Returns one form of a fault on all targets of a scope, with the load that can reveal its effect. */
+function partsOfCell(
+  settings: CaseSettings,
+  kind: FaultKind,
+  form: number,
+  { targets }: Scope,
+): Row['parts'] {
+  const { stage } = settings;
+  const limitMs = targets.length > 1 ? stage.overlapMsMax : Infinity;
+  const strike = (atMs: number, ms: number, dice: Dice | null): Fault[] => {
+    const forMs = Math.min(limitMs, Math.ceil(ms * (dice?.oneOf(0.1, 0.4, 1, 3) ?? 1)));
+    return targets.flatMap((target) => formsOf(kind, target, { atMs, forMs })[form] ?? []);
+  };
+  const startOf = (dice: Dice | null): number => WARM_MS - Math.floor(60 * (dice?.random() ?? 0));
+  const nodes = targets.map((target) => (typeof target === 'number' ? target : 0));
+  const scripts: Partial<Record<FaultKind, (dice: Dice | null) => Script>> = {
+    'client-link': (dice) => ({
+      faults: strike(startOf(dice), HELD_MS, dice).map((fault) => ({
+        ...fault,
+        most: dice?.oneOf(1, 1, 2, 4) ?? 1,
+      })),
+    }),
+    'slow-reader': (dice) => ({ faults: strike(startOf(dice), stage.outageMs, dice) }),
+    // Only a power loss reveals the data that a failed sync did not store.
+    'io-error': (dice) => ({
+      faults: [],
+      added: [
+        ...strike(startOf(dice), HELD_MS, dice),
+        ...finalRestart(nodes, harshestCrash(stage)),
+      ],
+    }),
+    restart: (dice) => ({
+      faults: strike(startOf(dice), DOWN_MS, dice).map((fault, nth) => ({
+        ...fault,
+        atMs: fault.atMs + nth * stage.outageMs,
+      })),
+    }),
+  };
+  const script = scripts[kind];
+  if (script !== undefined) return scripted(settings, script);
+  return (dice, position) =>
+    polled(
+      settings,
+      strike(FAULT_START_MS, stage.outageMs, dice),
+      dice ? randomSeed(dice) : position,
+    );
+}
+
+function cellsOf(settings: CaseSettings, kind: FaultKind): Row[] {
+  const { stage } = settings;
+  const forms = [...formsOf(kind, 0, { atMs: 0, forMs: 0 }).keys()];
+  return scopesOf(stage, kind).flatMap((scope, nth) => {
+    const rowOf = (form: number, rank: number): Row => ({
+      scope,
+      fault: kind,
+      rank,
+      parts: partsOfCell(settings, kind, form, scope),
+    });
+    if (scope.targets.length === 1)
+      return forms.map((form) => rowOf(form, form + (nth === 0 ? RANKS.leader : RANKS.otherNode)));
+    const isBlackout = kind === harshestCrash(stage) && scope.targets.length === stage.servers;
+    return rowOf(0, isBlackout ? RANKS.blackout : RANKS.group);
+  });
+}
+
+/** Kills a node again and again while it starts. This needs no knowledge of its system calls. */
+function crashLoop(kind: CrashKind, target: number, dice: Dice | null): Script {
+  let atMs = WARM_MS;
+  const faults = [0, 15, 60, 240].map((upMs) => {
+    atMs += upMs && DOWN_MS + Math.ceil(upMs * 4 ** ((dice?.random() ?? 0.5) - 0.5));
+    return crashOf(kind, target, atMs, DOWN_MS);
+  });
+  return { faults };
+}
+
+/** Returns the rows in which time passes, a node crashes repeatedly, or a log grows until it is compacted. */
+function sequencesOf(settings: CaseSettings): Row[] {
+  const { stage, asked } = settings;
+  const { targets, servers, faults, downMax, outageMs } = stage;
+  const rows: Row[] = [];
+  const add = (scope: Scope, fault: string, write: (dice: Dice | null) => Script): void =>
+    void rows.push({ scope, fault, rank: RANKS.sequence, parts: scripted(settings, write) });
+  const outage = (target: number, atMs: number, forMs: number): Fault[] =>
+    (['partition', 'pause', 'crash'] as const)
+      .filter((kind) => targets.length > 1 && allowsKind(stage, kind, target))
+      .flatMap((kind) => formsOf(kind, target, { atMs, forMs }));
+  const [crash] = crashKindsOf(stage);
+  const idle = { kind: 'idle', atMs: WARM_MS + 60, forMs: IDLE_MS } as const;
+  if (faults.includes('idle'))
+    add(allOf(stage), 'idle', (dice) => ({
+      faults: [idle],
+      added: finalRestart([dice?.oneOf(...targets) ?? targets.at(-1) ?? 0], crash),
+    }));
+  if (crash !== undefined)
+    add(allOf(stage), `${crash} after many writes`, () => ({
+      faults: [],
+      writes:
+        asked.isLive && asked.operations.overwritingKinds?.[0] ? MANY_REAL_WRITES : MANY_WRITES,
+      added: finalRestart(firstNodes(Math.min(servers, downMax)), crash),
+    }));
+  // A follower that has missed many writes needs a snapshot, and may then have to lead.
+  const lag = outage(1, 0, IDLE_MS).at(-1);
+  if (servers > 2 && lag !== undefined)
+    add(scopeOf(1), `${lag.kind} during many writes`, () => ({
+      faults: [lag, ...outage(0, IDLE_MS + outageMs, outageMs).slice(0, 1)],
+      writes: MANY_WRITES,
+    }));
+  for (const target of targets) {
+    for (const kind of crashKindsOf(stage, target).filter((each) => each !== 'silent-crash'))
+      add(scopeOf(target), `repeated ${kind}`, (dice) => crashLoop(kind, target, dice));
+    // Leases and retries run out during the outage. The cluster then has as long again to recover.
+    const [first, ...others] = outage(target, WARM_MS, IDLE_MS / 2);
+    if (faults.includes('idle') && first !== undefined)
+      add(scopeOf(target), `${first.kind} and idle`, (dice) => ({
+        faults: [dice?.oneOf(first, ...others) ?? first, idle],
+      }));
+  }
+  return rows;
+}
+
+export function openingTable(settings: CaseSettings): Entry[] {
+  const { stage, complete, pollMs } = settings;
+  const rows = [
+    ...stage.faults.flatMap((kind) => (kind === 'idle' ? [] : cellsOf(settings, kind))),
+    ...sequencesOf(settings),
+  ];
+  const ordered = [...rows.splice(0, 1), ...rows.sort((left, right) => left.rank - right.rank)];
+  return ordered.map(({ scope, fault, parts }, position) => ({
+    place: `${scope.name}, under load`,
+    fault,
+    rank: 0,
+    cost: LOAD_COST,
+    scenario: (dice) =>
+      complete({ ...parts(dice, position), ...(scope.targets.length > 1 && { pollMs }) }),
+  }));
+}

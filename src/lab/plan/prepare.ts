@@ -1,0 +1,102 @@
+// Derives the planner of a campaign from its system, its host and its limits.
+
+import { newDice, randomSeed } from '../generate/dice.ts';
+import type { Generator } from '../generate/generate.ts';
+import { allowsDenseCases, DEFAULT_LIMITS, generateDraft } from '../generate/generate.ts';
+import { completeScenario } from '../generate/interpret.ts';
+import { firstNodes, stageOf, takesDown } from '../generate/stage.ts';
+import { allowsStorms, generateStorm } from '../generate/storms.ts';
+import { withWriteOnceKeys } from '../generate/write-once.ts';
+import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
+import { hasPlan, waitsToSettle } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
+import { survivesOutage } from './durability.ts';
+import type { CaseSettings, Entry } from './entry.ts';
+import { LOAD_COST } from './entry.ts';
+import { Planner } from './planner.ts';
+
+const PLANNED_STORMS = 100;
+
+/** The pace of storms follows `failoverMs`, or this time if the cluster has no leader. */
+const UNIT_MS = 300;
+
+/** The length of a storm, in units. Real processes spend it in real time. */
+const STORM_UNITS = { sim: 20, live: 6 } as const;
+
+const WRITE_ONCE_KEYS = 9;
+
+function stormsOf({ asked, stage, complete, pollMs }: CaseSettings, seed: number): Entry[] {
+  const settingsAt = (pace: number) => {
+    const unitMs = Math.ceil(pollMs * pace);
+    const lengthMs = unitMs * STORM_UNITS[asked.isLive ? 'live' : 'sim'];
+    return { stage, operations: asked.operations, unitMs, lengthMs };
+  };
+  if (!allowsStorms(settingsAt(1))) return [];
+  return Array.from({ length: PLANNED_STORMS }, (_, nth): Entry => ({
+    place: 'all nodes, under load',
+    fault: 'storm',
+    rank: 0,
+    cost: 2 * LOAD_COST,
+    scenario(given) {
+      const dice = given ?? newDice(~seed, nth);
+      // `failoverMs` is an upper bound, and often a generous one.
+      const settings = settingsAt(dice.oneOf(0.5, 1, 1));
+      const storm = { ...generateStorm(settings, randomSeed(dice)), pollMs };
+      const slots = Array.from({ length: WRITE_ONCE_KEYS }, () => ({
+        node: dice.oneOf(...firstNodes(stage.servers)),
+        atMs: dice.random() * settings.lengthMs,
+      }));
+      return complete(withWriteOnceKeys(asked, storm, slots));
+    },
+  }));
+}
+
+interface PlanRequest {
+  readonly system: SystemUnderTest;
+  readonly host: HostName;
+  readonly seed: number;
+  readonly guarantees: readonly Guarantee[];
+}
+
+/** Returns null if all cases are random. `start` is the number of the plan's first case. */
+export async function plannerFor(
+  { system, host, seed, guarantees }: PlanRequest,
+  generator: Generator,
+  running: RunningSystem,
+  start: number,
+): Promise<Planner | null> {
+  const { asked, faults, faultsMax, replicas, guarantees: field } = generator.settings;
+  if (asked?.isRealTime !== true || system.cases !== undefined || faults.length === 0) return null;
+  const stage = stageOf(asked, replicas, faults);
+  let settings: CaseSettings = {
+    asked,
+    stage,
+    pollMs: Math.ceil(asked.failoverMs || UNIT_MS),
+    draftOf: (nth) => generateDraft(generator, seed, nth),
+    complete: (parts) => ({
+      ...completeScenario(asked, parts),
+      ...(field && { guarantees: field }),
+    }),
+  };
+  const gaps: string[] = [];
+  const needsTrial =
+    asked.nodesDownMax === undefined && stage.servers > 1 && faults.some(takesDown);
+  if (needsTrial && !(await survivesOutage(running, settings, guarantees))) {
+    settings = { ...settings, stage: { ...stage, downMax: Math.max(1, (stage.servers - 1) >> 1) } };
+    gaps.push(
+      `crashes of most nodes at once, because the cluster failed a trial restart of all nodes (set \`nodesDownMax\` to ${String(stage.servers)} if it must survive one, or to fewer if it keeps its data in memory)`,
+    );
+  }
+  const planSeed = randomSeed(newDice(seed, 0x91a));
+  // Storms exceed the default size of a case, but respect any smaller limits.
+  const hasRoom = allowsDenseCases(generator.settings) && faultsMax >= DEFAULT_LIMITS.faultsMax;
+  return new Planner({
+    ...settings,
+    seed: planSeed,
+    start,
+    settles: waitsToSettle(system, guarantees),
+    hasProbes: hasPlan(system, host, faults),
+    storms: hasRoom && asked.hasServerFaults ? stormsOf(settings, planSeed) : [],
+    gaps,
+  });
+}
