@@ -1,7 +1,14 @@
 // Checks a page for accessibility violations with axe-core.
 
-import axe from 'axe-core';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type axe from 'axe-core';
 import type { Page } from 'playwright-core';
+
+const AXE_SOURCE = readFileSync(
+  createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
+  'utf8',
+);
 
 /**
  * Builds the browser script that runs axe. To save time, it checks only the first 20 rows of each
@@ -19,7 +26,7 @@ const ALL_RULES: axe.RunOptions = { iframes: false, resultTypes: ['violations'] 
 const COLOR_RULES = ['color-contrast', 'link-in-text-block'];
 
 async function runAxe(page: Page, options: axe.RunOptions): Promise<string[]> {
-  if (await page.evaluate<boolean>('window.axe === undefined')) await page.evaluate(axe.source);
+  if (await page.evaluate<boolean>('window.axe === undefined')) await page.evaluate(AXE_SOURCE);
   const violations = await page.evaluate<axe.Result[]>(buildAxeScript(options));
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }

@@ -87,7 +87,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
       runRecord.trace !== null,
     );
     expect(pages.errors).toEqual([]);
-    await page.context().close();
+    await page.close();
   });
 
   it('moves the selection with the arrow keys and clears it with Escape', async () => {
@@ -104,7 +104,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await expect.poll(() => page.url()).toMatch(/#op=2&show=all$/);
     await page.keyboard.press('Escape');
     await expect.poll(() => page.locator('.plot .selected').count()).toBe(0);
-    await page.context().close();
+    await page.close();
   });
 
   it('shows and hides heartbeats when their filter is toggled', async () => {
@@ -124,7 +124,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await expect.poll(() => heartbeatArrows.count()).toBe(heartbeats.length);
     await page.locator('label[data-kind="heartbeat"] input').uncheck();
     await expect.poll(() => heartbeatArrows.count()).toBe(0);
-    await page.context().close();
+    await page.close();
   });
 
   it('updates the time axis on zoom, pan and fit', async () => {
@@ -139,7 +139,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await expect.poll(readTicks).not.toEqual(zoomedTicks);
     await page.getByLabel('Fit the whole diagram').click();
     await expect.poll(readTicks).toEqual(initialTicks);
-    await page.context().close();
+    await page.close();
   });
 
   it('selects the operation that a deep link names, in either run of the page', async () => {
@@ -147,12 +147,12 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await expect.poll(() => readPanelHeading(page)).toContain('op 3: get(x)');
     await page.locator('tr[data-op] a[href="#op=1"]').click();
     await expect.poll(() => readPanelHeading(page)).toContain('op 1');
-    await page.context().close();
+    await page.close();
     const runRecord = simulateRecord(STALE_READ, 'local-reads');
     const extra = { ...REPORT_OPTIONS, sound: simulateRecord(STALE_READ, null) };
     const otherPage = await openHtml(await renderRunReport(runRecord, extra), '#run=1&op=2');
     await expect.poll(() => readPanelHeading(otherPage, '#run-1 ')).toContain('op 2');
-    await otherPage.context().close();
+    await otherPage.close();
   });
 
   it('shows the longest linearizable prefix of a violation in the diagram, legend, text and table', async () => {
@@ -177,10 +177,10 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     expect(await table.locator('tbody tr').count()).toBe(4);
     await table.locator('a[href="#op=1"]').click();
     await expect.poll(() => readPanelHeading(page)).toContain('op 1');
-    await page.context().close();
+    await page.close();
     const passingPage = await openReport(simulateRecord(STALE_READ, null));
     expect(await passingPage.locator('.begin, .stuck, .beginning ol').count()).toBe(0);
-    await passingPage.context().close();
+    await passingPage.close();
   });
 
   it('draws a distinct shape for each operation outcome and explains it in the legend', async () => {
@@ -201,7 +201,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     for (const kind of ['info', 'open']) {
       expect(await readLegendStyle(page, kind, 'clipPath')).toMatch(/^polygon/);
     }
-    await page.context().close();
+    await page.close();
   });
 
   it.each(['light', 'dark'] as const)(
@@ -241,7 +241,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
         hasText: 'delayed by',
       });
       expect(await delayCells.count()).toBeGreaterThanOrEqual(delayedMessages.length);
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -252,7 +252,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await page.locator('.plot [data-item="fault=0"] rect').click();
     await expect.poll(() => page.locator('.panel pre').textContent()).toContain('is isolated');
     await expect.poll(() => page.url()).toMatch(/#fault=0&show=all$/);
-    await page.context().close();
+    await page.close();
   });
 
   it.each([
@@ -285,7 +285,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await page.locator(`#finding-2[open] ${selector}`).first().waitFor({ state: 'attached' });
     expect(await page.locator('details.finding[open]').count()).toBe(2);
     expect(pages.errors).toEqual([]);
-    await page.context().close();
+    await page.close();
   });
 
   it.each([
@@ -295,7 +295,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     const page = await openReport(createRun(), '', 380);
     const width = await page.evaluate<number>('document.documentElement.scrollWidth');
     expect(width).toBeLessThanOrEqual(380);
-    await page.context().close();
+    await page.close();
   });
 
   it.each(['<img src=x>', '</script><img src=x onerror="document.title=1">'])(
@@ -311,7 +311,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
       expect(await page.locator('img').count()).toBe(0);
       expect(await page.title()).toBe('violation: kvpaxos:local-reads');
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 });

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { chromium } from 'playwright-core';
 import { findChromium } from '../setup/prerequisites.ts';
 
@@ -12,11 +12,15 @@ const FLAGS = [
   '--disable-gpu',
   // Rendering is faster without a separate GPU process.
   '--in-process-gpu',
-  // A test's page is too short-lived to profit from a spare renderer or from optimized code.
+  // The pages of tests share one renderer, and are too short-lived to profit from optimized code.
   // Benchmarks keep the defaults.
   ...(process.env['VITEST'] === undefined
     ? []
-    : ['--renderer-process-limit=1', '--js-flags=--no-turbofan --single-threaded-gc']),
+    : [
+        '--renderer-process-limit=1',
+        '--disable-site-isolation-trials',
+        '--js-flags=--no-turbofan --single-threaded-gc',
+      ]),
 ];
 
 export function launchChromium(): Promise<Browser> {
@@ -27,17 +31,26 @@ export function launchChromium(): Promise<Browser> {
 }
 
 /** The browser belongs to the process, because this module loads again for each test file. */
-const shared = process as { testBrowser?: Promise<Browser> };
+const shared = process as { testBrowser?: Promise<Browser>; testContext?: Promise<BrowserContext> };
 
 /** Returns the browser that all tests in this process share. It exits with the process. */
-export function sharedChromium(): Promise<Browser> {
+function sharedChromium(): Promise<Browser> {
   return (shared.testBrowser ??= launchChromium());
 }
 
-/** Closes all browser contexts. This is safe because test files in one process run sequentially. */
+/** The context's first page stays open, which keeps the renderer and its caches alive. */
+async function createSharedContext(): Promise<BrowserContext> {
+  const context = await (await sharedChromium()).newContext();
+  await context.newPage();
+  return context;
+}
+
+/** Closes the pages of all tests. This is safe because test files in one process run sequentially. */
 export async function closePages(browser?: Browser): Promise<void> {
+  const firstPage = (await shared.testContext)?.pages()[0];
   const contexts = (browser ?? (await shared.testBrowser))?.contexts() ?? [];
-  await Promise.all(contexts.map((context) => context.close()));
+  const pages = contexts.flatMap((context) => context.pages());
+  await Promise.all(pages.filter((page) => page !== firstPage).map((page) => page.close()));
 }
 
 export interface PageOptions {
@@ -57,12 +70,29 @@ export interface PageOptions {
   readonly keepInitialView?: boolean;
   /** Whether JavaScript is enabled. Default: true. */
   readonly scripts?: boolean;
+  /** Gives the page its own context. Set this before changing permissions or the clock. */
+  readonly isolated?: boolean;
+}
+
+/** Opens an empty page, in the shared context unless an option applies to a whole context. */
+export async function newPage(options: PageOptions = {}, browser?: Browser): Promise<Page> {
+  const { width = 1280, height = 900, bypassCSP = false, hasTouch = false } = options;
+  const { colorScheme = 'light', reducedMotion = 'no-preference', scripts = true } = options;
+  const viewport = { width, height };
+  const media = { colorScheme, reducedMotion };
+  if (browser || options.isolated || bypassCSP || hasTouch || !scripts) {
+    const settings = { viewport, ...media, bypassCSP, hasTouch, javaScriptEnabled: scripts };
+    return (browser ?? (await sharedChromium())).newPage(settings);
+  }
+  const page = await (await (shared.testContext ??= createSharedContext())).newPage();
+  await page.setViewportSize(viewport);
+  await page.emulateMedia(media);
+  return page;
 }
 
 export interface PageOpener {
   /** Console errors, warnings, uncaught exceptions and network requests from all opened pages. */
   readonly errors: string[];
-  /** Opens the content in a new browser context, as axe requires. */
   open(content: string, fragment?: string, options?: PageOptions): Promise<Page>;
   close(): Promise<void>;
 }
@@ -76,21 +106,16 @@ function showEverything(page: Page): Promise<void> {
   })`);
 }
 
-export async function createPageOpener(customBrowser?: Browser): Promise<PageOpener> {
-  const browser = customBrowser ?? (await sharedChromium());
+export async function createPageOpener(browser?: Browser): Promise<PageOpener> {
+  if (browser === undefined) await sharedChromium();
   const directory = mkdtempSync(join(tmpdir(), 'linlab-pages-'));
   const errors: string[] = [];
   let count = 0;
   const open = async (content: string, fragment = '', options: PageOptions = {}): Promise<Page> => {
-    const { width = 1280, height = 900, colorScheme = 'light', extension = 'html' } = options;
-    const { reducedMotion = 'no-preference', bypassCSP = false, hasTouch = false } = options;
-    const { scripts: javaScriptEnabled = true, keepInitialView = false } = options;
+    const { extension = 'html', scripts = true, keepInitialView = false } = options;
     const file = join(directory, `page-${String(++count)}.${extension}`);
     writeFileSync(file, content);
-    const viewport = { width, height };
-    const contextOptions = { reducedMotion, bypassCSP, hasTouch, javaScriptEnabled };
-    const context = await browser.newContext({ viewport, colorScheme, ...contextOptions });
-    const page = await context.newPage();
+    const page = await newPage(options, browser);
     page.setDefaultTimeout(60_000);
     page.on('console', (message) => {
       if (['error', 'warning'].includes(message.type())) errors.push(message.text());
@@ -101,7 +126,7 @@ export async function createPageOpener(customBrowser?: Browser): Promise<PageOpe
         errors.push(`unexpected network request: ${request.url()}`);
     });
     await page.goto(pathToFileURL(file).href + fragment);
-    if (!keepInitialView && extension === 'html' && javaScriptEnabled) await showEverything(page);
+    if (!keepInitialView && extension === 'html' && scripts) await showEverything(page);
     return page;
   };
   const close = async (): Promise<void> => {

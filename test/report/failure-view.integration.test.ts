@@ -27,8 +27,6 @@ async function open(mutant: string, fragment = '', options: PageOptions = {}): P
   return pages.open(await renderCached(scenario, mutant), fragment, { width: 1400, ...options });
 }
 
-const close = (page: Page): Promise<void> => page.context().close();
-
 /** Returns how many pixels an element extends past the right edge of the diagram. */
 const measureOverflow = (page: Page, selector: string): Promise<number> =>
   page.evaluate<number>(`(() => {
@@ -70,7 +68,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
           .poll(() => page.locator('#run-0 .message').count())
           .toBeGreaterThan(initialCount);
         await expect.poll(() => page.url()).toContain('#show=all');
-        await close(page);
+        await page.close();
       }
     },
   );
@@ -88,7 +86,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     expect(await filters.first().isVisible()).toBe(true);
     await page.keyboard.press('?');
     expect(await page.locator('#run-0 .keys').innerText()).toContain('go to the failing step');
-    await close(page);
+    await page.close();
   });
 
   it('following a link to a step scrolls to the diagram and step controls and enables keyboard shortcuts', async () => {
@@ -111,7 +109,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     await page.keyboard.press(',');
     expect(await stepLabel.textContent()).not.toBe(before);
     expect((await readTopOffsets())[0]).toBe(stage);
-    await close(page);
+    await page.close();
   });
 
   it('keeps the minimap visible and clickable when the page is scrolled to the replica states', async () => {
@@ -125,7 +123,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     expect(box?.height).toBeGreaterThan(20);
     await minimap.click({ position: { x: 5, y: 10 } });
     await expect.poll(() => page.locator('#run-0 .place').textContent()).toMatch(/· 0 ms$/);
-    await close(page);
+    await page.close();
   });
 
   it('marks acceptances that were not persisted and does not clip the violation label', async () => {
@@ -134,7 +132,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     const markers = page.locator('#run-0 .plot .moment.unsaved');
     expect(await markers.count()).toBeGreaterThan(3);
     expect(await page.locator('#run-0 .legend').innerText()).toContain('not on disk');
-    await close(page);
+    await page.close();
   });
 
   it('initially shows both the root cause and the violation, and points to an off-screen step', async () => {
@@ -147,12 +145,12 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     );
     expect(parseFloat(ticks[0] ?? '')).toBeLessThan(causeMs);
     expect(parseFloat(ticks.at(-1) ?? '')).toBeGreaterThanOrEqual(violationMs);
-    await close(page);
+    await page.close();
     const laterRangePage = await open('rounds-start-anew', '#step=1&view=900-1100');
     expect(await laterRangePage.locator('#run-0 .plot .edge-label').textContent()).toBe(
       '◀ step at 0 ms',
     );
-    await close(laterRangePage);
+    await laterRangePage.close();
   });
 
   it('labels the relevant messages in a crowded diagram and counts the hidden labels', async () => {
@@ -172,7 +170,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
       });
     })()`);
     expect(legendMismatches).toEqual([]);
-    await close(page);
+    await page.close();
   });
 
   it('prints replica names without overlapping their start markers', async () => {
@@ -185,6 +183,6 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
       return boxes('.moment.start').map(({ top }, nth) => names[nth].bottom <= top + 1);
     })()`);
     expect(isAboveMarker).toEqual([true, true, true]);
-    await close(page);
+    await page.close();
   });
 });

@@ -22,7 +22,6 @@ async function open(fragment = '', options: PageOptions = {}): Promise<Page> {
   );
 }
 
-const close = (page: Page): Promise<void> => page.context().close();
 const COMMAND = 'npx linlab replay x.json';
 const readSelection = (page: Page): Promise<string> =>
   page.evaluate<string>('String(getSelection())');
@@ -91,14 +90,14 @@ describe.skipIf(isChromiumMissing)('report input handling', () => {
   });
 
   it('copies the replay command when Copy is clicked', async () => {
-    const page = await open();
+    const page = await open('', { isolated: true });
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     const button = page.getByRole('button', { name: 'Copy' });
     await button.click();
     await expect.poll(() => page.locator('button.copy').textContent()).toBe('Copied');
     expect(await page.evaluate<string>('navigator.clipboard.readText()')).toBe(COMMAND);
     expect(await readSelection(page)).toBe(COMMAND);
-    await close(page);
+    await page.close();
   });
 
   it('selects the command and suggests Ctrl+C when clipboard access is denied', async () => {
@@ -107,7 +106,7 @@ describe.skipIf(isChromiumMissing)('report input handling', () => {
     await page.locator('button.copy').click();
     await expect.poll(() => page.locator('button.copy').textContent()).toBe('Press Ctrl+C');
     expect(await readSelection(page)).toBe(COMMAND);
-    await close(page);
+    await page.close();
   });
 
   it('tabs through every control in document order with a visible focus outline', async () => {
@@ -126,11 +125,11 @@ describe.skipIf(isChromiumMissing)('report input handling', () => {
       expect(outlineStyle).not.toBe('none');
     }
     expect(focusOrder).toEqual(Array.from({ length: controlCount }, (_, index) => index));
-    await close(page);
+    await page.close();
   });
 
   it('supports copying, searching, filtering, stepping and table links with only the keyboard', async () => {
-    const page = await open();
+    const page = await open('', { isolated: true });
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await tabTo(page, 'Copy');
     await page.keyboard.press('Enter');
@@ -161,7 +160,7 @@ describe.skipIf(isChromiumMissing)('report input handling', () => {
     await tabTo(page, '0');
     await page.keyboard.press('Enter');
     await expect.poll(() => page.url()).toContain('#fault=0');
-    await close(page);
+    await page.close();
   });
 
   it('zooms the diagram instead of the page on a pinch gesture', async () => {
@@ -179,6 +178,6 @@ describe.skipIf(isChromiumMissing)('report input handling', () => {
     await pinch(page, [200, 120, 60, 30, 15]);
     await expect.poll(() => page.url()).toMatch(/#view=all$/);
     expect(await page.locator('#run-0 .plot .selected').count()).toBe(0);
-    await close(page);
+    await page.close();
   });
 });

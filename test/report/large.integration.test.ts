@@ -127,7 +127,7 @@ describe.skipIf(isChromiumMissing)(
       it('matches the reference screenshot of the large run', async () => {
         const page = await pages.open(html, '', SCREENSHOT_OPTIONS);
         expect(await compareWithReference('large-run', page)).toBeNull();
-        await page.context().close();
+        await page.close();
       });
 
     it('produces a file under 12 MB that omits only disk events', async () => {
@@ -142,7 +142,7 @@ describe.skipIf(isChromiumMissing)(
         /Omitted from this page: Disk write and sync events\.$/,
       );
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     });
 
     it('shows a static diagram of the whole run when JavaScript is disabled', async () => {
@@ -152,7 +152,7 @@ describe.skipIf(isChromiumMissing)(
       const operationCount = counts.reduce((sum, text) => sum + Number(text.replace(',', '')), 0);
       expect(operationCount).toBeGreaterThan(0.9 * OPERATIONS);
       expect(await page.locator('#run-0 .names .name').count()).toBe(23);
-      await page.context().close();
+      await page.close();
     });
 
     it('bounds the drawing calls at every zoom level and reports merged or hidden items', async () => {
@@ -177,7 +177,7 @@ describe.skipIf(isChromiumMissing)(
       expect(await readStatus(page)).toMatch(
         /Omitted from this page: Disk write and sync events\.$/,
       );
-      await page.context().close();
+      await page.close();
     });
 
     it('opens a deep link to the last operation and navigates from it with the arrow keys', async () => {
@@ -194,8 +194,8 @@ describe.skipIf(isChromiumMissing)(
       await expect.poll(() => readPanelHeading(page)).toMatch(/^op \d+: /);
       const otherPage = await pages.open(html, hash);
       await expect.poll(() => readSelectedItem(otherPage)).toBe(message);
-      await otherPage.context().close();
-      await page.context().close();
+      await otherPage.close();
+      await page.close();
     });
 
     it('finds and selects an operation by its ID', async () => {
@@ -208,7 +208,7 @@ describe.skipIf(isChromiumMissing)(
       expect(await page.locator('#run-0 .found').textContent()).toMatch(
         new RegExp(`^1 of ${COUNT_PREFIX}\\d\\d operations$`),
       );
-      await page.context().close();
+      await page.close();
     });
 
     it('filters all messages by sender and slot, and visits each match with Enter', async () => {
@@ -242,7 +242,7 @@ describe.skipIf(isChromiumMissing)(
       const table = page.locator('details[data-table="messages"]');
       await table.locator('summary').click();
       await expect.poll(() => table.locator('tbody tr').count()).toBe(matchCount);
-      await page.context().close();
+      await page.close();
     });
 
     it('restores the sender and slot filters from the URL', async () => {
@@ -258,8 +258,8 @@ describe.skipIf(isChromiumMissing)(
       expect(await otherPage.locator('#run-0 .word').textContent()).toMatch(
         /^No message in this run refers to slot 999999: the highest slot is [\d,]+\.$/,
       );
-      await otherPage.context().close();
-      await page.context().close();
+      await otherPage.close();
+      await page.close();
     });
 
     it('supports hovering over and clicking an operation that is drawn on the canvas', async () => {
@@ -276,7 +276,7 @@ describe.skipIf(isChromiumMissing)(
       await expect.poll(() => readPanelHeading(page)).toContain(`op ${String(OPERATIONS - 1)}: `);
       await plot.click({ position });
       await expect.poll(() => readSelectedItem(page)).toBe(LAST_OPERATION);
-      await page.context().close();
+      await page.close();
     });
 
     it('switches from canvas to SVG while printing', async () => {
@@ -286,7 +286,7 @@ describe.skipIf(isChromiumMissing)(
       expect(await countPlotElements(page)).toBeGreaterThan(screenElementCount + 50);
       await page.evaluate('dispatchEvent(new Event("afterprint"))');
       expect(await countPlotElements(page)).toBe(screenElementCount);
-      await page.context().close();
+      await page.close();
     });
 
     it('repaints the canvas when the page switches to dark mode', async () => {
@@ -299,7 +299,7 @@ describe.skipIf(isChromiumMissing)(
       await page.emulateMedia({ colorScheme: 'dark' });
       await expect.poll(async () => (await readBackgroundPixel())[0]).toBeLessThan(100);
       expect(light).toBeGreaterThan(200);
-      await page.context().close();
+      await page.close();
     });
 
     it('has no accessibility violations or horizontal overflow on a phone in dark mode', async () => {
@@ -312,7 +312,7 @@ describe.skipIf(isChromiumMissing)(
       const width = await page.evaluate<number>('document.documentElement.scrollWidth');
       expect(width).toBeLessThanOrEqual(360);
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     });
 
     it('reports a corrupt message block and still shows the operations', async () => {
@@ -323,7 +323,7 @@ describe.skipIf(isChromiumMissing)(
       );
       await expect.poll(() => readSelectedItem(page)).toBe(LAST_OPERATION);
       await expect.poll(() => readStatus(page)).toMatch(/cannot be shown: this file was altered/);
-      await page.context().close();
+      await page.close();
     });
   },
 );
@@ -340,7 +340,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
   it.each([
     ['linearizable', () => simulateRecord(mixedFaultScenario(4, 10), null)],
     ['violation', () => simulateRecord(STALE_READ, 'local-reads')],
-    ['unknown', createUndecidedRun],
+    ['unknown', () => createUndecidedRun(mixedFaultScenario(4, runs(10, 3)), 1)],
   ])(
     'shows the verdict "%s" and an SVG diagram without accessibility violations',
     async (verdict, createRun) => {
@@ -351,7 +351,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
       expect(await page.locator('#run-0 .stage canvas').count()).toBe(0);
       expect(await findAxeViolations(page)).toEqual([]);
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -366,7 +366,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
       const page = await pages.open(damage(html), '#op=3');
       expect(await readFallbackText(page)).toMatch(/cannot be drawn: the run data is corrupt/);
       expect(await findAxeViolations(page)).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -375,7 +375,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
     const offset = html.indexOf('data-form="packed"') + 5000;
     const page = await pages.open(html.slice(0, offset) + html.slice(offset + 40));
     expect(await readFallbackText(page)).toMatch(/cannot be drawn: the run data is corrupt/);
-    await page.context().close();
+    await page.close();
   });
 
   it('explains the missing diagram and keeps the static content when the file is truncated', async () => {
@@ -385,6 +385,6 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
     expect(await readFallbackText(page)).toMatch(
       /JavaScript is disabled or this file is truncated/,
     );
-    await page.context().close();
+    await page.close();
   });
 });

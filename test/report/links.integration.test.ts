@@ -27,7 +27,6 @@ const readTicks = (page: Page, run = 0): Promise<string[]> =>
   page.locator(`#run-${String(run)} .plot .tick-label`).allTextContents();
 const readStatus = (page: Page): Promise<string | null> =>
   page.locator('#run-0 .timeline > .status').textContent();
-const close = (page: Page): Promise<void> => page.context().close();
 
 /** Returns the x coordinates of the ticks on the time axis. */
 const readTickPositions = (page: Page): Promise<(string | null)[]> =>
@@ -72,7 +71,7 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     expect(await page.locator('#run-0 .plot .moment.decide').count()).toBe(1);
     await page.locator('#run-0 .stage').press('Escape');
     await expect.poll(() => page.locator('#run-0 .plot .moment.decide').count()).toBe(0);
-    await close(page);
+    await page.close();
   });
 
   it('draws a linked message when there are too many messages to draw them all', async () => {
@@ -83,7 +82,7 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     await expect.poll(() => locateSelection(page).getAttribute('data-item')).toBe(item);
     expect(await page.locator('#run-0 .plot .message').count()).toBe(1);
     expect(await locateSelection(page).locator('.head').isVisible()).toBe(true);
-    await close(page);
+    await page.close();
   });
 
   it.each(['event', 'msg'] as const)(
@@ -98,7 +97,7 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
       const page = await open(`#${item}&view=all`, longRun);
       await expect.poll(() => readStatus(page)).toMatch(/messages are in this range: zoom in/);
       await expect.poll(() => locateSelection(page).getAttribute('data-item')).toBe(item);
-      await close(page);
+      await page.close();
     },
   );
 
@@ -119,8 +118,8 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     await expect.poll(() => hashOf(page)).toBe('#op=12');
     const fullRangeTicks = await readTicks(page);
     expect(fullRangeTicks).not.toEqual(await readTicks(otherPage));
-    await close(otherPage);
-    await close(page);
+    await otherPage.close();
+    await page.close();
   });
 
   it('restores a time range that includes the margin before the start of the run', async () => {
@@ -134,15 +133,15 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     const otherPage = await open(hashOf(page));
     await expect.poll(() => readTicks(otherPage)).not.toEqual(initialTicks);
     await expectSameTimeRange(page, otherPage);
-    await close(otherPage);
-    await close(page);
+    await otherPage.close();
+    await page.close();
   });
 
   it('opens the linked time range on a narrow screen', async () => {
     const page = await open('#view=300-400', mixedFaultRun, { width: 380 });
     await expect.poll(() => readTicks(page)).toContain('300 ms');
     expect((await readTicks(page)).every((text) => parseFloat(text) <= 410)).toBe(true);
-    await close(page);
+    await page.close();
   });
 
   it('shows the whole run instead of zooming to the conflict when the URL has view=all', async () => {
@@ -153,8 +152,8 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     const otherPage = await open('#view=all', staleReadRun, { width: 380 });
     expect(await readTicks(otherPage)).toEqual(await readTicks(page));
     expect(await readTicks(otherPage)).not.toEqual(initialTicks);
-    await close(otherPage);
-    await close(page);
+    await otherPage.close();
+    await page.close();
   });
 
   it('stores the "compress idle time", "compare with kvpaxos" and "all rows" options in the URL and restores them', async () => {
@@ -179,8 +178,8 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
       await page.locator(cards).textContent(),
     );
     expect(hashOf(otherPage)).toBe(hashOf(page));
-    await close(otherPage);
-    await close(page);
+    await otherPage.close();
+    await page.close();
   });
 
   it('keeps the view options when a table link is followed', async () => {
@@ -189,6 +188,6 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
     await page.locator('td a[href="#op=2"]').click();
     await expect.poll(() => locateSelection(page).getAttribute('data-item')).toBe('op=2');
     expect(hashOf(page)).toMatch(/^#op=2&view=[\d.]+-[\d.]+&fold=no$/);
-    await close(page);
+    await page.close();
   });
 });

@@ -132,7 +132,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     await endpointField(page, 'to').selectOption(to);
     await expectVisibleMessages(page, findMessageIds(predicate));
     expect(hashOf(page)).toBe(hash);
-    await page.context().close();
+    await page.close();
   });
 
   it('includes messages in the reverse direction when "both ways" is checked', async () => {
@@ -145,7 +145,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
       findMessageIds(({ from, to }) => endpoints.includes(from) && endpoints.includes(to)),
     );
     expect(hashOf(page)).toBe('#from=r0&to=r2&both=yes');
-    await page.context().close();
+    await page.close();
   });
 
   it.each([
@@ -160,7 +160,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     await page.keyboard.type(text);
     await expectVisibleMessages(page, findIdsBySlot(first, last));
     expect(await readFilterError(page)).toBe('');
-    await page.context().close();
+    await page.close();
   });
 
   it('combines endpoint, slot and type filters and restores them from the URL', async () => {
@@ -184,8 +184,8 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     expect(await endpointField(otherPage, 'from').inputValue()).toBe('r2');
     expect(await slotField(otherPage).inputValue()).toBe('5-30');
     expect(await otherPage.locator('label[data-kind="decided"] input').isChecked()).toBe(false);
-    await otherPage.context().close();
-    await page.context().close();
+    await otherPage.close();
+    await page.close();
   });
 
   it('cycles through matching messages by keyboard and keeps the filter until Escape is pressed', async () => {
@@ -211,7 +211,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
       .poll(() => readCountLabel(page))
       .toContain(formatCount(findMessageIds(() => true)));
     expect(hashOf(page)).toBe(`#msg=${String(ids[1])}`);
-    await page.context().close();
+    await page.close();
   });
 
   it('draws a filtered-out message only while it is selected', async () => {
@@ -223,7 +223,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     expect(await readCountLabel(page)).toBe(formatCount(ids));
     await page.locator('#run-0 .stage').press('Escape');
     await expect.poll(() => readDiagramIds(page)).toEqual(ids);
-    await page.context().close();
+    await page.close();
   });
 
   it.each([
@@ -247,7 +247,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
       await page.getByRole('button', { name: 'Clear the message filters' }).click();
       expect(await readFilterError(page)).toBe('');
       expect(await field.getAttribute('aria-invalid')).toBeNull();
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -265,7 +265,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
         await page.evaluate<number>('document.documentElement.scrollWidth'),
       ).toBeLessThanOrEqual(width);
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -273,6 +273,6 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     const page = await open('#slot=3', {}, simulateRecord(mixedFaultScenario(2, 4), null, false));
     expect(await page.getByRole('search', { name: 'Messages' }).count()).toBe(0);
     expect(await page.locator('#run-0 .plot .operation').count()).toBeGreaterThan(0);
-    await page.context().close();
+    await page.close();
   });
 });

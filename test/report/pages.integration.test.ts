@@ -6,6 +6,7 @@ import { checkable, readHistory } from 'linlab/porcupine/formats';
 import { renderPage } from 'linlab/porcupine/page';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runs } from '../../checker/test/trust/runs.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
 import {
   campaignTables,
@@ -54,7 +55,7 @@ interface OpenPage {
 
 async function openPage(content: string, options: PageOptions = {}): Promise<OpenPage> {
   const page = await pages.open(content, '', options);
-  return { page, close: () => page.context().close() };
+  return { page, close: () => page.close() };
 }
 
 function renderComparisonPage(): Promise<string> {
@@ -104,6 +105,9 @@ function renderCheckerPage(): Promise<string> {
   return renderPage({ title: INJECTION_TEXT, model, operations, result, explanation, faults });
 }
 
+/** The cost of axe grows with the page. */
+const SHORT_SCENARIO = mixedFaultScenario(4, runs(10, 3));
+
 const PAGES = [
   ['campaign', memoize(() => renderCampaignReport(firstCampaign, [], REPORT_OPTIONS))],
   [
@@ -117,7 +121,10 @@ const PAGES = [
   [
     'run with an unknown verdict',
     memoize(() =>
-      renderRunReport(createUndecidedRun(), createReportOptions(mixedFaultScenario(4, 10), null)),
+      renderRunReport(
+        createUndecidedRun(SHORT_SCENARIO, 1),
+        createReportOptions(SHORT_SCENARIO, null),
+      ),
     ),
   ],
   ['damaged file', memoize(renderCorruptPage)],

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runs } from '../../checker/test/trust/runs.ts';
 import { renderMutationReport } from '../../src/report/report.ts';
 import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
@@ -38,6 +39,9 @@ const renderBenchmarkPage = (): Promise<string> => {
   });
 };
 
+/** The cost of axe grows with the page. */
+const SHORT_SCENARIO = mixedFaultScenario(4, runs(10, 3));
+
 const PAGES = [
   [
     'a mutant run with replica states',
@@ -69,7 +73,10 @@ const PAGES = [
   [
     'a run with an unknown verdict',
     memoize(() =>
-      renderRunReport(createUndecidedRun(), createReportOptions(mixedFaultScenario(4, 10), null)),
+      renderRunReport(
+        createUndecidedRun(SHORT_SCENARIO, 1),
+        createReportOptions(SHORT_SCENARIO, null),
+      ),
     ),
   ],
   [
@@ -141,7 +148,7 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
         );
         expect(textColor).toBe('rgb(27, 31, 36)');
       }
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -152,7 +159,7 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
     expect(await page.locator('#run-1 .replicas .replica').count()).toBeGreaterThan(0);
     await page.evaluate("dispatchEvent(new Event('afterprint'))");
     expect(await page.locator('details.sound').getAttribute('open')).toBeNull();
-    await page.context().close();
+    await page.close();
   });
 
   it('prints the number of omitted state rows', async () => {
@@ -161,6 +168,6 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
     const omissionNote = page.locator('.replica td.more').first();
     expect(await omissionNote.textContent()).toMatch(/^\d+ more rows$/);
     expect(await omissionNote.isVisible()).toBe(true);
-    await page.context().close();
+    await page.close();
   });
 });

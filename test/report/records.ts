@@ -166,10 +166,12 @@ export function createRunWithTwoViolations(): { run: RunRecord; first: number; l
 export const SMALL_CHECK_BUDGET = 20;
 
 /** Builds a run whose verdict is unknown because the checker exhausted its state budget. */
-export function createUndecidedRun(): RunRecord {
-  const scenario = mixedFaultScenario(4, 10);
+export function createUndecidedRun(
+  scenario = mixedFaultScenario(4, 10),
+  statesMax = SMALL_CHECK_BUDGET,
+): RunRecord {
   const outcome = simulate(scenario, CORRECT_STORE.code, { trace: true });
-  const judgement = checkRun(outcome, LINEARIZABLE, sessionMapping(scenario), SMALL_CHECK_BUDGET);
+  const judgement = checkRun(outcome, LINEARIZABLE, sessionMapping(scenario), statesMax);
   const environment = { system: CORRECT_STORE.name, host: 'sim', protocolVersion: 1 } as const;
   return runRecord(environment, scenario, outcome, judgement);
 }

@@ -24,6 +24,6 @@ describe.skipIf(isChromiumMissing)('report appearance', () => {
     const { html, fragment } = await make();
     const page = await pages.open(html, fragment, SCREENSHOT_OPTIONS);
     expect(await compareWithReference(name, page)).toBeNull();
-    await page.context().close();
+    await page.close();
   });
 });

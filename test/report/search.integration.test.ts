@@ -96,7 +96,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
         `${String(ids.length)} of ${String(operations.length)} operations`,
       );
       expect(new URL(page.url()).hash).toBe(hash);
-      await page.context().close();
+      await page.close();
     },
   );
 
@@ -112,7 +112,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
     await expect.poll(() => readSelectedItem(page)).toBe(`op=${second}`);
     expect(new URL(page.url()).hash).toBe(`#op=${second}&key=y&kind=get`);
     expect(await readHighlightedIds(page)).toEqual(ids);
-    await page.context().close();
+    await page.close();
   });
 
   it('starts a search with /, cycles through matches with Enter and n, and clears it with Escape', async () => {
@@ -137,7 +137,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
     await expect.poll(() => readCountLabel(page)).toBe(`${String(operations.length)} operations`);
     expect(await searchField(page).inputValue()).toBe('');
     expect(new URL(page.url()).hash).toBe(`#op=${ids[0] ?? ''}`);
-    await page.context().close();
+    await page.close();
   });
 
   it('ignores keyboard shortcuts while the search field has focus', async () => {
@@ -146,7 +146,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
     expect(await readSelectedItem(page)).toBe('op=3');
     expect(await readCountLabel(page)).toBe(`0 of ${String(operations.length)} operations`);
     await expect.poll(() => readTableIds(page)).toEqual([]);
-    await page.context().close();
+    await page.close();
   });
 
   it.each([
@@ -166,7 +166,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
         await page.evaluate<number>('document.documentElement.scrollWidth'),
       ).toBeLessThanOrEqual(width);
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 });

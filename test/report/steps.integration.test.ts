@@ -31,8 +31,6 @@ async function open(
   return pages.open(await renderCached(scenario, mutant), fragment, options);
 }
 
-const close = (page: Page): Promise<void> => page.context().close();
-
 const readStepNumber = async (page: Page, scope = '#run-0 '): Promise<number> => {
   const text = await page.locator(`${scope}.place`).textContent();
   return Number(/^Step (\d+) of/.exec(text ?? '')?.[1]);
@@ -79,7 +77,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     expect(await readStepNumber(page)).toBe(nextChangeIndex + 1);
     await page.keyboard.press('[');
     expect(await readStepNumber(page)).toBe(1);
-    await close(page);
+    await page.close();
   });
 
   it('jumps to the first of two invariant violations with the B key or the button', async () => {
@@ -95,7 +93,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.keyboard.press('>');
     await page.getByRole('button', { name: 'Invariant violation: go to the step' }).click();
     expect(await readStepNumber(page)).toBe(first);
-    await close(page);
+    await page.close();
   });
 
   it('changes the step when the slider is set or moved with an arrow key', async () => {
@@ -106,7 +104,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await slider.press('ArrowRight');
     expect(await readStepNumber(page)).toBe(13);
     expect(await page.locator('#run-0 .plot .cursor').count()).toBe(1);
-    await close(page);
+    await page.close();
   });
 
   it('opens a link to a step in the run of either the mutant or unmodified kvpaxos', async () => {
@@ -125,8 +123,8 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     expect(await baselinePage.locator('#run-1 .sentence').first().textContent()).toBe(
       baselineStep?.sentence,
     );
-    await close(baselinePage);
-    await close(page);
+    await baselinePage.close();
+    await page.close();
   });
 
   it('keeps the current step and the timeline selection in sync', async () => {
@@ -145,7 +143,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await expect
       .poll(() => page.locator('#run-0 .plot .selected').getAttribute('data-item'))
       .toBe(item);
-    await close(page);
+    await page.close();
   });
 
   it('jumps to the next step that changes a replica and labels the changed rows', async () => {
@@ -156,7 +154,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     const card = page.locator('#run-0 .replica', { hasText: /^r2/ });
     expect(await card.locator('tr.changed').count()).toBeGreaterThan(0);
     expect(await card.locator('.was').first().textContent()).toMatch(/^(new|was |removed)/);
-    await close(page);
+    await page.close();
   });
 
   it('jumps to the invariant violation and marks acceptances that are not on disk', async () => {
@@ -164,7 +162,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.getByRole('button', { name: 'Invariant violation: go to the step' }).first().click();
     expect(await page.locator('#run-0 .breaks').first().textContent()).toContain('chosen-once');
     expect(await page.locator('#run-0 td.unsynced').first().textContent()).toContain('not on disk');
-    await close(page);
+    await page.close();
   });
 
   it('names the violated rule and links to the root cause and the first divergence', async () => {
@@ -189,7 +187,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.getByLabel('compare with kvpaxos').uncheck();
     expect(await stepDescriptions.count()).toBe(1);
     expect(await page.locator('#run-0 .other').count()).toBe(0);
-    await close(page);
+    await page.close();
   });
 
   describe('playback', () => {
@@ -201,7 +199,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       page.locator('#run-0 .player [role=status]').textContent();
 
     async function openPaused(fragment: string, options: PageOptions = {}): Promise<Page> {
-      const page = await open(STALE_READ, 'local-reads', fragment, options);
+      const page = await open(STALE_READ, 'local-reads', fragment, { ...options, isolated: true });
       await page.clock.install({ time: 0 });
       await page.clock.pauseAt(1000);
       return page;
@@ -226,7 +224,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       expect(await page.locator('#run-0 .scenery').getAttribute('aria-live')).toBe('polite');
       await page.clock.runFor(5000);
       expect(await readStepNumber(page)).toBe(17);
-      await close(page);
+      await page.close();
     });
 
     it.each(['k', ' '])(
@@ -249,7 +247,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
           await page.clock.runFor(5000);
           expect(await readStepNumber(page)).toBe(pausedStep);
         }
-        await close(page);
+        await page.close();
       },
     );
 
@@ -263,7 +261,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       await page.keyboard.press(' ');
       expect(await readStepNumber(page)).toBe(7);
       expect(await playButton(page).count()).toBe(1);
-      await close(page);
+      await page.close();
     });
 
     it('stops at the last step and restarts from the first step on the next Play', async () => {
@@ -278,7 +276,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       expect(await readStepNumber(page)).toBe(1);
       await page.clock.runFor(1000);
       expect(await readStepNumber(page)).toBe(3);
-      await close(page);
+      await page.close();
     });
 
     it('does not autoplay and uses the slowest speed when reduced motion is preferred', async () => {
@@ -290,7 +288,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       expect(await readStepNumber(page)).toBe(5);
       await page.clock.runFor(100);
       expect(await readStepNumber(page)).toBe(6);
-      await close(page);
+      await page.close();
     });
   });
 
@@ -319,7 +317,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.locator('#run-0 .stage').focus();
     await page.keyboard.press('.');
     expect(await stepDescriptions.nth(1).textContent()).not.toContain('Reason:');
-    await close(page);
+    await page.close();
   });
 
   it('has no accessibility violations in light or dark mode', async () => {
@@ -328,14 +326,14 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       for (const details of sections) details.setAttribute('open', '');
     });
     expect(await findAxeViolationsInBothThemes(page)).toEqual([]);
-    await close(page);
+    await page.close();
   });
 
   it('has no horizontal overflow on a phone', async () => {
     const page = await open(LOST_WRITE, 'volatile-acceptance', '', { width: 360 });
     const width = await page.evaluate<number>('document.documentElement.scrollWidth');
     expect(width).toBeLessThanOrEqual(360);
-    await close(page);
+    await page.close();
   });
 
   it.each(['<img src=x>', '</script><img src=x onerror="document.title=1">', '__proto__'])(
@@ -350,7 +348,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       expect(await page.locator('img').count()).toBe(0);
       expect(await page.title()).toBe('violation: kvpaxos:local-reads');
       expect(pages.errors).toEqual([]);
-      await close(page);
+      await page.close();
     },
   );
 });

@@ -85,7 +85,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
       .locator('tbody td:nth-child(2)')
       .allTextContents();
     expect(replicas).toEqual([...replicas].sort());
-    await page.context().close();
+    await page.close();
   });
 
   it('sorts all messages before applying the row limit', async () => {
@@ -98,7 +98,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     await sortButton.click();
     await sortButton.click();
     expect((await readRowIds(page, 'messages'))[0]).toBe(Math.max(...messageIds));
-    await page.context().close();
+    await page.close();
   });
 
   it('plots operation latencies and selects the slowest operation when its dot is clicked', async () => {
@@ -118,7 +118,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     );
     await latency.locator(`a[href="#op=${String(slowest?.id)}"] circle`).click();
     await expect.poll(() => hashOf(page)).toContain(`#op=${String(slowest?.id)}`);
-    await page.context().close();
+    await page.close();
   });
 
   it('filters for lost messages and restores that filter from the URL', async () => {
@@ -136,8 +136,8 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     const otherPage = await open('#lost=only');
     expect(await otherPage.getByLabel('lost only').isChecked()).toBe(true);
     await expect.poll(() => readRowIds(otherPage, 'messages')).toEqual(lost.map(({ id }) => id));
-    await otherPage.context().close();
-    await page.context().close();
+    await otherPage.close();
+    await page.close();
   });
 
   it('hides unchecked lanes and shows a lane again when one of its operations is selected', async () => {
@@ -158,8 +158,8 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     await expect
       .poll(() => page.getByRole('checkbox', { name: 'c0', exact: true }).isChecked())
       .toBe(true);
-    await otherPage.context().close();
-    await page.context().close();
+    await otherPage.close();
+    await page.close();
   });
 
   it('limits tables to the visible time range when the URL has tables=view', async () => {
@@ -178,11 +178,11 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     expect(await count.textContent()).toBe(expectedCount);
     await page.getByLabel('Fit the whole diagram').first().click();
     await expect.poll(() => count.textContent()).toBe(String(operations.length));
-    await page.context().close();
+    await page.close();
   });
 
   it('copies a link to the view and saves the diagram as SVG and PNG', async () => {
-    const page = await open('#without=c1');
+    const page = await pages.open(await renderCached(), '#without=c1', { isolated: true });
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     const link = page.getByRole('button', { name: 'Copy link to this view' });
     await link.click();
@@ -207,7 +207,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     expect([width, height]).toEqual(size);
     const colors = new Set(new Uint32Array(data.buffer, data.byteOffset, data.length / 4));
     expect(colors.size).toBeGreaterThan(50);
-    await page.context().close();
+    await page.close();
   });
 
   it.each([1280, 360])(
@@ -220,7 +220,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
       expect(await findAxeViolations(page)).toEqual([]);
       expect(await findOverflowingElements(page)).toEqual([]);
       expect(pages.errors).toEqual([]);
-      await page.context().close();
+      await page.close();
     },
   );
 });

@@ -33,7 +33,7 @@ async function write(
   if (pages !== null && values.screen) {
     const page = await pages.open(html, '', { width: 1440, keepInitialView: true });
     await page.screenshot({ path: join(values.out, `${number}.png`) });
-    await page.context().close();
+    await page.close();
     return;
   }
   const extension = pages === null ? 'html' : 'txt';

@@ -17,7 +17,7 @@ export async function textOf(pages: PageOpener, html: string): Promise<string> {
   const page = await pages.open(html);
   await page.emulateMedia({ media: 'print' });
   const parts = await page.evaluate<string[]>(EXTRACT_TEXT_SCRIPT);
-  await page.context().close();
+  await page.close();
   const trimmedParts = parts.map((part) =>
     part
       .replace(/[ \t]+\n/g, '\n')

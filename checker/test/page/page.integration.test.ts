@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Browser, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generate } from '../../src/generate/index.ts';
 import { checkOperations, kvModel, models, registerModel } from '../../src/index.ts';
@@ -13,7 +13,7 @@ import { renderCoreDiagram, renderPage } from '../../src/page/index.ts';
 import { clientSource } from '../../tools/page.mjs';
 import { parseKv } from '../notation.ts';
 import { missing } from '../../../test/setup/prerequisites.ts';
-import { launchChromium } from '../../../test/report/chromium.ts';
+import { closePages, newPage } from '../../../test/report/chromium.ts';
 
 const skipped = missing('chromium');
 
@@ -74,25 +74,23 @@ describe('history page HTML', () => {
 });
 
 describe.skipIf(skipped)('history page in a browser', () => {
-  let browser: Browser;
   let directory: string;
   let pages = 0;
   const browserErrors: string[] = [];
 
-  beforeAll(async () => {
+  beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), 'porcupine-page-'));
-    browser = await launchChromium();
   });
 
   afterAll(async () => {
-    await (browser as Browser | undefined)?.close();
+    await closePages();
     rmSync(directory, { recursive: true, force: true });
   });
 
   async function open(html: string, fragment = '', width = 1200): Promise<Page> {
     const file = join(directory, `page-${String(++pages)}.html`);
     writeFileSync(file, html);
-    const page = await browser.newPage({ viewport: { width, height: 900 } });
+    const page = await newPage({ width });
     page.on('console', (message) => browserErrors.push(message.text()));
     page.on('pageerror', (error) => browserErrors.push(error.message));
     page.on('request', (request) => {

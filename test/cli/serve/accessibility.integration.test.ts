@@ -3,10 +3,10 @@
 
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Browser, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
-import { closePages, sharedChromium } from '../../report/chromium.ts';
+import { closePages, newPage } from '../../report/chromium.ts';
 import { findOverflowingElements } from '../../report/overflow.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import type { ProcessHandle } from '../child-processes.ts';
@@ -22,7 +22,6 @@ const FINDING_FILE = 'findings/01-duplicated-append.json';
 const LONG_NAME = 'nightly-kvpaxos-read-at-noop-with-a-very-long-name-2026-11-27T14-03-59Z';
 
 const cli = createCliHarness();
-let browser: Browser;
 let server: TestServer;
 let emptyServer: TestServer;
 let campaign: ProcessHandle;
@@ -184,13 +183,12 @@ async function waitForSelector(page: Page, selector: string): Promise<void> {
 }
 
 const VIEWPORTS = [
-  ['on a phone', { viewport: { width: 360, height: 740 } }],
-  ['on a desktop', { viewport: { width: 1280, height: 900 } }],
+  ['on a phone', { width: 360, height: 740 }],
+  ['on a desktop', { width: 1280, height: 900 }],
 ] as const;
 
 describe.skipIf(isChromiumMissing)("accessibility of the server's pages", () => {
   beforeAll(async () => {
-    browser = await sharedChromium();
     await serveAll();
   }, 240_000);
 
@@ -203,11 +201,11 @@ describe.skipIf(isChromiumMissing)("accessibility of the server's pages", () => 
     cli.clear();
   });
 
-  describe.each(VIEWPORTS)('%s', (_name, viewportOptions) => {
+  describe.each(VIEWPORTS)('%s', (_name, viewport) => {
     it.each(Object.entries(STATES))(
       'the page for %s has no accessibility violations, overflow or console errors',
       async (_state, { address, selector, prepare }) => {
-        const page = await browser.newPage(viewportOptions);
+        const page = await newPage(viewport);
         const pageErrors = collectPageErrors(page);
         await page.goto(await address());
         await waitForSelector(page, selector);

@@ -4,9 +4,10 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { closePages, sharedChromium } from '../../report/chromium.ts';
+import type { PageOptions } from '../../report/chromium.ts';
+import { closePages, newPage } from '../../report/chromium.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import type { ProcessHandle } from '../child-processes.ts';
 import { spawnLinlab } from '../child-processes.ts';
@@ -19,7 +20,6 @@ const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/never-ends.ts')
 const FINDING_FILE = 'findings/01-duplicated-append.json';
 
 const cli = createCliHarness();
-let browser: Browser;
 let server: TestServer;
 const campaigns = new Set<ProcessHandle>();
 /** Console errors, console warnings and requests to other servers. Each test expects none. */
@@ -27,8 +27,8 @@ const pageErrors: string[] = [];
 
 const reportsPath = (...path: string[]): string => join(cli.folder, 'reports', ...path);
 
-async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, ...options });
+async function open(path: string, options: PageOptions = {}): Promise<Page> {
+  const page = await newPage(options);
   page.setDefaultTimeout(30_000);
   page.on('console', (message) => {
     if (['error', 'warning'].includes(message.type())) pageErrors.push(message.text());
@@ -95,7 +95,6 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     await addFailedCampaign(cli);
     await cli.run('run', ...sim, '--cases', '5', '--out', 'reports/sound');
     server = await startTestServer(cli, 'reports', '--system', HANGING_SYSTEM);
-    browser = await sharedChromium();
   }, 120_000);
 
   afterEach(async () => {
@@ -148,21 +147,20 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
   });
 
   it('updates the campaign list in eight tabs at once', async () => {
-    const context = await browser.newContext();
     const tabs = [];
     for (let index = 0; index < 8; index++) {
-      const tab = await context.newPage();
+      const tab = await newPage();
       tabs.push(tab);
       await tab.goto(server.url, { timeout: 20_000 });
     }
     copyCampaign('late');
     for (const tab of tabs) await eventually(() => campaignNames(tab)).toContain('late');
     rmSync(reportsPath('late'), { recursive: true });
-    await context.close();
+    await closePages();
   });
 
   it('filters campaigns with JavaScript disabled', async () => {
-    const page = await open('', { javaScriptEnabled: false });
+    const page = await open('', { scripts: false });
     await page.getByLabel('System').selectOption('kvpaxos:no-dedup');
     await follow(page.getByRole('button', { name: 'Filter' }));
     expect(await campaignNames(page)).toEqual(['no-dedup']);
