@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { lazyJitOptions } from './lazy-jit.ts';
+import { lazyJitOptions, nodeDirectories } from './v8-flags.ts';
 import { CHECKOUT } from './tarballs.ts';
 
 export const NEWEST_NODE = process.env['LINLAB_NEWEST_NODE'] ?? '';
@@ -100,9 +100,11 @@ export class Project {
     const outerPath = (process.env['PATH'] ?? '')
       .split(delimiter)
       .filter((folder) => !folder.startsWith(CHECKOUT));
-    const PATH = [this.path('node_modules/.bin'), dirname(this.#node), ...outerPath].join(
-      delimiter,
-    );
+    const PATH = [
+      this.path('node_modules/.bin'),
+      ...nodeDirectories(this.#node),
+      ...outerPath,
+    ].join(delimiter);
     return {
       ...Object.fromEntries(inherited),
       PATH,

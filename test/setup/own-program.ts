@@ -42,16 +42,21 @@ export const SHORT_LIVED_FLAGS = [
  */
 export const MAIN_THREAD_JIT_FLAG = '--no-concurrent-recompilation';
 
-export function ownProgram(name: string): OwnProgram {
-  // Benchmarks and kvpaxos run with the same V8 flags as in production.
-  const isShortLived = process.env['VITEST'] !== undefined && name !== 'kvpaxos';
-  const v8Flags = [
+function v8FlagsOf(program: string): string[] {
+  // Benchmarks run with the same flags as in production, and so does kvpaxos in the deep tier.
+  if (process.env['VITEST'] === undefined) return [];
+  if (program === 'kvpaxos')
+    return process.execArgv.filter((flag) => LAZY_JIT_FLAGS.includes(flag));
+  return [
     ...SHORT_LIVED_FLAGS,
     ...process.execArgv.filter((flag) => flag === MAIN_THREAD_JIT_FLAG),
   ];
+}
+
+export function ownProgram(name: string): OwnProgram {
   return {
     // Source maps slow startup by a fifth. Enable them with NODE_OPTIONS=--enable-source-maps.
-    flags: [...(isShortLived ? v8Flags : []), '-C', '@linlab/source'],
+    flags: [...v8FlagsOf(name), '-C', '@linlab/source'],
     file: join(runFolder(), `${name}.js`),
   };
 }

@@ -49,6 +49,8 @@ export async function setup(project?: TestProject): Promise<() => void> {
     bundle: true,
     splitting: true,
     sourcemap: 'linked',
+    // A program parses these maps after it has loaded a TypeScript system.
+    sourcesContent: false,
     platform: 'node',
     format: 'esm',
     target: 'node20',
