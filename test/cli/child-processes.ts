@@ -94,8 +94,9 @@ export function childrenOf(pid: number): number[] {
 /** Polls a condition. Throws before the test's timeout, so that the error names the condition. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + 180_000;
-  while (!(await condition())) {
+  for (let result = condition(); !(await result); result = condition()) {
     if (performance.now() > deadlineMs) throw new Error(`never became true: ${String(condition)}`);
-    await wait(5);
+    // An asynchronous condition sends a request, so polling it as often would keep a core busy.
+    await wait(result instanceof Promise ? 50 : 5);
   }
 }

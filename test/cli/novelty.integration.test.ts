@@ -12,7 +12,7 @@ import { normalizeCampaign, spawnLinlab, until } from './child-processes.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-const MUTANT = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
+const MUTANT = resolve(import.meta.dirname, 'fixtures/short-mutant.ts');
 /**
  * Coverage feedback starts after the first epoch of 256 cases, so the campaign must be longer than
  * that.

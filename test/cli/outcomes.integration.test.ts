@@ -54,8 +54,10 @@ for (const [name, , , result] of OUTCOMES)
 
 const ON_GITHUB = { env: { GITHUB_ACTIONS: 'true' } };
 const linlab = (...args: string[]) => cli.runWith(ON_GITHUB, ...args);
-const flagsOf = (name: string, out: string) =>
+const shrinkingFlagsOf = (name: string, out: string) =>
   `run --system ${name}.ts --seed 1 --cases ${CASES} --out ${out}`.split(' ');
+/** Shrinking costs more than the campaign, and the coordinator does it alike in every mode. */
+const flagsOf = (name: string, out: string) => [...shrinkingFlagsOf(name, out), '--no-shrink'];
 const forgetFailure = () => rmSync(MARKER, { recursive: true, force: true });
 
 /** Returns the sign that each output of a campaign shows. */
@@ -101,7 +103,7 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
   });
 
   const MODES: Record<string, (name: string, out: string) => ReturnType<typeof linlab>> = {
-    local: (name, out) => linlab(...flagsOf(name, out)),
+    local: (name, out) => linlab(...shrinkingFlagsOf(name, out)),
     workers: (name, out) => linlab(...flagsOf(name, out), '--workers', '2'),
     redis: (name, out) => linlab(...flagsOf(name, out), '--backend', url),
     async sharded(name, out) {
@@ -140,7 +142,7 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
         [undefined, 'ViolationError', 'InconclusiveError'][exitCode],
       );
       forgetFailure();
-      const shown = await runCampaign({ system, seed: 1, casesMax: CASES }).then(
+      const shown = await runCampaign({ system, seed: 1, casesMax: CASES, shrink: false }).then(
         ({ findings, verdicts }) => (findings.length > 0 ? '✗' : verdicts.unknown > 0 ? '?' : '✓'),
         (error) => error.name === 'InconclusiveError' && '?',
       );

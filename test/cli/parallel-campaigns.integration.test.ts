@@ -25,7 +25,7 @@ const cli = createCliHarness();
 afterAll(cli.clear);
 
 /** This mutant supports only the simulator, so its findings are not confirmed over ZeroMQ. */
-const MUTANT = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
+const MUTANT = resolve(import.meta.dirname, 'fixtures/short-mutant.ts');
 const CASES = 120;
 const CAMPAIGN = ['run', '--host', 'sim', '--seed', '11', '--cases', String(CASES), '--json'];
 const MUTANT_CAMPAIGN = [...CAMPAIGN, '--system', MUTANT];

@@ -19,11 +19,19 @@ const textOf = (page: string): string =>
     .map((path) => pages.get(path))
     .join('\n');
 
+/** Both programs share their files, so that each is parsed only once. */
+const sourceFiles = new Map<string, ts.SourceFile | undefined>();
+
 function compile(files: readonly string[], inMemory = new Map<string, string>()): ts.Program {
   const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), ts.sys.readFile);
   const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, ROOT);
   const host = ts.createCompilerHost(options);
   host.readFile = (file) => inMemory.get(file) ?? ts.sys.readFile(file);
+  const { getSourceFile } = host;
+  host.getSourceFile = (file, ...rest) => {
+    if (!sourceFiles.has(file)) sourceFiles.set(file, getSourceFile(file, ...rest));
+    return sourceFiles.get(file);
+  };
   return ts.createProgram(
     files,
     { ...options, noUnusedLocals: false, verbatimModuleSyntax: false, isolatedModules: false },

@@ -11,17 +11,23 @@ import { findCluster } from '../../src/systems/kvpaxos/runtime/client/cluster.ts
 import { NEWEST_FORMAT } from '../../src/systems/kvpaxos/protocol/configuration.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';
+import { LAZY_JIT_FLAGS } from '../setup/own-program.ts';
 import { newFolder, RELEASES, unpack, unpackStore } from './releases.ts';
 
 /** This test runs in real time and takes much longer on a busy machine. */
 vi.setConfig({ testTimeout: 400_000 });
 const timeoutMs = 60_000;
+/** Each status query costs CPU time on every replica. */
+const POLLING = { timeout: 180_000, interval: 200 };
 
 describe.each(RELEASES)('a cluster running release %s', (release) => {
   const folder = newFolder();
   // The released program loads ZeroMQ through this link.
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const releasedProgram = [join(unpack(release, 'kvpaxos', folder), 'dist/cli/kvpaxos.js')];
+  const releasedProgram = [
+    ...LAZY_JIT_FLAGS,
+    join(unpack(release, 'kvpaxos', folder), 'dist/cli/kvpaxos.js'),
+  ];
   const { flags, file } = ownProgram('kvpaxos');
   const currentProgram = [...flags, file];
 
@@ -63,7 +69,7 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
       }
     };
     const writer = write();
-    await until(async () => (await format()) > 0);
+    await expect.poll(format, POLLING).toBeGreaterThan(0);
     const oldFormat = await format();
     for (const [id, config] of configs.entries()) {
       expect(await format()).toBe(oldFormat);
@@ -71,15 +77,14 @@ describe.each(RELEASES)('a cluster running release %s', (release) => {
       expect(await processes[id]?.ended).toBe(0);
       processes[id] = serve(currentProgram, config);
       const targetCount = written.length + 20;
-      await until(async () => {
-        const { appliedUpTo = 0 } = (await cluster.statuses(timeoutMs)).get(id) ?? {};
-        return appliedUpTo > targetCount && written.length > targetCount;
-      });
+      await until(() => written.length > targetCount);
+      const applied = async () => (await cluster.statuses(timeoutMs)).get(id)?.appliedUpTo ?? 0;
+      await expect.poll(applied, POLLING).toBeGreaterThan(targetCount);
       expect(await readWithReleasedClient(`key-${String(id + 1)}`)).toBe(
         `value ${String(id + 1)}\n`,
       );
     }
-    await until(async () => (await format()) === NEWEST_FORMAT);
+    await expect.poll(format, POLLING).toBe(NEWEST_FORMAT);
     const swap = { if: { 'key-1': 'value 1' }, set: { 'key-1': null, 'key-2': 'both' } };
     expect(await store.commit(swap)).toEqual({ done: true });
     shouldStop = true;

@@ -1,5 +1,6 @@
 // Tests campaigns whose Redis server stops permanently or becomes unresponsive.
 
+import { resolve } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { createCliHarness } from '../cli-harness.ts';
 import { spawnLinlab, until } from '../child-processes.ts';
@@ -7,6 +8,9 @@ import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
 import { missing } from '../../setup/prerequisites.ts';
+
+const SYSTEM = resolve(import.meta.dirname, '../fixtures/short-cases.ts');
+const CAMPAIGN = ['run', '--system', SYSTEM, '--host', 'sim', '--cases', '20000', '--seed', '3'];
 
 const cli = createCliHarness();
 let redis: TestRedis;
@@ -18,7 +22,7 @@ afterAll(cli.clear);
 
 describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('saves its progress and exits with code 255 when Redis stays down', async () => {
-    const argv = ['run', '--host', 'sim', '--cases', '20000', '--seed', '3', '--out', 'lost'];
+    const argv = [...CAMPAIGN, '--out', 'lost'];
     const coordinator = spawnLinlab(cli.folder, ...argv, '--backend', redis.url);
     const worker = spawnWorker(cli, redis);
     await until(async () => (await redis.countCompleted()) > 5);
@@ -33,7 +37,7 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   });
 
   it('the coordinator and the worker exit when Redis is unresponsive but still connected', async () => {
-    const argv = ['run', '--host', 'sim', '--cases', '20000', '--seed', '3', '--out', 'silent'];
+    const argv = [...CAMPAIGN, '--out', 'silent'];
     const coordinator = spawnLinlab(cli.folder, ...argv, '--backend', redis.url);
     const worker = spawnWorker(cli, redis);
     await until(async () => (await redis.countCompleted()) > 2);

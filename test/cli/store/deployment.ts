@@ -19,7 +19,8 @@ import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
 import { freePorts } from '../../bench/store/target.ts';
 import { createStoreCli } from './cli-harness.ts';
 
-export const PATIENT = { timeout: 60_000, interval: 50 };
+/** Each status query connects to every replica, so frequent polling would be expensive. */
+export const PATIENT = { timeout: 60_000, interval: 200 };
 
 export class Deployment {
   readonly cli = createStoreCli();
