@@ -40,12 +40,10 @@ export interface ChosenRange {
   readonly upTo: Slot;
 }
 
-/** A contradiction of a replica's state that no majority has refuted yet. */
-export interface Dispute {
-  /** The latest log position at which the state was contradicted. */
+/** A peer's snapshot from which a replica's state derives. */
+export interface SnapshotCopy {
+  readonly source: ReplicaId;
   readonly slot: Slot;
-  /** The latest earlier position at which a peer confirmed the state, or 0. */
-  readonly agreedUpTo: Slot;
 }
 
 /** The data that the host recovered from a replica's disk. */
@@ -77,11 +75,18 @@ export interface DiskContents {
   readonly settings?: ClusterSettings;
   /** Set if a majority of the voters had contradicted the replica's state when it stopped. */
   readonly isDiverged?: boolean;
-  /** Set if the replica's state was disputed when it stopped. */
-  readonly dispute?: Dispute | undefined;
+  /** The latest slot at which the state was disputed, unless a majority has confirmed it. */
+  readonly disputedSlot?: Slot | undefined;
   /** The latest slot at which a voter had another digest, unless a majority has confirmed the state. */
   readonly contestedSlot?: Slot | undefined;
+  /** The latest slot at which a state that is now contested or disputed was confirmed. */
+  readonly agreedUpTo?: Slot | undefined;
+  /** Set if the state derives from a peer's snapshot that has not been confirmed. */
+  readonly copy?: SnapshotCopy | undefined;
 }
 
-/** The evidence against a replica's state. A host saves it whenever it changes. */
-export type Evidence = Pick<DiskContents, 'isDiverged' | 'dispute' | 'contestedSlot'>;
+/** The evidence about a replica's state. A host saves it whenever it changes. */
+export type Evidence = Pick<
+  DiskContents,
+  'isDiverged' | 'disputedSlot' | 'contestedSlot' | 'agreedUpTo' | 'copy'
+>;

@@ -3,13 +3,12 @@
 // witness, whose digest settles the dispute.
 
 import type { Command } from '../protocol/command.ts';
-import type { ReplicaId, Slot } from '../protocol/ids.ts';
+import type { Slot } from '../protocol/ids.ts';
 import { nextSlot, slotAt } from '../protocol/ids.ts';
 import { commandUnits } from '../protocol/limits.ts';
 import type { Snapshot } from '../protocol/snapshot.ts';
-import type { Step } from './outbox.ts';
-import type { Baseline, Replica } from './replica.ts';
-import { isContested, retainedUnits } from './replica.ts';
+import type { Replica } from './replica.ts';
+import { isContested, isServing, retainedUnits } from './replica.ts';
 
 /**
  * Moves the baseline forward by one comparison. It stays one behind, because peers report a mismatch
@@ -46,47 +45,32 @@ export function extendBaseline(replica: Replica, base: Slot): void {
   }
 }
 
-const baselineInUse = (replica: Replica): Baseline | null =>
-  isContested(replica) ? replica.baseline : null;
-
 /** Returns the first slot whose command a lagging peer can get. */
-export const firstSharedSlot = (replica: Replica): Slot =>
-  slotAt(Math.min(replica.log.base, baselineInUse(replica)?.snapshot.header.slot ?? Infinity));
+export function firstSharedSlot(replica: Replica): Slot {
+  const { log, baseline } = replica;
+  if (baseline === null || !isContested(replica)) return log.base;
+  return slotAt(Math.min(log.base, baseline.snapshot.header.slot));
+}
 
 /** Returns the decided command of a slot from the log or the baseline. */
 export const retainedCommand = ({ log, baseline }: Replica, slot: Slot): Command | undefined =>
   log.decided.get(slot) ?? baseline?.commands[slot - baseline.snapshot.header.slot];
 
-/** Returns the snapshots that a peer may get, in order of preference. `active` is in transfer. */
-export function sharedSnapshots(replica: Replica, active: Snapshot | null): Snapshot[] {
-  const { dispute, isDiverged, snapshot } = replica;
-  if (isDiverged) return [];
-  const earlier = baselineInUse(replica)?.snapshot ?? null;
-  const lastSlot = Math.min(dispute?.agreedUpTo ?? Infinity, earlier?.header.slot ?? Infinity);
-  return [active, snapshot, earlier].filter(
-    (each): each is Snapshot => each !== null && each.header.slot <= lastSlot,
-  );
-}
-
-/** In this time, a lagging peer sees three comparisons and can query their participants. */
-export const WITHHOLD_MS = 3000;
+/** Returns whether this is a non-voter that knows of a dispute. No comparison shows its side. */
+const isBystander = (replica: Replica): boolean =>
+  [...replica.peerProvenance.values()].some(({ standing }) => standing === 'contested') &&
+  !isServing(replica);
 
 /**
- * Returns whether a peer must still wait for a contested snapshot, because another voter may have a
- * baseline. If the peer gets no further, nothing can break the tie. The state that has been serving
- * clients then prevails, so that one wrong follower cannot keep the others from forming a majority.
+ * Returns the snapshots that a peer may get, in order of preference. `active` is in transfer. A
+ * contested replica shares only confirmed snapshots, however long the peer has to wait.
  */
-export function withholdsSnapshot(
-  { replica, nowMs }: Step,
-  { header }: Snapshot,
-  to: ReplicaId,
-  fromSlot: Slot,
-): boolean {
-  const { contestedSlot, dispute, baseline, snapshotWaits } = replica;
-  if (contestedSlot === null || baseline !== null) return false;
-  if (header.slot <= (dispute ?? replica).agreedUpTo) return false;
-  const wait = snapshotWaits.get(to);
-  if (wait !== undefined && fromSlot <= wait.fromSlot) return nowMs - wait.sinceMs < WITHHOLD_MS;
-  snapshotWaits.set(to, { fromSlot, sinceMs: nowMs });
-  return true;
+export function sharedSnapshots(replica: Replica, active: Snapshot | null): Snapshot[] {
+  const { isDiverged, snapshot, baseline, agreedUpTo } = replica;
+  if (isDiverged) return [];
+  if (!isContested(replica) && !isBystander(replica))
+    return [active, snapshot].filter((each) => each !== null);
+  return [active, snapshot, baseline?.snapshot ?? null].filter(
+    (each): each is Snapshot => each !== null && each.header.slot <= agreedUpTo,
+  );
 }

@@ -124,7 +124,7 @@ export function onElectionTimeout(step: Step): void {
     replica.lostElections = 0;
     broadcastJoin(step);
     // A wrong leader may have left all others disputed. They must be able to confirm each other.
-    if (replica.dispute !== null && replica.leader === null) startComparison(step);
+    if (replica.disputedSlot !== null && replica.leader === null) startComparison(step);
   } else if (!hasActiveLeader(step)) {
     if (replica.role.kind !== 'follower') replica.lostElections++;
     startPreVote(step);

@@ -13,13 +13,13 @@ import type { WaitingClient } from '../paxos/waiting-client.ts';
 import type { Role } from '../paxos/proposer.ts';
 import type { GrantedLease, Rules } from '../paxos/rules.ts';
 import type { Command } from '../protocol/command.ts';
-import type { Dispute, Evidence } from '../protocol/record.ts';
+import type { SnapshotCopy } from '../protocol/record.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { LOG_UNITS, RETAINED_LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
-import type { ClientMessage, StateDigest } from '../protocol/message.ts';
+import type { ClientMessage, Provenance, StateDigest } from '../protocol/message.ts';
 import type {
   SessionEntry,
   Snapshot,
@@ -142,6 +142,8 @@ export interface StateComparison {
 export interface DigestTally {
   own: number | null;
   readonly peers: Map<ReplicaId, number>;
+  /** It is missing for a digest that only a heartbeat has carried. */
+  readonly provenance: Map<ReplicaId, Provenance>;
   /** Whether a peer has requested this replica's digest and has not been answered. */
   isRequested: boolean;
   /** Whether this replica has sent its digest to the other voters. */
@@ -177,10 +179,14 @@ export interface Replica extends ReplicatedState {
   life: number;
   /** The latest slot at which any voter had another digest, until a majority confirms the state. */
   contestedSlot: Slot | null;
-  /** Set while the replica must neither serve nor lead. It is replaced if `isDiverged` changes. */
-  dispute: Dispute | null;
+  /** The latest slot at which the state was disputed. While set, the replica does not lead. */
+  disputedSlot: Slot | null;
   /** Whether a majority of the voters has contradicted the state. It implies a dispute. */
   isDiverged: boolean;
+  /** The latest slot at which the state was confirmed. It is durable only while that is contested. */
+  agreedUpTo: Slot;
+  /** The snapshot that the replica last installed from a peer, until it is confirmed. */
+  copy: SnapshotCopy | null;
 
   // The numbers of records written and synced since the replica started.
   written: number;
@@ -202,11 +208,13 @@ export interface Replica extends ReplicatedState {
   comparison: StateComparison | null;
   /** The digests of the most recently compared slots. */
   readonly digests: Map<Slot, DigestTally>;
-  /** The latest slot at which the leader or a majority confirmed the state. */
-  agreedUpTo: Slot;
+  /** For each leader, the latest slot at which this replica's state matched its heartbeat. */
+  readonly matchedSlots: Map<ReplicaId, Slot>;
+  /** The provenance that each peer reported last under the current configuration. */
+  readonly peerProvenance: Map<ReplicaId, Provenance>;
+  /** The time at which the replica loaded `copy`, or last asked the voters to confirm it. */
+  copyCheckedAtMs: number;
   baseline: Baseline | null;
-  /** The peers that wait for a contested snapshot: the slot that each lacks, and since when. */
-  readonly snapshotWaits: Map<ReplicaId, { readonly fromSlot: Slot; readonly sinceMs: number }>;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
   /** The amount that this replica adds to its clock to stamp commands in its latest term. */
@@ -325,8 +333,11 @@ export function newReplica(
     agreedUpTo: slotAt(0),
     contestedSlot: null,
     baseline: null,
-    snapshotWaits: new Map(),
-    dispute: null,
+    matchedSlots: new Map(),
+    peerProvenance: new Map(),
+    copy: null,
+    copyCheckedAtMs: 0,
+    disputedSlot: null,
     isDiverged: false,
     timeAppliedAtMs: 0,
     clockCorrectionMs: 0,
@@ -387,19 +398,13 @@ export function isServing(replica: Replica, usesReadIndex = false): boolean {
   return configuration !== null && rules.mayServe(configuration, id, life, usesReadIndex);
 }
 
-/** Returns whether the replica must not serve clients, because it or its leader may be wrong. */
-export const isDisputed = ({ dispute, comparison }: Replica): boolean =>
-  dispute !== null || comparison?.matches === false;
-
 /** Returns whether a voter has contradicted the state, and no majority has confirmed it since. */
-export const isContested = ({ dispute, contestedSlot }: Replica): boolean =>
-  dispute !== null || contestedSlot !== null;
+export const isContested = ({ disputedSlot, contestedSlot }: Replica): boolean =>
+  disputedSlot !== null || contestedSlot !== null;
 
-export const evidenceOf = ({ contestedSlot, dispute, isDiverged }: Replica): Evidence => ({
-  contestedSlot: contestedSlot ?? undefined,
-  dispute: dispute ?? undefined,
-  isDiverged,
-});
+/** Returns whether the replica must not serve clients, because it or its leader may be wrong. */
+export const isDisputed = (replica: Replica): boolean =>
+  isContested(replica) || replica.comparison?.matches === false;
 
 /**
  * Returns the replica to redirect clients to, or null if no leader is known. A non-voting replica
@@ -423,6 +428,6 @@ export function leaderHint(replica: Replica): ReplicaId | null {
 export function mayCampaign(replica: Replica): boolean {
   const { rules, log, acceptor } = replica;
   const { base, openFrom } = acceptor;
-  if (replica.dispute !== null) return false;
+  if (replica.disputedSlot !== null) return false;
   return isServing(replica) && !rules.isForgotten(log.firstUndecided, base, openFrom);
 }

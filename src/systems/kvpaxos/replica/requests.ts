@@ -231,9 +231,13 @@ export function drainBufferedRequests(step: Step, session: SessionId, sequence: 
 
 /** Dispatches a client message to its handler. */
 export function onClient(step: Step, message: ClientMessage): void {
-  if (isDisputed(step.replica)) {
+  const { replica } = step;
+  const isLeader = replica.role.kind === 'leader';
+  // An operator can end a tie by removing the voter that differs.
+  if (isDisputed(replica) && !(isLeader && message.kind === 'change')) {
     const { client, request } = message;
-    return reply(step, { kind: 'redirect', client, request, leader: leaderHint(step.replica) });
+    const leader = isLeader ? null : leaderHint(replica);
+    return reply(step, { kind: 'redirect', client, request, leader });
   }
   switch (message.kind) {
     case 'register':

@@ -7,7 +7,7 @@ import type { Logger } from './logger.ts';
 import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 import { differingSettings } from '../protocol/cluster-settings.ts';
 import type { ReplayGuard } from '../replica/replay-guard.ts';
-import { isUnused } from '../replica/replica.ts';
+import { isContested, isUnused } from '../replica/replica.ts';
 
 export class ClusterLogger {
   readonly #log: Logger;
@@ -65,14 +65,14 @@ export class ClusterLogger {
       );
   }
 
-  #logDispute({ dispute }: Replica): void {
-    if (this.#isDisputed === (dispute !== null)) return;
-    this.#isDisputed = dispute !== null;
-    if (dispute === null)
+  #logDispute(replica: Replica): void {
+    if (this.#isDisputed === isContested(replica)) return;
+    this.#isDisputed = isContested(replica);
+    if (!this.#isDisputed)
       this.#log("a majority of the voters has confirmed this replica's state", 'info');
     else
       this.#log(
-        "this replica's state is disputed, so it neither serves nor leads until a majority of the voters confirms it; start any stopped voters",
+        'this replica\'s state is disputed, so it serves no client until a majority of the voters confirms it; start any stopped voters, or see "Repair a diverged replica" in the runbook',
         'warn',
       );
   }

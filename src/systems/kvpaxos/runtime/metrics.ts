@@ -33,10 +33,8 @@ const METRICS: readonly Metric[] = [
   gauge('has_leader', '1 if this replica knows of a leader.', ({ leader }) =>
     Number(leader !== null),
   ),
-  gauge(
-    'diverged',
-    "1 if this replica's state differs from that of the leader or of a majority.",
-    (status) => Number(hasDiverged(status)),
+  gauge('diverged', "1 if this replica's state is disputed or has diverged.", (status) =>
+    Number(hasDiverged(status)),
   ),
   gauge(
     'compared_slot',

@@ -13,7 +13,8 @@ import type { Settings } from '../protocol/settings.ts';
 import type { Effect, Input, TimerName } from '../replica/io.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
 import type { Replica } from '../replica/replica.ts';
-import { evidenceOf, newReplica } from '../replica/replica.ts';
+import { evidenceOf, sameEvidence } from '../replica/evidence.ts';
+import { newReplica } from '../replica/replica.ts';
 import { isServiceQuery, ReplicaService } from '../server/service.ts';
 import type { DiskEvent, Recovery } from '../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../storage/finding.ts';
@@ -321,10 +322,10 @@ export class ReplicaServer {
   #run(callService: () => void): void {
     if (this.#hasEnded || !this.#hasStarted) return;
     try {
-      const { dispute, contestedSlot } = this.#replica;
+      const before = evidenceOf(this.#replica);
       callService();
-      if (this.#replica.dispute !== dispute || this.#replica.contestedSlot !== contestedSlot)
-        void this.#files?.saveMetadata(evidenceOf(this.#replica));
+      const evidence = evidenceOf(this.#replica);
+      if (!sameEvidence(before, evidence)) void this.#files?.saveMetadata(evidence);
       this.#clusterLogger.logChanges(this.#replica);
       if (this.#replica.reads.length > 0) this.#flushSoon();
     } catch (error) {

@@ -10,6 +10,7 @@ import type { QueryText } from '../protocol/queries.ts';
 import type { Settings } from '../protocol/settings.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
 import type { Replica, StateComparison } from '../replica/replica.ts';
+import { isContested } from '../replica/replica.ts';
 import type { StorageStatus } from './capacity.ts';
 import type { ReplicaConfig } from './config.ts';
 import type { Counters } from './counters.ts';
@@ -90,7 +91,7 @@ export interface ReplicaStatus {
   readonly comparison?: StateComparison;
   /** Set while the replica is out of service, because a majority of the voters has other data. */
   readonly isDiverged?: true;
-  /** Set while the replica neither serves nor leads, until a majority confirms its data. */
+  /** Set while the replica serves no client, until a majority confirms its data. */
   readonly isDisputed?: true;
   /** How long a disk operation has been unfinished. Omitted unless that is five seconds or more. */
   readonly diskStalledSeconds?: number;
@@ -207,7 +208,7 @@ export function statusOf({
     pendingSettings: Object.fromEntries(pending.map((name) => [name, requestedSettings[name]])),
     ...(comparison !== null && { comparison }),
     ...(replica.isDiverged && { isDiverged: true }),
-    ...(replica.dispute !== null && { isDisputed: true }),
+    ...(isContested(replica) && { isDisputed: true }),
     ...(diskStalledSeconds > 0 && { diskStalledSeconds }),
     counters: { ...counters, dropped: droppedByPeers + dropped.clients },
     droppedTo: Object.fromEntries(dropped.peers),

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { clientId, replicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { decodeMessage } from '../../../../src/systems/kvpaxos/protocol/codec/message.ts';
+import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
 import type { Settings } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
 import { strayDigest, addStrayKey } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
@@ -124,7 +126,8 @@ it('a lagging follower compares its state when it reaches the slot of the digest
 const idsWhere = ({ replicas }: SmallCluster, test: (replica: Replica) => boolean) =>
   replicas.filter(test).map(({ id }) => id);
 const leaders = (cluster: SmallCluster) => idsWhere(cluster, ({ role }) => role.kind === 'leader');
-const disputed = (cluster: SmallCluster) => idsWhere(cluster, ({ dispute }) => dispute !== null);
+const disputed = (cluster: SmallCluster) =>
+  idsWhere(cluster, ({ disputedSlot }) => disputedSlot !== null);
 const wrong = (cluster: SmallCluster) =>
   idsWhere(cluster, ({ store }) => store.values.has('stray'));
 
@@ -159,7 +162,6 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
     [2, []],
     [2, [0]],
     [2, [2]],
-    [2, [0, 2]],
     [0, []],
     [0, [0]],
     [0, [2]],
@@ -174,18 +176,22 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
     expect(readStray(cluster, 1, 'here')).toMatchObject({ kind: 'reply', result: null });
   });
 
-  it.each([
-    [0, []],
-    [2, []],
-    [2, [0]],
-  ])(
-    'lets the others serve without the wrong replica %i after a restart of %j',
-    (wrongId, restarted) => {
+  it.each([0, 2])('lets the others serve without the wrong replica %i', (wrongId) => {
+    const { cluster } = tie(wrongId);
+    runOnly(cluster, 2 - wrongId, 1);
+    for (const id of [2 - wrongId, 1])
+      expect(readStray(cluster, id, 'here')).toMatchObject({ kind: 'reply', result: null });
+  });
+
+  it.each([0, 2])(
+    'stops with both states if restarts leave no evidence against replica %i',
+    (wrongId) => {
       const { cluster } = tie(wrongId);
-      for (const id of restarted) restart(cluster, id);
-      runOnly(cluster, 2 - wrongId, 1);
-      for (const id of [2 - wrongId, 1])
-        expect(readStray(cluster, id, 'here')).toMatchObject({ kind: 'reply', result: null });
+      for (const id of [0, 2]) restart(cluster, id);
+      runOnly(cluster, 0, 1, 2);
+      expect([wrong(cluster), outOfService(cluster)]).toEqual([[wrongId], []]);
+      expect(replicaOf(cluster, 1).log.nextToApply).toBeLessThan(replicaOf(cluster, 0).log.base);
+      for (const id of [0, 2]) expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
     },
   );
 
@@ -216,18 +222,104 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
       reason: expect.stringContaining('diverged') as string,
     });
   });
+});
 
-  it('postpones snapshots and keeps the baseline only while there is room', () => {
-    const { cluster, runForASecond } = tie(2);
-    const leader = replicaOf(cluster, 0);
-    const { snapshot } = leader;
+const COMPACTING = { snapshotEverySlots: 4, keepSlots: 2 };
+
+it('a replica keeps its baseline only while there is room', () => {
+  const { cluster, runForASecond } = startCluster(3, COMPACTING);
+  const follower = replicaOf(cluster, 1);
+  cluster.route = (envelope) =>
+    envelope.to === 1 && envelope.message.kind === 'heartbeat' ? null : envelope;
+  runForASecond();
+  follower.capacity = {
+    ...follower.capacity,
+    logUnits: 4 * (follower.baseline?.units ?? Infinity),
+  };
+  expect(follower.baseline).not.toBeNull();
+  runForASecond();
+  expect(follower.baseline).toBeNull();
+});
+
+describe('replica 1 copies the state of the leader 0 before replica 2 has compared it', () => {
+  function copied(...wrongIds: number[]) {
+    const started = startCluster(3, COMPACTING);
+    const { cluster, runForASecond } = started;
+    for (const id of wrongIds) addStrayKey(replicaOf(cluster, id).store);
+    cluster.route = (envelope) => ('state' in envelope.message ? null : isolate(1)(envelope));
     runForASecond();
-    expect(leader.snapshot).toBe(snapshot);
-    leader.capacity = { ...leader.capacity, logUnits: 4 * leader.logUnits };
+    runOnly(cluster, 0, 1);
+    expect(replicaOf(cluster, 1).copy?.source).toBe(0);
+    return started;
+  }
+
+  it.each([0, 1])(
+    'the copy outvotes no one after a restart, if replica %i campaigns first',
+    (first) => {
+      const { cluster } = copied(0);
+      for (const id of [0, 1, 2]) restart(cluster, id);
+      runOnly(cluster, first, (first + 1) % 3, (first + 2) % 3);
+      expect([wrong(cluster), outOfService(cluster)]).toEqual([[0, 1], []]);
+      for (const id of [0, 1, 2]) expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
+    },
+  );
+
+  it('a disputed replica that falls behind keeps its state', () => {
+    const { cluster, runForASecond } = copied(0);
+    cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
     runForASecond();
-    expect(leader.snapshot).not.toBe(snapshot);
-    expect(leader.baseline).toBeNull();
+    cluster.route = isolate(2);
+    runForASecond();
+    runOnly(cluster, 0, 1, 2);
+    expect([wrong(cluster), disputed(cluster)]).toEqual([[0, 1], [2]]);
+    expect(readStray(cluster, 0, 'here')?.kind).toBe('redirect');
   });
+
+  it('an operator ends the tie by removing replica 2', () => {
+    const { cluster } = copied(2);
+    runOnly(cluster, 0, 1, 2);
+    expect(readStray(cluster, 0, 'here')?.kind).toBe('redirect');
+    const change = { kind: 'remove', replica: replicaId(2) } as const;
+    sendRequest(cluster, 0, { kind: 'change', client: clientId(7), request: 2, change });
+    runOnly(cluster, 0, 1, 2);
+    expect(readStray(cluster, 0, 'here')).toMatchObject({ kind: 'reply', result: null });
+  });
+
+  it('the copy is a witness once the others have confirmed it', () => {
+    const { cluster } = copied();
+    runOnly(cluster, 0, 1, 2);
+    for (const id of [0, 1, 2]) restart(cluster, id);
+    addStrayKey(replicaOf(cluster, 2).store);
+    runOnly(cluster, 0, 1, 2);
+    expect(outOfService(cluster)).toEqual([2]);
+  });
+});
+
+it('a disputed replica that falls behind installs the snapshot of a confirmed majority', () => {
+  const { cluster, runForASecond } = startCluster(3, COMPACTING);
+  addStrayKey(replicaOf(cluster, 2).store);
+  cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
+  runForASecond();
+  cluster.route = isolate(2);
+  for (let count = 0; count < 3; count++) runForASecond();
+  expect(disputed(cluster)).toEqual([2]);
+  runOnly(cluster, 0, 1, 2);
+  expect([wrong(cluster), disputed(cluster)]).toEqual([[], []]);
+});
+
+it('a diverged replica does not stop the leader while the third voter is away', () => {
+  const { cluster } = divergedCluster([2]);
+  runOnly(cluster, 0, 2);
+  expect(readStray(cluster, 0, 'here')).toMatchObject({ kind: 'reply', result: null });
+});
+
+it('the bare digests that version 0.5.0 reads are enough to outvote a replica', () => {
+  const { cluster } = divergedCluster([2], 3, (envelope) => {
+    const { message } = envelope;
+    if (message.kind === 'nack') expect(decodeMessage(encodePart(message, 4))).toEqual(message);
+    return 'provenance' in message ? null : envelope;
+  });
+  expect(outOfService(cluster)).toEqual([2]);
 });
 
 it.each([3, 5])(

@@ -27,7 +27,8 @@ import {
 import type { Effect, Input } from '../../../../src/systems/kvpaxos/replica/io.ts';
 import type { CoveragePoint } from '../../../../src/systems/kvpaxos/replica/coverage-points.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
-import { evidenceOf, newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
+import { evidenceOf } from '../../../../src/systems/kvpaxos/replica/evidence.ts';
+import { newReplica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import { step } from '../../../../src/systems/kvpaxos/replica/step.ts';
 import type { Format } from '../../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { liveRecords } from '../../../../src/systems/kvpaxos/paxos/acceptor.ts';
