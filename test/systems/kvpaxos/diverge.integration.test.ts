@@ -31,8 +31,9 @@ it('the store passes divergence cases with three and five voters', () => {
 
 const BUGS = [
   ['a mismatch opens no dispute', 'replica/compare-states.ts', '!matches', 'false'],
-  ['a restart ends a dispute', 'replica/step.ts', 'disk.dispute ?? null', 'null'],
-  ['a disputed snapshot is sent', 'replica/baseline.ts', 'each.header.slot <= lastSlot', 'true'],
+  ['a restart ends a dispute', 'replica/evidence.ts', 'disk.disputedSlot ?? null', 'null'],
+  ['a disputed snapshot is sent', 'replica/baseline.ts', 'each.header.slot <= agreedUpTo', 'true'],
+  ['a copy counts as a witness', 'replica/evidence.ts', '{ source, slot }', 'null'],
 ] as const;
 
 it('divergence cases detect the bugs that let a disputed state spread', async () => {
@@ -42,7 +43,7 @@ it('divergence cases detect the bugs that let a disputed state spread', async ()
     return { name, path, start, end: start + expression.length, text };
   });
   // These are the first cases that reveal each bug.
-  const cases = divergenceCases(3, 90).filter((_, index) => [0, 60, 89].includes(index));
+  const cases = divergenceCases(3, 79).filter((_, index) => [0, 24, 78].includes(index));
   const signatures = [];
   for await (const result of searchMutants(mutants, cases.length, cases))
     signatures.push(result.as);

@@ -38,6 +38,8 @@ export interface StateDigest {
 /** The facts that determine how much a replica's digest proves. */
 export interface Provenance {
   readonly standing: 'uncontested' | 'contested' | 'diverged';
+  /** The latest slot at which the sender's state is contested, or 0. */
+  readonly contestedUpTo: Slot;
   /** The peer whose unconfirmed snapshot the sender has installed, or else the sender. */
   readonly source: ReplicaId;
   /** The latest slot at which the sender's state was confirmed, or 0. */

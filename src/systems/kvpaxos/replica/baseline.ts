@@ -58,7 +58,7 @@ export const retainedCommand = ({ log, baseline }: Replica, slot: Slot): Command
 
 /** Returns whether this is a non-voter that knows of a dispute. No comparison shows its side. */
 const isBystander = (replica: Replica): boolean =>
-  [...replica.peerProvenance.values()].some(({ standing }) => standing === 'contested') &&
+  [...replica.exchange.peerProvenance.values()].some(({ standing }) => standing === 'contested') &&
   !isServing(replica);
 
 /**

@@ -9,6 +9,9 @@ import { isContested } from './replica.ts';
 
 const later = (slot: Slot, other: Slot | null): Slot => slotAt(Math.max(slot, other ?? 0));
 
+export const contestedUpTo = ({ contestedSlot, disputedSlot }: Replica): Slot =>
+  later(contestedSlot ?? slotAt(0), disputedSlot);
+
 export function contestState(replica: Replica, slot: Slot): void {
   replica.contestedSlot = later(slot, replica.contestedSlot);
 }
@@ -30,10 +33,10 @@ export function endDispute(replica: Replica, slot: Slot): void {
   if (slot >= (replica.contestedSlot ?? 0)) replica.contestedSlot = null;
 }
 
-/** Records that the state now derives from a peer's snapshot. The initial state is no one's work. */
+/** Records that the state now derives from a peer's snapshot. The initial state needs no witness. */
 export function recordCopy({ replica, nowMs }: Step, source: ReplicaId, slot: Slot): void {
   replica.copy = slot === 0 ? null : { source, slot };
-  replica.copyCheckedAtMs = nowMs;
+  replica.exchange.copyCheckedAtMs = nowMs;
 }
 
 /** Omits `agreedUpTo` unless the state is contested, because each change costs a disk write. */
@@ -59,5 +62,5 @@ export function restoreEvidence({ replica, nowMs }: Step, disk: DiskContents): v
   // The replica executes the slots after its snapshot again, perhaps with another result.
   replica.agreedUpTo = slotAt(Math.min(disk.agreedUpTo ?? 0, disk.snapshot?.header.slot ?? 0));
   replica.copy = disk.copy ?? null;
-  replica.copyCheckedAtMs = nowMs;
+  replica.exchange.copyCheckedAtMs = nowMs;
 }

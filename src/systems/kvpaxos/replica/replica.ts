@@ -150,6 +150,16 @@ export interface DigestTally {
   isShared: boolean;
 }
 
+/** The results of exchanging digests that outlast a tally. */
+interface DigestExchange {
+  /** For each leader, the latest slot at which this replica's state matched its heartbeat. */
+  readonly matchedSlots: Map<ReplicaId, Slot>;
+  /** The provenance that each peer reported last under the current configuration. */
+  readonly peerProvenance: Map<ReplicaId, Provenance>;
+  /** The time at which the replica loaded `copy`, or last asked the voters to confirm it. */
+  copyCheckedAtMs: number;
+}
+
 /** An earlier snapshot and the log after it, from which a peer can compute the state itself. */
 export interface Baseline {
   /** The snapshot that was the latest one at the last comparison but one. */
@@ -208,12 +218,7 @@ export interface Replica extends ReplicatedState {
   comparison: StateComparison | null;
   /** The digests of the most recently compared slots. */
   readonly digests: Map<Slot, DigestTally>;
-  /** For each leader, the latest slot at which this replica's state matched its heartbeat. */
-  readonly matchedSlots: Map<ReplicaId, Slot>;
-  /** The provenance that each peer reported last under the current configuration. */
-  readonly peerProvenance: Map<ReplicaId, Provenance>;
-  /** The time at which the replica loaded `copy`, or last asked the voters to confirm it. */
-  copyCheckedAtMs: number;
+  readonly exchange: DigestExchange;
   baseline: Baseline | null;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
@@ -333,10 +338,8 @@ export function newReplica(
     agreedUpTo: slotAt(0),
     contestedSlot: null,
     baseline: null,
-    matchedSlots: new Map(),
-    peerProvenance: new Map(),
+    exchange: { matchedSlots: new Map(), peerProvenance: new Map(), copyCheckedAtMs: 0 },
     copy: null,
-    copyCheckedAtMs: 0,
     disputedSlot: null,
     isDiverged: false,
     timeAppliedAtMs: 0,

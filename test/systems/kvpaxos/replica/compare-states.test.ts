@@ -307,6 +307,19 @@ it('a disputed replica that falls behind installs the snapshot of a confirmed ma
   expect([wrong(cluster), disputed(cluster)]).toEqual([[], []]);
 });
 
+it('a disputed replica catches up if a restart takes it back behind the last confirmed slot', () => {
+  const { cluster, runForASecond } = startCluster(3, { snapshotEverySlots: 40, keepSlots: 0 });
+  addStrayKey(replicaOf(cluster, 2).store);
+  cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
+  runForASecond();
+  cluster.route = isolate(2);
+  restart(cluster, 2, {}, null);
+  runForASecond();
+  expect(disputed(cluster)).toEqual([2]);
+  runOnly(cluster, 0, 1, 2);
+  expect(disputed(cluster)).toEqual([]);
+});
+
 it('a diverged replica does not stop the leader while the third voter is away', () => {
   const { cluster } = divergedCluster([2]);
   runOnly(cluster, 0, 2);
