@@ -65,3 +65,11 @@ it('alternates partitions and healthy periods at the nemesis interval', async ()
     faults.every(({ atMs, forMs }, nth) => atMs + forMs <= (faults[nth + 1]?.atMs ?? Infinity)),
   ).toBe(true);
 });
+
+it('every sixth short case is a storm of the requested faults', async () => {
+  const caseAt = await casesOf(fixtureSystem('txn.cjs', { nemesis: ['partition'] }));
+  const faults = [6, 12, 18, 24].flatMap((index) => caseAt(index).faults);
+  // Other cases have at most eight faults.
+  expect(faults.length).toBeGreaterThan(4 * 8);
+  expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['partition']));
+});

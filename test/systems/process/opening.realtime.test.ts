@@ -2,23 +2,18 @@
 // slowly.
 
 import { setTimeout } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
-import {
-  DEFAULT_LIMITS,
-  newGenerator,
-  generateScenario,
-} from '../../../src/lab/generate/generate.ts';
-import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { requestFor } from '../../lab/campaign/map-system.ts';
-import { command, executeAndCheck, STORE } from './store.ts';
+import { command, STORE } from './store.ts';
 
 it('the first case finds that a slow server loses its data in a crash', async () => {
   const system = processSystem({
     ...STORE,
     command: `rm -f {dir}/log; ${command()}`,
     timeoutMs: 20_000,
+    faults: ['crash'],
     async perform(node, operation) {
       const result = await STORE.perform(node, operation);
       await setTimeout(300);
@@ -27,14 +22,14 @@ it('the first case finds that a slow server loses its data in a crash', async ()
       return result;
     },
   });
-  const generator = newGenerator({
-    ...DEFAULT_LIMITS,
-    ...(await generatorSettingsFor(system, 'live', 1, ['crash'])),
+  // Without this, the campaign would repeat the failure to measure its rate.
+  const stop = new AbortController();
+  const request = requestFor(system, { host: 'live', casesMax: 1, signal: stop.signal });
+  const { verdicts } = await runCampaign({
+    ...request,
+    onProgress: ({ cases }) => cases > 0 && stop.abort(),
   });
-  const running = await system.start('live');
-  onTestFinished(() => running.stop());
-  const { judgement } = await executeAndCheck(running, generateScenario(generator, 1, 0));
-  expect(judgement.verdict).toBe('violation');
+  expect(verdicts.violation).toBe(1);
 });
 
 it('a campaign of one case with a crash passes on a durable server and is not inconclusive', async () => {

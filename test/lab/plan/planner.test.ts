@@ -1,0 +1,173 @@
+// Tests the cases that a campaign chooses for servers, without starting any server.
+
+import { kvModel } from 'porcupine-ts';
+import { describe, expect, it } from 'vitest';
+import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
+import type { Scenario } from '../../../src/index.ts';
+import { DEFAULT_LIMITS, defineSystem, fc, fresh } from '../../../src/index.ts';
+import { CRASH_KINDS, targetOf } from '../../../src/lab/faults/fault.ts';
+import { generateScenario, newGenerator } from '../../../src/lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
+import type { Step } from '../../../src/lab/plan/observation.ts';
+import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
+import type { PlannedCase } from '../../../src/lab/plan/planner.ts';
+import { plannerFor } from '../../../src/lab/plan/prepare.ts';
+import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
+import { PROCESS_FAULTS } from '../../../src/systems/process/definition.ts';
+import { operationsIn } from '../../../src/systems/shared/probes.ts';
+
+const node = { entry: 'server.mjs' };
+const operationsOn = (key: fc.Arbitrary<string>) => ({
+  get: { key },
+  put: { key, value: fresh() },
+});
+
+/** The host fails every trial, so the cluster counts as durable only through `nodesDownMax`. */
+async function plan(
+  count: number,
+  options: object = {},
+  host: 'sim' | 'live' = 'sim',
+  observe = (_: PlannedCase) => NO_OBSERVATION,
+) {
+  const system = defineSystem({
+    name: 'cluster',
+    model: kvModel,
+    operations: operationsOn(fc.constantFrom('x', 'y')),
+    nodes: 3,
+    nodesDownMax: 3,
+    node,
+    leader: () => 0,
+    perform: () => null,
+    ...options,
+  });
+  const settings = await generatorSettingsFor(system, host, 3);
+  const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
+  const running = { execute: async () => EMPTY_OUTCOME, stop: async () => undefined };
+  const request = { system, host, seed: 1, guarantees: ['linearizable'] } as const;
+  const planner = await plannerFor(request, generator, running, 0);
+  if (planner === null) throw new Error('the campaign has no planner');
+  const cases = Array.from({ length: count }, () => {
+    while (planner.due) planner.learn(planner.due[0], observe(planner.due[1]));
+    return planner.next();
+  });
+  const scenarios = (wanted?: string): Scenario[] =>
+    cases.flatMap(({ kind, scenario }, index) =>
+      (wanted ?? kind) === kind ? (scenario?.() ?? generateScenario(generator, 1, index)) : [],
+    );
+  return { planner, cases, scenarios };
+}
+
+const crashedIn = ({ faults }: Scenario) =>
+  new Set(faults.filter(({ kind }) => CRASH_KINDS.includes(kind)).map(targetOf));
+
+describe.each(['sim', 'live'] as const)('on the %s host', (host) => {
+  it('all nodes lose power in the second case, and a storm is among the first eight', async () => {
+    const { cases } = await plan(8, {}, host);
+    expect(cases[1]?.scenario?.().faults).toMatchObject(
+      [0, 1, 2].map((target) => ({ kind: 'power-loss', target })),
+    );
+    expect(cases.map(({ kind }) => kind)).toContain('storm');
+  });
+
+  it('no case crashes more nodes than `nodesDownMax`', { tags: 'slow' }, async () => {
+    const { scenarios } = await plan(60, { nodes: 5, nodesDownMax: 2, faults: ['crash'] }, host);
+    const crashed = scenarios().map(crashedIn);
+    expect(Math.max(...crashed.map(({ size }) => size))).toBe(2);
+    expect(crashed.filter((targets) => targets.has('leader'))).toEqual([]);
+  });
+});
+
+it('the opening table has each fault on each scope', { tags: 'slow' }, async () => {
+  const { cases } = await plan(200, { faults: PROCESS_FAULTS }, 'live');
+  const cells = cases.flatMap(({ kind, entry }) => {
+    if (kind !== 'opening' || entry === undefined) return [];
+    const scenario = entry.scenario(null);
+    expect(parseScenario(formatScenario(scenario), 'case.json')).toEqual(scenario);
+    const own = scenario.faults.filter((fault) => fault.kind === entry.fault);
+    return `${entry.fault} ${own.map(targetOf).join()}`;
+  });
+  for (const kind of PROCESS_FAULTS.filter((each) => each !== 'idle'))
+    for (const scope of ['leader', '1', '0,1', '0,1,2'])
+      expect(cells.includes(`${kind} ${scope}`), `${kind} ${scope}`).toBe(
+        kind !== 'wipe' || !scope.includes(','),
+      );
+});
+
+it('a cluster that fails the trial restart loses only a minority, and the plan says so', async () => {
+  const { scenarios, planner } = await plan(8, { nodesDownMax: undefined, faults: ['crash'] });
+  for (const scenario of [...scenarios('opening'), ...scenarios('storm')])
+    expect(crashedIn(scenario).size).toBeLessThan(2);
+  expect(planner.coverage().gaps.join()).toContain('nodesDownMax');
+});
+
+describe('storms', () => {
+  it('mix different subsets of the enabled faults', { tags: 'slow' }, async () => {
+    const enabled = ['partition', 'delay', 'pause', 'crash'];
+    const storms = (await plan(80, { faults: enabled })).scenarios('storm');
+    const subsets = storms.map(({ faults }) => [...new Set(faults.map(({ kind }) => kind))].sort());
+    expect(new Set(subsets.flat())).toEqual(new Set(enabled));
+    expect(new Set(subsets.map(String)).size).toBeGreaterThan(4);
+    expect(storms.flatMap(({ faults }) => faults).length / storms.length).toBeGreaterThan(24);
+    for (const storm of storms)
+      expect(parseScenario(formatScenario(storm), 'case.json')).toEqual(storm);
+  });
+
+  it.each([
+    [100, 'a cluster', {}],
+    [undefined, 'one node', { nodes: 1 }],
+    [undefined, 'nodes that only share a database', { leader: undefined, roles: { db: { node } } }],
+  ])('number %s in the plan of %s', async (planned, _, options) => {
+    const { rows } = (await plan(6, options)).planner.coverage();
+    expect(rows.find(({ fault }) => fault === 'storm')?.planned).toBe(planned);
+  });
+
+  it('become rarer if they take more steps', async () => {
+    const count = async (events: number) => {
+      const { cases } = await plan(60, {}, 'sim', ({ kind }) => ({
+        ...NO_OBSERVATION,
+        events: kind === 'storm' ? events : 1000,
+      }));
+      return cases.filter(({ kind }) => kind === 'storm').length;
+    };
+    expect(await count(1000)).toBeGreaterThan(3 * (await count(30_000)));
+  });
+});
+
+it.each([
+  ['a spare key of the definition', 'sim', {}, 1, /^[xy]$/],
+  [
+    'keys of a wide arbitrary',
+    'sim',
+    { operations: operationsOn(fc.nat().map(String)) },
+    4,
+    /^\d+$/,
+  ],
+  ['prefixed keys if each run has a prefix', 'live', {}, 4, /^\d+-[xy]$/],
+  ['no new keys if `reset` replaces the prefix', 'live', { reset: () => null }, 1, /^[xy]$/],
+] as const)('the writes that nothing overwrites use %s', async (_, host, options, count, form) => {
+  const operations = (await plan(1, options, host)).scenarios().flatMap(operationsIn);
+  for (const { kind, key } of operations.slice(-count)) {
+    expect([kind, key]).toEqual(['put', expect.stringMatching(form)]);
+    expect(operations.filter((operation) => operation['key'] === key)).toHaveLength(1);
+  }
+});
+
+it('a worker crashes twice at a request, and pauses briefly at its reply', async () => {
+  const point = { call: 'send', stack: ['worker.mjs:7'] } as const;
+  const request = { peer: 0, label: 'POST /done' };
+  const step = { node: 1, phase: 'background', atMs: 1, timeMs: 90, operations: 2, shape: '' };
+  const steps = [point, { ...point, reply: true }].map(
+    (each) => ({ ...step, request, point: each }) as Step,
+  );
+  const options = { nodes: 1, roles: { worker: { node } }, faults: ['crash', 'pause'] };
+  const { cases } = await plan(60, options, 'sim', () => ({ ...NO_OBSERVATION, steps }));
+  const scenarioOf = (name: string) =>
+    cases.find(({ entry }) => entry?.fault === name)?.scenario?.();
+  expect(scenarioOf('crash twice')?.faults).toMatchObject(
+    [1, 2].map((nth) => ({ kind: 'crash', target: 1, point: { ...point, nth } })),
+  );
+  expect(scenarioOf('pause for 0.1 s')?.clients[1]?.operations).toMatchObject([
+    { afterMs: 91, operation: { kind: 'get' } },
+    { afterMs: 0, operation: { kind: 'put' } },
+  ]);
+});

@@ -1,0 +1,65 @@
+// An outage of all nodes must expose lost data, but spare a cluster that is not meant to survive it.
+
+import { models } from 'porcupine-ts';
+import { expect, it } from 'vitest';
+import { checkRun, defineSystem, fresh, runCampaign } from '../../../src/index.ts';
+import { scenarioWith } from './systems.ts';
+
+const mirror = (STORAGE: string, options: object = {}) =>
+  defineSystem({
+    name: 'mirror',
+    model: models.setall,
+    operations: { add: { element: fresh() }, read: {} },
+    guarantees: ['at-least-once'],
+    settleMs: 500,
+    nodes: 2,
+    faults: ['power-loss'],
+    node: {
+      entry: new URL('fixtures/mirror.mjs', import.meta.url),
+      env: ({ port, dir, nodes }) => ({
+        PORT: port,
+        DIR: dir,
+        PEERS: nodes.map(({ url }) => url).join(),
+        STORAGE,
+      }),
+    },
+    async perform({ url, signal }, operation) {
+      const path = operation.kind === 'add' ? `add/${operation.element}` : 'read';
+      return (await fetch(`${url}/${path}`, { signal })).json();
+    },
+    ...options,
+  });
+
+it.each([
+  ['synced', {}, { isLost: false, isSpared: false }],
+  ['unsynced', {}, { isLost: true, isSpared: false }],
+  ['synced and never read', {}, { isLost: true, isSpared: false }],
+  ['only a log', {}, { isLost: false, isSpared: true }],
+  ['only a log', { nodesDownMax: 2 }, { isLost: true, isSpared: false }],
+])('a file that is %s, with %j, gives %j', async (storage, options, expected) => {
+  const system = { ...mirror(storage, options), hosts: ['sim' as const] };
+  const { verdicts, evidence } = await runCampaign({ system, seed: 1, casesMax: 2, shrink: false });
+  expect(verdicts.unknown).toBe(0);
+  expect({
+    isLost: verdicts.violation > 0,
+    isSpared: evidence?.plan?.gaps.join().includes('nodesDownMax'),
+  }).toEqual(expected);
+});
+
+it.each([
+  [1, 'linearizable'],
+  [Infinity, 'unknown'],
+])('a final read that hangs %d times gives the verdict %s', async (hangs, verdict) => {
+  const system = mirror('synced', {
+    nodes: 1,
+    guarantees: undefined,
+    setup: () => ({ reads: 0 }),
+    perform({ context }: { context: { reads: number } }, { kind }: { kind: string }) {
+      if (kind === 'add') return null;
+      return context.reads++ < hangs ? new Promise(() => undefined) : ['1.'];
+    },
+  });
+  const host = await system.start('sim');
+  const outcome = await host.execute(scenarioWith([{ kind: 'add', element: '1.' }]));
+  expect(checkRun(outcome).verdict).toBe(verdict);
+});
