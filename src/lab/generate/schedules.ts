@@ -191,7 +191,7 @@ function singleNodeClients(
   ].map((operation) => ({ operations: [operation] }));
 }
 
-/** Returns the clients for faults that all start at `FAULT_START_MS` and end together. */
+/** Returns the clients for faults that all start at `FAULT_START_MS`. */
 export function clientsAround(
   generators: { readonly write: NextOperation; readonly read: NextOperation },
   faults: readonly Fault[],
@@ -199,9 +199,16 @@ export function clientsAround(
   failoverMs: number,
 ): ClientPlan[] {
   if (replicas === 1 && faults[0]) return singleNodeClients(generators, faults[0]);
+  // The other writers may still be waiting for the old leader when the new one is ready.
+  const afterFailover = [
+    FAULT_START_MS + 1.5 * failoverMs,
+    generators.read,
+    generators.write,
+  ] as const;
   return [
     ...writers(generators, faults, replicas, failoverMs),
     ...readers(generators.read, faults, replicas, failoverMs),
+    ...(failoverMs > 0 ? [timedClient(1, [afterFailover])] : []),
   ];
 }
 

@@ -20,6 +20,7 @@ import {
 import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
 import { withWriteOnceKeys } from '../generate/write-once.ts';
+import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 
@@ -106,10 +107,18 @@ function partsOfCell(
   { targets }: Scope,
 ): Row['parts'] {
   const { stage } = settings;
-  const limitMs = targets.length > 1 ? stage.overlapMsMax : Infinity;
+  const isGroup = targets.length > 1;
+  // The leader returns last, so that it cannot repair the others before they elect a new one.
+  const delaysLeader = isGroup && stage.hasLeader && CRASH_KINDS.includes(kind);
+  const limitMs = isGroup ? stage.overlapMsMax : Infinity;
   const strike = (atMs: number, ms: number, dice: Dice | null): Fault[] => {
-    const forMs = Math.min(limitMs, Math.ceil(ms * (dice?.oneOf(0.1, 0.4, 1, 3) ?? 1)));
-    return targets.flatMap((target) => formsOf(kind, target, { atMs, forMs })[form] ?? []);
+    const scaledMs = Math.ceil(ms * (dice?.oneOf(0.1, 0.4, 1, 3) ?? 1));
+    const loss = cutsPower(kind) && isGroup && dice === null && { seed: TOTAL_LOSS_SEED };
+    return targets.flatMap((target) => {
+      const forMs = Math.min(limitMs, target === 0 && delaysLeader ? 2 * scaledMs : scaledMs);
+      const fault = formsOf(kind, target, { atMs, forMs })[form];
+      return fault === undefined ? [] : { ...fault, ...loss };
+    });
   };
   const startOf = (dice: Dice | null): number => WARM_MS - Math.floor(60 * (dice?.random() ?? 0));
   const nodes = targets.map((target) => (typeof target === 'number' ? target : 0));
